@@ -1,0 +1,82 @@
+/**
+ * What matters in the smallest run of each planted bug (docs/bugs/NAME.json), by event number. The marks are model-labelled:
+ * read off the events and the bug's source, before the tools that are measured against them were written. Bugs of liveness
+ * have none, as what is wrong there is an event that never comes.
+ */
+import { fileURLToPath } from 'node:url';
+import { readSchedule } from '../campaign/files/read-schedule.ts';
+import { Recording } from '../record/recording.ts';
+
+/** The two events that cannot both be (null: there is one only), and the first in which the planted code goes wrong. */
+export type Marks = readonly [earlier: number | null, later: number, mistake: number];
+
+export const MARKS: Readonly<Record<string, Marks>> = {
+  'double-vote': [8, 10, 4],
+  'votes-counted-not-collected': [15, 19, 7],
+  'vote-of-any-term': [8, 12, 8],
+  'vote-cleared-by-append': [6, 13, 9],
+  'length-only-comparison': [16, 22, 20],
+  'half-a-quorum': [1, 4, 1],
+  'new-term-old-leader': [14, 16, 14],
+  'truncates-always': [21, 23, 15],
+  'matching-entry-rewritten': [11, 13, 13],
+  'entries-appended-not-placed': [12, 14, 14],
+  'previous-term-not-compared': [18, 20, 20],
+  'unchecked-heartbeat': [12, 17, 17],
+  'commit-to-end-of-log': [14, 17, 17],
+  'old-leader-obeyed': [14, 22, 16],
+  'match-from-own-log': [13, 15, 15],
+  'match-goes-back': [10, 12, 12],
+  'reply-of-any-term': [20, 31, 31],
+  'hint-taken-for-match': [10, 26, 26],
+  'commit-by-counting': [28, 32, 28],
+  'most-frequent-match': [12, 16, 12],
+  'upper-median': [4, 5, 5],
+  'scan-stops-at-old-entry': [14, 16, 16],
+  'forgotten-vote': [7, 9, 9],
+  'early-vote': [null, 2, 2],
+  'early-ack': [12, 15, 7],
+  'term-not-saved': [null, 6, 6],
+  'own-unwritten-entries-counted': [5, 7, 7],
+  'tail-forgotten': [2, 8, 5],
+  'wiped-disk': [9, 17, 11],
+  'snapshot-past-applied': [27, 29, 15],
+  'snapshot-drops-suffix': [22, 24, 24],
+  'snapshot-keeps-conflict': [10, 21, 21],
+  'stale-snapshot-installed': [24, 38, 33],
+  'entries-in-place-of-snapshot': [5, 19, 18],
+  'request-below-snapshot-refused': [19, 25, 17],
+  'term-from-snapshot': [37, 46, 41],
+  'change-before-own-commit': [6, 8, 8],
+  'overlapping-changes': [10, 12, 12],
+  'majority-of-all': [29, 35, 35],
+  'new-voters-commit': [8, 11, 11],
+  'one-old-voter': [4, 5, 5],
+  'learners-counted': [16, 20, 14],
+  'configuration-not-reverted': [52, 57, 24],
+  'configuration-forgotten': [28, 30, 19],
+  'configuration-when-applied': [27, 29, 15],
+  'snapshot-without-configuration': [34, 40, 27],
+  'pre-vote-counted': [8, 10, 8],
+  'unconfirmed-read': [28, 29, 29],
+  'read-before-own-commit': [4, 9, 9],
+  'read-quorum-one-short': [27, 28, 28],
+  'read-at-follower': [6, 7, 7],
+  'lease-from-answer': [29, 30, 10],
+  'lease-during-transfer': [26, 27, 10],
+  'promise-forgotten': [35, 36, 20],
+  'lease-without-margin': [28, 29, 6],
+  'repeated-request': [6, 12, 9],
+  'sessions-not-captured': [14, 39, 15],
+  'answer-not-kept': [6, 12, 12],
+};
+
+/** The path of the smallest run of a planted bug. */
+export function fileOfBug(name: string): string {
+  return fileURLToPath(new URL(`../docs/bugs/${name}.json`, import.meta.url));
+}
+
+export function recordingOfBug(name: string): Recording {
+  const { scenario, file } = readSchedule(fileOfBug(name));
+  return new Recording(scenario.peer, file.schedule);
+}
