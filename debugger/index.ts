@@ -29,3 +29,7 @@ export { diff } from '../record/diff.ts';
 export type { Diff, DiffOptions, Difference } from '../record/diff.ts';
 export { textOf } from '../sim/node/values.ts';
 export type { ValueOrigin } from './why.ts';
+export { conflictOf } from '../record/cause/conflict.ts';
+export type { Conflict, Misstep, Side } from '../record/cause/conflict.ts';
+export { align, differencesOf } from '../record/compare/align.ts';
+export type { Alignment, Row } from '../record/compare/align.ts';

@@ -20,6 +20,8 @@ import { fileOfRun, recordRun } from '../files/recorded-run.ts';
 import type { RecordedRun } from '../files/recorded-run.ts';
 import { toSeed } from '../engine/seeds.ts';
 import { partingIn, unrepeated } from './nondeterminism.ts';
+import type { Conflict } from '../../record/cause/conflict.ts';
+import { conflictOfRun } from './conflict.ts';
 
 const LINES_KEPT = 12;
 
@@ -47,6 +49,8 @@ export interface FailureReport {
   readonly schedule: Schedule;
   readonly result: RunResult;
   readonly violation: Violation;
+  /** The events that cannot both be, if there are any. */
+  readonly conflict: Conflict | null;
   /** The last events, one line each. */
   readonly lines: readonly string[];
   /** Faults of the timeline (and strikes of adversaries) in effect at the end. */
@@ -113,6 +117,7 @@ export function reportFailure(
     schedule,
     result,
     violation,
+    conflict: conflictOfRun(scenario.peer, schedule, result),
     lines: trace.lines(),
     faultsInEffect: trace.faultsInEffect(),
     conditions: conditionsOf(schedule.config),

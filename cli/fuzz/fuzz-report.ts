@@ -89,7 +89,7 @@ function reported(failure: FailureReport, shrunk: ShrunkFailure | null): Reporte
     commands: {
       replay: commandLine(`replay ${target}`),
       shrink: commandLine(`shrink ${target}`),
-      step: commandLine(`step ${target} --at-violation`),
+      step: commandLine(`step ${target} --at-cause`),
       explore: commandLine(`explore ${target}`),
     },
     shrunk,

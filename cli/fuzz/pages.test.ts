@@ -26,8 +26,8 @@ describe('raft-sim fuzz --report', () => {
     const { code, out } = await fuzz(report, '--scenario', 'canary', '--seeds', '1..5');
     expect(code).toBe(1);
     const file = String.raw`\S+/vote-once-[0-9a-f]{16}\.json`;
-    expect(out).toMatch(new RegExp(`Step +.* step ${file} --at-violation\n`));
-    expect(out).toMatch(new RegExp(`Inspect +.* replay ${file} --break-at-violation\n`));
+    expect(out).toMatch(new RegExp(`Step +.* step ${file} --at-cause\n`));
+    expect(out).toMatch(new RegExp(`Inspect +.* replay ${file} --break-at-cause\n`));
     expect(out).toMatch(new RegExp(`Explore +.* explore ${file}\n`));
     expect(out).toMatch(/Pages +\S+index\.html, 1 failure/);
     const names = readdirSync(report).sort();

@@ -9,6 +9,7 @@ import { grouped, label, plural, shellQuote } from '../terminal/format.ts';
 import { printUnwritten } from '../report/campaign.ts';
 import { printUnwatched } from '../report/unwatched.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { printConflict } from '../report/conflict.ts';
 
 /** What each kind of property means to somebody who reads about it for the first time. */
 const KINDS: Readonly<Record<Violation['kind'], string>> = {
@@ -31,6 +32,7 @@ export function printFailure(terminal: Terminal, report: FailureReport): void {
   out(`${label('Broken')}${terminal.style('bold', printable(violation.message))}`);
   for (const line of violation.drawing ?? []) out(`${label('')}${printable(line)}`);
   out(`${label('When')}${place(result.events, result.simulatedUs, violation.kind)}`);
+  printConflict(terminal, report.conflict);
   printUnwatched(terminal, result.unwatched);
   out(
     `${label('Faults')}${faultsInEffect.length === 0 ? 'none in effect at that moment' : 'in effect at that moment:'}`,
@@ -75,10 +77,10 @@ function printReplay(terminal: Terminal, report: FailureReport): void {
   if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
 }
 
-/** Where else the run can be looked at, just before the event that broke the property. */
+/** Where else the run can be looked at, just before the cause of its failure. */
 export function printLooking(terminal: Terminal, target: string): void {
-  terminal.out(`${label('Step')}${commandLine(`step ${target} --at-violation`)}`);
-  terminal.out(`${label('Inspect')}${commandLine(`replay ${target} --break-at-violation`)}`);
+  terminal.out(`${label('Step')}${commandLine(`step ${target} --at-cause`)}`);
+  terminal.out(`${label('Inspect')}${commandLine(`replay ${target} --break-at-cause`)}`);
   terminal.out(`${label('Explore')}${commandLine(`explore ${target}`)}`);
 }
 

@@ -38,7 +38,7 @@ test('replay reproduces it', async () => {
 });
 
 test('step opens it at the violation', async () => {
-  const { code, out } = await run(['step', file, '--at-violation']);
+  const { code, out } = await run(['step', file, '--at-cause']);
   expect([code, out]).toEqual([0, expect.stringContaining('VIOLATION of Vote Once')]);
 });
 

@@ -71,7 +71,7 @@ function printCommands(
   const target = shellQuote(artefact);
   replay(commandLine(`replay ${target}`));
   terminal.out(`${label('')}add --trace to see every event; without the file: ${bySeed}`);
-  terminal.out(`${label('Step')}${commandLine(`step ${target} --at-violation`)}`);
+  terminal.out(`${label('Step')}${commandLine(`step ${target} --at-cause`)}`);
   terminal.out(`${label('Explore')}${commandLine(`explore ${target}`)}`);
 }
 

@@ -37,6 +37,7 @@ export function addReplayCommand(
     .option('--inspect-at <K>', 'wait for a JavaScript debugger and stop before event K', (text) =>
       parseInteger('--inspect-at', text, 0, 10_000_000),
     )
+    .option('--break-at-cause', 'the same, before the first step that went wrong')
     .option('--break-at-violation', 'the same, before the event that violates a property')
     .option('--break-on <predicate>', 'the same, before each event that the predicate matches')
     .addHelpText('after', REPLAY_HELP)

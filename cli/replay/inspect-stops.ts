@@ -5,10 +5,12 @@ import type { Recording } from '../../record/recording.ts';
 import { printable } from '../../lib/errors.ts';
 import { grouped, invocation } from '../terminal/format.ts';
 import { usage } from '../options/parse.ts';
+import { conflictOf } from '../../record/cause/conflict.ts';
 
 /** The options; all that are given hold. */
 export interface InspectOptions {
   readonly inspectAt?: number;
+  readonly breakAtCause?: true;
   readonly breakAtViolation?: true;
   readonly breakOn?: string;
 }
@@ -16,13 +18,14 @@ export interface InspectOptions {
 /** By event, ascending: the options for which the run stops before it. */
 export type Stops = ReadonlyMap<number, readonly string[]>;
 
-export function wantsInspector({ inspectAt, breakAtViolation, breakOn }: InspectOptions): boolean {
-  return inspectAt !== undefined || breakAtViolation !== undefined || breakOn !== undefined;
+export function wantsInspector(options: InspectOptions): boolean {
+  const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
+  return (inspectAt ?? breakAtCause ?? breakAtViolation ?? breakOn) !== undefined;
 }
 
 /** Throws RaftSimError E_USAGE if an option means no event of this run, or the predicate nothing at all. */
 export function stopsOf(recording: Recording, options: InspectOptions): Stops {
-  const { inspectAt, breakAtViolation, breakOn } = options;
+  const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
   const stops = new Map<number, string[]>();
   const add = (number: number, reason: string): void => {
     const reasons = stops.get(number);
@@ -30,7 +33,9 @@ export function stopsOf(recording: Recording, options: InspectOptions): Stops {
     else reasons.push(reason);
   };
   if (inspectAt !== undefined) add(checkNumber(recording, inspectAt), `--inspect-at ${inspectAt}`);
-  if (breakAtViolation === true) add(violationIn(recording), '--break-at-violation');
+  if (breakAtCause === true) add(causeIn(recording), '--break-at-cause');
+  if (breakAtViolation === true)
+    add(violationIn(recording, '--break-at-violation'), '--break-at-violation');
   if (breakOn !== undefined) {
     for (const number of matchesOf(recording, breakOn)) add(number, `--break-on ${breakOn}`);
   }
@@ -43,9 +48,13 @@ function checkNumber(recording: Recording, number: number): number {
   throw usage('--inspect-at', String(number), `an event of this run, 0 to ${last}`);
 }
 
-function violationIn(recording: Recording): number {
+function causeIn(recording: Recording): number {
+  const cause = conflictOf(recording)?.cause ?? Infinity;
+  return cause < recording.length ? cause : violationIn(recording, '--break-at-cause');
+}
+
+function violationIn(recording: Recording, option: string): number {
   const { violation, violationAt } = recording;
-  const option = '--break-at-violation';
   if (violation === null) {
     const hint = 'To stop elsewhere: --inspect-at K, or --break-on PREDICATE.';
     throw usage(option, recording.result.verdict, 'a run that violates a property', hint);

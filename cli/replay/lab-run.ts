@@ -14,6 +14,7 @@ import { wantsInspector } from './inspect-stops.ts';
 import type { TraceWindow } from './replay.ts';
 import { describeComparison } from './replay.ts';
 import { exitCodeOf, printResult } from './result.ts';
+import { conflictOf } from '../../record/cause/conflict.ts';
 
 /** Does the run once more, with a trace if there is a window. Returns the exit code; throws RaftSimError on a divergence. */
 export async function replayLabRun(
@@ -34,7 +35,8 @@ export async function replayLabRun(
   });
   await sameRun(subjectUnderTest(), { test: test.name, seed }, run, again);
   const { schedule, result } = recording;
-  printResult(terminal, `${printable(path)}: ${test.name}, seed ${seed}`, schedule, result);
+  const title = `${printable(path)}: ${test.name}, seed ${seed}`;
+  printResult(terminal, title, schedule, result, conflictOf(recording));
   describeComparison(comparison, { ...file, schedule }).forEach((words, i) => {
     terminal.out(`${label(i === 0 ? 'File' : '')}${words}`);
   });

@@ -20,6 +20,7 @@ import { wantsInspector } from './inspect-stops.ts';
 import { exitCodeOf, printResult, worldOf } from './result.ts';
 import type { WatchedFile } from '../options/target.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { conflictOfRun } from '../../campaign/failures/conflict.ts';
 
 /** So many decisions that could not be carried out are listed; the others are counted. */
 const PASSED_OVER_TOLD = 10;
@@ -43,7 +44,8 @@ export function replaySeed(
   const schedule = { scenario: scenario.name, seed: value, ...scenario.draw(value, peers) };
   const watched = { peer: scenario.peer, schedule, source: `seed ${seed}` };
   const run = replayWatched(terminal, watched, window, { lenient: false, stops });
-  printResult(terminal, `Seed ${seed}: ${worldOf(schedule)}`, schedule, run.result);
+  const conflict = conflictOfRun(scenario.peer, schedule, run.result);
+  printResult(terminal, `Seed ${seed}: ${worldOf(schedule)}`, schedule, run.result, conflict);
   return exitCodeOf(run.result);
 }
 
@@ -61,7 +63,9 @@ export function replayFile(
   const { path, file, scenario, hasOtherRules } = watchedFile;
   const watched = { peer: scenario.peer, schedule: file.schedule, source: path };
   const run = replayWatched(terminal, watched, window, { lenient, stops });
-  printResult(terminal, `${printable(path)}: ${worldOf(file.schedule)}`, file.schedule, run.result);
+  const title = `${printable(path)}: ${worldOf(file.schedule)}`;
+  const conflict = conflictOfRun(scenario.peer, file.schedule, run.result);
+  printResult(terminal, title, file.schedule, run.result, conflict);
   printPassedOver(terminal, file.schedule, run.result);
   const lines = hasOtherRules
     ? ['not compared with what it recorded, as other rules watched then']

@@ -9,6 +9,8 @@ import { printUnwatched } from '../report/unwatched.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { grouped, label, plural } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import type { Conflict } from '../../record/cause/conflict.ts';
+import { printConflict } from '../report/conflict.ts';
 
 /** `scenario chaos, 5 servers, 3 faults on the timeline`. */
 export function worldOf({ scenario, config, faults, decisions, walk }: Schedule): string {
@@ -27,6 +29,7 @@ export function printResult(
   title: string,
   schedule: Schedule,
   result: RunResult,
+  conflict: Conflict | null,
 ): void {
   const out = (text: string): void => terminal.out(text);
   out(terminal.style('bold', title));
@@ -36,6 +39,7 @@ export function printResult(
     out(`${label('Property')}${printable(statement)} [${printable(source)}]`);
     out(`${label('Broken')}${printable(message)}`);
     out(`${label('When')}${place(result.events, result.simulatedUs, kind)}`);
+    printConflict(terminal, conflict);
   }
   if (result.expected !== null) {
     out(`${label('Expected')}${printable(describeExpected(result.expected))}`);

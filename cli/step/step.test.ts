@@ -50,10 +50,25 @@ describe('moving', () => {
     expect(answer(await stepped(['rx m3', 'tx m3'])).at(-1)).toMatch(/^=> +#15 /);
   });
 
+  test('to the cause, below the conflict', async () => {
+    const card = [
+      expect.stringMatching(/^ {2}#\d+ +\| #1491$/),
+      '  n4 voted for n4 in term 13 | n4 voted for n3 in term 13',
+      '  Cause: #1491; the rule noticed in #1493',
+    ];
+    const next = expect.stringMatching(/^=> +#1491 /);
+    expect((await stepped([], { atCause: true })).slice(2)).toEqual([
+      ...card,
+      expect.any(String),
+      next,
+    ]);
+    expect(answer(await stepped(['g end', 'cause']))).toEqual([...card, '   back to 1491', next]);
+  });
+
   test('to the violation, which is told', async () => {
-    const [, told, , , next] = await stepped([], { atViolation: true });
+    const [, told, ...rest] = await stepped([], { atViolation: true });
     expect(told).toMatch(/^VIOLATION of Vote Once in #1493: n4 voted for n3 in term 13/);
-    expect(next).toBe(
+    expect(rest.at(-1)).toBe(
       '   VIOLATION of Vote Once: n4 voted for n3 in term 13 after it had voted for n4.',
     );
     const end = await stepped(['n'], { at: 1_493 });

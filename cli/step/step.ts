@@ -1,5 +1,6 @@
 /** `raft-sim step`: walks over a run at the terminal, or by commands from a pipe. */
 import type { Command } from 'commander';
+import { Option } from 'commander';
 import { writeArtefactTo } from '../../campaign/files/artefact.ts';
 import { saveRun } from '../../campaign/files/save-run.ts';
 import { allExports } from '../../record/exports/index.ts';
@@ -26,9 +27,11 @@ import { exportText, parseFormat } from '../export/format.ts';
 import type { StepInput } from './conversation.ts';
 import { converse } from './conversation.ts';
 import { historyFile } from './history.ts';
+import { conflictOf } from '../../record/cause/conflict.ts';
 
 interface StepFlags extends TargetFlags {
   readonly at?: number;
+  readonly atCause?: true;
   readonly atViolation?: true;
 }
 
@@ -43,12 +46,19 @@ export function addStepCommand(
     .option('--at <K>', 'start at this position', (text) =>
       parseInteger('--at', text, 0, 10_000_000),
     )
+    .addOption(
+      new Option('--at-cause', 'start just before the first step that went wrong').conflicts([
+        'at',
+        'atViolation',
+      ]),
+    )
     .option('--at-violation', 'start just before the event that violates a property')
     .addHelpText('after', STEP_HELP)
     .action(async (target: string, flags: StepFlags) => {
       const { peer, schedule, ...known } = await targetOf(target, flags);
       const width = columnsOf(process.stdout);
-      const options = { at: flags.at, atViolation: flags.atViolation === true, width, ...known };
+      const { at, atCause = false, atViolation = false } = flags;
+      const options = { at, atCause, atViolation, width, ...known };
       const input = process.stdin.isTTY
         ? { screen: process.stdout, history: historyFile(process.env) }
         : { screen: null };
@@ -76,6 +86,8 @@ export interface StepOptions {
   readonly at?: number | undefined;
   /** Whether to begin just before the event that breaks the property. */
   readonly atViolation: boolean;
+  /** Whether to begin just before the cause of that. */
+  readonly atCause?: boolean;
   /** How many characters fit into a line; left out: any number. */
   readonly width?: number | undefined;
   /** What the run came to when it was recorded, if that is known. */
@@ -100,15 +112,18 @@ export async function step(
   return converse(terminal, stepper, input);
 }
 
-function goTo(session: Session, { at, atViolation }: StepOptions): void {
+function goTo(session: Session, { at, atCause = false, atViolation }: StepOptions): void {
   const { length } = session.recording;
   if (at !== undefined) {
     if (at > length) throw usage('--at', String(at), `a position from 0 to ${length}`);
     session.seek(at);
   }
-  if (atViolation && !session.toViolation() && session.recording.violation === null) {
-    throw usage('--at-violation', 'a run that violates no property', 'one that does');
+  if ((atCause || atViolation) && session.recording.violation === null) {
+    const option = atCause ? '--at-cause' : '--at-violation';
+    throw usage(option, 'a run that violates no property', 'one that does');
   }
+  if (atCause) session.seek(conflictOf(session.recording)!.cause);
+  if (atViolation) session.toViolation();
 }
 
 /** Whoever looks for a failure should know that this is not the run in which it was seen. */

@@ -5,6 +5,8 @@ import { parsePredicate, requirePlaces } from '../../record/predicates/predicate
 import type { Direction } from '../session.ts';
 import type { StepperCommand, Stepping } from './command.ts';
 import { messageIn, numberAt, refuse, serverIn } from './command.ts';
+import { conflictOf } from '../../record/cause/conflict.ts';
+import { printConflict } from './printing.ts';
 
 const HOW_MANY = 'a number of events';
 
@@ -93,6 +95,21 @@ export const MOVING: readonly StepperCommand[] = [
       const target = named[args[0] ?? ''] ?? numberAt('goto', args, 0, expected);
       if (target > length) refuse('goto', String(target), expected);
       go(stepping, () => session.seek(target), '');
+    },
+  },
+  {
+    names: ['c', 'cause'],
+    usage: '',
+    help: 'show the conflict, and go to just before the first step that went wrong',
+    run: (stepping) => {
+      const { session } = stepping;
+      const conflict = conflictOf(session.recording);
+      printConflict(stepping);
+      go(
+        stepping,
+        () => conflict !== null && session.seek(conflict.cause),
+        'no property is violated',
+      );
     },
   },
   {

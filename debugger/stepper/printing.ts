@@ -9,6 +9,9 @@ import { originOf } from '../why.ts';
 import type { Stepping } from './command.ts';
 import { fieldIn, fitted, messageIn, refuse } from './command.ts';
 import { eventLine } from './event-line.ts';
+import { COLUMNS } from '../../lib/wrap.ts';
+import { describeCause, printSides } from '../../record/cause/card.ts';
+import { conflictOf } from '../../record/cause/conflict.ts';
 
 /** The number of log entries listed. */
 const LISTED = 30;
@@ -123,4 +126,13 @@ export function printReach<S, M extends PeerMessage>(
   const shown = direction === 'past' ? reach.slice(-REACH) : reach.slice(0, REACH);
   for (const number of shown)
     io.out(fitted(`   ${eventLine(recording, number, io.width)}`, io.width));
+}
+
+/** The two facts that cannot both be, and the step that led to them. */
+export function printConflict<S, M extends PeerMessage>({ session, io }: Stepping<S, M>): void {
+  const conflict = conflictOf(session.recording);
+  if (conflict === null || session.recording.violation?.kind === 'liveness') return;
+  for (const line of printSides(conflict, Math.min(io.width, COLUMNS) - 2)) io.out(`  ${line}`);
+  const cause = describeCause(conflict);
+  if (cause !== null) io.out(`  Cause: ${cause}`);
 }

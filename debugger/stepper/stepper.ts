@@ -11,6 +11,7 @@ import type { StepperIo, Stepping } from './command.ts';
 import { commandNamed, fieldIn, fitted } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
+import { printConflict } from './printing.ts';
 
 /** After a longer move, only this many of the last events are printed. */
 const MOVE_SHOWN = 12;
@@ -67,6 +68,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
         `VIOLATION of ${violation.property} ${violationAt < length ? `in #${violationAt}` : 'at the end'}: ${violation.message}`,
         'red',
       );
+      printConflict(this);
     }
     this.io.out(
       "Position k: events 0 to k-1 have been executed, event k comes next. 'help' lists the commands.",

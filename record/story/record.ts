@@ -98,7 +98,7 @@ export function recordRun<S, M extends PeerMessage>(
   });
   const late = recording.messages.filter(({ sentIn }) => isHealed && sentIn >= events.length);
   const aftermath = exchangesIn(late, (message) => peer.describe(message));
-  return { settled, steps, messages, servers: recording.size, aftermath };
+  return { settled, recording, stepOf, steps, messages, servers: recording.size, aftermath };
 }
 
 function exchangesIn<M extends PeerMessage>(

@@ -3,6 +3,7 @@ import type { Effect, PeerId, PeerView } from '../../contract/peer.ts';
 import type { Decision, MessageName } from '../../sim/schedule/decision.ts';
 import type { Discarded } from '../../sim/world/note.ts';
 import type { Settled } from './settle.ts';
+import type { Recording } from '../recording.ts';
 
 /** A message that was sent. */
 export interface SentMessage extends Omit<Required<MessageName>, 'says'> {
@@ -74,6 +75,9 @@ export interface RunRecord {
   /** What arrived after the faults had stopped, most first. */
   readonly aftermath: readonly Exchange[];
   readonly settled: Settled;
+  readonly recording: Recording;
+  /** The step that an event of the recording belongs to. */
+  readonly stepOf: (event: number) => number;
   readonly steps: readonly RecordedStep[];
   readonly messages: readonly SentMessage[];
   /** Number of servers. */

@@ -53,7 +53,7 @@ export function summaryOf(story: Story): string[] {
     messages.length === 0
       ? []
       : [
-          '(->4) arrives as step 4, (->x) never arrives, (2->) was sent in step 2.',
+          '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
           'On the right: role, term, vote, commit index, and the terms of the log.',
         ];
   return [...lossSummary(story), ...necessitySummary(story), ...pastSummary(story), ...legend];

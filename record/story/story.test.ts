@@ -56,6 +56,9 @@ describe('a story', () => {
       '  §5.2]',
       '  3 decisions, 3 servers, no crashes, no proposals',
       '',
+      '  step 1                    | step 3',
+      '  n1 voted for n1 in term 1 | n1 voted for n2 in term 1',
+      '',
       ' 1 n1  election timer runs out: becomes candidate in    | candidate t1 n1 c0 -',
       '         t1, asks n2,n3 (->x) for their votes in t1',
       '       x RequestVote t1 last 0/0 never reaches n2; had it arrived at once,',
@@ -67,10 +70,9 @@ describe('a story', () => {
       '         for n2 (->x) in t1',
       '',
       'Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
-      'Step 1: n1 made its vote for n1 in term 1 known.',
       '2 other messages never arrive, which changes nothing.',
       'Every step is necessary: without any one of them this does not break (6 runs).',
-      '(->4) arrives as step 4, (->x) never arrives, (2->) was sent in step 2.',
+      '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
       'On the right: role, term, vote, commit index, and the terms of the log.',
     ]);
   });
@@ -215,7 +217,7 @@ describe('a long story', () => {
   });
 
   test('of a vote given twice refers to the step of the first one', () => {
-    const { references, steps, messages, header } = storyOf('canary', 2);
+    const { references, steps, header } = storyOf('canary', 2);
     const { message } = header.violation!;
     const [, node, , term, first] =
       /^n(\d+) voted for n(\d+) in term (\d+) after it had voted for n(\d+)/
@@ -223,9 +225,12 @@ describe('a long story', () => {
         .map(Number);
     expect(references).toHaveLength(1);
     const { step, text } = references[0]!;
-    expect(text).toBe(`n${node} made its vote for n${first} in term ${term} known`);
+    expect(text).toBe(`n${node} voted for n${first} in term ${term}`);
     expect(steps[step - 1]!.node).toBe(node);
-    expect(steps[step - 1]!.sends.map((at) => messages[at]!.says).join()).toContain(` t${term} `);
+    expect(steps[step - 1]!.state).toMatchObject({ term, vote: first });
+    expect(steps.slice(0, step - 1).findLast((each) => each.node === node)!.state.term).toBe(
+      term! - 1,
+    );
   });
 
   test('of a lost entry refers to the step of its first commit', () => {
@@ -233,8 +238,8 @@ describe('a long story', () => {
     const [, index, term] = / without (\d+)\/(\d+) /.exec(header.violation!.message)!.map(Number);
     const { step, text } = references[0]!;
     const { node, state, changes } = steps[step - 1]!;
-    expect(text).toContain(
-      `n${node} committed entry ${index} of term ${term} in term ${state.term}`,
+    expect(text).toMatch(
+      new RegExp(`^n${node} committed ${index}/${term} \\S+ in term ${state.term}$`),
     );
     expect(state.commit!).toBeGreaterThanOrEqual(index!);
     expect(changes.join()).toContain('commits');

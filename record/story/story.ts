@@ -10,6 +10,7 @@ import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Violation } from '../../sim/judge/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import type { Conflict } from '../cause/conflict.ts';
 import { compactLog } from './compact-log.ts';
 import type { Necessity, Verdict } from './necessity.ts';
 import { lostMessages } from './necessity.ts';
@@ -17,7 +18,7 @@ import type { Exchange, RecordedStep, RunRecord, SentMessage } from './recorded.
 import { recordRun } from './record.ts';
 import { settle } from './settle.ts';
 import { pastOfViolation } from './violation-past.ts';
-import { findWitnesses } from './witnesses.ts';
+import { conflictBySteps, findWitnesses } from './witnesses.ts';
 import { stepChanges, stepWords } from './wording.ts';
 
 export interface StoryHeader {
@@ -101,6 +102,8 @@ export interface StoryHealing {
 
 export interface Story {
   readonly header: StoryHeader;
+  /** What cannot both be; its events are numbers of steps. */
+  readonly conflict: Conflict | null;
   readonly steps: readonly StoryStep[];
   /** All that were sent, in that order. */
   readonly messages: readonly StoryMessage[];
@@ -141,6 +144,7 @@ export function tellStory<S, M extends PeerMessage>(
   const arrivals = arrivalsOf(record);
   return {
     header: headerOf(record),
+    conflict: conflictBySteps(record),
     steps: record.steps.map((step, at) => ({
       number: at + 1,
       node: step.node,

@@ -12,7 +12,7 @@ import type { PeerId } from '../../contract/peer.ts';
 export type Facts = Readonly<Record<string, unknown>>;
 
 /**
- * Earlier steps of the run that a finding refers to, for the reader to look up next. record/story/witnesses.ts finds them.
+ * Earlier steps of the run that a finding refers to, for the reader to look up next. record/cause/references.ts finds them.
  */
 export type Reference =
   /** `server` became leader of `term`. */
@@ -39,18 +39,63 @@ export type Reference =
       readonly from?: PeerId;
       readonly to?: PeerId;
     }
+  /** `server` last raised this field of its view to `value`. */
+  | {
+      readonly kind: 'reached';
+      readonly server: PeerId;
+      readonly field: 'term' | 'commitIndex' | 'lastApplied';
+      readonly value: number;
+    }
+  /** `server`, a leader, last set its match index of `follower` to `index`. */
+  | {
+      readonly kind: 'matched';
+      readonly server: PeerId;
+      readonly follower: PeerId;
+      readonly index: number;
+    }
+  /** `server` last wrote the entry at this index; or anything to its log; or a configuration; or its term and vote. */
+  | {
+      readonly kind: 'last-write';
+      readonly server: PeerId;
+      readonly of: number | 'log' | 'configuration' | 'term and vote';
+    }
+  /** `server` last handed `index` to its service. */
+  | { readonly kind: 'handed-over'; readonly server: PeerId; readonly index: number }
+  /** `server` last sent a message of this `type` and term to `to`. */
+  | {
+      readonly kind: 'last-send';
+      readonly server: PeerId;
+      readonly to: PeerId;
+      readonly type: string;
+      readonly term: number;
+    }
+  /** A client first saw the effect of `index`. */
+  | { readonly kind: 'first-shown'; readonly index: number }
+  /** A client first got the answer to `request` (`c3.9`); `operation` tells both in words. */
+  | { readonly kind: 'answered'; readonly request: string; readonly operation: string }
   /**
    * Everything that happened at `server`, because the finding compares what it holds now. The story does not mention it, but
    * it belongs to the violation's causal past.
    */
   | { readonly kind: 'held-by'; readonly server: PeerId };
 
+/** What the offending server did: one side of a conflict. The first reference that is found is the other side. */
+export interface Offence {
+  /** A main clause: `n2 was elected leader of term 1`. Default: the words of the breach. */
+  readonly words?: string;
+  /** The step that did it, if the rule may notice later, as when a vote waits for the disk. Default: the last step. */
+  readonly at?: Reference;
+  /** The log index in dispute. */
+  readonly index?: number;
+}
+
 /** One way in which a property breaks. Methods, so that breaches of different facts go into one table. */
 export interface Breach<F extends Facts = Facts> {
   /** Who broke it, where, with which values: one sentence. */
   words(facts: F): string;
-  /** Default: none. */
+  /** What the offence conflicts with, the most telling first. Default: nothing. */
   refersTo?(facts: F): readonly Reference[];
+  offence?(facts: F): Offence;
   /** Lines of a drawing that says it better than words. Default: none. */
   drawing?(facts: F): readonly string[];
 }

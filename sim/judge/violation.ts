@@ -1,6 +1,6 @@
 /** A violation: the finding that ended a run, the property it breaks, and the sentence for people. */
 import type { OptionalInput, PeerId } from '../../contract/peer.ts';
-import type { Breaches, Facts, Finding, Reference } from './finding.ts';
+import type { Breaches, Facts, Finding, Offence, Reference } from './finding.ts';
 
 /** Something that must hold in every run. */
 export interface Property {
@@ -54,6 +54,7 @@ export interface Violation extends Pick<Property, 'kind' | 'statement' | 'source
   readonly code: string;
   readonly facts: Facts;
   readonly refersTo: readonly Reference[];
+  readonly offence?: Offence;
   /** One sentence for people about how it broke here; no code reads it. */
   readonly message: string;
   /** Lines of a drawing for people, if there is one. */
@@ -76,6 +77,7 @@ export function violationOf(property: Property, peer: PeerId, finding: Finding):
     code,
     facts,
     refersTo: breach.refersTo?.(facts) ?? [],
+    ...(breach.offence === undefined ? {} : { offence: breach.offence(facts) }),
     message: breach.words(facts),
     ...(breach.drawing === undefined ? {} : { drawing: breach.drawing(facts) }),
     peer,

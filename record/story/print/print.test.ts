@@ -119,7 +119,7 @@ describe('a story on paper', () => {
       '  n2->>n1: 3. RequestVote t1 last 0/0',
       '  rect rgb(255, 225, 225)',
       '  Note over n1: n1 voted for n2 in term 1 after it had voted for n1.',
-      '  Note over n1: Step 1#58; n1 made its vote for n1 in term 1 known',
+      '  Note over n1: Step 1#58; n1 voted for n1 in term 1',
       '  end',
       '',
     ]);

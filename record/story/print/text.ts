@@ -4,6 +4,7 @@
  */
 import { printable } from '../../../lib/errors.ts';
 import { COLUMNS, wrap } from '../../../lib/wrap.ts';
+import { describeCause, printSides } from '../../cause/card.ts';
 import { isNecessary } from '../necessity.ts';
 import {
   healingWords,
@@ -52,7 +53,20 @@ function headLines(story: Story, style: StoryStyle): string[] {
     ...wrap(printable(`${statement} [${source}]`), WIDTH - 2).map((line) => `  ${line}`),
     ...wrap(plainCounts(story), WIDTH - 2).map((line) => `  ${line}`),
     '',
+    ...conflictLines(story),
   ];
+}
+
+const stepName = (step: number): string => `step ${step}`;
+
+function conflictLines({ conflict }: Story): string[] {
+  if (conflict === null) return [];
+  const cause = describeCause(conflict, stepName);
+  const lines = [
+    ...printSides(conflict, WIDTH - 2, stepName),
+    ...(cause === null ? [] : wrap(`Cause: ${cause}`, WIDTH - 2)),
+  ];
+  return lines.length === 0 ? [] : [...lines.map((line) => `  ${line}`), ''];
 }
 
 interface Layout {
@@ -147,6 +161,8 @@ function endLines(story: Story, style: StoryStyle): string[] {
     lines.push(...(violation.drawing ?? []).map((line) => `  ${printable(line)}`));
   }
   for (const { step, text } of story.references) {
+    // The story has opened with it.
+    if (step === story.conflict?.earlier?.event) continue;
     lines.push(...wrap(`Step ${step}: ${text}.`, WIDTH).map((line) => style('reference', line)));
   }
   lines.push(...summaryOf(story).flatMap((text) => wrap(text, WIDTH)));

@@ -22,6 +22,8 @@ export const commitProgress = invariant({
     }>({
       words: ({ server, term, index, commitIndex }) =>
         `${peerName(server)}, leader of term ${term}, knows entry ${index} to be on a majority of disks and has committed up to ${commitIndex} only.`,
+      refersTo: ({ server, index }) => [{ kind: 'acknowledgements', to: server, index }],
+      offence: ({ index }) => ({ index }),
     }),
   },
   compares: 'own',

@@ -21,6 +21,8 @@ export const logAsWritten = invariant({
     'other-log': breach<{ server: PeerId; shown: Extent; written: Extent }>({
       words: ({ server, shown, written }) =>
         `${peerName(server)} takes its log to be ${extent(shown)}, and has written ${extent(written)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
+      offence: ({ shown }) => ({ index: shown.lastIndex }),
     }),
   },
   compares: 'own',

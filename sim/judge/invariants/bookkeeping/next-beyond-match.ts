@@ -24,6 +24,10 @@ export const nextBeyondMatch = invariant({
     }>({
       words: ({ server, term, follower, nextIndex, matchIndex }) =>
         `${peerName(server)}, leader of term ${term}, would send index ${nextIndex} next to ${peerName(follower)}, which matches up to ${matchIndex}.`,
+      refersTo: ({ server, follower, matchIndex }) => [
+        { kind: 'matched', server, follower, index: matchIndex },
+      ],
+      offence: ({ matchIndex }) => ({ index: matchIndex }),
     }),
   },
   compares: 'own',

@@ -27,6 +27,10 @@ export const acknowledgedKept = invariant({
       refersTo: ({ server, matchIndex }) => [
         { kind: 'acknowledgements', from: server, index: matchIndex },
       ],
+      offence: ({ server, lastIndex, matchIndex }) => ({
+        words: `${peerName(server)} cut its log back to index ${lastIndex} in the same term`,
+        index: matchIndex,
+      }),
     }),
   },
   compares: 'own',

@@ -30,7 +30,9 @@ export const commitDurability = invariant({
         `${peerName(server)} committed ${entryName(entry)} in term ${term} while ${holders} of ${servers} disks held it.`,
       refersTo: ({ server, entry }) => [
         { kind: 'acknowledgements', to: server, index: entry.index },
+        { kind: 'last-write', server, of: entry.index },
       ],
+      offence: ({ entry }) => ({ index: entry.index }),
     }),
   },
   readsDisk: true,

@@ -17,6 +17,8 @@ export const commitWithinLog = invariant({
     'commit-behind-end': breach<{ server: PeerId; commitIndex: number; lastIndex: number }>({
       words: ({ server, commitIndex, lastIndex }) =>
         `${peerName(server)} has commit index ${commitIndex}, but its log ends at ${lastIndex}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
+      offence: ({ commitIndex }) => ({ index: commitIndex }),
     }),
   },
   compares: 'own',

@@ -20,6 +20,13 @@ export const committedNeverTruncated = invariant({
     'cut-committed': breach<{ server: PeerId; after: number; commitIndex: number }>({
       words: ({ server, after, commitIndex }) =>
         `${peerName(server)} deleted its entries after index ${after}, below its commit index ${commitIndex}.`,
+      refersTo: ({ server, commitIndex }) => [
+        { kind: 'reached', server, field: 'commitIndex', value: commitIndex },
+      ],
+      offence: ({ server, after }) => ({
+        words: `${peerName(server)} deleted its entries after index ${after}`,
+        index: after + 1,
+      }),
     }),
     'snapshot-drops-committed': breach<{
       server: PeerId;
@@ -29,6 +36,10 @@ export const committedNeverTruncated = invariant({
     }>({
       words: ({ server, index, term, commitIndex }) =>
         `${peerName(server)} stored a snapshot up to ${index}/${term}, which drops its entries after it, below its commit index ${commitIndex}.`,
+      refersTo: ({ server, commitIndex }) => [
+        { kind: 'reached', server, field: 'commitIndex', value: commitIndex },
+      ],
+      offence: ({ index }) => ({ index: index + 1 }),
     }),
   },
   compares: 'own',

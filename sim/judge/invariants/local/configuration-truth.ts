@@ -18,6 +18,7 @@ export const configurationTruth = invariant({
     'other-configuration': breach<{ server: PeerId; used: Configuration; newest: Configuration }>({
       words: ({ server, used, newest }) =>
         `${peerName(server)} uses the configuration ${describeConfiguration(used)}, but the newest in its log is ${describeConfiguration(newest)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'configuration' }],
     }),
   },
   compares: 'own',

@@ -8,6 +8,7 @@
 import type { PeerId } from '../../../../contract/peer.ts';
 import { NONE } from '../../../../contract/peer.ts';
 import { peerName } from '../../explain.ts';
+import type { Offence } from '../../finding.ts';
 import { breach } from '../../finding.ts';
 import type { Envelope } from '../../../node/envelope.ts';
 import { invariant } from '../../invariant.ts';
@@ -28,16 +29,22 @@ export const effectOrdering = invariant({
   breaches: {
     'unsaved-term': breach<Sent & { storedTerm: number }>({
       words: ({ storedTerm, ...sent }) => `${sends(sent)}, but its disk is in term ${storedTerm}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
+      offence: sending,
     }),
     'unsaved-vote': breach<Sent & { vote: PeerId; storedVote: PeerId | null }>({
       words: ({ vote, storedVote, ...sent }) => {
         const stored = storedVote === null ? 'no vote' : `a vote for ${peerName(storedVote)}`;
         return `${sends(sent)}, a vote for ${peerName(vote)}, but its disk holds ${stored}.`;
       },
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
+      offence: sending,
     }),
     'unsaved-entries': breach<Sent & { matchIndex: number; storedIndex: number }>({
       words: ({ matchIndex, storedIndex, ...sent }) =>
         `${sends(sent)}, vouching for its log up to ${matchIndex}, but its disk ends at ${storedIndex}.`,
+      refersTo: ({ server, storedIndex }) => [{ kind: 'last-write', server, of: storedIndex }],
+      offence: (facts) => ({ ...sending(facts), index: facts.matchIndex }),
     }),
   },
   compares: 'own',
@@ -68,4 +75,8 @@ function sentIn({ from, to, message, term }: Envelope): Sent {
 
 function sends({ server, to, message, term }: Sent): string {
   return `${peerName(server)} sent ${message} of term ${term} to ${peerName(to)}`;
+}
+
+function sending({ server, to, message, term }: Sent): Offence {
+  return { at: { kind: 'last-send', server, to, type: message, term } };
 }

@@ -32,8 +32,11 @@ export const matchTruth = invariant({
         `${peerName(server)}, leader of term ${term}, set match of ${peerName(follower)} to ${matchIndex}, where it holds ${entryName(wanted)} itself and the disk of ${peerName(follower)} holds ${entryName(stored)}.`,
       refersTo: ({ server, follower, matchIndex }) => [
         { kind: 'acknowledgements', from: follower, to: server, index: matchIndex },
+        { kind: 'last-write', server: follower, of: matchIndex },
+        { kind: 'last-write', server: follower, of: 'log' },
         { kind: 'held-by', server: follower },
       ],
+      offence: ({ matchIndex }) => ({ index: matchIndex }),
     }),
   },
   compares: 'references',

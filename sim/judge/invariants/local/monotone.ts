@@ -17,6 +17,7 @@ export const monotoneTerm = invariant({
     'term-fell': breach<{ server: PeerId; from: number; to: number }>({
       words: ({ server, from, to }) =>
         `${peerName(server)} went back from term ${from} to term ${to}.`,
+      refersTo: ({ server, from }) => [{ kind: 'reached', server, field: 'term', value: from }],
     }),
   },
   compares: 'own',
@@ -35,6 +36,10 @@ export const monotoneCommit = invariant({
     'commit-index-fell': breach<{ server: PeerId; from: number; to: number }>({
       words: ({ server, from, to }) =>
         `${peerName(server)} took its commit index back from ${from} to ${to}.`,
+      refersTo: ({ server, from }) => [
+        { kind: 'reached', server, field: 'commitIndex', value: from },
+      ],
+      offence: ({ from }) => ({ index: from }),
     }),
   },
   compares: 'own',
@@ -56,6 +61,10 @@ export const monotoneApplied = invariant({
     'applied-index-fell': breach<{ server: PeerId; from: number; to: number }>({
       words: ({ server, from, to }) =>
         `${peerName(server)} took its last applied index back from ${from} to ${to}.`,
+      refersTo: ({ server, from }) => [
+        { kind: 'reached', server, field: 'lastApplied', value: from },
+      ],
+      offence: ({ from }) => ({ index: from }),
     }),
   },
   compares: 'own',
@@ -83,6 +92,10 @@ export const monotoneMatch = invariant({
     }>({
       words: ({ server, term, follower, from, to }) =>
         `${peerName(server)}, leader of term ${term}, took match of ${peerName(follower)} back from ${from} to ${to}.`,
+      refersTo: ({ server, follower, from }) => [
+        { kind: 'matched', server, follower, index: from },
+      ],
+      offence: ({ from }) => ({ index: from }),
     }),
   },
   compares: 'own',

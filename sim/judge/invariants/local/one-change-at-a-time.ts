@@ -23,14 +23,23 @@ export const oneChangeAtATime = invariant({
     'change-pending': breach<Change & { pending: number; commitIndex: number }>({
       words: ({ pending, commitIndex, ...change }) =>
         `${changes(change)} while the one at ${pending} was not committed (commit index ${commitIndex}).`,
+      refersTo: ({ server, pending }) => [{ kind: 'last-write', server, of: pending }],
+      offence: ({ index }) => ({ index }),
     }),
     'nothing-committed': breach<Change & { committedTerm: number }>({
       words: ({ committedTerm, ...change }) =>
         `${changes(change)} before it had committed an entry of its own term; its newest committed one is of term ${committedTerm}.`,
+      refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
+      offence: ({ index }) => ({ index }),
     }),
     'several-voters': breach<Change & { before: Configuration; after: Configuration }>({
       words: ({ before, after, ...change }) =>
         `${changes(change)} from ${describeConfiguration(before)} to ${describeConfiguration(after)}, which is more than one voter.`,
+      refersTo: ({ server, term }) => [
+        { kind: 'last-write', server, of: 'configuration' },
+        { kind: 'elected', server, term },
+      ],
+      offence: ({ index }) => ({ index }),
     }),
   },
   compares: 'own',

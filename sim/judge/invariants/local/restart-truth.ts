@@ -34,6 +34,7 @@ export const restartTruth = invariant({
       refersTo: ({ server, revealedTerm }) => [
         { kind: 'first-of-term', server, term: revealedTerm },
       ],
+      offence: ({ server, term }) => ({ words: `${peerName(server)} restarted in term ${term}` }),
     }),
     'forgot-vote': breach<Loaded & { revealedVote: PeerId }>({
       words: ({ revealedVote, ...loaded }) =>
@@ -41,6 +42,7 @@ export const restartTruth = invariant({
       refersTo: ({ server, term, revealedVote }) => [
         { kind: 'first-vote', server, term, vote: revealedVote },
       ],
+      offence: (facts) => ({ words: restarts(facts) }),
     }),
     'forgot-entries': breach<{
       server: PeerId;
@@ -53,14 +55,21 @@ export const restartTruth = invariant({
       refersTo: ({ server, matchIndex }) => [
         { kind: 'acknowledgements', from: server, index: matchIndex },
       ],
+      offence: ({ server, lastIndex, matchIndex }) => ({
+        words: `${peerName(server)} restarted with a log up to ${lastIndex}`,
+        index: matchIndex,
+      }),
     }),
     'disk-holds-other-term-or-vote': breach<Loaded & { storedTerm: number; storedVote: PeerId }>({
       words: ({ storedTerm, storedVote, ...loaded }) =>
         `${restarts(loaded)}, but its disk holds term ${storedTerm}, votedFor ${storedVote}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
     }),
     'disk-holds-other-range': breach<{ server: PeerId; loaded: Range; stored: Range }>({
       words: ({ server, loaded, stored }) =>
         `${peerName(server)} restarted with entries ${rangeName(loaded)}, but its disk holds ${rangeName(stored)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
+      offence: ({ stored }) => ({ index: stored[1] }),
     }),
     'disk-holds-other-entry': breach<{
       server: PeerId;
@@ -69,6 +78,7 @@ export const restartTruth = invariant({
     }>({
       words: ({ server, loaded, stored }) =>
         `${peerName(server)} restarted with ${entryName(loaded)}, but its disk holds ${entryName(stored)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
     }),
   },
   compares: 'own',

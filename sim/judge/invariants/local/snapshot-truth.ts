@@ -23,14 +23,20 @@ export const snapshotTruth = invariant({
     uncommitted: breach<Stored & { committedIndex: number }>({
       words: ({ committedIndex, ...stored }) =>
         `${stores(stored)}, but only ${committedIndex} was the highest index ever committed.`,
+      refersTo: ({ committedIndex }) => [{ kind: 'first-commit', index: committedIndex }],
+      offence: ({ index }) => ({ index }),
     }),
     'other-term': breach<Stored & { committedTerm: number }>({
       words: ({ committedTerm, ...stored }) =>
         `${stores(stored)}, but the entry committed there is of term ${committedTerm}.`,
+      refersTo: ({ index }) => [{ kind: 'first-commit', index }],
+      offence: ({ index }) => ({ index }),
     }),
     'other-state': breach<Stored>({
       words: (stored) =>
         `${stores(stored)} whose state is not the one that replicas reached by applying that index.`,
+      refersTo: ({ index }) => [{ kind: 'first-apply', index }],
+      offence: ({ index }) => ({ index }),
     }),
   },
   onSnapshot: (world, { id: server }, { index, term }, stateDigest) => {

@@ -18,6 +18,10 @@ export const voteOnce = invariant({
       words: ({ server, term, vote, first }) =>
         `${peerName(server)} voted for ${peerName(vote)} in term ${term} after it had voted for ${peerName(first)}.`,
       refersTo: ({ server, term, first }) => [{ kind: 'first-vote', server, term, vote: first }],
+      offence: ({ server, term, vote }) => ({
+        words: `${peerName(server)} voted for ${peerName(vote)} in term ${term}`,
+        at: { kind: 'first-vote', server, term, vote },
+      }),
     }),
   },
   compares: 'own',

@@ -27,10 +27,14 @@ export const applyOrder = invariant({
     'applied-again': breach<Handed>({
       words: ({ server, index, handedIndex }) =>
         `${peerName(server)} gave index ${index} to its service again, after index ${handedIndex}.`,
+      refersTo: ({ server, handedIndex }) => [{ kind: 'handed-over', server, index: handedIndex }],
+      offence: ({ index }) => ({ index }),
     }),
     'left-out': breach<Handed>({
       words: ({ server, index, handedIndex }) =>
         `${peerName(server)} gave index ${index} to its service right after index ${handedIndex}.`,
+      refersTo: ({ server, handedIndex }) => [{ kind: 'handed-over', server, index: handedIndex }],
+      offence: ({ index }) => ({ index }),
     }),
   },
   compares: 'own',
@@ -50,6 +54,10 @@ export const commitBeforeApply = invariant({
     'beyond-commit-index': breach<{ server: PeerId; index: number; commitIndex: number }>({
       words: ({ server, index, commitIndex }) =>
         `${peerName(server)} gave index ${index} to its service, but has commit index ${commitIndex}.`,
+      refersTo: ({ server, commitIndex }) => [
+        { kind: 'reached', server, field: 'commitIndex', value: commitIndex },
+      ],
+      offence: ({ index }) => ({ index }),
     }),
   },
   compares: 'own',

@@ -17,6 +17,9 @@ export const electionSafety = invariant({
       words: ({ server, term, first }) =>
         `${peerName(server)} became leader of term ${term}, which ${peerName(first)} had already been elected to lead.`,
       refersTo: ({ first, term }) => [{ kind: 'elected', server: first, term }],
+      offence: ({ server, term }) => ({
+        words: `${peerName(server)} was elected leader of term ${term}`,
+      }),
     }),
   },
   compares: 'references',

@@ -19,7 +19,14 @@ export const freshReads = invariant({
     stale: breach<{ server: PeerId; request: RequestId; index: number; shown: number }>({
       words: ({ server, request, index, shown }) =>
         `${peerName(server)} answered read ${request} with the state at index ${index}, but clients had seen the effect of index ${shown} before it began.`,
-      refersTo: ({ shown }) => [{ kind: 'first-apply', index: shown }],
+      refersTo: ({ shown }) => [
+        { kind: 'first-shown', index: shown },
+        { kind: 'first-apply', index: shown },
+      ],
+      offence: ({ server, index, request, shown }) => ({
+        words: `${peerName(server)} answered the later read ${request} with the state at index ${index}`,
+        index: shown,
+      }),
     }),
   },
   compares: 'references',

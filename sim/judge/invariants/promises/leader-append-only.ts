@@ -16,6 +16,8 @@ export const leaderAppendOnly = invariant({
     'leader-cut-log': breach<{ server: PeerId; term: number; after: number; lastIndex: number }>({
       words: ({ server, term, after, lastIndex }) =>
         `${peerName(server)}, leader of term ${term}, deleted its entries after index ${after} when it reached ${lastIndex}.`,
+      refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
+      offence: ({ after }) => ({ index: after + 1 }),
     }),
   },
   compares: 'own',

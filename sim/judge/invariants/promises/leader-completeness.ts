@@ -35,6 +35,11 @@ export const leaderCompleteness = invariant({
         { kind: 'elected', server: leader, term },
         { kind: 'held-by', server: leader },
       ],
+      offence: ({ leader, term, committed }) => ({
+        words: `${peerName(leader)} was elected leader of term ${term} without ${entryName(committed)}`,
+        at: { kind: 'elected', server: leader, term },
+        index: committed.index,
+      }),
     }),
   },
   compares: 'references',

@@ -8,15 +8,34 @@ import { describeOperation } from '../../../../linearizability/model/operation.t
 import { breach } from '../../finding.ts';
 import { invariant } from '../../invariant.ts';
 
+/** `link`: how it follows those before it. `isLast`: its answer is the one that left no order. */
+type Told = {
+  readonly request: string;
+  readonly operation: string;
+  readonly link: string;
+  readonly isLast: boolean;
+};
+
 export const linearizability = invariant({
   name: 'Linearizability',
   kind: 'end-to-end',
   statement: 'Clients are answered as if there were one server that does one operation at a time.',
   source: 'dissertation §6.3',
   breaches: {
-    'no-order': breach<{ operations: readonly string[]; lanes: readonly string[] }>({
+    'no-order': breach<{ operations: readonly Told[]; lanes: readonly string[] }>({
       words: ({ operations }) =>
-        `No order of these operations explains their answers: ${operations.join('')}.`,
+        `No order of these operations explains their answers: ${operations.map(({ link, request, operation }) => `${link}${request} ${operation}`).join('')}.`,
+      refersTo: ({ operations }) =>
+        operations
+          .filter(({ isLast }) => !isLast)
+          .toReversed()
+          .map(({ request, operation }) => ({ kind: 'answered', request, operation })),
+      offence({ operations }) {
+        const last = operations.find(({ isLast }) => isLast);
+        return last === undefined
+          ? {}
+          : { words: `${last.request} was answered: ${last.operation}` };
+      },
       drawing: ({ lanes }) => lanes,
     }),
   },
@@ -32,11 +51,17 @@ export const linearizability = invariant({
 });
 
 /** `c1 write "x" 1`, `, then c2 read "x" -> nothing`: which of them ended before the next began. */
-function inWords(service: Service, operations: readonly Operation[]): readonly string[] {
+function inWords(service: Service, operations: readonly Operation[]): readonly Told[] {
+  const last = Math.max(...operations.map((each) => each.ended).filter(Number.isFinite));
   let ended = -1;
   return operations.map((operation, i) => {
     const link = i === 0 ? '' : ended < operation.began ? ', then ' : ', meanwhile ';
     ended = Math.max(ended, operation.ended);
-    return `${link}${operation.process} ${describeOperation(service, operation)}`;
+    return {
+      request: operation.process,
+      operation: describeOperation(service, operation),
+      link,
+      isLast: operation.ended === last,
+    };
   });
 }

@@ -28,6 +28,10 @@ export const logMatching = invariant({
       words: ({ server, entry, prevTerm, earlier, earlierPrevTerm }) =>
         `${peerName(server)} wrote ${entryName(entry)} after ${termName(prevTerm)}, but ${entryName(earlier)} after ${termName(earlierPrevTerm)} was written there before.`,
       refersTo: ({ entry: { index, term } }) => [{ kind: 'first-write', index, term }],
+      offence: ({ server, entry, prevTerm }) => ({
+        words: `${peerName(server)} wrote ${entryName(entry)} after ${termName(prevTerm)}`,
+        index: entry.index,
+      }),
     }),
     'kept-behind-snapshot': breach<{
       server: PeerId;
@@ -37,6 +41,7 @@ export const logMatching = invariant({
       words: ({ server, snapshot: { index, term }, entry }) =>
         `${peerName(server)} stored a snapshot up to ${index}/${term} and kept ${entryName(entry)}, which was written after another entry.`,
       refersTo: ({ entry: { index, term } }) => [{ kind: 'first-write', index, term }],
+      offence: ({ entry }) => ({ index: entry.index }),
     }),
   },
   compares: 'references',

@@ -17,6 +17,10 @@ export const replicaAgreement = invariant({
       words: ({ server, index, state, agreed }) =>
         `${peerName(server)} applied index ${index} and reached state ${hex(state)}, where the first replica reached ${hex(agreed)}.`,
       refersTo: ({ index }) => [{ kind: 'first-apply', index }],
+      offence: ({ server, index }) => ({
+        words: `${peerName(server)} applied entry ${index} and reached another state`,
+        index,
+      }),
     }),
   },
   compares: 'references',

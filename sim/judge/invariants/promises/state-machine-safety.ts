@@ -33,15 +33,24 @@ export const stateMachineSafety = invariant({
     'committed-another': breach<Differing>({
       words: (facts) => differ('committed', facts),
       refersTo: firstCommit,
+      offence: ({ server, entry }) => ({
+        words: `${peerName(server)} committed ${entryName(entry)}`,
+        index: entry.index,
+      }),
     }),
     'applied-another': breach<Differing>({
       words: (facts) => differ('applied', facts),
       refersTo: firstCommit,
+      offence: ({ server, entry }) => ({
+        words: `${peerName(server)} applied ${entryName(entry)}`,
+        index: entry.index,
+      }),
     }),
     'applied-uncommitted': breach<{ server: PeerId; entry: EntryFact }>({
       words: ({ server, entry }) =>
         `${peerName(server)} applied ${entryName(entry)}, which nobody has committed.`,
       refersTo: firstCommit,
+      offence: ({ entry }) => ({ index: entry.index }),
     }),
   },
   compares: 'references',

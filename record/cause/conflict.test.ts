@@ -1,0 +1,88 @@
+import { describe, expect, test } from '@jest/globals';
+import { raft } from '../../raft/index.ts';
+import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
+import { allInvariants } from '../../sim/judge/invariants/index.ts';
+import { MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
+import { recordingOf, scheduleOf } from '../../test/recordings.ts';
+import { sized } from '../../test/tier.ts';
+import { Recording } from '../recording.ts';
+import { describeCause, printSides } from './card.ts';
+import { conflictOf } from './conflict.ts';
+import { misstepIn } from './missteps.ts';
+
+/** The mistake of these breaks no rule that views and messages show. Their cause is the later fact. */
+const HIDDEN = [
+  'entries-in-place-of-snapshot',
+  'learners-counted',
+  'snapshot-without-configuration',
+  'lease-from-answer',
+  'lease-during-transfer',
+  'promise-forgotten',
+  'lease-without-margin',
+  'repeated-request',
+  'sessions-not-captured',
+];
+
+describe('the catalogue', () => {
+  test.each(Object.entries(MARKS))(
+    '%s: the marked pair, and the cause',
+    (name, [first, second, mistake]) => {
+      const { earlier, later, cause } = conflictOf(recordingOfBug(name))!;
+      expect([earlier?.event ?? null, later.event]).toEqual([first, second]);
+      expect(cause).toBe(HIDDEN.includes(name) ? second : mistake);
+    },
+  );
+
+  test.each(PLANTED_BUGS.filter(({ name }) => !(name in MARKS)))(
+    '$name: the faults stop, and the run ends stuck',
+    ({ name }) => {
+      const recording = recordingOfBug(name);
+      const { earlier, later, cause } = conflictOf(recording)!;
+      expect(recording.events[cause]!.name).toBe('heal');
+      expect([earlier?.event, later.event]).toEqual([cause, recording.length]);
+    },
+  );
+});
+
+test('every breach of every invariant says what it conflicts with', () => {
+  const silent = allInvariants
+    .flatMap(({ breaches }) => Object.entries(breaches))
+    .filter(([, { refersTo }]) => refersTo === undefined);
+  expect(silent.map(([code]) => code)).toEqual([]);
+});
+
+test('a vote that waits for the disk is placed where it was given, not where it left', () => {
+  const conflict = conflictOf(recordingOf(['canary', 2, 5]))!;
+  expect(printSides(conflict, 80)).toMatchInlineSnapshot(`
+[
+  "#167                      | #184",
+  "n4 voted for n4 in term 3 | n4 voted for n1 in term 3",
+]
+`);
+  expect(describeCause(conflict)).toBe('#184; the rule noticed in #186');
+});
+
+test('the disputed index is the one that the leader lacks', () => {
+  expect(conflictOf(recordingOfBug('truncates-always'))!.index).toBe(2);
+});
+
+test('a peer that throws as it starts conflicts with nothing', () => {
+  const init = (): never => {
+    throw new Error('no');
+  };
+  const conflict = conflictOf(new Recording({ ...raft, init }, scheduleOf(['calm', 1, 3])));
+  expect(conflict).toMatchObject({ earlier: null, misstep: null, cause: 0 });
+});
+
+test.each(['portfolio', 'modern'])(
+  'no step of a correct Raft is taken for a misstep: %s',
+  (scenario) => {
+    for (let seed = 1; seed <= sized({ check: 10, ci: 30, nightly: 500 }); seed++) {
+      const recording = recordingOf([scenario, seed, 3 + (seed % 3)]);
+      expect(conflictOf(recording)).toBeNull();
+      expect(recording.events.flatMap(({ number }) => misstepIn(recording, number) ?? [])).toEqual(
+        [],
+      );
+    }
+  },
+);

@@ -1,0 +1,107 @@
+/**
+ * Departures from figure 2 of the Raft paper that no invariant judges, because a variant of Raft may get away with them. They
+ * never fail a run. But once a promise has broken, the first one in its causal past is the best place to start looking.
+ */
+import type { PeerView } from '../../contract/peer.ts';
+import { NONE } from '../../contract/peer.ts';
+import { electorateOf, isQuorum } from '../../sim/judge/quorum.ts';
+import { describeConfiguration } from '../../sim/node/clients.ts';
+import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
+import type { RunEvent } from '../recorder/run-event.ts';
+import type { Recording } from '../recording.ts';
+import type { Side } from './references.ts';
+import { decidedIn } from './references.ts';
+
+/** A step that broke a rule of Raft. */
+export interface Misstep extends Side {
+  /** The rule, or where it is written: `Vote Once`, `Raft §5.4.1`. */
+  readonly rule: string;
+}
+
+/** A step of a server that is up before and after it. */
+interface Look {
+  readonly recording: Recording;
+  readonly event: RunEvent;
+  readonly before: PeerView;
+  readonly after: PeerView;
+}
+
+/** Each says what the server did wrong, without its name; false: nothing. */
+const AUDITS: readonly (readonly [rule: string, audit: (look: Look) => string | false])[] = [
+  ['Raft §5.1', obeysOlderTerm],
+  ['Raft §5.2', forgetsVote],
+  ['Raft §5.2', leadsWithoutMajority],
+  ['Raft §5.3', appendsWithoutLeading],
+  ['Raft §5.4.1', votesForOlderLog],
+  ['Raft §5.4.2', commitsByCounting],
+];
+
+/** How event `number` departs from Raft; null if it does not, as far as views and messages show. */
+export function misstepIn(recording: Recording, number: number): Misstep | null {
+  const event = recording.events[number]!;
+  const { node } = event;
+  if (node === NONE) return null;
+  const before = recording.viewAt(node, number);
+  const after = recording.viewAt(node, number + 1);
+  if (before === null || after === null) return null;
+  for (const [rule, audit] of AUDITS) {
+    const words = audit({ recording, event, before, after });
+    if (words !== false) return { event: number, node, rule, text: `n${node} ${words}` };
+  }
+  return null;
+}
+
+function obeysOlderTerm({ event: { arrived, effects }, before, after }: Look): string | false {
+  if (arrived === null || arrived.term === 0 || arrived.term >= before.term) return false;
+  const writes = after.role !== 'leader' && effects.some(({ type }) => type === 'appendEntries');
+  return writes && `changed its log in term ${before.term} for a message of term ${arrived.term}`;
+}
+
+function forgetsVote({ event, before: { term, votedFor }, after }: Look): string | false {
+  // A vote that the disk refuses was never given.
+  if (event.name === 'refused' || after.term !== term || after.votedFor !== NONE) return false;
+  return votedFor !== NONE && `forgot its vote for n${votedFor} within term ${term}`;
+}
+
+function leadsWithoutMajority({ recording, event, before, after }: Look): string | false {
+  if (before.role === 'leader' || after.role !== 'leader') return false;
+  const { node, number } = event;
+  const claimed = recording.messages.filter(({ vote }) => vote !== NONE);
+  // Nobody can count the votes of a peer whose messages claim none.
+  if (claimed.length === 0) return false;
+  const received = claimed.filter(
+    ({ vote, term, arrivals }) =>
+      vote === node && term === after.term && arrivals.some((at) => at <= number),
+  );
+  const voters = new Set([node, ...received.map(({ from }) => from)]);
+  const configuration = before.configuration ?? bootstrapOf(recording.schedule.config);
+  if (isQuorum(configuration, (id) => voters.has(id))) return false;
+  const names = [...voters].map((id) => `n${id}`).join(', ');
+  return `took the lead in term ${after.term} with the votes of ${names} only, which is no majority of ${describeConfiguration(configuration)}`;
+}
+
+function appendsWithoutLeading({ event, before, after }: Look): string | false {
+  if (event.name !== 'propose' || before.role === 'leader' || after.role === 'leader') return false;
+  return after.log.lastIndex > before.log.lastIndex && `appended a command as a ${before.role}`;
+}
+
+function votesForOlderLog({ recording, event: { arrived }, before, after }: Look): string | false {
+  if (arrived === null || after.votedFor !== arrived.from || after.leader === arrived.from)
+    return false;
+  if (before.votedFor === after.votedFor && before.term === after.term) return false;
+  const own = before.log;
+  const { log } = recording.touchAt(arrived.from, decidedIn(recording, arrived) + 1).view;
+  if ((log.lastTerm - own.lastTerm || log.lastIndex - own.lastIndex) >= 0) return false;
+  return `voted for n${arrived.from}, whose log ends at ${log.lastIndex}/${log.lastTerm}, although its own ends at ${own.lastIndex}/${own.lastTerm}`;
+}
+
+function commitsByCounting({ recording, before, after }: Look): string | false {
+  const { role, term, commitIndex, log, progress } = after;
+  if (role !== 'leader' || commitIndex <= before.commitIndex) return false;
+  const entryTerm = log.entryAt(commitIndex)?.term ?? term;
+  if (entryTerm === term) return false;
+  // The paper allows it for an entry that every server holds.
+  const voters = electorateOf(after.configuration ?? bootstrapOf(recording.schedule.config));
+  if (voters.every((id) => (progress?.[id]?.matchIndex ?? 0) >= commitIndex)) return false;
+  return `committed entry ${commitIndex} of term ${entryTerm} as leader of term ${term}, before any entry of its own term`;
+}
