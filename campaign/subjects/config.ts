@@ -12,6 +12,8 @@ import { registerStrategy } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { registerInvariant } from '../../sim/judge/invariants/index.ts';
 import type { Invariant } from '../../sim/judge/invariant.ts';
+import { optionsOf } from '../../sim/guard/peer-options.ts';
+import { withMembers } from '../../lib/with-members.ts';
 
 /** A class whose objects are servers in the style of the lab. */
 export type LabClass = (new (...args: Parameters<MakeRaft>) => LabRaft) &
@@ -100,3 +102,15 @@ export function registerAll({ invariants = [], strategies = [], scenarios = [] }
   strategies.forEach(registerStrategy);
   scenarios.forEach(registerScenario);
 }
+
+/** The peer with other defaults. Throws RaftSimError E_SCHEMA if it has no such option, or one of another type. */
+export function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
+  if (Object.keys(values).length === 0) return peer;
+  const { name, options = {} } = peer;
+  optionsOf({ name, options }, values);
+  const changed = Object.entries(options).map(([option, spec]) => {
+    return [option, { ...spec, default: values[option] ?? spec.default }] as const;
+  });
+  return withMembers(peer, { options: Object.fromEntries(changed) });
+}
+

@@ -141,7 +141,7 @@ function isOutside(path: string, file: string): boolean {
 }
 
 /** The file of this very library behind `raft-sim/testing` and its like; null: there is none. */
-function entryOf(name: string): string | null {
+export function entryOf(name: string): string | null {
   const root = RUNS_SOURCES ? LIBRARY : dirname(LIBRARY);
   const text = readFileSync(join(root, 'package.json'), 'utf8');
   const { exports } = JSON.parse(text) as { readonly exports: Readonly<Record<string, unknown>> };

@@ -1,15 +1,13 @@
 /** What this thread tests: our own Raft, or what the user has named. The main thread tells its workers. */
-import type { OptionValues, Peer } from '../../contract/index.ts';
+import type { Peer } from '../../contract/index.ts';
 import { peerUnderTest, testPeer } from '../../scenarios/subject.ts';
-import { optionsOf } from '../../sim/guard/peer-options.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { Config } from './config.ts';
-import { checkConfig, registerAll } from './config.ts';
+import { checkConfig, registerAll, withDefaults } from './config.ts';
 import type { LabSubject } from './lab-subject.ts';
 import { pureSubject } from './lab-subject.ts';
 import type { Export } from './load-peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { withMembers } from '../../lib/with-members.ts';
 import { loadModule, loadPeer, subjectOf } from './load-peer.ts';
 import type { UserModule } from './translate.ts';
 
@@ -89,17 +87,6 @@ async function loadConfig(module: UserModule): Promise<Config> {
   const loaded = checkConfig((await loadModule(module))['default'], module.path);
   registerAll(loaded);
   return loaded;
-}
-
-/** Throws RaftSimError E_SCHEMA if the peer has no such option, or one of another type. */
-function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
-  if (Object.keys(values).length === 0) return peer;
-  const { name, options = {} } = peer;
-  optionsOf({ name, options }, values);
-  const changed = Object.entries(options).map(([option, spec]) => {
-    return [option, { ...spec, default: values[option] ?? spec.default }] as const;
-  });
-  return withMembers(peer, { options: Object.fromEntries(changed) });
 }
 
 /** The peer as the command line names it, `peer.ts#mine`; null: it does not. */
