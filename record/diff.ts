@@ -84,12 +84,24 @@ class Search implements Diff {
     if (++this.visits > mostVisits) this.isCut = true;
     else if (isLog(before) && isLog(after)) this.compareLogs(before, after, path);
     else if (isBranch(before) && isBranch(after) && level < depth) {
-      const old = new Map(childrenOf(before));
-      const fresh = new Map(childrenOf(after));
-      for (const key of new Set([...old.keys(), ...fresh.keys()])) {
-        this.compare(old.get(key), fresh.get(key), join(path, key), level + 1);
-      }
+      this.compareParts(before, after, path, level + 1);
     } else this.leaf(before, after, path);
+  }
+
+  private compareParts(before: object, after: object, path: string, level: number): void {
+    const [was, is] = [childrenOf(before), childrenOf(after)];
+    // Two states of a peer mostly have the same fields, few of which differ.
+    if (was.length === is.length && was.every((part, i) => part[0] === is[i]![0])) {
+      was.forEach((part, i) => {
+        if (!Object.is(part[1], is[i]![1]))
+          this.compare(part[1], is[i]![1], join(path, part[0]), level);
+      });
+      return;
+    }
+    const [old, fresh] = [new Map(was), new Map(is)];
+    for (const key of new Set([...old.keys(), ...fresh.keys()])) {
+      this.compare(old.get(key), fresh.get(key), join(path, key), level);
+    }
   }
 
   private compareLogs(before: LogView, after: LogView, path: string): void {

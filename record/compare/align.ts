@@ -29,12 +29,16 @@ export interface Alignment {
 }
 
 /**
- * Matches the events of two runs, in linear time.
+ * Matches the events of two runs, in linear time. `areAlike` says whether two matched events have the same outcome.
  *
  * @example
  * const { rows, first } = align(session.lines[0].recording, session.recording);
  */
-export function align(a: Recording, b: Recording): Alignment {
+export function align(
+  a: Recording,
+  b: Recording,
+  areAlike = (x: number, y: number): boolean => differencesOf(a, x, b, y, 1).length === 0,
+): Alignment {
   const numbering = new Map<string, number>();
   const [left, right] = [namesIn(a, numbering), namesIn(b, numbering)];
   const onlyRight = [...right].filter(([name]) => !left.has(name)).map(([, { event }]) => event);
@@ -55,8 +59,7 @@ export function align(a: Recording, b: Recording): Alignment {
     }
     catchUp(other.event);
     matched++;
-    const same =
-      own.follows === other.follows && differencesOf(a, own.event, b, other.event, 1).length === 0;
+    const same = own.follows === other.follows && areAlike(own.event, other.event);
     rows.push({ a: own.event, b: other.event, same });
   }
   catchUp(Infinity);
