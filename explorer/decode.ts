@@ -13,21 +13,11 @@ import { PAYLOAD_VERSION } from './run-header.ts';
 import { EntryTable } from './servers/log-reader.ts';
 import { ServerReader } from './servers/reader.ts';
 import { Unpacker } from './columns/unpack.ts';
+import { unzipped } from './columns/unzip.ts';
 
 /** Reads the text of the page's element `#run`. Throws Error if it is damaged or of another version. */
 export async function decodeRun(base64: string): Promise<RunData> {
-  const stream = new Blob([bytesOf(base64.trim())])
-    .stream()
-    .pipeThrough(new DecompressionStream('gzip'));
-  return unpackRun(new Uint8Array(await new Response(stream).arrayBuffer()));
-}
-
-/** Plain loops: this is millions of characters. */
-function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
-  const binary = atob(base64);
-  const bytes = new Uint8Array(binary.length);
-  for (let i = 0; i < binary.length; i++) bytes[i] = binary.charCodeAt(i);
-  return bytes;
+  return unpackRun(await unzipped(base64));
 }
 
 /** Reads what `packRun` has written. Throws Error if it is damaged or of another version. */
@@ -48,12 +38,14 @@ class PackedRun implements RunData {
   readonly scenario: string;
   readonly seed: string;
   readonly peer: string;
-  readonly engine: string;
   readonly servers: number;
   readonly length: number;
   readonly hash: string;
   readonly verdict: RunData['verdict'];
   readonly violation: RunData['violation'];
+  readonly conflict: RunData['conflict'];
+  readonly opensAt: RunData['opensAt'];
+  readonly timedFrom: number;
   readonly invariants: RunData['invariants'];
   readonly unwatched: RunData['unwatched'];
   readonly story: RunData['story'];
@@ -73,12 +65,14 @@ class PackedRun implements RunData {
     this.scenario = header.scenario;
     this.seed = header.seed;
     this.peer = header.peer;
-    this.engine = header.engine;
     this.servers = header.servers;
     this.length = header.length;
     this.hash = header.hash;
     this.verdict = header.verdict;
     this.violation = header.violation;
+    this.conflict = header.conflict;
+    this.opensAt = header.opensAt;
+    this.timedFrom = header.timedFrom;
     this.invariants = header.invariants;
     this.unwatched = header.unwatched;
     this.story = header.story;
@@ -117,6 +111,7 @@ class PackedRun implements RunData {
     return {
       number,
       timeUs: events.times[number]!,
+      isTimed: number >= this.timedFrom,
       name,
       node,
       from,

@@ -49,8 +49,8 @@ describe("the explorer's page", () => {
   });
 
   test('has three elements with code or data, whatever the texts of the run are', () => {
-    expect(html.match(/<script/g)).toHaveLength(2);
-    expect(html.match(/<\/script/g)).toHaveLength(2);
+    expect(html.match(/<script/g)).toHaveLength(3);
+    expect(html.match(/<\/script/g)).toHaveLength(3);
     expect(html).not.toContain('alert(1)');
     expect(between(html, ' id="run">', '</script>')).toMatch(/^[A-Za-z0-9+/]+=*$/);
   });
@@ -66,17 +66,31 @@ describe("the explorer's page", () => {
     expect(await write()).toBe(await write());
   });
 
+  test.each([false, true])('with code it allows a worker; WebAssembly: %s', (hasWasm) => {
+    const app = { script: '1', style: '' };
+    const page = explorerPage({
+      title: '',
+      payload: '',
+      app,
+      engine: { script: HOSTILE, hasWasm },
+    });
+    expect(page).toContain(
+      `script-src ${sha256('1')}${hasWasm ? " 'wasm-unsafe-eval'" : ''}; worker-src blob:; style-src`,
+    );
+    expect(between(page, ' id="engine">', '</script>')).toMatch(/^[A-Za-z0-9+/]+=*$/);
+  });
+
   test('shows its title as text', () => {
     const app = { script: '1', style: '' };
-    const page = explorerPage({ title: HOSTILE, payload: 'AAAA', app });
-    expect(page.match(/<\/?script/g)).toHaveLength(4);
+    const page = explorerPage({ title: HOSTILE, payload: 'AAAA', app, engine: { why: HOSTILE } });
+    expect(page.match(/<\/?script/g)).toHaveLength(6);
     expect(page).toContain('<title>&lt;/script&gt;&lt;script&gt;alert(1)');
   });
 
   test.each(['</script>', '</SCRIPT ', '<!-- x', 'a\rb', 'a\0b'])(
     'refuses a program that is not what it seems in a page: %j',
     (script) => {
-      const page = { title: '', payload: '', app: { script, style: '' } };
+      const page = { title: '', payload: '', app: { script, style: '' }, engine: { why: '' } };
       expect(() => explorerPage(page)).toThrow("in the script of the explorer's page");
     },
   );

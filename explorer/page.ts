@@ -4,21 +4,27 @@
  */
 import type { App } from './bundle.ts';
 import { digest, escapeHtml } from './html.ts';
+import type { EngineScript } from './code/engine-script.ts';
+import { zipped } from './columns/zip.ts';
 
 export interface ExplorerPage {
   readonly title: string;
-  /** What `encodeRun` made of the run. */
+  /** What `packRun` made of the run, zipped. */
   readonly payload: string;
   readonly app: App;
+  readonly engine: EngineScript;
 }
 
 /** The text of the file. Throws Error if the program cannot stand in a page. */
-export function explorerPage({ title, payload, app }: ExplorerPage): string {
+export function explorerPage({ title, payload, app, engine }: ExplorerPage): string {
   const script = inline(app.script, 'script');
   const style = inline(app.style, 'style');
+  const isLive = 'script' in engine;
   const policy = [
     `default-src 'none'`,
-    `script-src '${digest(script)}'`,
+    `script-src '${digest(script)}'${isLive && engine.hasWasm ? ` 'wasm-unsafe-eval'` : ''}`,
+    // Only the page's own script can make a blob, and its worker inherits this policy.
+    ...(isLive ? ['worker-src blob:'] : []),
     `style-src '${digest(style)}'`,
     `base-uri 'none'`,
     `form-action 'none'`,
@@ -37,6 +43,7 @@ export function explorerPage({ title, payload, app }: ExplorerPage): string {
 <noscript>This page shows a run of raft-sim, ${escapeHtml(title)}. It needs JavaScript, and nothing from the network.</noscript>
 <div id="app"></div>
 <script type="application/octet-stream" id="run">${payload}</script>
+<script type="application/octet-stream" id="engine"${isLive ? `>${zipped(engine.script)}` : ` data-why="${escapeHtml(engine.why)}">`}</script>
 <script type="module">${script}</script>
 </body>
 </html>

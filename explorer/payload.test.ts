@@ -10,11 +10,14 @@ import type { Recording } from '../record/recording.ts';
 import { changesIn } from '../record/server.ts';
 import { describeEntry } from '../sim/node/clients.ts';
 import { decodeRun, unpackRun } from './decode.ts';
-import { encodeRun, packRun } from './payload.ts';
+import { packRun } from './payload.ts';
+import { zipped } from './columns/zip.ts';
 import type { ChangeData, LogData, RunData, ServerData } from './data/run-data.ts';
 import { HOSTILE, hostilePeer, recordingOf } from './testing.ts';
 import { terse } from '../test/peers/terse.ts';
 import { leading, sized } from '../test/tier.ts';
+
+const encodeRun = (...args: Parameters<typeof packRun>): string => zipped(packRun(...args));
 
 const NOTHING = { story: [], commands: [] };
 
@@ -126,6 +129,7 @@ describe.each(leading(RUNS, 3))('%s, seed %d', (name, seed, maxEvents, peers) =>
 
   test('has every event', () => {
     let endSent = recording.messages.filter(({ sentIn }) => sentIn < 0).length;
+    const heal = recording.events.findIndex((event) => event.name === 'heal');
     const expected = recording.events.map((event) => {
       const { number, timeUs, name: kind, node, from, message, touches } = event;
       const firstSent = endSent;
@@ -134,6 +138,7 @@ describe.each(leading(RUNS, 3))('%s, seed %d', (name, seed, maxEvents, peers) =>
         ...wordsOf(recording, number),
         number,
         timeUs,
+        isTimed: recording.schedule.walk === undefined || (heal >= 0 && number > heal),
         name: kind,
         node,
         from,
@@ -248,7 +253,10 @@ describe.each(leading(RUNS, 3))('%s, seed %d', (name, seed, maxEvents, peers) =>
 describe('payload', () => {
   test('comes back through gzip and base64, with what is told beside it', async () => {
     const recording = recordingOf('canary', 2);
-    const telling = { story: [HOSTILE], commands: [{ label: 'Step', text: `step ${HOSTILE}` }] };
+    const telling = {
+      story: [{ event: 0, step: '1', node: 1, text: HOSTILE, state: '' }],
+      commands: [{ label: 'Step', text: `step ${HOSTILE}` }],
+    };
     const base64 = encodeRun(recording, telling);
     expect(base64).toMatch(/^[A-Za-z0-9+/]+=*$/);
     const run = await decodeRun(`\n${base64}\n`);
@@ -296,10 +304,10 @@ describe('payload', () => {
   test('of another version or damaged is refused', () => {
     const bytes = packRun(recordingOf('canary', 2), NOTHING);
     const text = new TextDecoder('latin1').decode(bytes);
-    const other = Uint8Array.from(text.replace('"version":2', '"version":3'), (c) =>
+    const other = Uint8Array.from(text.replace('"version":3', '"version":2'), (c) =>
       c.charCodeAt(0),
     );
-    expect(() => unpackRun(other)).toThrow('found a run in format 3, expected format 2');
+    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 3');
     const longer = new Uint8Array(bytes.length + 1);
     longer.set(bytes);
     expect(() => unpackRun(longer)).toThrow('damaged');

@@ -1,9 +1,8 @@
 /**
- * A recorded run as bytes for the explorer's page: columns (see pack.ts), gzip, base64. decode.ts turns them back into
- * what the page reads. The same run gives the same text with the same version of Node, whose zlib it is.
+ * A recorded run as bytes for the explorer's page: columns (see pack.ts), which decode.ts turns back into what the page
+ * reads. Nothing of Node: the page packs its own branches in the same way.
  */
-import { gzipSync } from 'node:zlib';
-import { packageVersion } from '../campaign/files/version.ts';
+import { conflictOf } from '../record/cause/conflict.ts';
 import { joinEvents } from '../record/lines/joined.ts';
 import { cameOf, reasonOf, subjectOf } from '../record/words/events.ts';
 import type { Change } from '../record/changes.ts';
@@ -17,7 +16,6 @@ import type { Recording } from '../record/recording.ts';
 import type { PeerMessage } from '../contract/peer.ts';
 import { formatSeed } from '../sim/chance/choose.ts';
 import { allInvariants } from '../sim/judge/invariants/index.ts';
-import { ENGINE_SEMANTICS } from '../sim/schedule/file/schedule-file.ts';
 import { EntryPool } from './servers/log-track.ts';
 import { Packer } from './columns/pack.ts';
 import type { RunHeader } from './run-header.ts';
@@ -33,24 +31,10 @@ import { trackServers } from './servers/tracks.ts';
 import { jsonOf, shorten } from './data/shorten.ts';
 
 /** What is told of the run beside what happened in it. */
-export type Telling = Pick<RunData, 'story' | 'commands'>;
+export type Telling = Pick<RunData, 'story' | 'commands'> & Partial<Pick<RunData, 'opensAt'>>;
 
 const SAYS_LENGTH = 1_000;
 const BODY_LENGTH = 4_000;
-/** Higher ones take several times as long for a hundredth less. */
-const GZIP_LEVEL = 6;
-/** Where gzip says which system wrote it; 255: unknown. */
-const GZIP_SYSTEM = 9;
-
-/** The payload of the page, in base64. */
-export function encodeRun<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  telling: Telling,
-): string {
-  const zipped = gzipSync(packRun(recording, telling), { level: GZIP_LEVEL });
-  zipped[GZIP_SYSTEM] = 255;
-  return zipped.toString('base64');
-}
 
 /** The payload before gzip. */
 export function packRun<S, M extends PeerMessage>(
@@ -70,7 +54,7 @@ export function packRun<S, M extends PeerMessage>(
 
 function headerOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { story, commands }: Telling,
+  { story, commands, opensAt = 'cause' }: Telling,
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
@@ -78,18 +62,27 @@ function headerOf<S, M extends PeerMessage>(
     scenario: schedule.scenario,
     seed: formatSeed(schedule.seed),
     peer: peer.name,
-    engine: `raft-sim ${packageVersion()}, semantics ${ENGINE_SEMANTICS}`,
     servers: size,
     length,
     hash: result.hash,
     verdict: result.verdict,
     violation: violationOf(recording),
+    conflict: conflictOf(recording),
+    opensAt,
+    timedFrom: timedFrom(recording),
     invariants: invariantsOf(recording),
     unwatched: result.unwatched,
     story,
     commands,
     stretches: stretchesOf(recording),
   };
+}
+
+/** The first event that a clock chose: decisions and walks have none before their heal phase. */
+export function timedFrom<S, M extends PeerMessage>({ schedule, events }: Recording<S, M>): number {
+  if (schedule.decisions === undefined && schedule.walk === undefined) return 0;
+  const heal = events.findIndex(({ name }) => name === 'heal');
+  return heal < 0 ? events.length : heal + 1;
 }
 
 function violationOf<S, M extends PeerMessage>({

@@ -5,9 +5,12 @@ import { formatSeed } from '../sim/chance/choose.ts';
 import type { Story } from '../record/story/story.ts';
 import { loadApp } from './bundle.ts';
 import { explorerPage } from './page.ts';
-import { encodeRun } from './payload.ts';
+import { packRun } from './payload.ts';
 import type { RunData } from './data/run-data.ts';
 import { storyOf } from './run-story.ts';
+import type { PageCode } from './code/engine-script.ts';
+import { engineScript } from './code/engine-script.ts';
+import { zipped } from './columns/zip.ts';
 
 /** Longer runs would take more memory than there is: some 5 kB an event while the page is made. */
 export const MOST_EVENTS = 1_000_000;
@@ -17,15 +20,22 @@ export interface PageOptions {
   readonly commands?: RunData['commands'];
   /** The story of the same schedule, if it has been told already. */
   readonly story?: Story | undefined;
+  /** Where the page of a failing run opens. Default: at the cause. */
+  readonly opensAt?: RunData['opensAt'];
+  /** The code to put into the page, so that it can run branches; `{}` for a built-in scenario. Default: none. */
+  readonly code?: PageCode | undefined;
 }
 
 /** The text of the file. The same run gives the same text with the same version of Node. */
 export async function runPage<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { commands = [], story }: PageOptions = {},
+  { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
 ): Promise<string> {
-  const payload = encodeRun(recording, { story: storyOf(recording, story), commands });
-  return explorerPage({ title: titleOf(recording), payload, app: await loadApp() });
+  const payload = zipped(
+    packRun(recording, { story: storyOf(recording, story), commands, opensAt }),
+  );
+  const [app, engine] = await Promise.all([loadApp(), engineScript(recording, code)]);
+  return explorerPage({ title: titleOf(recording), payload, app, engine });
 }
 
 /** `Election Safety broken: canary, seed 2, 5 servers`. */

@@ -51,23 +51,12 @@ describe('story of a run', () => {
     const { best } = shrink(peer, recordingOf('canary', 2).schedule, 300)!;
     const recording = new Recording(peer, best.schedule);
     const story = storyOf(recording);
-    const steps = story.filter((text) => text.startsWith('Step '));
-    expect(steps.length).toBeGreaterThanOrEqual(best.decisions.length);
-    expect(steps[0]).toMatch(/^Step 1 \(#0\), n\d: /);
-    expect(story).toContain(recording.violation!.message);
-    // The events of the steps match those of the recording.
-    for (const text of steps) {
-      const [, event, node] = /\(#(\d+)\), n(\d)/.exec(text) ?? [];
-      if (event !== undefined) expect(recording.events[Number(event)]!.node).toBe(Number(node));
-    }
+    const steps = story.filter(({ step }) => step !== '');
+    expect(steps).toHaveLength(best.decisions.length);
+    for (const { event, node } of steps) expect(recording.events[event]!.node).toBe(node);
   });
 
-  test('of a long run, what its violation refers to', () => {
-    const recording = recordingOf('canary', 3);
-    expect(recording.decisions.length).toBeGreaterThan(300);
-    const story = storyOf(recording);
-    expect(story).toHaveLength(1);
-    const [, event] = /^Decision \d+ \(#(\d+)\): n4 /.exec(story[0]!)!;
-    expect(recording.events[Number(event)]!.node).toBe(4);
+  test('none of a run that is too long to read', () => {
+    expect(storyOf(recordingOf('canary', 3))).toEqual([]);
   });
 });

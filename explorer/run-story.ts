@@ -1,79 +1,62 @@
-/**
- * What the page tells of a violation beside its own sentence, in paragraphs: of a short run the whole story (see record/story/),
- * of a longer one what its finding refers to. `#12` names an event.
- */
+/** The story of a short failing run (see record/story/), with the event that each step became. */
 import type { Recording } from '../record/recording.ts';
 import type { PeerMessage } from '../contract/peer.ts';
-import type { Violation } from '../sim/judge/violation.ts';
-import { recordRun } from '../record/story/record.ts';
-import { settle } from '../record/story/settle.ts';
-import type { Story } from '../record/story/story.ts';
+import { NONE } from '../contract/peer.ts';
+import { isNecessary } from '../record/story/necessity.ts';
+import type { Story, StoryState } from '../record/story/story.ts';
 import { tellStory } from '../record/story/story.ts';
 import {
   healingWords,
   lostWriteReason,
   neededLosses,
-  plainCounts,
   summaryOf,
 } from '../record/story/story-words.ts';
-import { findWitnesses } from '../record/story/witnesses.ts';
+import type { StoryLine } from './data/run-data.ts';
 import { eventsOf } from './decision-events.ts';
 
-/** Nobody reads more steps than these one by one. */
-const MOST_STEPS = 300;
-/** What longer runs refer to is not looked up: that takes several runs. */
-const MOST_LOOKED_THROUGH = 20_000;
+/** Nobody reads more steps than these one by one. Of longer runs the page picks the turning points. */
+const MOST_STEPS = 60;
 
-/** The paragraphs; none if nothing broke. `necessity`: a story that already knows what mattered, of the same schedule. */
+/** The lines; none if nothing broke. `told`: a story of the same schedule that already knows what mattered. */
 export function storyOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   told?: Story,
-): string[] {
-  const { violation } = recording;
+): StoryLine[] {
+  const { violation, peer, schedule } = recording;
   // A story is told of decisions.
   if (violation === null || !recording.canResume) return [];
-  const { decisions } = recording;
-  if (told !== undefined || decisions.length <= MOST_STEPS) {
-    return steps(recording, violation, told ?? tellStory(recording.peer, recording.schedule));
-  }
-  return witnesses(recording);
-}
-
-function steps<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  violation: Violation,
-  story: Story,
-): string[] {
+  if (told === undefined && (schedule.decisions ?? recording.decisions).length > MOST_STEPS)
+    return [];
+  const story = told ?? tellStory(peer, schedule);
   const events = eventsOf(
     recording,
     story.steps.map(({ decision }) => decision),
   );
+  const areAllNeeded = story.steps.every(({ necessary }) => isNecessary(necessary));
+  const steps = story.steps.map((step, i): StoryLine => {
+    const { number, node, what, necessary, inPast, state } = step;
+    const asides = [lostWriteReason(step) ?? [], neededLosses(story, step)].flat();
+    return {
+      event: events[i]!,
+      step: `${number}${!areAllNeeded && isNecessary(necessary) ? '*' : ''}${inPast ? '' : '~'}`,
+      node,
+      text: what + asides.map((text) => ` (${text})`).join(''),
+      state: stateWords(state),
+    };
+  });
+  const heal = recording.events.findIndex(({ name }) => name === 'heal');
+  return [...steps, ...remarks(heal, healingWords(story)), ...remarks(-1, summaryOf(story))];
+}
+
+function remarks(event: number, texts: readonly string[]): StoryLine[] {
+  return texts.map((text) => ({ event, step: '', node: NONE, text, state: '' }));
+}
+
+function stateWords({ role, term, vote, commit, log }: StoryState): string {
   return [
-    `${plainCounts(story)}.`,
-    ...story.steps.map((step, i) => {
-      const reason = lostWriteReason(step);
-      const losses = neededLosses(story, step);
-      const asides = [...(reason === null ? [] : [reason]), ...losses].map((text) => ` (${text})`);
-      return `Step ${step.number}${placeOf(events[i])}, n${step.node}: ${step.what}${asides.join('')}`;
-    }),
-    ...healingWords(story),
-    violation.kind === 'liveness' ? `In the end: ${violation.message}` : violation.message,
-    ...story.references.map(
-      ({ step, text }) => `Step ${step}${placeOf(events[step - 1])}: ${text}.`,
-    ),
-    ...summaryOf(story),
-  ];
-}
-
-function witnesses<S, M extends PeerMessage>(recording: Recording<S, M>): string[] {
-  if (recording.decisions.length > MOST_LOOKED_THROUGH) return [];
-  const settled = settle(recording.peer, recording.schedule);
-  const found = findWitnesses(recordRun(recording.peer, settled)).witnesses;
-  const events = eventsOf(recording, settled.decisions);
-  return found.map(({ step, text }) => `Decision ${step + 1}${placeOf(events[step])}: ${text}.`);
-}
-
-/** ` (#12)`, or nothing if the event was not found. */
-function placeOf(event = -1): string {
-  return event < 0 ? '' : ` (#${event})`;
+    `${role} t${term}`,
+    vote === NONE ? 'no vote' : `vote n${vote}`,
+    ...(commit === null ? [] : [`commit ${commit}`]),
+    `log terms ${log}`,
+  ].join(' · ');
 }

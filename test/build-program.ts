@@ -9,7 +9,7 @@ import type { Plugin } from 'esbuild';
 import { build as bundle, transform } from 'esbuild';
 import { APP_SCRIPT, APP_STYLE, bundleApp } from '../explorer/bundle.ts';
 
-/** `raft-sim` and its like, as a user's peer imports them, the program, and what starts a worker. */
+/** `raft-sim` and its like, as a user's peer imports them, the program, what starts a worker, and what runs in a page. */
 function entries(): readonly string[] {
   const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as {
     readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
@@ -17,7 +17,13 @@ function entries(): readonly string[] {
   const imported = Object.values(exports).flatMap((entry) =>
     typeof entry === 'string' ? [] : [entry.default.replace('./dist/', '').replace('.js', '.ts')],
   );
-  return [...imported, 'cli/main.ts', 'campaign/kinds/worker.ts'];
+  return [
+    ...imported,
+    'cli/main.ts',
+    'campaign/kinds/worker.ts',
+    'explorer/engine/worker.ts',
+    'explorer/engine/host.ts',
+  ];
 }
 
 /** Lets each module look for files as if it were where the package has it, not in a bundle. */

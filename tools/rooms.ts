@@ -133,8 +133,21 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
 
   // What has files, processes and a clock.
   campaign: ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'lab'],
-  'explorer/data': ['contract', 'record'],
-  explorer: ['contract', 'lib', 'sim/*', 'record', 'campaign', 'explorer/data'],
+  'explorer/data': ['contract', 'sim/schedule/file', 'record', 'debugger'],
+  explorer: ['contract', 'lib', 'sim/*', 'record', 'campaign', 'host', 'explorer/data'],
+  // What runs in a page's worker.
+  'explorer/engine': [
+    'contract',
+    'lib',
+    'sim/*',
+    'record',
+    'debugger',
+    'scenarios',
+    'campaign',
+    'host',
+    'explorer',
+    'explorer/data',
+  ],
   'explorer/app': ['lib', 'sim/node', 'record', 'explorer', 'explorer/data'],
   workbench: ['contract', 'lib', 'raft', 'sim/*', 'record', 'property'],
   // How far a peer is a Raft, by meanings alone.

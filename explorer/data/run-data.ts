@@ -1,13 +1,16 @@
 /**
- * What the explorer's page knows of a run. The page is given no code of the simulator or the peer: everything it shows is
- * in here, so that it opens from disk, anywhere, for ever. Position k: events 0 .. k-1 have been executed.
+ * What the explorer's page knows of a run. Everything it shows is in here, so that it opens from disk, anywhere, for ever;
+ * code is needed for branches only. Position k: events 0 .. k-1 have been executed.
  */
+import type { Conflict } from '../../record/cause/conflict.ts';
 import type { Unwatched } from '../../record/words/rules.ts';
 
 /** One event; times in virtual microseconds. */
 export interface EventData {
   readonly number: number;
   readonly timeUs: number;
+  /** Whether a clock chose it. If not, its time only counts the decisions before it. */
+  readonly isTimed: boolean;
   /** `deliver`, `timer`, `crash`, ...: see record/recorder/run-event.ts. */
   readonly name: string;
   /** The server at which it happened; 0: the world's own. */
@@ -138,22 +141,39 @@ export interface InvariantData {
   readonly violated: boolean;
 }
 
+/** A step of a story, or a remark between steps. */
+export interface StoryLine {
+  /** -1: it is about no single event. */
+  readonly event: number;
+  /** The number of the step with its marks, `3*`; empty for a remark. */
+  readonly step: string;
+  readonly node: number;
+  readonly text: string;
+  /** Its server afterwards, in a few words. */
+  readonly state: string;
+}
+
 export interface RunData {
   readonly scenario: string;
   /** Decimal. */
   readonly seed: string;
   readonly peer: string;
-  readonly engine: string;
   readonly servers: number;
   readonly length: number;
   readonly hash: string;
   readonly verdict: 'pass' | 'violation' | 'limit';
   readonly violation: ViolationData | null;
+  /** The facts that cannot both be; null: nothing broke. */
+  readonly conflict: Conflict | null;
+  /** Where the page of a failing run opens. */
+  readonly opensAt: 'cause' | 'detection';
+  /** The first event that a clock chose; `length`: none. */
+  readonly timedFrom: number;
   readonly invariants: readonly InvariantData[];
   /** The rules that did not watch the run, and why. */
   readonly unwatched: readonly Unwatched[];
-  /** The story of the violation, a paragraph each, in which `#12` names an event; empty if there is none to tell. */
-  readonly story: readonly string[];
+  /** The story of the violation, step by step; empty if there is none, or it is too long to read. */
+  readonly story: readonly StoryLine[];
   /** Command lines that lead to the same position elsewhere: `{at}` stands for it. */
   readonly commands: readonly { readonly label: string; readonly text: string }[];
   readonly messages: readonly MessageData[];

@@ -1,0 +1,20 @@
+import { expect, test } from '@jest/globals';
+import { Session } from '../../debugger/session.ts';
+import { recordingOf } from '../testing.ts';
+import { besideParent } from './beside-parent.ts';
+
+test('the first difference is the departure, although an adversary struck before it', () => {
+  const parent = recordingOf('chaos', 4, { maxEvents: 300 });
+  const { number, message } = parent.events.findLast(
+    ({ name, discarded }) => name === 'deliver' && discarded === null,
+  )!;
+  expect(
+    parent.events
+      .slice(0, number)
+      .some(({ name, crashes }) => name !== 'crash' && crashes.length > 0),
+  ).toBe(true);
+  const session = new Session(parent.peer, parent.schedule, parent);
+  session.seek(number);
+  const { rows, first } = besideParent(parent, session.inject({ kind: 'drop', message }).recording);
+  expect(rows[first]).toEqual({ a: number, b: -1, same: false });
+});
