@@ -3,7 +3,7 @@ import { diagramShapes } from './app/diagram/diagram-shapes.ts';
 import { overviewShapes } from './app/diagram/overview-shapes.ts';
 import type { Emphasis, Scene } from './app/diagram/scene.ts';
 import { sceneOf } from './app/diagram/scene.ts';
-import type { Shape } from './app/diagram/shapes.ts';
+import type { Shape } from './app/canvas/shapes.ts';
 import { unpackRun } from './decode.ts';
 import { packRun } from './payload.ts';
 import { recordingOf } from './testing.ts';
@@ -14,7 +14,6 @@ const EMPHASIS: Emphasis = {
   message: 3,
   server: 2,
   causes: true,
-  finds: (n) => n % 2 === 0,
 };
 
 function sceneOfSeed(name: string, seed: number, peers: number): Scene {
@@ -41,16 +40,30 @@ describe.each(leading(RUNS, 2))('%s %d with %d servers', (name, seed, peers) => 
   const scene = sceneOfSeed(name, seed, peers);
   const { run, rows } = scene;
 
-  test('every message of a window is drawn, and no other', () => {
+  test('every message of a window is drawn or counted, and no other', () => {
     for (let top = 0; top < rows.height; top += 3_777) {
       const shapes = diagramShapes(scene, { top, width: 700, height: 500 }, EMPHASIS);
       const drawn = new Set(shapes.flatMap((each) => (each.kind === 'line' ? [each.message] : [])));
       const first = rows.eventAt(top);
       const last = rows.eventAt(top + 500);
+      let awaited = 0;
       for (const { number, sentIn, arrivals } of run.messages) {
         const end = arrivals.at(-1) ?? sentIn + 1;
-        expect(drawn.has(number)).toBe(sentIn <= last && end >= first);
+        const crosses = sentIn <= last && end >= first;
+        const leaves = rows.yOf(sentIn) - top;
+        const ends = arrivals.map((event) => rows.yOf(event) - top);
+        const isSelected = number === 3 || sentIn === 900 || arrivals.includes(900);
+        const late = ends.filter(
+          (y) => crosses && !isSelected && y > 500 && y - leaves > 500,
+        ).length;
+        awaited += late;
+        const passesOver = leaves < 0 && late > 0 && late === ends.length;
+        expect(drawn.has(number)).toBe(crosses && !passesOver);
       }
+      const counts = shapes.map((each) =>
+        each.kind === 'label' && each.ground === 'muted' ? parseInt(each.text.slice(1), 10) : 0,
+      );
+      expect(counts.reduce((a, b) => a + b)).toBe(awaited);
       expectNumbers(shapes);
     }
   });

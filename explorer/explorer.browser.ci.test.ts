@@ -11,6 +11,7 @@ import { HOSTILE, hostilePeer, recordingOf } from './testing.ts';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { terse } from '../test/peers/terse.ts';
+import { expectReadable } from '../test/readable-page.ts';
 
 const COMMANDS = [{ label: 'Step', text: 'raft-sim debug 2 --at {at}' }];
 
@@ -91,6 +92,7 @@ describeInBrowser('the explorer', () => {
     folder = temporaryFolder();
     browser = await launchBrowser();
     await write('bug.html', recordingOf('canary', 2));
+    await write('logs.html', recordingOf('bug-commit-to-end-of-log', 1, { peers: 3 }));
     await write('long.html', recordingOf('chaos', 4, { maxEvents: 20_000, peers: 7 }));
     await write('hostile.html', recordingOf('canary', 2, { peer: hostilePeer }));
     await write('one.html', recordingOf('calm', 1, { maxEvents: 60, peers: 1 }));
@@ -109,13 +111,19 @@ describeInBrowser('the explorer', () => {
     if (wrong.length > 0) throw new Error(wrong.join('\n'));
   });
 
-  test('opens at the violation, which it tells of in red', async () => {
+  test('opens at the cause, with both facts, each linked to its event', async () => {
     const page = await open('bug.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
-    const { at } = await viewOf(page);
-    expect(at).toBe(length);
+    expect((await press(page)).at).toBe(185);
+    expect(await page.locator('.side-of h3').allTextContents()).toEqual([
+      expect.stringContaining('n4 voted for n4'),
+      expect.stringContaining('n4 voted for n1'),
+    ]);
+    await page.locator('.side-of .link').first().click();
+    expect(await page.textContent('.status')).toContain('n4 election timer');
+    await page.getByRole('button', { name: 'Detection' }).click();
+    expect((await press(page)).at).toBe(length);
     expect(await page.textContent('.verdict')).toContain('Vote Once');
-    expect(await page.textContent('.story')).toContain('n4 voted for n1 in term 3');
     expect(await page.textContent('.status')).toContain('VIOLATION of Vote Once');
     expect(await page.locator('.row.selected').getAttribute('class')).toContain('broken');
     const red = await page.evaluate<string>(
@@ -137,6 +145,7 @@ describeInBrowser('the explorer', () => {
     const page = await open('long.html');
     expect((await viewOf(page)).at).toBe(0);
     expect(await page.textContent('.status')).toContain('The beginning');
+    expect(await page.textContent('.summary')).toMatch(/Elections won[1-9]/);
     expect(await page.locator('.row.selected').count()).toBe(0);
   });
 
@@ -148,7 +157,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, 'k')).at).toBe(2);
     expect((await press(page, 'End')).at).toBe(length);
     expect((await press(page, 'PageUp')).at).toBeLessThan(length - 3);
-    expect((await press(page, 'n')).at).toBe(length);
+    expect((await press(page, 'X')).at).toBe(length);
     const server = await press(page, '2', ',');
     expect(server.server).toBe(2);
     const touched = await page.evaluate<number[]>(
@@ -223,10 +232,16 @@ describeInBrowser('the explorer', () => {
       filter: 'kind:timer',
       tab: 'log',
       causes: true,
+      index: 0,
+      range: null,
+      branch: '',
     });
-    await press(page, 'k');
-    await until(page, "location.hash.startsWith('#at=99&')");
-    expect(new URL(page.url()).hash).toBe(hash.replace('100', '99'));
+    // Under a filter, a step goes to the next event that has a row.
+    await press(page);
+    const { at } = await press(page, 'k');
+    expect(await page.textContent('.row.selected')).toContain('timer');
+    await until(page, `location.hash.startsWith('#at=${at}&')`);
+    expect(new URL(page.url()).hash).toBe(hash.replace('100', String(at)));
     const again = await open('bug.html', new URL(page.url()).hash);
     expect(await viewOf(again)).toEqual(await viewOf(page));
     const mad = await open('bug.html', '#at=999999999&sel=n9&msg=99999999');
@@ -248,7 +263,7 @@ describeInBrowser('the explorer', () => {
     await until(page, `window.__explorer.view.at === ${leading + 1}`);
     await press(page);
     const role = panel.locator('.changes tr', { has: page.locator('th', { hasText: /^role$/ }) });
-    expect(await role.textContent()).toBe('Mrolecandidate → leader');
+    expect(await role.textContent()).toBe('rolecandidate → leader');
     const tab = async (name: string): Promise<string> => {
       await page.getByRole('tab', { name }).click();
       await press(page);
@@ -257,7 +272,7 @@ describeInBrowser('the explorer', () => {
     expect(await tab('Message')).toContain('RequestVoteReply');
     expect(await tab('Logs')).toContain('match');
     expect(await panel.locator('.cell.entry').count()).toBeGreaterThan(0);
-    const properties = await tab('Invariants');
+    const properties = await tab('Rules');
     expect(properties.indexOf('Vote Once')).toBeLessThan(properties.indexOf('Election Safety'));
     expect(await panel.locator('.violated').count()).toBe(1);
     expect(await tab('Causes')).toContain('sent what arrived');
@@ -269,7 +284,7 @@ describeInBrowser('the explorer', () => {
     const page = await open('long.html', '#at=5000');
     const canvas = page.locator('.canvas canvas');
     const box = (await canvas.boundingBox())!;
-    await page.mouse.click(box.x + 20, box.y + 210);
+    await page.mouse.click(box.x + 20, box.y + 50);
     const { at } = await press(page);
     expect(Math.abs(at - 5_000)).toBeLessThan(40);
     expect(at).not.toBe(5_000);
@@ -296,6 +311,57 @@ describeInBrowser('the explorer', () => {
     const first = Number(await page.locator('.row .number').first().textContent());
     expect(first).toBeGreaterThan(1_500);
     expect(first).toBeLessThanOrEqual(2_000);
+  });
+
+  test('the logs open at the disputed index, and keys go to the next disagreement', async () => {
+    const page = await open('logs.html');
+    expect(await page.textContent('.sought.disputed .index')).toBe('≠ 4');
+    await press(page);
+    await press(page, 'n');
+    expect(await page.textContent('.sought .index')).toBe('≠ 5');
+    await press(page, 'N');
+    expect(await page.textContent('.sought .index')).toBe('≠ 4');
+  });
+
+  test('zooms by keys and wheel around what is looked at, and to a dragged range', async () => {
+    const page = await open('long.html', '#at=5000');
+    const middle = async (event: number): Promise<number> => {
+      await press(page);
+      const row = (await page.locator(`#event-${event}`).boundingBox())!;
+      return row.y + row.height / 2;
+    };
+    const y = await middle(4_999);
+    await press(page, 's', 's');
+    expect(await page.textContent('.percent')).toBe('51 %');
+    expect(Math.abs((await middle(4_999)) - y)).toBeLessThan(2);
+    await page.mouse.move(700, y);
+    await page.keyboard.down('Control');
+    await page.mouse.wheel(0, 200);
+    await page.keyboard.up('Control');
+    await until(page, "document.querySelector('.percent').textContent === '26 %'");
+    await page.mouse.down();
+    await page.mouse.move(700, y + 100);
+    await page.mouse.up();
+    expect((await press(page, 'z')).at).toBe(5_000);
+    expect(await page.textContent('.zoom-bar')).toMatch(/^#4999 to #50\d\d/);
+    const top = await middle(4_999);
+    expect(top - (await page.locator('.canvas').boundingBox())!.y).toBeLessThan(45);
+    await press(page, 'a');
+    expect(await middle(4_999)).toBeGreaterThan(top + 50);
+  });
+
+  test('every pane can be reached on a telephone', async () => {
+    await expectReadable(browser, join(folder, 'logs.html'), [390, 'light'], async (page) => {
+      for (const [name, part] of [
+        ['Events', '.list'],
+        ['Diagram', '.canvas'],
+        ['Details', '.matrix'],
+      ] as const) {
+        await page.getByRole('button', { name, exact: true }).click();
+        expect(await page.isVisible(part)).toBe(true);
+        expect(await page.locator(part).boundingBox()).toMatchObject({ x: 0, width: 390 });
+      }
+    });
   });
 
   test('the help says what the keys do, and closes', async () => {
@@ -371,7 +437,7 @@ describeInBrowser('the explorer', () => {
     await until(page, "document.querySelector('#filter-result').textContent.includes(' of ')");
     expect(await page.locator('.row').count()).toBeGreaterThan(0);
     expect(await page.textContent('.list')).toContain(HOSTILE.slice(0, 30));
-    expect(await page.locator('script').count()).toBe(2);
+    expect(await page.locator('script').count()).toBe(3);
     expect(dialogs).toEqual([]);
   });
 

@@ -94,7 +94,7 @@ beforeAll(() => {
 function drawingsOf(recording: Recording): readonly object[] {
   const scene = sceneOf(unpackRun(packRun(recording, { story: [], commands: [] })));
   const window = { top: 0, width: 1_000, height: scene.rows.height };
-  const emphasis = { event: 40, message: 3, server: 0, causes: true, finds: null };
+  const emphasis = { event: 40, message: 3, server: 0, causes: true };
   return [...diagramShapes(scene, window, emphasis), ...overviewShapes(scene, 1_000, null)].map(
     (shape) => ({ ...shape, text: '' }),
   );

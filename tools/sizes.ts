@@ -7,11 +7,7 @@ const MOST_FILES = 15;
 const MOST_LINES = 250;
 
 /** To be taken apart; a list, or one thing that is as long as it is. */
-const LARGER = [
-  'explorer/app/diagram',
-  'lab/examples/figure-2-raft.ts',
-  'campaign/coverage/rates.ts',
-];
+const LARGER = ['lab/examples/figure-2-raft.ts', 'campaign/coverage/rates.ts'];
 
 /** Folders with more sources of their own, and files with more lines, than they should have; a sentence each. */
 export function oversized(all: readonly Source[]): readonly string[] {

@@ -14,6 +14,7 @@ export interface FakeRun {
   readonly messages?: readonly Partial<MessageData>[];
   readonly stretches?: readonly StretchData[];
   readonly violation?: Partial<ViolationData>;
+  readonly conflict?: RunData['conflict'];
   /** A server at a position, as far as it is not a fresh follower. */
   readonly serverAt?: (node: number, position: number) => Partial<ServerData>;
   readonly isBefore?: (early: number, late: number) => boolean;
@@ -47,12 +48,14 @@ export function fakeRun(given: FakeRun): RunData {
     scenario: 'fake',
     seed: '1',
     peer: 'raft',
-    engine: '1',
     servers,
     length: events.length,
     hash: '0',
     verdict: given.violation ? 'violation' : 'pass',
     violation: given.violation ? fakeViolation(given.violation) : null,
+    conflict: given.conflict ?? null,
+    opensAt: 'cause',
+    timedFrom: 0,
     invariants: [],
     unwatched: [],
     story: [],
@@ -99,6 +102,7 @@ function fakeEvent(event: Partial<EventData>, number: number): EventData {
   return {
     number,
     timeUs: number * 1_000,
+    isTimed: true,
     name: 'persisted',
     node,
     from: 0,

@@ -20,7 +20,7 @@ try {
   const run = await decodeRun(document.querySelector('#run')?.textContent ?? '');
   const scene = sceneOf(run);
   root.replaceChildren();
-  render(<App scene={scene} />, root);
+  render(<App trunk={scene} />, root);
 } catch (error) {
   root.className = 'failed';
   root.textContent = `This page cannot show its run: ${error instanceof Error ? error.message : String(error)}`;

@@ -6,10 +6,10 @@ import { diagramShapes, hitAt } from './diagram-shapes.ts';
 import { DIM } from './relation.ts';
 import type { Emphasis, Scene } from './scene.ts';
 import { laneX, sceneOf } from './scene.ts';
-import type { HeadShape, LabelShape, LineShape, MarkShape, Shape } from './shapes.ts';
+import type { HeadShape, LabelShape, LineShape, MarkShape, Shape } from '../canvas/shapes.ts';
 
 const WINDOW = { top: 0, width: 1000, height: 400 };
-const CALM: Emphasis = { event: -1, message: -1, server: 0, causes: false, finds: null };
+const CALM: Emphasis = { event: -1, message: -1, server: 0, causes: false };
 
 function shapesOf(
   given: FakeRun,
@@ -128,13 +128,40 @@ describe('messages', () => {
     expect(line).toMatchObject({ ink: 'stale', dash: expect.any(Array) });
   });
 
-  test('those that begin above the window and end below it are drawn as well', () => {
+  test('those that begin above the window and end below it are counted, and drawn when selected', () => {
     const events = Array.from({ length: 300 }, (_, i) => ({ node: (i % 3) + 1 }));
     const scene = sceneOf(
       fakeRun({ events, messages: [{ arrivals: [299] }, { sentIn: 1, arrivals: [2] }] }),
     );
     const shapes = diagramShapes(scene, { ...WINDOW, top: 2_000 }, CALM);
-    expect(messageLines(shapes).map(({ message }) => message)).toEqual([0]);
+    expect(messageLines(shapes)).toEqual([]);
+    expect(shapes).toContainEqual(expect.objectContaining({ text: '↓1 late', x: n2 }));
+    const followed = diagramShapes(scene, { ...WINDOW, top: 2_000 }, { ...CALM, message: 0 });
+    expect(messageLines(followed)).toMatchObject([{ message: 0, y2: middleOf(299) - 2_000 }]);
+    const [stub] = messageLines(diagramShapes(scene, WINDOW, CALM));
+    expect(stub!.y2 - stub!.y1).toBeLessThan(ROW);
+  });
+
+  test.each([
+    [1, 2],
+    [2, 1],
+  ])('the words stand clear above an arrow from n%d to n%d', (from, to) => {
+    const shapes = shapesOf(runWith({ from, to, arrivals: [8] }));
+    const { x1, y1, x2, y2 } = messageLines(shapes)[0]!;
+    const { x, y } = shapes.find((each) => each.kind === 'label' && each.angle !== 0) as LabelShape;
+    expect(y1 + ((y2 - y1) * (x - x1)) / (x2 - x1) - y).toBeGreaterThan(7);
+  });
+
+  test('under a filter, marks stand in the rows of the events found', () => {
+    const given = runWith({ arrivals: [8] });
+    const scene = sceneOf(fakeRun({ ...given, events: given.events.with(8, { message: 0 }) }));
+    const rows = scene.rows.through({ pitch: ROW, only: [4, 8] });
+    const shapes = diagramShapes({ ...scene, rows }, WINDOW, CALM);
+    expect(shapes.filter(({ kind }) => kind === 'mark')).toMatchObject([
+      { y: middleOf(0) },
+      { y: middleOf(1) },
+    ]);
+    expect(messageLines(shapes)).toMatchObject([{ y1: 0, y2: middleOf(1) }]);
   });
 
   test('among more than 300, only those of the selected event have words', () => {

@@ -3,24 +3,26 @@ import { eventShapes } from './event-shapes.ts';
 import { backdropShapes, laneShapes } from './lane-shapes.ts';
 import { messageShapes } from './message-shapes.ts';
 import { rulerShapes } from './ruler-shapes.ts';
-import { Space } from './label-space.ts';
+import { Space } from '../canvas/label-space.ts';
 import { relationTo } from './relation.ts';
-import { ROW } from '../model/rows.ts';
 import type { Emphasis, Scene, Window } from './scene.ts';
 import { laneX } from './scene.ts';
-import type { LineShape, Shape } from './shapes.ts';
+import type { LineShape, Shape } from '../canvas/shapes.ts';
+import { isLateCount } from './late-messages.ts';
 
 export function diagramShapes(scene: Scene, window: Window, emphasis: Emphasis): Shape[] {
   const relate = relationTo(scene.run, emphasis.event, emphasis.causes);
   const space = new Space();
   const events = eventShapes(scene, window, emphasis, relate, space);
-  return [
+  const shapes = [
     ...backdropShapes(scene, window, emphasis),
-    ...rulerShapes(scene, window),
+    ...rulerShapes(scene, window, emphasis),
     ...laneShapes(scene, window, emphasis),
     ...messageShapes(scene, window, emphasis, relate, space),
     ...events,
   ];
+  // The counts stay where they are while events scroll past beneath them.
+  return [...shapes.filter((shape) => !isLateCount(shape)), ...shapes.filter(isLateCount)];
 }
 
 export type Hit =
@@ -40,7 +42,7 @@ export function hitAt(
   y: number,
 ): Hit | null {
   const { rows, run } = scene;
-  const row = Math.floor((y + window.top) / ROW);
+  const row = Math.floor((y + window.top) / rows.pitch);
   if (row >= rows.count) return null;
   const here = rows.at(row);
   const event = 'event' in here ? here.event : -1;

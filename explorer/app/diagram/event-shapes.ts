@@ -1,16 +1,16 @@
 /** The events on the lanes: a mark for each, and a few words beside those that matter. */
 import type { EventData } from '../../data/run-data.ts';
 import { labelBeside, wordsBeside } from './event-labels.ts';
-import type { Space } from './label-space.ts';
+import type { Space } from '../canvas/label-space.ts';
 import type { Relation } from './relation.ts';
 import { DIM, inkOfRelation } from './relation.ts';
-import { MARGIN_X } from './ruler-shapes.ts';
+import { marginOf } from './ruler-shapes.ts';
 import type { Emphasis, Scene, Window } from './scene.ts';
-import { eventsWithin, laneX } from './scene.ts';
-import type { Mark, Shape } from './shapes.ts';
-
-/** Of what the filter does not find. */
-const UNFOUND = 0.35;
+import { laneX } from './scene.ts';
+import type { Mark, Shape } from '../canvas/shapes.ts';
+import { MARKS_FROM } from '../model/zoom.ts';
+import { groundOf } from './lane-shapes.ts';
+import { eventsIn, wordedIn } from './shown-events.ts';
 
 export function eventShapes(
   scene: Scene,
@@ -20,26 +20,34 @@ export function eventShapes(
   space: Space,
 ): Shape[] {
   const { run, rows, lanes } = scene;
-  const [first, last] = eventsWithin(rows, window);
+  const worded = new Set(wordedIn(scene, window, emphasis.event));
   const shapes: Shape[] = [];
-  for (let number = first; number <= last && number < run.length; number++) {
+  for (const number of rows.pitch < MARKS_FROM ? worded : eventsIn(scene, window)) {
     const event = run.event(number);
     const y = rows.yOf(number) - window.top;
     const relation = relate(number);
-    const broken = run.violation?.at === number;
+    const broken = run.violation?.at === number || scene.pins.has(number);
     const own = broken ? 'violation' : inkOfRelation(relation);
-    const alpha = relation === 'apart' ? DIM : emphasis.finds?.(number) === false ? UNFOUND : 1;
+    const alpha = relation === 'apart' ? DIM : 1;
     for (const node of placesOf(event)) {
-      const x = node === 0 ? MARGIN_X + 4 : laneX(run.servers, window.width, node);
+      // In the margin, its pin is its mark.
+      if (node === 0 && scene.pins.has(number)) continue;
+      const x = node === 0 ? marginOf(window) + 4 : laneX(run.servers, window.width, node);
       if (number === emphasis.event || broken) {
-        const ink = broken ? 'violation' : 'accent';
+        const ink = number === emphasis.event ? 'accent' : 'violation';
         shapes.push({ kind: 'mark', x, y, form: 'ring', size: 9, ink, alpha: 1 });
       }
       const term = node === 0 ? 'muted' : lanes.at(node, number + 1).term;
-      shapes.push({ kind: 'mark', x, y, ...markOf(event), ink: own ?? term, alpha });
-      const words = wordsBeside(event, node);
+      const { form, size } = markOf(event);
+      const scale = worded.has(number) ? 1 : 0.6;
+      shapes.push({ kind: 'mark', x, y, form, size: size * scale, ink: own ?? term, alpha });
+      const words = worded.has(number) ? wordsBeside(event, node) : null;
       if (words !== null) {
-        const style = { ink: own ?? (words.strong ? 'text' : 'muted'), alpha } as const;
+        const style = {
+          ink: own ?? (words.strong ? 'text' : 'muted'),
+          ground: groundOf(scene, emphasis, number),
+          alpha,
+        } as const;
         shapes.push(...labelBeside(words, x, y, style, run.servers, window, space));
       }
     }
@@ -53,7 +61,11 @@ function placesOf({ node, touches }: EventData): readonly number[] {
   return node === 0 || touches.includes(node) ? touches : [node, ...touches];
 }
 
-function markOf({ name }: EventData): { readonly form: Mark; readonly size: number } {
+/** The mark of a kind of event. */
+export function markOf({ name }: Pick<EventData, 'name'>): {
+  readonly form: Mark;
+  readonly size: number;
+} {
   switch (name) {
     case 'deliver':
       return { form: 'circle', size: 3.2 };

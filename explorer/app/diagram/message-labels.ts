@@ -1,11 +1,11 @@
 /** The words on messages. */
 import type { MessageData } from '../../data/run-data.ts';
-import type { Space } from './label-space.ts';
+import type { Space } from '../canvas/label-space.ts';
 import type { Way } from './message-ways.ts';
 import { clipped } from './message-ways.ts';
 import type { Window } from './scene.ts';
-import type { LabelShape } from './shapes.ts';
-import { CHARACTER, labelShape } from './shapes.ts';
+import type { LabelShape } from '../canvas/shapes.ts';
+import { CHARACTER, labelShape } from '../canvas/shapes.ts';
 
 const REASONS = {
   lost: 'lost',
@@ -18,7 +18,12 @@ const REASONS = {
 /** Where a label may stand on its line, from the best place to the worst. */
 const PLACES = [0.5, 0.38, 0.62, 0.28, 0.72];
 
-/** As many words as fit on the line, along it; or beside its end what became of a message that never arrived. */
+/** From a line to the middle of the words above it. */
+const ABOVE = 8;
+/** Words along a steeper line than this (height by width) would be hard to read. */
+const STEEPEST = 1.2;
+
+/** As many words as fit, above the line; or beside its end what became of a message that never arrived. */
 export function labelOf(
   message: MessageData,
   way: Way,
@@ -40,32 +45,37 @@ function labelAlong(
   selected: boolean,
   space: Space,
 ): LabelShape[] {
+  if (!selected && Math.abs(y2 - y1) > STEEPEST * Math.abs(x2 - x1)) return [];
   const length = Math.hypot(x2 - x1, y2 - y1);
   const most = Math.floor((length * 0.86 - 12) / CHARACTER);
-  const text = wordingsOf(message).find((each) => each.length <= most);
-  if (text === undefined) return [];
   const slope = Math.atan2(y2 - y1, x2 - x1);
-  const half = (text.length * CHARACTER) / 2 / length;
+  // Never upside down.
+  const angle = Math.abs(slope) > Math.PI / 2 ? slope + Math.PI : slope;
   const at = (share: number): [x: number, y: number] => [
-    x1 + (x2 - x1) * share,
-    y1 + (y2 - y1) * share,
+    x1 + (x2 - x1) * share + ABOVE * Math.sin(angle),
+    y1 + (y2 - y1) * share - ABOVE * Math.cos(angle),
   ];
-  const place = PLACES.find(
-    (share) =>
-      share - half >= 0.02 &&
-      share + half <= 0.98 &&
-      space.take(...at(share - half), ...at(share + half)),
-  );
-  if (place === undefined) return [];
-  return [
-    labelShape(text, ...at(place), {
-      align: 'center',
-      // Never upside down.
-      angle: Math.abs(slope) > Math.PI / 2 ? slope + Math.PI : slope,
-      ink: selected ? 'text' : 'muted',
-      strong: selected,
-    }),
-  ];
+  const fitting = wordingsOf(message).filter((each) => each.length <= most);
+  // The selection would rather say less than nothing.
+  for (const text of selected ? fitting : fitting.slice(0, 1)) {
+    const half = (text.length * CHARACTER) / 2 / length;
+    const place = PLACES.find(
+      (share) =>
+        share - half >= 0.02 &&
+        share + half <= 0.98 &&
+        space.take(...at(share - half), ...at(share + half)),
+    );
+    if (place === undefined) continue;
+    return [
+      labelShape(text, ...at(place), {
+        align: 'center',
+        angle,
+        ink: selected ? 'text' : 'muted',
+        strong: selected,
+      }),
+    ];
+  }
+  return [];
 }
 
 const APART = 7;
@@ -78,6 +88,8 @@ function labelAtEnd(
   { width }: Window,
   space: Space,
 ): LabelShape[] {
+  // Its fading says so, and in a run of decisions most messages end like that.
+  if (message.outcome === 'in-flight' && !selected) return [];
   const options = selected ? [`${shortKind(message)} ${reason}`, reason] : [reason];
   for (const text of options) {
     const long = text.length * CHARACTER;
@@ -108,6 +120,7 @@ export function wordingsOf(message: MessageData): string[] {
 
 /** The capitals of a kind: `AE` for `AppendEntries`. */
 function shortKind({ kind }: MessageData): string {
+  if (kind === 'Heartbeat') return 'HB';
   const capitals = kind.replaceAll(/[^A-Z]/g, '');
   return capitals.length > 1 ? capitals : kind.slice(0, 6);
 }

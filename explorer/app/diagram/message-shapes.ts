@@ -1,6 +1,6 @@
 /** The messages of a window, each with its fate. */
 import type { MessageData } from '../../data/run-data.ts';
-import type { Space } from './label-space.ts';
+import type { Space } from '../canvas/label-space.ts';
 import { labelOf } from './message-labels.ts';
 import type { Way } from './message-ways.ts';
 import { waysOf } from './message-ways.ts';
@@ -8,8 +8,11 @@ import type { Relation } from './relation.ts';
 import { DIM, inkOfRelation, relationOfMessage } from './relation.ts';
 import type { Emphasis, Scene, Window } from './scene.ts';
 import { eventsWithin } from './scene.ts';
-import type { Ink, LineShape, Shape } from './shapes.ts';
+import type { Ink, LineShape, Shape } from '../canvas/shapes.ts';
 import { isReply } from '../../../record/replies.ts';
+import { MARKS_FROM, WORDS_FROM } from '../model/zoom.ts';
+import { isLate, lateCounts, stubsOf } from './late-messages.ts';
+import { eventsIn } from './shown-events.ts';
 
 /** With more messages than this on the screen, only those of the selection have labels. */
 export const MOST_LABELLED = 300;
@@ -24,7 +27,7 @@ export function messageShapes(
   relate: (event: number) => Relation,
   space: Space,
 ): Shape[] {
-  const numbers = scene.flights.within(...eventsWithin(scene.rows, window));
+  const numbers = messagesIn(scene, window, emphasis);
   const drawn = numbers.map((number) => {
     const message = scene.run.messages[number]!;
     const style = styleOf(message, emphasis, relate);
@@ -32,16 +35,69 @@ export function messageShapes(
   });
   // What is selected goes on top, and takes its place for a label before others.
   drawn.sort((a, b) => a.style.rank - b.style.rank || a.message.number - b.message.number);
+  const isFolded = (way: Way, { rank }: Style): boolean => rank < 2 && isLate(way, window);
   const shapes = drawn.flatMap(({ message, style, ways }) =>
-    ways.flatMap((way, i) => wayShapes(message, way, style, i > 0)),
+    ways.flatMap((way, i) =>
+      isFolded(way, style)
+        ? stubShapes(message, stubsOf(way, window), style)
+        : wayShapes(message, way, style, i > 0),
+    ),
   );
-  const labels: Shape[] = [];
-  for (const { message, style, ways } of drawn.toReversed()) {
-    if (style.rank < 2 && (numbers.length > MOST_LABELLED || style.alpha < 1)) continue;
+  const awaited = drawn.flatMap(({ message, style, ways }) =>
+    ways.filter((way) => isFolded(way, style) && way.y2 > window.height).map(() => message.to),
+  );
+  const labels = lateCounts(scene, window, awaited, space);
+  const whole = drawn.filter(({ ways, style }) => !isFolded(ways[0]!, style));
+  const isCrowded = whole.length > MOST_LABELLED || scene.rows.pitch < WORDS_FROM;
+  for (const { message, style, ways } of whole.toReversed()) {
+    if (style.rank < 2 && (isCrowded || style.alpha < 1)) continue;
     labels.push(...labelOf(message, ways[0]!, style.rank === 2, window, space));
   }
   return [...shapes, ...labels.toReversed()];
 }
+
+/** All that cross the window; under a filter those of the events found; far out those of the selection. */
+function messagesIn(scene: Scene, window: Window, { event, message }: Emphasis): number[] {
+  const { rows, flights, run } = scene;
+  const isFar = rows.pitch < MARKS_FROM;
+  if (!isFar && rows.only === null) return flights.within(...eventsWithin(rows, window));
+  const numbers = new Set([message]);
+  for (const number of isFar ? [event] : eventsIn(scene, window)) {
+    if (number < 0) continue;
+    const { message: arrived, firstSent, endSent } = run.event(number);
+    numbers.add(arrived);
+    for (let sent = firstSent; sent < endSent; sent++) numbers.add(sent);
+  }
+  return [...numbers].filter((number) => number >= 0);
+}
+
+/** A small ring marks where a folded message goes out of sight, and where it comes back. */
+export function stubShapes(
+  message: Drawn,
+  [leaves, arrives]: readonly [Way | null, Way | null],
+  style: Style,
+): Shape[] {
+  const { ink, alpha, width } = style;
+  const ring = { kind: 'mark', form: 'ring', size: 2, ink, alpha } as const;
+  const shapes: Shape[] = [];
+  if (leaves !== null) {
+    shapes.push(
+      { kind: 'line', ...leaves, ink, alpha, width, message: message.number },
+      { ...ring, x: leaves.x2, y: leaves.y2 },
+    );
+  }
+  if (arrives !== null) {
+    shapes.push(...wayShapes(message, arrives, style, false), {
+      ...ring,
+      x: arrives.x1,
+      y: arrives.y1,
+    });
+  }
+  return shapes;
+}
+
+/** What decides how a message looks. */
+export type Drawn = Pick<MessageData, 'outcome' | 'kind' | 'number' | 'overtaken'>;
 
 interface Style {
   readonly ink: Ink;
@@ -70,7 +126,8 @@ function styleOf(
   };
 }
 
-function wayShapes(message: MessageData, way: Way, style: Style, repeated: boolean): Shape[] {
+/** The line of a message, and the end that tells its fate. `repeated`: it has arrived before. */
+export function wayShapes(message: Drawn, way: Way, style: Style, repeated: boolean): Shape[] {
   const { outcome, kind, number, overtaken } = message;
   const { ink, alpha, width, rank } = style;
   const stopped = outcome === 'lost' || outcome === 'cut' || outcome === 'held-back';

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { fakeRun } from '../fake-run.ts';
 import { overviewShapes } from './overview-shapes.ts';
 import { sceneOf } from './scene.ts';
-import type { Shape } from './shapes.ts';
+import type { Shape } from '../canvas/shapes.ts';
 import { Strip, stripLaneY, windowOnStrip } from './strip.ts';
 
 const WIDTH = 800;

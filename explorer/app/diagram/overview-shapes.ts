@@ -1,9 +1,10 @@
 /** The whole run in a strip: what was sent and lost, who led when, who was down, where it broke. */
 import type { Scene } from './scene.ts';
-import type { Shape } from './shapes.ts';
-import { bandShape, labelShape } from './shapes.ts';
+import type { Shape } from '../canvas/shapes.ts';
+import { bandShape, labelShape } from '../canvas/shapes.ts';
 import { BARS, LANE, Strip, TIMES, stripLaneY } from './strip.ts';
 import { durationText } from '../model/words.ts';
+import { pinShapes } from './ruler-shapes.ts';
 
 /** Width of a bar in pixels. */
 const BIN = 3;
@@ -22,6 +23,7 @@ export function overviewShapes(
     ...servers.flatMap((server) => laneBands(scene, strip, server)),
     ...timeAxis(scene, strip),
     ...violationTick(scene, strip),
+    ...[...scene.pins].flatMap(([event, sign]) => pinShapes(sign, strip.xOf(event + 0.5), 9)),
   ];
 }
 
@@ -123,7 +125,12 @@ function timeAxis({ run }: Scene, strip: Strip): Shape[] {
     const number = Math.min(run.length - 1, Math.floor(share * run.length));
     const align = share === 0 ? 'left' : share === 1 ? 'right' : 'center';
     const x = strip.left + share * strip.width;
-    return labelShape(durationText(run.event(number).timeUs), x, y, { align });
+    return labelShape(
+      number < run.timedFrom ? `#${number}` : durationText(run.times[number]!),
+      x,
+      y,
+      { align },
+    );
   });
 }
 

@@ -1,6 +1,6 @@
 /** How events and messages stand to the selected event in time as Lamport has it (CACM 1978). */
 import type { MessageData, RunData } from '../../data/run-data.ts';
-import type { Ink } from './shapes.ts';
+import type { Ink } from '../canvas/shapes.ts';
 
 /** `none`: nobody asks. */
 export type Relation = 'none' | 'self' | 'past' | 'future' | 'apart';

@@ -3,6 +3,8 @@ import type { RunData, StretchData } from '../../data/run-data.ts';
 import { Flights } from '../model/flights.ts';
 import { Lanes } from '../model/lanes.ts';
 import { Rows, findFolds } from '../model/rows.ts';
+import { huesOf } from '../account/hues.ts';
+import { landmarksOf, pinsOf } from '../account/landmarks.ts';
 
 export interface Scene {
   readonly run: RunData;
@@ -11,6 +13,9 @@ export interface Scene {
   readonly rows: Rows;
   readonly lanes: Lanes;
   readonly flights: Flights;
+  readonly pins: ReadonlyMap<number, string>;
+  readonly landmarks: readonly number[];
+  readonly hueOf: (term: number) => number;
   /** Faults of the network, each with its place among those that are on at the same time. */
   readonly faults: readonly PlacedFault[];
 }
@@ -38,17 +43,23 @@ export interface Emphasis {
   readonly server: number;
   /** Whether the causal past and future of the event do. */
   readonly causes: boolean;
-  /** Whether the filter finds an event; null: there is none. */
-  readonly finds: ((event: number) => boolean) | null;
 }
 
 export function sceneOf(run: RunData): Scene {
   const { times, nodes, joined } = run;
+  const lanes = new Lanes(run);
   return {
     run,
     nodes,
-    rows: new Rows(run.length, findFolds(times), joined),
-    lanes: new Lanes(run),
+    rows: new Rows(
+      run.length,
+      findFolds(times).filter(({ before }) => before > run.timedFrom),
+      joined,
+    ),
+    lanes,
+    pins: pinsOf(run),
+    landmarks: landmarksOf(run, lanes),
+    hueOf: huesOf(run, lanes),
     flights: new Flights(run.messages),
     faults: placeFaults(run.stretches),
   };
@@ -71,17 +82,25 @@ function placeFaults(stretches: readonly StretchData[]): PlacedFault[] {
 }
 
 /** Room on the left for times and faults of the network. */
-export const GUTTER = 84;
-const RIGHT = 18;
+export function gutterOf(width: number): number {
+  return hasRuler(width) ? 76 : 22;
+}
+
+/** A narrow diagram needs all its room for the lanes. */
+export function hasRuler(width: number): boolean {
+  return width >= 480;
+}
+
+const RIGHT = 8;
 
 /** The middle of a server's lane. */
 export function laneX(servers: number, width: number, server: number): number {
-  return GUTTER + ((server - 0.5) * (width - GUTTER - RIGHT)) / servers;
+  return gutterOf(width) + (server - 0.5) * laneSpacing(servers, width);
 }
 
 /** From one lane to the next. */
 export function laneSpacing(servers: number, width: number): number {
-  return (width - GUTTER - RIGHT) / servers;
+  return (width - gutterOf(width) - RIGHT) / servers;
 }
 
 /** The events that are at least partly in the window: first and last. */

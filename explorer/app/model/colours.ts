@@ -26,7 +26,7 @@ export interface Theme {
   readonly dropped: string;
   readonly added: string;
   readonly removed: string;
-  /** By term mod 8. */
+  /** The hues of terms: see account/hues.ts. */
   readonly terms: readonly string[];
   /** What can be read on `terms`. */
   readonly onTerms: readonly string[];
@@ -75,12 +75,12 @@ export const THEMES: Readonly<Record<ThemeName, Theme>> = {
     dropped: '#98a1ac',
     added: '#5fd3a8',
     removed: '#e6b566',
-    terms: ['#b9c0c9', '#e69f00', '#56b4e9', '#1fb58a', '#f0e442', '#4f9be0', '#ee7d2e', '#dd94bd'],
+    terms: ['#b9c0c9', '#e69f00', '#56b4e9', '#1fb58a', '#b5ae5c', '#4f9be0', '#ee7d2e', '#dd94bd'],
     onTerms: [BLACK, BLACK, BLACK, BLACK, BLACK, BLACK, BLACK, BLACK],
   },
 };
 
-/** A colour by its name, or by the term that it stands for. */
+/** A colour by its name, or one of the hues of terms. */
 export type Ink = Exclude<keyof Theme, 'terms' | 'onTerms'> | number;
 
 export function colourOf(ink: Ink, theme: Theme): string {

@@ -144,3 +144,10 @@ describe('filters', () => {
     );
   });
 });
+
+test.each(['node:n9', 'from:n9'])('%s is wrong in a cluster of five', (text) => {
+  expect(parseFilter(text, 5)).toEqual({
+    kind: 'wrong',
+    why: 'there is no n9: the servers are n1 to n5',
+  });
+});

@@ -45,7 +45,7 @@ export function parseFilter(text: string, servers: number): Filter {
           ? testExpression(expression)
           : field === undefined && word !== undefined && COMPARISON.test(word)
             ? testServer(word, servers)
-            : testOf(field, quoted ?? word ?? '');
+            : testOf(field, quoted ?? word ?? '', servers);
       tests.push(minus === '-' ? (event, run) => !test(event, run) : test);
     }
   } catch (error) {
@@ -104,7 +104,7 @@ function parseComparison(text: string, peers: number): Predicate {
   }
 }
 
-function testOf(field: string | undefined, value: string): Test {
+function testOf(field: string | undefined, value: string, servers: number): Test {
   switch (field) {
     case undefined:
       return testText(value);
@@ -114,11 +114,11 @@ function testOf(field: string | undefined, value: string): Test {
         someMessage(event, run, ({ kind }) => kind.toLowerCase().startsWith(wanted));
     }
     case 'node': {
-      const server = serverOf(value);
+      const server = serverOf(value, servers);
       return ({ node, touches }) => node === server || touches.includes(server);
     }
     case 'from': {
-      const server = serverOf(value);
+      const server = serverOf(value, servers);
       return ({ from, message }) => message >= 0 && from === server;
     }
     case 'kind': {
@@ -167,9 +167,11 @@ function someMessage(
   return false;
 }
 
-function serverOf(value: string): number {
+function serverOf(value: string, servers: number): number {
   if (value === 'world') return 0;
-  return numberOf(value.replace(/^n/, ''));
+  const server = numberOf(value.replace(/^n/, ''));
+  if (server >= 1 && server <= servers) return server;
+  throw new WrongFilter(`there is no n${server}: the servers are n1 to n${servers}`);
 }
 
 function numberOf(value: string): number {

@@ -4,13 +4,24 @@ import { parseHash, printHash } from './hash.ts';
 import type { View } from './view.ts';
 import { TABS } from './view.ts';
 
-const PLAIN: View = { at: 0, server: 0, message: -1, filter: '', tab: 'state', causes: false };
+const PLAIN: View = {
+  at: 0,
+  server: 0,
+  message: -1,
+  filter: '',
+  tab: 'state',
+  causes: false,
+  index: 0,
+  range: null,
+  branch: '',
+};
 
 describe('the link', () => {
   test('says what differs from the plainest view', () => {
     expect(printHash(PLAIN)).toBe('#at=0');
     expect(
       printHash({
+        ...PLAIN,
         at: 812,
         server: 2,
         message: 77,
@@ -29,6 +40,9 @@ describe('the link', () => {
       filter: fc.string({ unit: 'grapheme' }),
       tab: fc.constantFrom(...TABS),
       causes: fc.boolean(),
+      index: fc.nat(999),
+      range: fc.option(fc.tuple(fc.nat(9), fc.integer({ min: 9, max: 999 }))),
+      branch: fc.string(),
     });
     fc.assert(
       fc.property(views, (view) => {

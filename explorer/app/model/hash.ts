@@ -3,13 +3,17 @@ import type { Tab, View } from './view.ts';
 import { TABS } from './view.ts';
 
 /** What differs from the plainest view, in a fixed order; the position always. */
-export function printHash({ at, server, message, filter, tab, causes }: View): string {
+export function printHash(view: View): string {
+  const { at, server, message, filter, tab, causes, index, range, branch } = view;
   const parts = [`at=${at}`];
   if (server > 0) parts.push(`sel=n${server}`);
   if (message >= 0) parts.push(`msg=${message}`);
   if (filter !== '') parts.push(`f=${encodeURIComponent(filter).replaceAll('%3A', ':')}`);
   if (tab !== 'state') parts.push(`tab=${tab}`);
   if (causes) parts.push('causes=1');
+  if (index > 0) parts.push(`index=${index}`);
+  if (range !== null) parts.push(`range=${range.join('-')}`);
+  if (branch !== '') parts.push(`br=${encodeURIComponent(branch)}`);
   return `#${parts.join('&')}`;
 }
 
@@ -25,8 +29,16 @@ export function parseHash(hash: string): Partial<View> {
     else if (key === 'f') view.filter = decoded(value);
     else if (key === 'tab' && isTab(value)) view.tab = value;
     else if (key === 'causes') view.causes = value === '1';
+    else if (key === 'index' && number !== null) view.index = number;
+    else if (key === 'range') view.range = rangeIn(value);
+    else if (key === 'br') view.branch = decoded(value);
   }
   return view;
+}
+
+function rangeIn(value: string): View['range'] {
+  const [, first, last] = /^(\d{1,9})-(\d{1,9})$/.exec(value) ?? [];
+  return Number(first) <= Number(last) ? [Number(first), Number(last)] : null;
 }
 
 function splitOnce(part: string): [string, string] {

@@ -14,7 +14,7 @@ describe('keys', () => {
 
   test('numbers are servers', () => {
     expect(commandOf({ key: '3', ...NOTHING_HELD })).toBe(3);
-    expect(commandOf({ key: '0', ...NOTHING_HELD })).toBeNull();
+    expect(commandOf({ key: '0', ...NOTHING_HELD })).toBe('zoom-back');
   });
 
   test('what belongs to the browser stays there', () => {

@@ -7,7 +7,18 @@ export type Command =
   | 'previous-at-server'
   | 'to-sending'
   | 'to-arrival'
+  | 'cause'
   | 'violation'
+  | 'next-disagreement'
+  | 'previous-disagreement'
+  | 'zoom-in'
+  | 'zoom-out'
+  | 'pan-up'
+  | 'pan-down'
+  | 'zoom-to-fit'
+  | 'zoom-back'
+  | 'what-if'
+  | 'parent'
   | 'next-role'
   | 'previous-role'
   | 'next-term'
@@ -40,7 +51,26 @@ export const BINDINGS: readonly Binding[] = [
   { keys: [','], command: 'previous-at-server', meaning: 'previous event of the selected server' },
   { keys: [']'], command: 'to-arrival', meaning: 'follow the message to its arrival' },
   { keys: ['['], command: 'to-sending', meaning: 'follow the message back to its send' },
-  { keys: ['n', 'p'], command: 'violation', meaning: 'the violation' },
+  { keys: ['x'], command: 'cause', meaning: 'the cause of the violation' },
+  { keys: ['X'], command: 'violation', meaning: 'where it was detected' },
+  { keys: ['n'], command: 'next-disagreement', meaning: 'next index at which logs disagree' },
+  {
+    keys: ['N'],
+    command: 'previous-disagreement',
+    meaning: 'previous index at which logs disagree',
+  },
+  { keys: ['w'], command: 'zoom-in', meaning: 'zoom in (or Ctrl and the wheel)' },
+  { keys: ['s'], command: 'zoom-out', meaning: 'zoom out' },
+  { keys: ['a'], command: 'pan-up', meaning: 'pan to earlier events' },
+  { keys: ['d'], command: 'pan-down', meaning: 'pan to later events' },
+  {
+    keys: ['z'],
+    command: 'zoom-to-fit',
+    meaning: 'zoom to the dragged range, or to the whole run',
+  },
+  { keys: ['0'], command: 'zoom-back', meaning: 'zoom back to 100 %' },
+  { keys: ['i'], command: 'what-if', meaning: 'what if something else happened here?' },
+  { keys: ['u'], command: 'parent', meaning: 'from a branch back to its parent' },
   { keys: ['r'], command: 'next-role', meaning: 'next change of a role' },
   { keys: ['R'], command: 'previous-role', meaning: 'previous change of a role' },
   { keys: ['t'], command: 'next-term', meaning: 'next new term' },
@@ -59,7 +89,7 @@ export const BINDINGS: readonly Binding[] = [
   { keys: ['/'], command: 'filter', meaning: 'filter the events' },
   { keys: ['c'], command: 'causes', meaning: 'causal past and future, on or off' },
   { keys: ['v'], command: 'next-tab', meaning: 'next panel on the right' },
-  { keys: ['s'], command: 'story', meaning: 'the story of the violation, shown or hidden' },
+  { keys: ['y'], command: 'story', meaning: 'the card at the top, shown or hidden' },
   { keys: ['o'], command: 'theme', meaning: 'light or dark' },
   { keys: ['?'], command: 'help', meaning: 'this page' },
   { keys: ['Escape'], command: 'escape', meaning: 'close, or let go of what is selected' },

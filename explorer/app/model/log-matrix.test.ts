@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ServerData } from '../../data/run-data.ts';
 import { fakeRun } from '../fake-run.ts';
-import { logMatrix, matrixRow } from './log-matrix.ts';
+import { logMatrix, matrixRow, nextDisagreement } from './log-matrix.ts';
 
 const servers: Readonly<Record<number, Partial<ServerData>>> = {
   1: {
@@ -67,4 +67,15 @@ describe('the matrix of logs', () => {
     expect(matrixRow(matrix, 6).differs).toBe(false);
     expect(matrixRow(matrix, 2).differs).toBe(false);
   });
+});
+
+test('disagreements are found in both directions, round the ends', () => {
+  const serverAt = (node: number): Partial<ServerData> => {
+    const entries = [1, node, 3, 3 + node].map((term) => ({ term, command: '' }));
+    return { log: { snapshotIndex: 0, snapshotTerm: 0, entries } };
+  };
+  const split = logMatrix(fakeRun({ events: [], serverAt }), 0);
+  expect([0, 2, 4].map((from) => nextDisagreement(split, from, 1))).toEqual([2, 4, 2]);
+  expect([0, 2, 3].map((from) => nextDisagreement(split, from, -1))).toEqual([4, 4, 2]);
+  expect(nextDisagreement(logMatrix(fakeRun({ events: [] }), 0), 0, 1)).toBe(0);
 });

@@ -62,6 +62,16 @@ export function matrixRow({ servers, leader }: LogMatrix, index: number): Matrix
   return { index, cells, differs: disagree(cells) };
 }
 
+/** The nearest index after (1) or before (-1) `from` at which servers disagree, going round the ends; 0: there is none. */
+export function nextDisagreement(matrix: LogMatrix, from: number, direction: 1 | -1): number {
+  const all: number[] = [];
+  for (let index = matrix.first; index <= matrix.last; index++) {
+    if (matrixRow(matrix, index).differs) all.push(index);
+  }
+  if (direction < 0) all.reverse();
+  return all.find((index) => (index - from) * direction > 0) ?? all[0] ?? 0;
+}
+
 /** The last one in a snapshot is told by its term only. */
 function disagree(cells: readonly Cell[]): boolean {
   const told = cells.filter(

@@ -86,7 +86,7 @@ export function parsePlace(run: RunData, text: string): number | null {
     return Math.min(run.length, number);
   }
   const time = /^\s*(\d+(?:\.\d+)?)\s*(s|ms)\s*$/.exec(text);
-  if (time === null) return null;
+  if (time === null || run.timedFrom === run.length) return null;
   return eventsBy(run, Number(time[1]) * (time[2] === 's' ? 1_000_000 : 1_000));
 }
 

@@ -2,9 +2,9 @@
  * Where events are, from top to bottom: a row each, by their order and not by their times, since a run is bursts with long
  * silences between them. A silence is folded into a row of its own that says how long it was.
  */
-import { countBelow } from './search.ts';
+import { countBelow, includes } from './search.ts';
 
-/** Height of a row in CSS pixels. */
+/** Height of a row in CSS pixels, until somebody zooms. */
 export const ROW = 20;
 
 /** Rows that stay empty behind the last event, for what was on its way when the run ended. */
@@ -21,7 +21,17 @@ export interface Fold {
   readonly gapUs: number;
 }
 
-export class Rows {
+/** How rows are looked at. */
+export interface Lens {
+  /** Height of a row in CSS pixels. */
+  readonly pitch: number;
+  /** The only events that have rows, ascending; null: all have. */
+  readonly only: readonly number[] | null;
+}
+
+export class Rows implements Lens {
+  readonly pitch: number;
+  readonly only: Lens['only'];
   /** Number of events. */
   readonly length: number;
   readonly folds: readonly Fold[];
@@ -33,7 +43,14 @@ export class Rows {
   private readonly joinedRows: ArrayLike<number>;
 
   /** `joined`: events, ascending, that share the row of the one before. */
-  constructor(length: number, folds: readonly Fold[], joined: ArrayLike<number> = []) {
+  constructor(
+    length: number,
+    folds: readonly Fold[],
+    joined: ArrayLike<number> = [],
+    lens: Lens = { pitch: ROW, only: null },
+  ) {
+    this.pitch = lens.pitch;
+    this.only = lens.only;
     this.length = length;
     this.folds = folds;
     this.joined = joined;
@@ -42,33 +59,45 @@ export class Rows {
     this.foldRows = this.starts.map((before, i) => this.unfoldedRowOf(before) + i);
   }
 
+  /** The same events, zoomed or filtered. */
+  through(lens: Lens): Rows {
+    return new Rows(this.length, lens.only === null ? this.folds : [], this.joined, lens);
+  }
+
+  /** Whether event `number` has a row. */
+  has(number: number): boolean {
+    return this.only === null || includes(this.only, number);
+  }
+
   /** Rows in all. */
   get count(): number {
-    return this.length - this.joined.length + this.folds.length;
+    return this.only?.length ?? this.length - this.joined.length + this.folds.length;
   }
 
   /** Height of all rows in pixels, with some room below the last one. */
   get height(): number {
-    return (this.count + TAIL) * ROW;
+    return Math.ceil(this.count * this.pitch + TAIL * Math.min(ROW, this.pitch));
   }
 
-  /** The row of event `number`. */
+  /** The row of event `number`; if it has none, the next row. */
   rowOf(number: number): number {
     return this.unfoldedRowOf(number) + countBelow(this.starts, number + 1);
   }
 
   private unfoldedRowOf(number: number): number {
+    if (this.only !== null) return countBelow(this.only, number);
     return number - countBelow(this.joined, number + 1);
   }
 
   /** The first event of a row, if there were no folds. */
   private eventIn(row: number): number {
+    if (this.only !== null) return this.only[row] ?? this.length;
     return row + countBelow(this.joinedRows, row);
   }
 
-  /** The middle of the row of event `number`, in pixels; -1, "as the run began", is at the top. */
+  /** The middle of the row of event `number`, in pixels; -1, "as the run began", is at the top, a hidden one between rows. */
   yOf(number: number): number {
-    return number < 0 ? 0 : this.rowOf(number) * ROW + ROW / 2;
+    return number < 0 ? 0 : (this.rowOf(number) + (this.has(number) ? 0.5 : 0)) * this.pitch;
   }
 
   /** The event in `row`, or the fold that takes it. */
@@ -81,7 +110,7 @@ export class Rows {
 
   /** The event at height `y`, or the next below; at most the last. */
   eventAt(y: number): number {
-    const row = Math.max(0, Math.floor(y / ROW));
+    const row = Math.max(0, Math.floor(y / this.pitch));
     return Math.max(
       0,
       Math.min(this.length - 1, this.eventIn(row - countBelow(this.foldRows, row))),

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ROW } from './rows.ts';
-import { topToShow, topToShowFound } from './scroll.ts';
+import { topToShow } from './scroll.ts';
 
 describe('scrolling to the selection', () => {
   test('leaves alone what can be seen', () => {
@@ -25,13 +25,5 @@ describe('scrolling to the selection', () => {
         expect(y + ROW).toBeLessThanOrEqual(top + height);
       }),
     );
-  });
-
-  test('a filtered list shows what is nearest', () => {
-    const found = Array.from({ length: 100 }, (_, i) => i * 10);
-    const top = topToShowFound(found, 505, 0, 200);
-    expect(51 * ROW).toBeGreaterThanOrEqual(top);
-    expect(51 * ROW).toBeLessThan(top + 200);
-    expect(topToShowFound([], 5, 0, 200)).toBe(0);
   });
 });

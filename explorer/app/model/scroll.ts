@@ -1,6 +1,5 @@
 /** Where to scroll to, so that the selected event can be seen, without moving more than that takes. */
 import { ROW } from './rows.ts';
-import { countBelow } from './search.ts';
 import { clamp } from './view.ts';
 
 /** So many rows above and below the selected one are to be seen as well. */
@@ -18,15 +17,4 @@ export function topToShow(y: number, old: number, height: number, total: number)
   if (above <= 0 && below <= 0) return clamp(old, 0, limit);
   if (Math.max(above, below) > height) return clamp(Math.round(y - height * 0.4), 0, limit);
   return clamp(Math.round(above > 0 ? old - above : old + below), 0, limit);
-}
-
-/** The same for a list of the events `found`: shows the one that is nearest to `selected`. */
-export function topToShowFound(
-  found: ArrayLike<number>,
-  selected: number,
-  old: number,
-  height: number,
-): number {
-  const row = clamp(countBelow(found, selected), 0, Math.max(0, found.length - 1));
-  return topToShow(row * ROW, old, height, found.length * ROW);
 }

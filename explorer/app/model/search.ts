@@ -17,3 +17,8 @@ export function lastBelow(numbers: ArrayLike<number>, limit: number): number {
 export function includes(numbers: ArrayLike<number>, wanted: number): boolean {
   return numbers[countBelow(numbers, wanted)] === wanted;
 }
+
+/** Those of `numbers` from `first` to `last`. */
+export function between(numbers: readonly number[], first: number, last: number): number[] {
+  return numbers.slice(countBelow(numbers, first), countBelow(numbers, last + 1));
+}

@@ -4,8 +4,11 @@
  */
 import type { RunData } from '../../data/run-data.ts';
 
-export const TABS = ['state', 'message', 'log', 'invariants', 'causes'] as const;
+export const TABS = ['state', 'message', 'log', 'invariants', 'causes', 'what-if'] as const;
 export type Tab = (typeof TABS)[number];
+
+/** Events from one to another, both included. */
+export type Range = readonly [first: number, last: number];
 
 export interface View {
   /** Position, 0 .. the length of the run. */
@@ -18,18 +21,32 @@ export interface View {
   readonly tab: Tab;
   /** Whether the causal past and future of the selected event stand out. */
   readonly causes: boolean;
+  /** The log index that the logs are open at; 0: their end. */
+  readonly index: number;
+  readonly range: Range | null;
+  /** The departures that lead to the branch, as JSON; empty: the run itself. */
+  readonly branch: string;
 }
 
-/** How a page opens without a link: at the violation, or at the beginning. */
+/** How a page opens without a link: at the cause of the violation, or at the beginning. */
 export function openingView(run: RunData): View {
+  const index = run.conflict?.index ?? 0;
   return {
-    at: violationPosition(run) ?? 0,
+    at: (run.opensAt === 'cause' ? causePosition(run) : violationPosition(run)) ?? 0,
     server: 0,
     message: -1,
     filter: '',
-    tab: 'state',
+    tab: index > 0 ? 'log' : 'state',
     causes: false,
+    index,
+    range: null,
+    branch: '',
   };
+}
+
+/** The position behind the event that caused the violation; null if nothing broke. */
+export function causePosition({ conflict, length }: RunData): number | null {
+  return conflict === null ? null : Math.min(length, conflict.cause + 1);
 }
 
 /** The position behind the event that broke a property; null if nothing broke. */
@@ -44,6 +61,7 @@ export function clampView(view: View, run: RunData): View {
     at: clamp(view.at, 0, run.length),
     server: view.server > run.servers ? 0 : view.server,
     message: view.message < run.messages.length ? view.message : -1,
+    range: view.range !== null && view.range[1] < run.length ? view.range : null,
   };
 }
 

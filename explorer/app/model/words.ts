@@ -18,9 +18,19 @@ export function whoText({ who, node, from }: EventData): string {
   return from > 0 ? `n${node} ← n${from}` : who;
 }
 
+/** `#812 12.153200s`; without a time if no clock chose the event. */
+export function whenText({ number, timeUs, isTimed }: EventData): string {
+  return isTimed ? `#${number} ${formatMicros(timeUs)}` : `#${number}`;
+}
+
+/** `1 event`, `1,494 events`. */
+export function counted(count: number, one: string, many = `${one}s`): string {
+  return `${countText(count)} ${count === 1 ? one : many}`;
+}
+
 /** `#812 12.153200s n2 ← n1 AppendEntries t5 prev 3/4 [4/5] c3: writes 4/5 c1.7 (w9)`. */
 export function sentenceText(event: EventData): string {
-  const head = `#${event.number} ${formatMicros(event.timeUs)} ${whoText(event)} ${event.what}`;
+  const head = `${whenText(event)} ${whoText(event)} ${event.what}`;
   return event.outcome.length === 0 ? head : `${head}: ${event.outcome.join('; ')}`;
 }
 

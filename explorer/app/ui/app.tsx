@@ -1,120 +1,94 @@
 /** The page: what is where, and what each part is told. */
-import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { relationTo } from '../diagram/relation.ts';
-import { ROW } from '../model/rows.ts';
-import type { Emphasis, Scene } from '../diagram/scene.ts';
-import { topToShow, topToShowFound } from '../model/scroll.ts';
-import { includes } from '../model/search.ts';
-import { clamp } from '../model/view.ts';
-import { commandsOf } from './commands.ts';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { Scene } from '../diagram/scene.ts';
+import { useBranches } from '../live/use-branches.ts';
+import type { View } from '../model/view.ts';
+import { clampView } from '../model/view.ts';
+import { Brief } from './brief/brief.tsx';
+import { commandsOf } from './parts/commands.ts';
 import { Diagram } from './diagram.tsx';
 import { EventList } from './event-list.tsx';
 import { FilterBar } from './filter-bar.tsx';
 import { Help } from './help.tsx';
-import type { Size } from './parts/hooks.ts';
-import { useTheme } from './parts/hooks.ts';
 import { Overview } from './overview.tsx';
 import { Panel } from './panels/panel.tsx';
-import { StatusLine } from './status-line.tsx';
-import { Story } from './story.tsx';
-import { Tabs } from './tabs.tsx';
-import { TopBar } from './top-bar.tsx';
+import { useTheme } from './parts/hooks.ts';
+import { Hues } from './parts/parts.tsx';
+import { Switch } from './parts/switch.tsx';
+import { useCamera } from './parts/use-camera.ts';
 import { useKeyboard } from './parts/use-keyboard.ts';
-import { useTop } from './parts/use-top.ts';
 import { useMatches } from './parts/use-matches.ts';
 import { useView } from './parts/use-view.ts';
+import { StatusLine } from './status-line.tsx';
+import { Tabs } from './tabs.tsx';
+import { TopBar } from './top-bar.tsx';
+import { ZoomBar } from './zoom-bar.tsx';
 
-/** A story of more paragraphs waits until it is asked for: the run itself is told just as well by the diagram. */
-const SHORT = 30;
-/** So it does on lower screens. */
-const TALL = 800;
+/** A narrow screen shows one of them at a time. */
+const PANES = { events: 'Events', diagram: 'Diagram', side: 'Details' };
 
-export function App({ scene }: { readonly scene: Scene }) {
-  const { run, rows } = scene;
-  const [view, change] = useView(run);
-  const { at, server, message, filter, tab, causes } = view;
+export function App({ trunk }: { readonly trunk: Scene }) {
+  const [asked, changeView] = useView(trunk.run);
+  const [pane, setPane] = useState<keyof typeof PANES>('diagram');
+  const change = (part: Partial<View>): void => {
+    if (part.tab !== undefined) setPane('side');
+    changeView(part);
+  };
+  const branches = useBranches(trunk, asked.branch, change);
+  const { scene, origin } = branches.line;
+  const { run } = scene;
+  const view = useMemo(() => clampView(asked, run), [asked, run]);
+  const { at, server, message, filter, tab } = view;
   const [theme, toggleTheme] = useTheme();
   const [help, setHelp] = useState(false);
-  const [story, setStory] = useState(() => innerHeight >= TALL && run.story.length <= SHORT);
-  const [size, setSize] = useState<Size>({ width: 0, height: 0 });
+  const [brief, setBrief] = useState(true);
   const matches = useMatches(run, filter);
-  const { found } = matches;
+  const camera = useCamera(scene, at - 1, matches.found);
   const place = useRef<HTMLInputElement>(null);
   const filterInput = useRef<HTMLInputElement>(null);
-  const selected = at - 1;
-
-  const [top, setTop] = useTop(`${selected} ${size.height}`, (old) =>
-    topToShow(selected < 0 ? 0 : rows.rowOf(selected) * ROW, old, size.height, rows.height),
-  );
-  const [foundTop, setFoundTop] = useTop(
-    `${selected} ${size.height} ${found?.length} ${filter}`,
-    (old) => (found === null ? 0 : topToShowFound(found, selected, old, size.height)),
-  );
   useEffect(() => {
     globalThis.__explorer = { run, view };
   }, [run, view]);
 
-  const emphasis = useMemo<Emphasis>(() => {
-    const finds = found === null ? null : (event: number) => includes(found, event);
-    return { event: selected, message, server, causes, finds };
-  }, [selected, message, server, causes, found]);
-
-  const relate = useMemo(() => relationTo(run, selected, causes), [run, selected, causes]);
-
-  const go = useCallback((to: number) => change({ at: clamp(to, 0, run.length) }), [run, change]);
+  const go = (to: number): void => change({ at: Math.max(0, Math.min(run.length, to)) });
   const selectServer = (chosen: number): void => {
     if (chosen <= run.servers) change({ server: chosen === server ? 0 : chosen });
   };
-  const follow = useCallback(
-    (chosen: number) => change({ message: chosen === message ? -1 : chosen, tab: 'message' }),
-    [message, change],
-  );
+  const follow = (chosen: number): void =>
+    change({ message: chosen === message ? -1 : chosen, tab: 'message' });
   const commands = commandsOf({
-    scene,
+    camera,
     view,
     change,
-    found,
-    page: Math.max(1, Math.floor(size.height / ROW) - 2),
     always: {
       'go-to': () => place.current?.focus(),
       filter: () => filterInput.current?.select(),
-      story: () => setStory(!story),
+      story: () => setBrief(!brief),
       theme: toggleTheme,
       help: () => setHelp(true),
+      parent: () => origin !== null && branches.show(origin.parent),
     },
   });
-  useKeyboard((asked) => (typeof asked === 'number' ? selectServer(asked) : commands[asked]()));
+  useKeyboard((key) => (typeof key === 'number' ? selectServer(key) : commands[key]()));
 
   return (
-    <>
+    <Hues.Provider value={scene.hueOf}>
       <TopBar
         run={run}
+        replay={branches.replay}
         at={at}
         theme={theme}
         place={place}
         go={go}
-        onTheme={toggleTheme}
-        onHelp={commands.help}
-        onViolation={commands.violation}
+        commands={commands}
       />
       <main class="stage">
-        <Story
-          run={run}
-          open={story}
-          go={go}
-          onToggle={commands.story}
-          onViolation={commands.violation}
-        />
-        <Overview
-          scene={scene}
-          at={at}
-          found={found}
-          theme={theme}
-          top={top}
-          height={size.height}
-          go={go}
-        />
-        <div class="main">
+        <Brief branches={branches} at={at} open={brief} go={go} commands={commands} />
+        <Overview scene={scene} camera={camera} at={at} theme={theme} go={go} />
+        <div class="panes">
+          <Switch label="Pane" titles={PANES} value={pane} onChange={setPane} />
+        </div>
+        <div class={`main shows-${pane}`}>
           <section class="events" aria-label="Events">
             <FilterBar
               text={filter}
@@ -124,47 +98,24 @@ export function App({ scene }: { readonly scene: Scene }) {
               onText={(text) => change({ filter: text })}
               onStep={(direction) => commands[direction > 0 ? 'next-match' : 'previous-match']()}
             />
-            <EventList
-              scene={scene}
-              selected={selected}
-              found={found}
-              relate={relate}
-              top={found === null ? top : foundTop}
-              height={size.height}
-              onTop={found === null ? setTop : setFoundTop}
-              go={go}
-            />
+            <EventList camera={camera} view={view} change={change} />
           </section>
           <Diagram
-            scene={scene}
-            at={at}
-            emphasis={emphasis}
+            camera={camera}
+            view={view}
             theme={theme}
-            top={top}
-            size={size}
-            onTop={setTop}
-            onSize={setSize}
-            go={go}
+            change={change}
             onMessage={follow}
             onServer={selectServer}
           />
-          <Tabs
-            tab={tab}
-            alarmed={run.violation === null ? null : 'invariants'}
-            onTab={(next) => change({ tab: next })}
-          >
-            <Panel
-              scene={scene}
-              view={view}
-              go={go}
-              onMessage={follow}
-              onCauses={commands.causes}
-            />
+          <ZoomBar scene={camera.scene} range={view.range} commands={commands} />
+          <Tabs tab={tab} onTab={(next) => change({ tab: next })}>
+            <Panel branches={branches} view={view} go={go} onMessage={follow} commands={commands} />
           </Tabs>
         </div>
       </main>
       <StatusLine run={run} at={at} />
-      <Help open={help} onClose={() => setHelp(false)} />
-    </>
+      <Help open={help} theme={theme} onClose={() => setHelp(false)} />
+    </Hues.Provider>
   );
 }

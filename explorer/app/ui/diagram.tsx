@@ -4,70 +4,77 @@ import type { ThemeName } from '../model/colours.ts';
 import { THEMES } from '../model/colours.ts';
 import type { Hit } from '../diagram/diagram-shapes.ts';
 import { diagramShapes, hitAt } from '../diagram/diagram-shapes.ts';
-import { paint } from '../diagram/paint.ts';
-import type { Emphasis, Scene } from '../diagram/scene.ts';
+import { paint } from '../canvas/paint.ts';
+import type { Scene } from '../diagram/scene.ts';
 import { fateText, sentenceText } from '../model/words.ts';
 import type { Size } from './parts/hooks.ts';
 import { LaneHeads } from './parts/lane-heads.tsx';
 import { Scroller } from './parts/scroller.tsx';
 import { pixels } from './parts/pixels.ts';
+import type { View } from '../model/view.ts';
+import type { Camera } from './parts/use-camera.ts';
 
 interface Props {
-  readonly scene: Scene;
-  readonly at: number;
-  readonly emphasis: Emphasis;
+  readonly camera: Camera;
+  readonly view: View;
   readonly theme: ThemeName;
-  readonly top: number;
-  readonly size: Size;
-  readonly onTop: (top: number) => void;
-  readonly onSize: (size: Size) => void;
-  readonly go: (at: number) => void;
+  readonly change: (part: Partial<View>) => void;
   readonly onMessage: (message: number) => void;
   readonly onServer: (server: number) => void;
 }
 
-export function Diagram({
-  scene,
-  at,
-  emphasis,
-  theme,
-  top,
-  size,
-  onTop,
-  onSize,
-  go,
-  onMessage,
-  onServer,
-}: Props) {
+/** A pointer that moves further while it is down, in pixels, selects a range. */
+const DRAG = 6;
+/** So many pixels of the wheel zoom by a factor of two. */
+const WHEEL = 200;
+
+export function Diagram({ camera, view, theme, change, onMessage, onServer }: Props) {
+  const { scene, window } = camera;
+  const { top, ...size } = window;
+  const { rows } = scene;
+  const { at, message, server, causes, range } = view;
   const canvas = useRef<HTMLCanvasElement>(null);
+  const drag = useRef<{ y: number; hasMoved: boolean } | null>(null);
   const [hover, setHover] = useState<Hover | null>(null);
-  const window = useMemo(() => ({ top, ...size }), [top, size]);
-  const shapes = useMemo(() => diagramShapes(scene, window, emphasis), [scene, window, emphasis]);
+  const shapes = useMemo(
+    () => diagramShapes(scene, window, { event: at - 1, message, server, causes }),
+    [scene, window, at, message, server, causes],
+  );
   useLayoutEffect(() => {
     if (canvas.current !== null && size.width > 0) {
-      paint(canvas.current, size.width, size.height, shapes, THEMES[theme]);
+      paint(canvas.current, size.width, size.height, shapes, THEMES[theme], scene.hueOf);
     }
-  }, [shapes, size, theme]);
+  }, [shapes, theme]);
   const hitOf = (pointer: MouseEvent): Hit | null =>
     hitAt(scene, window, shapes, pointer.offsetX, pointer.offsetY);
+  const press = ({ pointerType, pointerId, offsetY }: PointerEvent): void => {
+    // A finger scrolls.
+    drag.current = pointerType === 'touch' ? null : { y: top + offsetY, hasMoved: false };
+    canvas.current?.setPointerCapture(pointerId);
+  };
   const choose = (pointer: MouseEvent): void => {
-    const hit = hitOf(pointer);
-    if (hit?.kind === 'event') go(hit.event + 1);
+    const hit = drag.current?.hasMoved ? null : hitOf(pointer);
+    drag.current = null;
+    if (hit?.kind === 'event') change({ at: hit.event + 1, range: null });
     if (hit?.kind === 'message') onMessage(hit.message);
   };
-  const point = (pointer: MouseEvent): void => {
-    const hit = hitOf(pointer);
-    setHover(hit === null ? null : { hit, x: pointer.offsetX, y: pointer.offsetY });
+  const point = (pointer: PointerEvent): void => {
+    const from = pointer.buttons === 1 ? drag.current : null;
+    const y = top + pointer.offsetY;
+    if (from !== null && (from.hasMoved ||= Math.abs(y - from.y) > DRAG)) {
+      change({ range: [rows.eventAt(Math.min(y, from.y)), rows.eventAt(Math.max(y, from.y))] });
+    }
+    const hit = from === null ? hitOf(pointer) : null;
+    setHover(hit && { hit, shapes, x: pointer.offsetX, y: pointer.offsetY });
+  };
+  const wheel = (turn: WheelEvent): void => {
+    if (!turn.ctrlKey && !turn.metaKey) return;
+    turn.preventDefault();
+    camera.zoomBy(2 ** (-turn.deltaY / WHEEL), turn.offsetY);
   };
   return (
     <div class="diagram">
-      <LaneHeads
-        scene={scene}
-        at={at}
-        selected={emphasis.server}
-        width={size.width}
-        onServer={onServer}
-      />
+      <LaneHeads scene={scene} at={at} selected={server} width={size.width} onServer={onServer} />
       <Scroller
         class="canvas"
         tabIndex={0}
@@ -75,11 +82,8 @@ export function Diagram({
         aria-label="Diagram"
         rowsHeight={scene.rows.height}
         top={top}
-        onTop={(next) => {
-          setHover(null);
-          onTop(next);
-        }}
-        onSize={onSize}
+        onTop={camera.scrollTo}
+        onSize={camera.setSize}
       >
         <canvas
           ref={canvas}
@@ -88,10 +92,21 @@ export function Diagram({
           style={pixels({ width: size.width, height: size.height })}
           class={hover?.hit.kind === 'message' ? 'pointing' : ''}
           onClick={choose}
+          onPointerDown={press}
+          onWheel={wheel}
           onPointerMove={point}
           onPointerLeave={() => setHover(null)}
         />
-        {hover !== null && <Tooltip hover={hover} scene={scene} size={size} />}
+        {range !== null && (
+          <div
+            class="range"
+            style={pixels({
+              top: rows.rowOf(range[0]) * rows.pitch - top,
+              height: (rows.rowOf(range[1]) + 1 - rows.rowOf(range[0])) * rows.pitch,
+            })}
+          />
+        )}
+        {hover?.shapes === shapes && <Tooltip hover={hover} scene={scene} size={size} />}
       </Scroller>
     </div>
   );
@@ -99,6 +114,8 @@ export function Diagram({
 
 interface Hover {
   readonly hit: Hit;
+  /** The picture in which it was found; in another it means nothing. */
+  readonly shapes: unknown;
   readonly x: number;
   readonly y: number;
 }

@@ -1,98 +1,85 @@
 /** The events as rows of text, one plain sentence each. Only the rows that can be seen are in the document. */
-import type { EventData, RunData } from '../../data/run-data.ts';
+import type { EventData } from '../../data/run-data.ts';
 import type { Relation } from '../diagram/relation.ts';
 import { step } from '../model/moves.ts';
-import { ROW } from '../model/rows.ts';
+import { relationTo } from '../diagram/relation.ts';
+import { LINE, wordedIn } from '../diagram/shown-events.ts';
+import type { View } from '../model/view.ts';
+import { WORDS_FROM } from '../model/zoom.ts';
+import type { Camera } from './parts/use-camera.ts';
 import type { Scene } from '../diagram/scene.ts';
 import { countText, durationText, whoText } from '../model/words.ts';
-import { Term } from './parts/parts.tsx';
+import { Pin, Term } from './parts/parts.tsx';
 import { Scroller } from './parts/scroller.tsx';
 import { pixels } from './parts/pixels.ts';
 
 interface Props {
-  readonly scene: Scene;
-  /** The selected event; -1: none. */
-  readonly selected: number;
-  /** What the filter has found, ascending; null: there is none. */
-  readonly found: readonly number[] | null;
-  /** How events stand to the selected one, if anybody asks. */
-  readonly relate: (event: number) => Relation;
-  readonly top: number;
-  readonly height: number;
-  readonly onTop: (top: number) => void;
-  readonly go: (at: number) => void;
+  readonly camera: Camera;
+  readonly view: View;
+  readonly change: (part: Partial<View>) => void;
 }
 
-export function EventList({ scene, selected, found, relate, top, height, onTop, go }: Props) {
+export function EventList({ camera: { scene, window, scrollTo }, view, change }: Props) {
   const { run, rows } = scene;
-  const count = found === null ? rows.count : found.length;
-  const first = Math.max(0, Math.floor(top / ROW));
-  const last = Math.min(count, Math.ceil((top + height) / ROW));
-  const children = [];
-  let active: string | undefined;
-  const selectedRow = selected < 0 ? -1 : rows.rowOf(selected);
-  for (let row = first; row < last; row++) {
-    const place = found === null ? rows.at(row) : { event: found[row]! };
-    const y = row * ROW - top;
-    if ('fold' in place) {
-      children.push(
-        <div
-          key={`f${place.fold.before}`}
-          class="fold"
-          aria-hidden="true"
-          style={pixels({ top: y })}
-        >
-          … {durationText(place.fold.gapUs)}
-        </div>,
-      );
-      continue;
-    }
-    const { event } = place;
-    const isSelected = found === null ? row === selectedRow : event === selected;
-    if (isSelected) active = `event-${event}`;
-    children.push(
-      <Row
-        key={event}
-        run={run}
-        scene={scene}
-        event={run.event(event)}
-        y={y}
-        selected={isSelected}
-        relation={relate(event)}
-        go={go}
-      />,
-    );
-  }
+  const selected = view.at - 1;
+  const relate = relationTo(run, selected, view.causes);
+  const isNear = rows.pitch >= WORDS_FROM;
+  const height = isNear ? rows.pitch : LINE;
+  const boxAt = (y: number) => pixels({ top: y - height / 2 - window.top, height });
+  // Of events that share a row, the first has the words.
+  const events = wordedIn(scene, window, selected).filter(
+    (event, i, all) => i === 0 || rows.rowOf(event) !== rows.rowOf(all[i - 1]!),
+  );
+  const active = events.find((event) => rows.yOf(event) === rows.yOf(selected));
+  const folds = isNear
+    ? rows.folds.filter(({ before }) => before >= events[0]! && before <= events.at(-1)!)
+    : [];
   return (
     <Scroller
-      class={found === null ? 'list' : 'list found'}
-      role={count === 0 ? 'group' : 'listbox'}
+      class="list"
+      role={events.length === 0 ? 'group' : 'listbox'}
       tabIndex={0}
-      aria-label={`${countText(found?.length ?? run.length)} events`}
-      {...(active === undefined ? {} : { 'aria-activedescendant': active })}
-      rowsHeight={found === null ? rows.height : count * ROW}
-      top={top}
-      onTop={onTop}
+      aria-label={`${countText(rows.only?.length ?? run.length)} events`}
+      {...(active === undefined ? {} : { 'aria-activedescendant': `event-${active}` })}
+      rowsHeight={rows.height}
+      top={window.top}
+      onTop={scrollTo}
     >
-      {found?.length === 0 ? <p class="empty">No event matches.</p> : children}
+      {rows.only?.length === 0 && <p class="empty">No event matches.</p>}
+      {folds.map(({ before, gapUs }) => (
+        <div key={before} class="fold" aria-hidden="true" style={boxAt(rows.yOf(before) - height)}>
+          … {durationText(gapUs)}
+        </div>
+      ))}
+      {events.map((event) => (
+        <Row
+          key={event}
+          scene={scene}
+          event={run.event(event)}
+          box={boxAt(rows.yOf(event))}
+          selected={event === active}
+          relation={relate(event)}
+          go={(at) => change({ at })}
+        />
+      ))}
     </Scroller>
   );
 }
 
 interface RowProps {
-  readonly run: RunData;
   readonly scene: Scene;
   readonly event: EventData;
-  readonly y: number;
+  readonly box: Readonly<Record<'top' | 'height', string>>;
   readonly selected: boolean;
   readonly relation: Relation;
   readonly go: (at: number) => void;
 }
 
-function Row({ run, scene, event, y, selected, relation, go }: RowProps) {
+function Row({ scene, event, box, selected, relation, go }: RowProps) {
+  const { run, pins } = scene;
   const { number, node, what, outcome, name } = event;
   const broken = run.violation?.at === number;
-  const classes = `row kind-${name} ${relation}${selected ? ' selected' : ''}${broken ? ' broken' : ''}`;
+  const classes = `row kind-${name} ${relation}${selected ? ' selected' : ''}${broken || pins.has(number) ? ' broken' : ''}`;
   return (
     // The list box has the keyboard; a row only tells where it is.
     <div
@@ -102,11 +89,12 @@ function Row({ run, scene, event, y, selected, relation, go }: RowProps) {
       aria-selected={selected}
       aria-posinset={number + 1}
       aria-setsize={run.length}
-      style={pixels({ top: y })}
+      style={box}
       onClick={() => go(step(run, number, 1) ?? number + 1)}
     >
       <span class="number">
-        {broken && (
+        <Pin sign={pins.get(number)} />
+        {broken && !pins.has(number) && (
           <>
             <span aria-hidden="true">✖</span>
             <span class="unseen">Violation</span>{' '}

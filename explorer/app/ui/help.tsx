@@ -2,8 +2,20 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { FIELDS } from '../model/filter.ts';
 import { BINDINGS } from '../model/keyboard.ts';
+import { paint } from '../canvas/paint.ts';
+import type { Shape } from '../canvas/shapes.ts';
+import { LEGEND, SAMPLE } from '../diagram/legend.ts';
+import type { ThemeName } from '../model/colours.ts';
+import { THEMES } from '../model/colours.ts';
+import { pixels } from './parts/pixels.ts';
 
-export function Help({ open, onClose }: { readonly open: boolean; readonly onClose: () => void }) {
+interface Props {
+  readonly open: boolean;
+  readonly theme: ThemeName;
+  readonly onClose: () => void;
+}
+
+export function Help({ open, theme, onClose }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     if (open) dialog.current?.showModal();
@@ -17,28 +29,37 @@ export function Help({ open, onClose }: { readonly open: boolean; readonly onClo
             Close
           </button>
         </header>
-        <div class="columns">
-          <div>
-            <h2>Keys</h2>
-            <Keys />
-          </div>
-          <div>
-            <h2>Filter</h2>
-            <dl>
-              <Entry term={['text', '"a text"', '/regular expression/']}>words of the event</Entry>
-              {FIELDS.map(([example, meaning]) => (
-                <Entry key={example} term={[example]}>
-                  {meaning}
+        {open && (
+          <div class="columns">
+            <Legend theme={theme} />
+            <div>
+              <h2>Keys</h2>
+              <Keys />
+            </div>
+            <div>
+              <h2>Filter</h2>
+              <dl>
+                <Entry term={['text', '"a text"', '/regex/']}>words of the event</Entry>
+                {FIELDS.map(([example, meaning]) => (
+                  <Entry key={example} term={[example]}>
+                    {meaning}
+                  </Entry>
+                ))}
+                <Entry term={['-kind:persisted']}>
+                  a minus leaves events out; all terms must hold
                 </Entry>
-              ))}
-              <Entry term={['-kind:persisted']}>
-                a minus leaves events out; all terms must hold
-              </Entry>
-            </dl>
-            <h2>Diagram</h2>
-            <Signs />
+              </dl>
+              <h2>Notation</h2>
+              <dl>
+                {NOTATION.map(([example, meaning]) => (
+                  <Entry key={example} term={[example]}>
+                    {meaning}
+                  </Entry>
+                ))}
+              </dl>
+            </div>
           </div>
-        </div>
+        )}
       </div>
     </dialog>
   );
@@ -57,30 +78,40 @@ function Keys() {
   );
 }
 
-const SIGNS: readonly (readonly [sign: string, meaning: string])[] = [
-  ['thick lane', 'leader; dashed: candidate; thin: follower; hatched: down'],
-  ['colour', 'the term of a server or message, with its number beside it'],
-  ['● ◯ ■', 'a message arrives; a timer fires; a write is durable or a service has applied'],
-  ['◆ ✕ ▲', 'a client proposes a command; a crash; a restart'],
-  ['filled head', 'a request; hollow: a reply, + or − for yes or no'],
-  ['✕ half-way', 'lost, cut off or held back; at a lane: discarded on arrival'],
-  [
-    'dashed, dotted',
-    'the second arrival of a duplicated message; a message that a later one overtook',
-  ],
-  ['grey bars', 'faults in effect: of a server at its lane, of the network on the left'],
-];
+const NOTATION = [
+  ['#12', 'event 12'],
+  ['n2', 'server 2'],
+  ['t3', 'term 3'],
+  ['4/2', 'the entry at index 4, of term 2'],
+  ['prev 3/1', 'the entry before those that are sent'],
+  ['c5', 'commit index 5'],
+  ['c2.7', 'command 7 of client 2'],
+  ['w8', 'write 8 of this server'],
+  ['m77', 'message 77'],
+  ['AE, RVR, HB', 'AppendEntries, RequestVoteReply, Heartbeat'],
+] as const;
 
-function Signs() {
+function Legend({ theme }: { readonly theme: ThemeName }) {
+  const draw = (shapes: readonly Shape[]) => (canvas: HTMLCanvasElement | null) => {
+    if (canvas !== null)
+      paint(canvas, SAMPLE.width, SAMPLE.height, shapes, THEMES[theme], (hue) => hue);
+  };
   return (
-    <dl>
-      {SIGNS.map(([sign, meaning]) => (
-        <>
-          <dt>{sign}</dt>
-          <dd>{meaning}</dd>
-        </>
+    <div class="signs">
+      {Object.entries(LEGEND).map(([title, signs]) => (
+        <div key={title}>
+          <h2>{title}</h2>
+          <ul>
+            {signs.map(([shapes, meaning]) => (
+              <li key={meaning}>
+                <canvas ref={draw(shapes)} aria-hidden="true" style={pixels(SAMPLE)} />
+                {meaning}
+              </li>
+            ))}
+          </ul>
+        </div>
       ))}
-    </dl>
+    </div>
   );
 }
 

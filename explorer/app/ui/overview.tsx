@@ -4,23 +4,23 @@ import type { ThemeName } from '../model/colours.ts';
 import { THEMES } from '../model/colours.ts';
 import { overviewShapes } from '../diagram/overview-shapes.ts';
 import { Strip, stripHeight, windowOnStrip } from '../diagram/strip.ts';
-import { paint } from '../diagram/paint.ts';
+import { paint } from '../canvas/paint.ts';
 import type { Scene } from '../diagram/scene.ts';
-import { formatMicros } from '../../../record/words/format.ts';
+import type { Camera } from './parts/use-camera.ts';
 import { useSize } from './parts/hooks.ts';
 import { pixels } from './parts/pixels.ts';
 
 interface Props {
   readonly scene: Scene;
   readonly at: number;
-  readonly found: readonly number[] | null;
+  readonly camera: Camera;
   readonly theme: ThemeName;
-  readonly top: number;
-  readonly height: number;
   readonly go: (at: number) => void;
 }
 
-export function Overview({ scene, at, found, theme, top, height, go }: Props) {
+export function Overview({ scene, at, camera, theme, go }: Props) {
+  const { top, height } = camera.window;
+  const found = camera.scene.rows.only;
   const { run } = scene;
   const [element, { width }] = useSize<HTMLDivElement>();
   const canvas = useRef<HTMLCanvasElement>(null);
@@ -28,11 +28,11 @@ export function Overview({ scene, at, found, theme, top, height, go }: Props) {
   const shapes = useMemo(() => overviewShapes(scene, width, found), [scene, width, found]);
   useLayoutEffect(() => {
     if (canvas.current !== null && width > 0) {
-      paint(canvas.current, width, tall, shapes, THEMES[theme]);
+      paint(canvas.current, width, tall, shapes, THEMES[theme], scene.hueOf);
     }
   }, [shapes, width, tall, theme]);
   const strip = new Strip(width, run.length);
-  const [left, right] = windowOnStrip(scene, strip, top, height);
+  const [left, right] = windowOnStrip(camera.scene, strip, top, height);
   const drag = (event: PointerEvent & { currentTarget: HTMLElement }): void => {
     if (event.type === 'pointerdown') event.currentTarget.setPointerCapture(event.pointerId);
     else if ((event.buttons & 1) === 0) return;
@@ -55,7 +55,7 @@ export function Overview({ scene, at, found, theme, top, height, go }: Props) {
       aria-valuemin={0}
       aria-valuemax={run.length}
       aria-valuenow={at}
-      aria-valuetext={`${at} of ${run.length}, ${formatMicros(at === 0 ? 0 : run.event(at - 1).timeUs)}`}
+      aria-valuetext={`${at} of ${run.length}`}
       style={pixels({ height: tall })}
       onPointerDown={drag}
       onPointerMove={drag}

@@ -8,19 +8,18 @@ const TITLES: Readonly<Record<Tab, string>> = {
   state: 'State',
   message: 'Message',
   log: 'Logs',
-  invariants: 'Invariants',
+  invariants: 'Rules',
   causes: 'Causes',
+  'what-if': 'What if',
 };
 
 interface Props {
   readonly tab: Tab;
-  /** Tabs that have something to say in red. */
-  readonly alarmed: Tab | null;
   readonly onTab: (tab: Tab) => void;
   readonly children: ComponentChildren;
 }
 
-export function Tabs({ tab, alarmed, onTab, children }: Props) {
+export function Tabs({ tab, onTab, children }: Props) {
   const list = useRef<HTMLDivElement>(null);
   const turn = (event: KeyboardEvent): void => {
     const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
@@ -44,7 +43,6 @@ export function Tabs({ tab, alarmed, onTab, children }: Props) {
             tabIndex={each === tab ? 0 : -1}
             onClick={() => onTab(each)}
           >
-            {each === alarmed && <span class="alarm">✖ </span>}
             {TITLES[each]}
           </button>
         ))}

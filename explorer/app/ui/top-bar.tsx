@@ -3,9 +3,11 @@ import type { RefObject } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { RunData } from '../../data/run-data.ts';
 import type { ThemeName } from '../model/colours.ts';
-import { parsePlace, step } from '../model/moves.ts';
-import { countText } from '../model/words.ts';
+import { parsePlace } from '../model/moves.ts';
+import { countText, counted } from '../model/words.ts';
 import { CopyButton } from './parts/parts.tsx';
+import type { Replay } from '../live/replay.ts';
+import type { Commands } from './parts/commands.ts';
 
 interface Props {
   readonly run: RunData;
@@ -13,25 +15,38 @@ interface Props {
   readonly theme: ThemeName;
   readonly place: RefObject<HTMLInputElement | null>;
   readonly go: (at: number) => void;
-  readonly onTheme: () => void;
-  readonly onHelp: () => void;
-  readonly onViolation: () => void;
+  readonly replay: Replay;
+  readonly commands: Commands;
 }
 
-export function TopBar({ run, at, theme, place, go, onTheme, onHelp, onViolation }: Props) {
+const REPLAY: Readonly<Record<Replay['kind'], string>> = {
+  checking: 'replaying…',
+  verified: '✓ replay verified',
+  recording: 'recording only',
+  diverged: 'replay diverged: showing the recording',
+};
+
+export function TopBar({ run, replay, at, theme, place, go, commands }: Props) {
   return (
     <header class="top-bar">
       <h1>
         {run.scenario} <span class="muted">seed</span> {run.seed}
       </h1>
-      <Verdict run={run} onViolation={onViolation} />
+      <button
+        type="button"
+        class={`replay ${replay.kind}`}
+        title={replay.words}
+        onClick={commands['what-if']}
+      >
+        {REPLAY[replay.kind]}
+      </button>
       <div class="position">
         <StepButton label="To the beginning" sign="⇤" disabled={at === 0} onClick={() => go(0)} />
         <StepButton
           label="Previous event"
           sign="←"
           disabled={at === 0}
-          onClick={() => go(step(run, at, -1) ?? at)}
+          onClick={commands.previous}
         />
         <Place run={run} at={at} place={place} go={go} />
         <span class="of">/ {countText(run.length)}</span>
@@ -39,7 +54,7 @@ export function TopBar({ run, at, theme, place, go, onTheme, onHelp, onViolation
           label="Next event"
           sign="→"
           disabled={at === run.length}
-          onClick={() => go(step(run, at, 1) ?? at)}
+          onClick={commands.next}
         />
         <StepButton
           label="To the end"
@@ -50,7 +65,7 @@ export function TopBar({ run, at, theme, place, go, onTheme, onHelp, onViolation
       </div>
       <span class="spring" />
       <span class="fact muted">
-        {run.servers} servers, peer {run.peer}, hash <code>{run.hash.slice(0, 8)}</code>
+        {counted(run.servers, 'server')}, peer {run.peer}, hash <code>{run.hash.slice(0, 8)}</code>
       </span>
       <button type="button" class="button" popovertarget="copy">
         Copy…
@@ -61,41 +76,20 @@ export function TopBar({ run, at, theme, place, go, onTheme, onHelp, onViolation
         class="button"
         aria-label={`Theme: ${theme}. Switch`}
         title="Light or dark (o)"
-        onClick={onTheme}
+        onClick={commands.theme}
       >
         {theme === 'dark' ? '☾' : '☀'}
       </button>
-      <button type="button" class="button" aria-label="Help" title="Keys (?)" onClick={onHelp}>
+      <button
+        type="button"
+        class="button"
+        aria-label="Help"
+        title="Keys (?)"
+        onClick={commands.help}
+      >
         ?
       </button>
     </header>
-  );
-}
-
-function Verdict({
-  run,
-  onViolation,
-}: {
-  readonly run: RunData;
-  readonly onViolation: () => void;
-}) {
-  const { verdict, violation } = run;
-  if (violation !== null) {
-    return (
-      <button
-        type="button"
-        class="verdict violation"
-        title="Go to the violation (n)"
-        onClick={onViolation}
-      >
-        ✖ {violation.property}
-      </button>
-    );
-  }
-  return (
-    <span class="verdict">
-      {verdict === 'pass' ? '✓ every property held' : '✓ held up to the limit of events'}
-    </span>
   );
 }
 

@@ -3,8 +3,8 @@ import { useMemo } from 'preact/hooks';
 import type { Cause } from '../../model/causes.ts';
 import { coneOf, directCauses, directEffects, turningPoints } from '../../model/causes.ts';
 import type { Scene } from '../../diagram/scene.ts';
-import { countText, whoText } from '../../model/words.ts';
-import { EventLink } from '../parts/parts.tsx';
+import { countText } from '../../model/words.ts';
+import { EventLink, EventWords } from '../parts/parts.tsx';
 
 interface Props {
   readonly scene: Scene;
@@ -96,17 +96,12 @@ function Jumps({ title, list, scene: { run }, go }: JumpsProps) {
     <>
       <h2>{title}</h2>
       <ul class="jumps">
-        {list.map(({ event, why }) => {
-          const data = run.event(event);
-          const { what, outcome } = data;
-          return (
-            <li key={`${event} ${why}`}>
-              <EventLink event={event} go={go} /> <b>{whoText(data)}</b> {what}
-              {outcome.length > 0 && <span class="muted">: {outcome.join('; ')}</span>}
-              {why !== '' && <em> {why}</em>}
-            </li>
-          );
-        })}
+        {list.map(({ event, why }) => (
+          <li key={`${event} ${why}`}>
+            <EventLink event={event} go={go} /> <EventWords event={run.event(event)} />
+            {why !== '' && <em> {why}</em>}
+          </li>
+        ))}
       </ul>
     </>
   );

@@ -1,11 +1,14 @@
 /** The logs of all servers at the cursor, the newest entries at the bottom. */
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { RunData } from '../../../data/run-data.ts';
 import type { Cell, LogMatrix, MatrixRow } from '../../model/log-matrix.ts';
-import { logMatrix, matrixRow } from '../../model/log-matrix.ts';
+import { logMatrix, matrixRow, nextDisagreement } from '../../model/log-matrix.ts';
 import { ROLE_SIGNS } from '../parts/lane-heads.tsx';
 import { Scroller } from '../parts/scroller.tsx';
 import { pixels } from '../parts/pixels.ts';
+import { clamp } from '../../model/view.ts';
+import type { Commands } from '../parts/commands.ts';
+import { Hues } from '../parts/parts.tsx';
 
 const HEIGHT = 24;
 
@@ -14,17 +17,26 @@ interface Props {
   readonly at: number;
   /** The server in focus; 0: none. */
   readonly server: number;
+  /** The index to open at; 0: the end. */
+  readonly index: number;
+  readonly commands: Commands;
 }
 
-export function LogsPanel({ run, at, server }: Props) {
+export function LogsPanel({ run, at, server, index, commands }: Props) {
   const matrix = useMemo(() => logMatrix(run, at), [run, at]);
   const [top, setTop] = useState(0);
   const [height, setHeight] = useState(0);
   // One row more than there are entries: that is where what comes next will be.
   const count = Math.max(0, matrix.last - matrix.first + 2);
-  const aim = Math.max(0, count * HEIGHT - height);
+  const end = Math.max(0, count * HEIGHT - height);
   // The end of the logs is what most events are about.
-  useLayoutEffect(() => setTop(aim), [aim]);
+  const aim =
+    index === 0
+      ? end
+      : clamp(Math.round((index - matrix.first + 0.5) * HEIGHT - height / 2), 0, end);
+  useLayoutEffect(() => setTop(aim), [aim, index]);
+  const disagree = useMemo(() => nextDisagreement(matrix, 0, 1), [matrix]);
+  const disputed = run.conflict?.index ?? 0;
   const first = Math.max(0, Math.floor(top / HEIGHT));
   const last = Math.min(count, Math.ceil((top + height) / HEIGHT));
   const rows = [];
@@ -34,33 +46,66 @@ export function LogsPanel({ run, at, server }: Props) {
         key={row}
         row={matrixRow(matrix, matrix.first + row)}
         matrix={matrix}
+        mark={`${matrix.first + row === disputed ? ' disputed' : ''}${matrix.first + row === index ? ' sought' : ''}`}
         y={row * HEIGHT - top}
         server={server}
       />,
     );
   }
   return (
-    <div
-      class={run.servers > 5 ? 'logs many' : 'logs'}
-      role="table"
-      aria-label={`Logs at position ${at}`}
-      aria-rowcount={count + 1}
-    >
-      <Head matrix={matrix} server={server} />
-      <Scroller
-        class="matrix"
-        role="rowgroup"
-        tabIndex={0}
-        aria-label="Entries"
-        rowsHeight={count * HEIGHT}
-        top={top}
-        onTop={setTop}
-        onSize={(size) => setHeight(size.height)}
+    <>
+      <div class="log-bar">
+        <p>
+          {disputed > 0 && <b class="broken">Index {disputed} is disputed. </b>}
+          {disagree > 0
+            ? `Entries differ from ${disagree} on.`
+            : disputed === 0 && 'No two entries differ here.'}
+        </p>
+        {disagree > 0 && (
+          <div class="switch">
+            <button
+              type="button"
+              class="button"
+              aria-label="Previous disagreement"
+              title="Previous disagreement (N)"
+              onClick={commands['previous-disagreement']}
+            >
+              ↑
+            </button>
+            <button
+              type="button"
+              class="button"
+              aria-label="Next disagreement"
+              title="Next disagreement (n)"
+              onClick={commands['next-disagreement']}
+            >
+              ↓
+            </button>
+          </div>
+        )}
+      </div>
+      <div
+        class={run.servers > 5 ? 'logs many' : 'logs'}
+        role="table"
+        aria-label={`Logs at position ${at}`}
+        aria-rowcount={count + 1}
       >
-        {rows}
-      </Scroller>
+        <Head matrix={matrix} server={server} />
+        <Scroller
+          class="matrix"
+          role="rowgroup"
+          tabIndex={0}
+          aria-label="Entries"
+          rowsHeight={count * HEIGHT}
+          top={top}
+          onTop={setTop}
+          onSize={(size) => setHeight(size.height)}
+        >
+          {rows}
+        </Scroller>
+      </div>
       <Legend leader={matrix.leader} />
-    </div>
+    </>
   );
 }
 
@@ -91,20 +136,27 @@ function Head({
 interface RowProps {
   readonly row: MatrixRow;
   readonly matrix: LogMatrix;
+  /** Further classes, each after a space. */
+  readonly mark: string;
   readonly y: number;
   readonly server: number;
 }
 
-function Row({ row: { index, cells, differs }, matrix: { servers }, y, server }: RowProps) {
+function Row({ row: { index, cells, differs }, matrix: { servers }, mark, y, server }: RowProps) {
+  const hueOf = useContext(Hues);
   return (
-    <div class={`matrix-row${differs ? ' differs' : ''}`} role="row" style={pixels({ top: y })}>
+    <div
+      class={`matrix-row${differs ? ' differs' : ''}${mark}`}
+      role="row"
+      style={pixels({ top: y })}
+    >
       <span class="index" role="rowheader">
         {differs && <abbr title="the servers disagree here">≠</abbr>} {index}
       </span>
       {cells.map((cell, i) => {
         const { id, commitIndex } = servers[i]!;
         const classes = ['cell', cell.kind, cell.committed ? 'committed' : 'uncommitted'];
-        if (cell.kind === 'entry') classes.push(`t${cell.term % 8}`);
+        if (cell.kind === 'entry') classes.push(`t${hueOf(cell.term)}`);
         if (index === commitIndex) classes.push('commit-line');
         if (id === server) classes.push('focus');
         return (
@@ -118,7 +170,7 @@ function Row({ row: { index, cells, differs }, matrix: { servers }, y, server }:
             <span class="next" aria-hidden="true">
               {cell.isNext ? '▹' : ''}
             </span>
-            {cell.term > 0 && <b>{cell.term}</b>}
+            {cell.term > 0 && <b>t{cell.term}</b>}
             {cell.kind === 'entry' && <span class="command">{cell.command}</span>}
             <span class="match" aria-hidden="true">
               {cell.isMatch ? '◂' : ''}
@@ -151,7 +203,7 @@ function Legend({ leader }: { readonly leader: number }) {
       {leader > 0 && (
         <>
           {' '}
-          <b>◂</b> match, <b>▹</b> next index, as n{leader} has them
+          <b>◂</b>&nbsp;match, <b>▹</b>&nbsp;next index, as n{leader} has them
         </>
       )}
     </p>

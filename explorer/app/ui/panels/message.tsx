@@ -96,7 +96,7 @@ function Card({ run, message, open, followed, go, onMessage }: CardProps) {
           {arrivals.map((event, i) => (
             <span key={event}>
               {i > 0 && ', '}
-              <EventLink event={event} go={go} /> {formatMicros(run.event(event).timeUs)}
+              <EventLink event={event} go={go} /> {timeOf(run, event)}
             </span>
           ))}
         </dd>
@@ -108,6 +108,10 @@ function Card({ run, message, open, followed, go, onMessage }: CardProps) {
       </pre>
     </details>
   );
+}
+
+function timeOf({ times, timedFrom }: RunData, event: number): string {
+  return event < timedFrom ? '' : formatMicros(times[event]!);
 }
 
 function Sending({
@@ -123,7 +127,7 @@ function Sending({
   if (sentIn >= run.length) return <>in the last event, which was not completed</>;
   return (
     <>
-      <EventLink event={sentIn} go={go} /> {formatMicros(run.event(sentIn).timeUs)}
+      <EventLink event={sentIn} go={go} /> {timeOf(run, sentIn)}
     </>
   );
 }

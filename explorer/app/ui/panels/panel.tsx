@@ -1,6 +1,8 @@
 /** The panel of the tab that is open. */
 import { useMemo } from 'preact/hooks';
-import type { Scene } from '../../diagram/scene.ts';
+import type { Branches } from '../../live/use-branches.ts';
+import type { Commands } from '../parts/commands.ts';
+import { WhatIfPanel } from './what-if.tsx';
 import type { View } from '../../model/view.ts';
 import { serverInFocus } from '../../model/view.ts';
 import { CausesPanel } from './causes.tsx';
@@ -10,15 +12,16 @@ import { MessagePanel } from './message.tsx';
 import { StatePanel } from './state.tsx';
 
 interface Props {
-  readonly scene: Scene;
+  readonly branches: Branches;
   readonly view: View;
   readonly go: (at: number) => void;
   readonly onMessage: (message: number) => void;
-  readonly onCauses: () => void;
+  readonly commands: Commands;
 }
 
 /** While the diagram is scrolled nothing here changes, so nothing is made anew. */
-export function Panel({ scene, view, go, onMessage, onCauses }: Props) {
+export function Panel({ branches, view, go, onMessage, commands }: Props) {
+  const { scene } = branches.line;
   const { run } = scene;
   return useMemo(() => {
     const { at, message, tab, causes } = view;
@@ -29,11 +32,17 @@ export function Panel({ scene, view, go, onMessage, onCauses }: Props) {
       case 'message':
         return <MessagePanel run={run} at={at} followed={message} go={go} onMessage={onMessage} />;
       case 'log':
-        return <LogsPanel run={run} at={at} server={server} />;
+        return (
+          <LogsPanel run={run} at={at} server={server} index={view.index} commands={commands} />
+        );
       case 'invariants':
         return <InvariantsPanel run={run} go={go} />;
       case 'causes':
-        return <CausesPanel scene={scene} at={at} shown={causes} go={go} onShow={onCauses} />;
+        return (
+          <CausesPanel scene={scene} at={at} shown={causes} go={go} onShow={commands.causes} />
+        );
+      case 'what-if':
+        return <WhatIfPanel branches={branches} at={at} server={server} />;
     }
-  }, [scene, view]);
+  }, [scene, view, branches.replay, branches.isBusy]);
 }

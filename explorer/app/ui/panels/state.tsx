@@ -1,7 +1,8 @@
-/** What the selected event changed, and then the whole server as it is behind it. */
-import type { ChangeData, EventData, RunData } from '../../../data/run-data.ts';
-import { formatMicros } from '../../../../record/words/format.ts';
-import { whoText } from '../../model/words.ts';
+/** What the selected event changed, then the cluster and the whole server as they are after it. */
+import type { EventData, RunData } from '../../../data/run-data.ts';
+import { Changes } from './changes.tsx';
+import { Cluster } from './cluster.tsx';
+import { whenText, whoText } from '../../model/words.ts';
 import { ServerCard } from './server-card.tsx';
 
 interface Props {
@@ -20,10 +21,6 @@ export function StatePanel({ run, at, server }: Props) {
     <>
       <Alarm run={run} at={at} />
       {at > 0 && <Sentence event={run.event(at - 1)} />}
-      <h2>{at === 0 ? 'The beginning' : `Changed by #${at - 1}`}</h2>
-      {touched.length === 0 && (
-        <p class="muted">{at === 0 ? 'No event has happened yet.' : 'It changed no server.'}</p>
-      )}
       {touched.map((node) => (
         <Changes
           key={node}
@@ -31,8 +28,9 @@ export function StatePanel({ run, at, server }: Props) {
           changes={changes.filter((change) => change.node === node)}
         />
       ))}
-      {server > 0 && <ServerCard server={run.serverAt(server, at)} at={at} />}
+      <Cluster run={run} at={at} />
       <Faults run={run} at={at} />
+      {server > 0 && <ServerCard server={run.serverAt(server, at)} at={at} />}
       {server === 0 && <p class="muted">Keys 1 to {Math.min(9, run.servers)} select a server.</p>}
     </>
   );
@@ -59,7 +57,7 @@ function Sentence({ event }: { readonly event: EventData }) {
   return (
     <div class="sentence">
       <p class="head">
-        #{event.number} {formatMicros(event.timeUs)} {whoText(event)}
+        {whenText(event)} {whoText(event)}
       </p>
       <p>{event.what}</p>
       <ul>
@@ -88,48 +86,5 @@ function Faults({ run: { stretches }, at }: { readonly run: RunData; readonly at
         ))}
       </ul>
     </>
-  );
-}
-
-const MARKS = {
-  A: 'added',
-  M: 'modified',
-  D: 'deleted',
-} as const;
-
-function markOf({ before, after }: ChangeData): keyof typeof MARKS {
-  if (before === null) return 'A';
-  return after === null ? 'D' : 'M';
-}
-
-function Changes({
-  node,
-  changes,
-}: {
-  readonly node: number;
-  readonly changes: readonly ChangeData[];
-}) {
-  return (
-    <table class="changes">
-      <caption>n{node}</caption>
-      <tbody>
-        {changes.map((change) => {
-          const mark = markOf(change);
-          return (
-            <tr key={change.path} class={MARKS[mark]}>
-              <td class="mark">
-                <abbr title={MARKS[mark]}>{mark}</abbr>
-              </td>
-              <th scope="row">{change.path}</th>
-              <td class="values">
-                {change.before !== null && <span class="before">{change.before}</span>}
-                {mark === 'M' && <span class="arrow"> → </span>}
-                {change.after !== null && <span class="after">{change.after}</span>}
-              </td>
-            </tr>
-          );
-        })}
-      </tbody>
-    </table>
   );
 }

@@ -1,8 +1,8 @@
 /** The names of the servers above their lanes, with what they are at the cursor. */
 import type { Scene } from '../../diagram/scene.ts';
-import { laneSpacing, laneX } from '../../diagram/scene.ts';
+import { hasRuler, laneSpacing, laneX } from '../../diagram/scene.ts';
 import type { ServerData } from '../../../data/run-data.ts';
-import { membershipOf } from '../../model/membership.ts';
+import { membershipOf } from '../../account/membership.ts';
 import { Term } from './parts.tsx';
 import { pixels } from './pixels.ts';
 
@@ -27,7 +27,7 @@ export function LaneHeads({ scene: { run }, at, selected, width, onServer }: Pro
   const spacing = laneSpacing(run.servers, width);
   return (
     <div class="lane-heads" role="group" aria-label="Servers">
-      <span class="unit">s</span>
+      {hasRuler(width) && run.timedFrom < run.length && <span class="unit">seconds</span>}
       {Array.from({ length: run.servers }, (_, i) => (
         <LaneHead
           key={i}

@@ -25,7 +25,7 @@ const SCROLLING = /^(Arrow|Page|Home|End)/;
 function hasOwnUse({ key, target }: KeyboardEvent): boolean {
   if (!(target instanceof HTMLElement)) return false;
   if (target.closest('dialog') !== null) return true;
-  if (target.matches('input:not([type=checkbox])')) return key !== 'Escape';
+  if (target.matches('select, input:not([type=checkbox])')) return key !== 'Escape';
   // Panels on the right scroll by themselves.
-  return SCROLLING.test(key) && target.closest('.side, .telling, .popover') !== null;
+  return SCROLLING.test(key) && target.closest('.side, .brief, .popover') !== null;
 }

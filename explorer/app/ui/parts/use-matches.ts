@@ -19,9 +19,17 @@ const SHOW_MS = 300;
 /** So many events are looked at between two looks at the clock. */
 const BATCH = 256;
 
+const NOTHING: readonly number[] = [];
+
 export function useMatches(run: RunData, text: string): Matches {
   const filter = useMemo(() => parseFilter(text, run.servers), [text, run]);
-  const [result, setResult] = useState<{ of: unknown; found: readonly number[]; seen: number }>({
+  const [result, setResult] = useState<{
+    run: RunData;
+    of: unknown;
+    found: readonly number[];
+    seen: number;
+  }>({
+    run,
     of: null,
     found: [],
     seen: 0,
@@ -41,7 +49,7 @@ export function useMatches(run: RunData, text: string): Matches {
       }
       if (seen === run.length || start > shown + SHOW_MS) {
         shown = start;
-        setResult({ of: filter, found: [...found], seen });
+        setResult({ run, of: filter, found: [...found], seen });
       }
       if (seen < run.length) timer = setTimeout(look);
     };
@@ -50,5 +58,10 @@ export function useMatches(run: RunData, text: string): Matches {
   }, [run, filter]);
   if (filter.kind === 'all') return { found: null, seen: run.length, why: null };
   if (filter.kind === 'wrong') return { found: null, seen: run.length, why: filter.why };
-  return { found: result.found, seen: result.of === filter ? result.seen : 0, why: null };
+  // What was found in another branch means nothing here.
+  return {
+    found: result.run === run ? result.found : NOTHING,
+    seen: result.of === filter ? result.seen : 0,
+    why: null,
+  };
 }

@@ -3,9 +3,9 @@ import { useCallback, useEffect, useState } from 'preact/hooks';
 import type { RunData } from '../../../data/run-data.ts';
 import { parseHash, printHash } from '../../model/hash.ts';
 import type { View } from '../../model/view.ts';
-import { clampView, openingView } from '../../model/view.ts';
+import { openingView } from '../../model/view.ts';
 
-/** The view, and how to change parts of it. */
+/** The view, and how to change parts of it. Its numbers may be those of a branch, and are not clamped. */
 export function useView(run: RunData): [View, (change: Partial<View>) => void] {
   const [view, setView] = useState(() => linkedView(run));
   useEffect(() => {
@@ -20,13 +20,12 @@ export function useView(run: RunData): [View, (change: Partial<View>) => void] {
     const timer = setTimeout(() => history.replaceState(null, '', hash), 60);
     return () => clearTimeout(timer);
   }, [view]);
-  const change = useCallback(
-    (part: Partial<View>) => setView((old) => clampView({ ...old, ...part }, run)),
-    [run],
-  );
+  const change = useCallback((part: Partial<View>) => setView((old) => ({ ...old, ...part })), []);
   return [view, change];
 }
 
 function linkedView(run: RunData): View {
-  return clampView({ ...openingView(run), ...parseHash(location.hash) }, run);
+  const linked = parseHash(location.hash);
+  // A link to a position leaves out what is plain.
+  return { ...openingView(run), ...(linked.at === undefined ? {} : { tab: 'state' }), ...linked };
 }

@@ -65,6 +65,8 @@ export interface LabelShape {
   readonly angle: number;
   readonly text: string;
   readonly ink: Ink;
+  /** The plate on which it stands. */
+  readonly ground: Ink;
   readonly strong: boolean;
   readonly alpha: number;
 }
@@ -97,6 +99,13 @@ export function labelShape(
   y: number,
   more: Partial<Omit<LabelShape, 'kind' | 'text' | 'x' | 'y'>> = {},
 ): LabelShape {
-  const plain = { align: 'left', angle: 0, ink: 'muted', strong: false, alpha: 1 } as const;
+  const plain = {
+    align: 'left',
+    angle: 0,
+    ink: 'muted',
+    ground: 'panel',
+    strong: false,
+    alpha: 1,
+  } as const;
   return { kind: 'label', text, x, y, ...plain, ...more };
 }

@@ -9,19 +9,26 @@ type Context = CanvasRenderingContext2D;
 
 export const MONOSPACED = 'ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono", monospace';
 
-/** Fits the canvas to its size on the screen, clears it, and draws `shapes` in their order. */
+/** Fits the canvas to its size on the screen, clears it, and draws `shapes` in their order; `hueOf` colours terms. */
 export function paint(
   canvas: HTMLCanvasElement,
   width: number,
   height: number,
   shapes: readonly Shape[],
   theme: Theme,
+  hueOf: (term: number) => number,
 ): void {
   const context = prepare(canvas, width, height);
   if (context === null) return;
   context.fillStyle = theme.panel;
   context.fillRect(0, 0, width, height);
-  for (const shape of shapes) paintShape(context, shape, theme);
+  for (const shape of shapes) {
+    paintShape(
+      context,
+      typeof shape.ink === 'number' ? { ...shape, ink: hueOf(shape.ink) } : shape,
+      theme,
+    );
+  }
   context.globalAlpha = 1;
 }
 
@@ -112,7 +119,7 @@ function paintBand(
 
 function paintLabel(
   context: Context,
-  { x, y, align, angle, text, ink, strong }: LabelShape,
+  { x, y, align, angle, text, ink, strong, ground }: LabelShape,
   theme: Theme,
 ): void {
   context.font = `${strong ? '600 ' : ''}${LABEL_SIZE}px ${MONOSPACED}`;
@@ -122,10 +129,17 @@ function paintLabel(
   context.translate(x, y);
   if (angle !== 0) context.rotate(angle);
   // What is behind the text gives way, so that it can be read across lines.
-  context.lineWidth = 4;
-  context.lineJoin = 'round';
-  context.strokeStyle = theme.panel;
-  context.strokeText(text, 0, 0);
+  const { width } = context.measureText(text);
+  context.beginPath();
+  context.roundRect(
+    { left: 0, center: -width / 2, right: -width }[align] - 2,
+    -6,
+    width + 4,
+    11,
+    3,
+  );
+  context.fillStyle = colourOf(ground, theme);
+  context.fill();
   context.fillStyle = colourOf(ink, theme);
   context.fillText(text, 0, 0);
   context.restore();

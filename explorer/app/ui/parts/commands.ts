@@ -1,6 +1,6 @@
 /** What the commands of the keyboard do to the view. */
-import type { Command } from '../model/keyboard.ts';
-import type { Direction } from '../model/moves.ts';
+import type { Command } from '../../model/keyboard.ts';
+import type { Direction } from '../../model/moves.ts';
 import {
   followBack,
   followOn,
@@ -10,28 +10,33 @@ import {
   stepRole,
   stepTerm,
   stepViolation,
-} from '../model/moves.ts';
-import type { Scene } from '../diagram/scene.ts';
-import type { View } from '../model/view.ts';
-import { TABS, serverInFocus } from '../model/view.ts';
+} from '../../model/moves.ts';
+import { logMatrix, nextDisagreement } from '../../model/log-matrix.ts';
+import { ROW } from '../../model/rows.ts';
+import type { Camera } from './use-camera.ts';
+import type { View } from '../../model/view.ts';
+import { TABS, causePosition, serverInFocus } from '../../model/view.ts';
 
 export interface Desk {
-  readonly scene: Scene;
+  readonly camera: Camera;
   readonly view: View;
   readonly change: (part: Partial<View>) => void;
-  /** What the filter has found; null: there is none. */
-  readonly found: readonly number[] | null;
-  /** Events on a page. */
-  readonly page: number;
   /** What concerns the page and not the view. */
   readonly always: Readonly<Record<PageCommand, () => void>>;
 }
 
-type PageCommand = 'go-to' | 'filter' | 'story' | 'theme' | 'help';
+type PageCommand = 'go-to' | 'filter' | 'story' | 'theme' | 'help' | 'parent';
 
-export function commandsOf(desk: Desk): Readonly<Record<Command, () => void>> {
-  const { scene, view, change, found, page } = desk;
-  const { run, lanes } = scene;
+export type Commands = Readonly<Record<Command, () => void>>;
+
+const ZOOM_STEP = 1.4;
+
+export function commandsOf(desk: Desk): Commands {
+  const { camera, view, change } = desk;
+  const { run, lanes, rows } = camera.scene;
+  const { top, height } = camera.window;
+  const found = rows.only;
+  const page = Math.max(1, Math.floor(height / rows.pitch) - 2);
   const { at, message, tab, causes } = view;
   const go = (to: number | null): void => {
     if (to !== null) change({ at: to });
@@ -40,14 +45,29 @@ export function commandsOf(desk: Desk): Readonly<Record<Command, () => void>> {
     go(stepAtServer(run, at, serverInFocus(run, view), direction));
   const goFound = (direction: Direction): void =>
     go(found === null ? null : stepAlong(found, at, direction));
+  const goDisagreement = (direction: Direction): void =>
+    change({
+      tab: 'log',
+      index: nextDisagreement(logMatrix(run, at), view.index, direction) || view.index,
+    });
   return {
     ...desk.always,
-    next: () => go(step(run, at, 1)),
-    previous: () => go(step(run, at, -1)),
+    next: () => (found === null ? go(step(run, at, 1)) : goFound(1)),
+    previous: () => (found === null ? go(step(run, at, -1)) : goFound(-1)),
     'next-at-server': () => goAtServer(1),
     'previous-at-server': () => goAtServer(-1),
     'to-sending': () => change(followBack(run, at) ?? {}),
     'to-arrival': () => change(followOn(run, at, message) ?? {}),
+    'next-disagreement': () => goDisagreement(1),
+    'previous-disagreement': () => goDisagreement(-1),
+    'zoom-in': () => camera.zoomBy(ZOOM_STEP),
+    'zoom-out': () => camera.zoomBy(1 / ZOOM_STEP),
+    'zoom-back': () => camera.zoomBy(ROW / rows.pitch),
+    'zoom-to-fit': () => camera.fit(view.range ?? [0, Math.max(0, run.length - 1)]),
+    'pan-up': () => camera.scrollTo(top - height / 5),
+    'pan-down': () => camera.scrollTo(top + height / 5),
+    'what-if': () => change({ tab: 'what-if' }),
+    cause: () => go(causePosition(run)),
     violation: () => go(stepViolation(run, at)),
     'next-role': () => go(stepRole(lanes, at, 1)),
     'previous-role': () => go(stepRole(lanes, at, -1)),
@@ -69,7 +89,8 @@ export function commandsOf(desk: Desk): Readonly<Record<Command, () => void>> {
 }
 
 /** One thing after another, the most special first. */
-function letGo({ message, causes, server }: View): Partial<View> {
+function letGo({ message, causes, server, range }: View): Partial<View> {
+  if (range !== null) return { range: null };
   if (message >= 0) return { message: -1 };
   if (causes) return { causes: false };
   return server > 0 ? { server: 0 } : { filter: '' };
