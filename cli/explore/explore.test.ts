@@ -38,6 +38,25 @@ describe('raft-sim explore', () => {
     expect(data.violation).toMatchObject({ property: 'Vote Once', at: 186 });
   });
 
+  test('opens at the cause and holds code, unless it is told otherwise', async () => {
+    expect((await runIn(page)).opensAt).toBe('cause');
+    expect(readFileSync(page, 'utf8')).toContain('id="engine">H4sI');
+    const bare = join(directory, 'bare.html');
+    const { out } = await run(
+      'explore',
+      '2',
+      '--scenario',
+      'canary',
+      '--at-violation',
+      '--no-code',
+      '-o',
+      bare,
+    );
+    expect(out).toMatch(/What if +recording only/);
+    expect((await runIn(bare)).opensAt).toBe('detection');
+    expect(readFileSync(bare, 'utf8')).toContain('without code."></script>');
+  });
+
   test('says how to get to the same position elsewhere', async () => {
     const { commands } = await runIn(page);
     const target = '2 --scenario canary --peers 5';
@@ -86,7 +105,8 @@ describe('raft-sim explore', () => {
       process.cwd = cwd;
     }
     const data = await runIn(join(place, 'x.html'));
-    expect(data.story.some((text) => text.startsWith('Step 1 (#0), n'))).toBe(true);
+    expect(data.story[0]).toMatchObject({ step: '1', event: 0 });
+    expect(data.timedFrom).toBe(data.length);
     expect(data.commands[0]!.text).toContain(`step ${join(failures, 'x.json')} --at {at}`);
   });
 
@@ -113,6 +133,7 @@ describe('raft-sim explore', () => {
     [['2', '--scenario', 'canary', '-o', ''], 'E_USAGE', 2],
     [['2', '--lenient'], 'E_USAGE', 2],
     [['2', '--scenario', 'canary', '-o', join(page, 'below.html')], 'E_WRITE', 2],
+    [['1', '--scenario', 'calm', '--peers', '1', '--at-cause'], 'E_USAGE', 2],
     [['02'], 'E_USAGE', 2],
   ])('%j: %s', async (args, error, expected) => {
     const { code, err } = await run('explore', ...args);

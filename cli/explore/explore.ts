@@ -1,6 +1,7 @@
 /** `raft-sim explore`: writes a run as one HTML file to look at. */
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { Option } from 'commander';
 import { requireWritableDirectory, writeArtefactTo } from '../../campaign/files/artefact.ts';
 import { failureFileName } from '../../campaign/failures/failure.ts';
 import type { RecordedRun } from '../../campaign/files/recorded-run.ts';
@@ -29,10 +30,16 @@ import type { TargetFlags } from '../options/target.ts';
 import { drawnBy, readWatched, runOf, withTarget } from '../options/target.ts';
 import { printUnwatched } from '../report/unwatched.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { codeUnderTest } from '../report/page-code.ts';
+import { engineScript } from '../../explorer/code/engine-script.ts';
+import { timedFrom } from '../../explorer/payload.ts';
 
 interface ExploreFlags extends TargetFlags {
   readonly output?: string;
   readonly lenient?: true;
+  readonly atCause?: true;
+  readonly atViolation?: true;
+  readonly code: boolean;
 }
 
 /** Adds the command to `program`. */
@@ -49,6 +56,13 @@ export function addExploreCommand(
       outputFile('--output'),
     )
     .option('--lenient', 'skip decisions of a file that no longer apply')
+    .option('--at-cause', 'open at the event that caused the violation (the default)')
+    .addOption(
+      new Option('--at-violation', 'open at the event in which it was detected').conflicts(
+        'atCause',
+      ),
+    )
+    .option('--no-code', "leave the peer's code out of the page, which then cannot branch")
     .addHelpText('after', EXPLORE_HELP)
     .action(async (target: string, flags: ExploreFlags) => {
       finish(await explore(terminal, target, flags));
@@ -73,16 +87,14 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
   const labRun = await labRunOf('explore', target, flags);
   const { recording, commands, defaultOutput, file } =
     labRun === null ? recordTarget(target, flags, lenient === true) : labTarget(labRun);
-  const html = await runPage(recording, { commands });
+  const code = flags.code ? codeUnderTest() : undefined;
+  const html = await runPage(recording, { commands, code, opensAt: openingOf(recording, flags) });
   const path = output ?? defaultOutput;
   writeArtefactTo(path, html, '--output');
   const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
   terminal.out(terminal.style('bold', titleOf(recording)));
   if (recording.violation !== null) line('Broken', printable(recording.violation.message));
-  line(
-    'Events',
-    `${grouped(recording.length)}, ${plural(recording.messages.length, 'message')}, ${formatMicros(recording.result.simulatedUs)} of cluster time`,
-  );
+  line('Events', sizeOf(recording));
   printUnwatched(terminal, recording.result.unwatched);
   const skipped = recording.result.inapplicable.length;
   if (skipped > 0) {
@@ -94,9 +106,39 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
     });
   }
   line('Page', `${printable(path)}, ${grouped(Math.ceil(Buffer.byteLength(html) / 1_000))} kB`);
+  const engine = await engineScript(recording, code);
+  line(
+    'What if',
+    'why' in engine
+      ? `recording only. ${printable(engine.why)}`
+      : "the page holds the peer's code, to run branches",
+  );
   line('Open', `${openCommand()} ${fileTarget(resolve(path))}`);
   line('', 'or drop the file on a browser: it needs no network and no server');
   return ExitCode.Pass;
+}
+
+/** Throws RaftSimError E_USAGE if the flags name a place that the run does not have. */
+function openingOf(
+  { violation }: Recording,
+  { atCause, atViolation }: ExploreFlags,
+): 'cause' | 'detection' {
+  if (violation === null && (atCause ?? atViolation)) {
+    throw usage(
+      atCause ? '--at-cause' : '--at-violation',
+      'a run that violates no property',
+      'one that does',
+    );
+  }
+  return atViolation ? 'detection' : 'cause';
+}
+
+function sizeOf(recording: Recording): string {
+  const { length, messages, result } = recording;
+  const counts = `${grouped(length)}, ${plural(messages.length, 'message')}`;
+  return timedFrom(recording) === length
+    ? counts
+    : `${counts}, ${formatMicros(result.simulatedUs)} of cluster time`;
 }
 
 function recordTarget(target: string, flags: TargetFlags, lenient: boolean): Target {

@@ -50,6 +50,7 @@ export function addFuzzCommand(
       'directory for pages of failures, to open in a browser',
       outputDirectory('--report'),
     )
+    .option('--no-code', "leave the peer's code out of these pages")
     .option(
       '--max-failures <N>',
       'stop after this many distinct failures',

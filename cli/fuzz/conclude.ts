@@ -21,6 +21,7 @@ import { writeFuzzReport } from './pages.ts';
 import { printEndedByRegressions } from './report-regressions.ts';
 import { coverageWords, fuzzExitCode, fuzzVerdict, headline, printSummary } from './report.ts';
 import { Shrinker, shrunkFailure } from './shrinker.ts';
+import type { Pages } from '../report/page-code.ts';
 
 export interface FuzzConclusion {
   readonly scenario: Scenario;
@@ -38,7 +39,7 @@ export interface FuzzConclusion {
   readonly verbose: boolean;
   readonly journal: string | null;
   /** Where pages go; null: nowhere. */
-  readonly pages: string | null;
+  readonly pages: Pages | null;
   /** Parts without a result, in words; null: none are missing. */
   readonly missing: string | null;
   /** Whether the same command goes on behind these seeds. */
@@ -61,7 +62,7 @@ export async function conclude(
   const shrinker = new Shrinker(scenario, host);
   if (pages !== null) {
     const head = headOf(end, outcome, exitCode);
-    const request = { scenario, directory: pages, reports, earlier, head };
+    const request = { scenario, pages, reports, earlier, head };
     await writeFuzzReport(reporters.console, request, shrinker);
   }
   if (reporters.areNone) return exitCode;

@@ -25,6 +25,7 @@ import type { FuzzConclusion } from './conclude.ts';
 import { conclude } from './conclude.ts';
 import { corpusFor, requireCorpus } from './corpus.ts';
 import { printFailure } from './report-failure.ts';
+import type { Pages } from '../report/page-code.ts';
 
 export interface FuzzOptions {
   readonly scenario: Scenario;
@@ -32,7 +33,7 @@ export interface FuzzOptions {
   readonly jobs: number;
   readonly failures: string;
   /** Where pages to look at go; null: nowhere. */
-  readonly report: string | null;
+  readonly report: Pages | null;
   /** Where the regressions are; undefined: where they usually are, if there are any. */
   readonly regressions: string | undefined;
   /** Who is told of it; undefined: who usually is. */

@@ -19,6 +19,7 @@ import { mostFailures, resultsOf } from '../options/shard.ts';
 import type { Since } from '../options/since.ts';
 import { goOnSince } from '../options/since.ts';
 import { ruleOptions } from '../terminal/commands.ts';
+import { pagesOf } from '../report/page-code.ts';
 
 const DEFAULT_TIME_MS = 60_000;
 
@@ -31,6 +32,7 @@ export interface FuzzFlags extends RuleFlags, ShardFlags {
   readonly strategy?: Strategy;
   readonly failures: string;
   readonly report?: string;
+  readonly code?: boolean;
   readonly maxFailures: number;
   readonly regressions?: string;
   /** Where the results are behind whose seeds it goes on. */
@@ -48,7 +50,7 @@ export function fuzzOptionsOf(
   isGiven: (name: keyof FuzzFlags) => boolean,
 ): FuzzOptions {
   const { jobs, regressions } = flags;
-  const report = flags.report ?? null;
+  const report = pagesOf(flags);
   const { reporter: reporters } = flags;
   const asked = { jobs, report, regressions, reporters, verbose: flags.verbose === true };
   if (flags.resume === undefined) {

@@ -100,7 +100,7 @@ function commands({ target, shrunk }: IndexEntry): string[] {
   const list = [
     ...(target === null || target === ''
       ? []
-      : [commandLine(`replay ${target} --trace`), commandLine(`step ${target} --at-violation`)]),
+      : [commandLine(`replay ${target} --trace`), commandLine(`step ${target} --at-cause`)]),
     ...(shrunk === null ? [] : [commandLine(`save ${shrunk.file} --as NAME`)]),
   ];
   return list.length === 0 ? [] : [lines('Commands', list)];

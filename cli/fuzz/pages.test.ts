@@ -43,13 +43,13 @@ describe('raft-sim fuzz --report', () => {
     expect(found).toMatchObject({ scenario: 'canary', seed: '2', length: 187 });
     expect(small.violation?.property).toBe(found.violation?.property);
     expect(small.length).toBeLessThan(found.length / 5);
-    expect(small.story.length).toBeGreaterThan(small.length);
+    expect(small.story.map(({ event }) => event)).toContain(small.conflict?.cause);
     const index = readFileSync(join(report, 'index.html'), 'utf8');
     for (const each of names.filter((other) => other !== 'index.html')) {
       expect(index).toContain(`<a href="${each}">`);
     }
     expect(index).toContain('seed 2');
-    expect(index).toContain('step 2 --scenario canary --peers 5 --at-violation');
+    expect(index).toContain('step 2 --scenario canary --peers 5 --at-cause');
     expect(index).toContain('becomes candidate in');
     expect(index).not.toContain('<script');
     // The directory holds everything that a replay needs.

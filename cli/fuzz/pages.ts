@@ -22,13 +22,14 @@ import { fuzzReportIndex } from './pages-index.ts';
 import { printUnwritten } from '../report/campaign.ts';
 import type { Shrinker } from './shrinker.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import type { Pages } from '../report/page-code.ts';
 
 const OPTION = '--report';
 const SHRINK_MS = 60_000;
 
 export interface FuzzReportRequest {
   readonly scenario: Scenario;
-  readonly directory: string;
+  readonly pages: Pages;
   readonly reports: readonly FailureReport[];
   /** What was found before the campaign was interrupted, if it was. */
   readonly earlier: readonly FailureNote[];
@@ -38,7 +39,7 @@ export interface FuzzReportRequest {
 /** Writes the directory; what cannot be written or shown is said, and what can be is there. */
 export async function writeFuzzReport(
   terminal: Terminal,
-  { scenario, directory, reports, earlier, head }: FuzzReportRequest,
+  { scenario, pages, reports, earlier, head }: FuzzReportRequest,
   shrinker: Shrinker,
 ): Promise<void> {
   const failures = [
@@ -48,10 +49,10 @@ export async function writeFuzzReport(
   try {
     const entries: IndexEntry[] = [];
     for (const failure of failures) {
-      entries.push(await writeFailure(scenario, directory, failure, shrinker));
+      entries.push(await writeFailure(scenario, pages, failure, shrinker));
     }
     const index = fuzzReportIndex(head, entries);
-    const path = writeArtefact(directory, 'index.html', index, OPTION);
+    const path = writeArtefact(pages.directory, 'index.html', index, OPTION);
     terminal.out(`${label('Pages')}${printable(path)}, ${plural(entries.length, 'failure')}`);
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
@@ -114,11 +115,12 @@ function shown(schedule: Schedule, events: number): Pick<Failure, 'schedule' | '
 
 async function writeFailure(
   scenario: Scenario,
-  directory: string,
+  pages: Pages,
   failure: Failure,
   shrinker: Shrinker,
 ): Promise<IndexEntry> {
   const { property, kind, message, origin, hash, artefact, schedule, problem } = failure;
+  const { directory, code } = pages;
   const nameOf = (extension: string): string => failureFileName(property, hash, extension);
   let file: string | null = null;
   if (artefact !== null) {
@@ -131,7 +133,7 @@ async function writeFailure(
   }
   const target = failure.target ?? (file === null ? '' : fileTarget(file));
   const recording = new Recording(scenario.peer, schedule);
-  const html = await runPage(recording, { commands: commandsOfRun(target) });
+  const html = await runPage(recording, { commands: commandsOfRun(target), code });
   writeArtefact(directory, nameOf('html'), html, OPTION);
   return {
     ...entry,
@@ -143,7 +145,7 @@ async function writeFailure(
       servers: recording.size,
       simulatedUs: recording.result.simulatedUs,
     },
-    ...(await writeShrunk(scenario, directory, { hash, schedule, origin, nameOf }, shrinker)),
+    ...(await writeShrunk(scenario, pages, { hash, schedule, origin, nameOf }, shrinker)),
   };
 }
 
@@ -156,7 +158,7 @@ interface Found {
 
 async function writeShrunk(
   scenario: Scenario,
-  directory: string,
+  { directory, code }: Pages,
   { hash, schedule, origin, nameOf }: Found,
   shrinker: Shrinker,
 ): Promise<Pick<IndexEntry, 'shrunk' | 'problem'>> {
@@ -167,7 +169,8 @@ async function writeShrunk(
     const { result, story } = await shrinker.shrink(request);
     const recording = new Recording(scenario.peer, result.best.schedule);
     const commands = commandsOfRun(fileTarget(output));
-    writeArtefact(directory, page, await runPage(recording, { commands, story }), OPTION);
+    const html = await runPage(recording, { commands, story, code });
+    writeArtefact(directory, page, html, OPTION);
     const decisions = result.best.decisions.length;
     const told = { decisions, servers: recording.size, story: printStory(story) };
     return { shrunk: { page, file, ...told }, problem: null };

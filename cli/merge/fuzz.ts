@@ -20,6 +20,7 @@ import { Reporters } from '../reporters/reporters.ts';
 import { plural } from '../terminal/format.ts';
 import type { Merger } from './request.ts';
 import { lookInto, merged } from './request.ts';
+import { pagesOf } from '../report/page-code.ts';
 
 export const mergeFuzz: Merger = async (asked) => {
   const { terminal, flags, watch } = asked;
@@ -58,7 +59,7 @@ export const mergeFuzz: Merger = async (asked) => {
     strict: request.strict || flags.strict === true,
     verbose: flags.verbose === true,
     journal: null,
-    pages: flags.report ?? null,
+    pages: pagesOf(flags),
     missing: missingWords(sum),
   };
   return conclude(end, reporters, { ...watch, onProgress() {} });

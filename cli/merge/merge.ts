@@ -58,6 +58,7 @@ export function addMergeCommand(
       'fuzz: directory for pages of failures, to open in a browser',
       outputDirectory('--report'),
     )
+    .option('--no-code', "fuzz: leave the peer's code out of these pages")
     .option('--regressions <directory>', 'fuzz: directory of schedules to replay first')
     .option('--strict', 'fuzz, coverage: fail if something that should have been tested was not')
     .option(

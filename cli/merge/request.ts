@@ -9,6 +9,7 @@ import type { Watch } from '../terminal/watch.ts';
 
 export interface MergeFlags {
   readonly report?: string;
+  readonly code?: boolean;
   readonly regressions?: string;
   readonly strict?: true;
   readonly verbose?: true;

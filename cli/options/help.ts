@@ -96,7 +96,8 @@ Examples
 export const EXPLORE_HELP = filled(`
 The page holds the whole run: every event, every message with its fate, every server at every position, the changes of each
 event, and causality (happens-before). It needs neither a server nor a network, and can be kept as an artefact of
-continuous integration. Only its own script can run in it.
+continuous integration. It also holds the code of a pure or WebAssembly peer, and of the configuration file: so it
+replays the run as it opens, and runs branches of it. With --no-code it holds the recording only.
 
 By default it is written to the current directory, as explore-PROPERTY-HASH.html if the run violates a property, otherwise
 as run-SEED.html. As with 'replay', the run of a file must match what the file recorded. The exit code is 0 if the page was

@@ -69,6 +69,14 @@ test.each(HOSTS)('$host: a mistake is found', ({ host, peer, property }) => {
   expect(run(host, peer, 'fuzz --seeds 1..8')).toEqual([1, broken]);
 });
 
+test('a page takes a WebAssembly peer along', () => {
+  const words = 'explore 1 --scenario calm --peers 1 --output live.html';
+  expect(run('WebAssembly', 'wasm/peer.ts', words)).toEqual([
+    0,
+    expect.stringContaining("the page holds the peer's code"),
+  ]);
+});
+
 test.each(FOLLOWED)('$host: its failure is one on every Node, and opens', (subject) => {
   const { host, peer, property } = subject;
   const folder = join(user.folder, host);
