@@ -1,6 +1,6 @@
 /**
  * What the explorer's page costs: making it, its size, and in Chromium opening it (until it answers keys), a step and the
- * memory of its script. Wants Chromium; a path in CHROMIUM, if it is not where Debian has it.
+ * memory of its script; and a branch. Wants Chromium; a path in CHROMIUM, if it is not where Debian has it.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,8 @@ import type { Browser, CDPSession } from 'playwright-core';
 import { chromium } from 'playwright-core';
 import { Recording } from '../record/recording.ts';
 import { runPage } from '../explorer/run-page.ts';
-import { raft } from '../raft/index.ts';
+import { ownRaft } from '../scenarios/subject.ts';
+import { Session } from '../debugger/session.ts';
 import { runOf } from './debugger.ts';
 
 const LENGTHS = [1_000, 10_000, 100_000, 500_000];
@@ -19,6 +20,7 @@ const ROUNDS = 3;
 
 interface Opened {
   readonly openMs: number;
+  readonly verifiedMs: number;
   readonly stepMs: number;
   readonly heapMib: number;
 }
@@ -32,11 +34,11 @@ async function open(browser: Browser, path: string): Promise<Opened> {
   const page = await browser.newPage({ viewport: { width: 1_400, height: 900 } });
   try {
     await page.goto(pathToFileURL(path).href);
-    await page.waitForFunction('globalThis.__explorer !== undefined', undefined, {
-      timeout: 60_000,
-    });
+    await page.waitForSelector('.row', { timeout: 60_000 });
     // Since the navigation began, by the clock of the page.
     const openMs = await page.evaluate('performance.now()');
+    await page.waitForSelector('.replay.verified', { timeout: 120_000 });
+    const verifiedMs = await page.evaluate<number>('performance.now()');
     const session = await page.context().newCDPSession(page);
     await session.send('Performance.enable');
     const before = await metrics(session);
@@ -45,6 +47,7 @@ async function open(browser: Browser, path: string): Promise<Opened> {
     const taskMs = (after.get('TaskDuration')! - before.get('TaskDuration')!) * 1e3;
     return {
       openMs: Number(openMs),
+      verifiedMs,
       stepMs: taskMs / STEPS,
       heapMib: after.get('JSHeapUsedSize')! / 1_048_576,
     };
@@ -53,11 +56,51 @@ async function open(browser: Browser, path: string): Promise<Opened> {
   }
 }
 
+/** Gives a branch of 6,000 events and a few. */
+const PARENT_EVENTS = 6_250;
+const FORK = PARENT_EVENTS - 200;
+/** How long the reader chooses. The engine warms up meanwhile, and a click at once has to wait for that. */
+const PAUSES_MS = [3_000, 3_000, 3_000, 0];
+
+/** In the page: from the click on "Crash" to the frame after the one that shows the branch. */
+const TIME_A_CRASH = `new Promise((done) => {
+  const start = performance.now();
+  [...document.querySelectorAll('#details button')].find((each) => each.textContent === 'Crash').click();
+  const look = () => requestAnimationFrame(document.querySelector('.comparison') ? () => done(performance.now() - start) : look);
+  look();
+})`;
+
+/** The first branch of a fresh page, which is the slowest. Throws Error if it is not the stepper's branch. */
+async function branchCost(browser: Browser, path: string): Promise<void> {
+  const session = new Session(ownRaft, runOf(PARENT_EVENTS));
+  writeFileSync(path, await runPage(session.recording, { code: {} }));
+  session.seek(FORK);
+  const { node } = session.recording.events.slice(FORK).find(({ name }) => name === 'timer')!;
+  const { length, result } = session.inject({ kind: 'crash', node }).recording;
+  const times: string[] = [];
+  for (const pauseMs of PAUSES_MS) {
+    const page = await browser.newPage({ viewport: { width: 1_400, height: 900 } });
+    await page.goto(`${pathToFileURL(path).href}#at=${FORK + 1}&sel=n${node}&tab=what-if`);
+    await page.waitForSelector('.pending');
+    const readyMs = await page.evaluate<number>('performance.now()');
+    await page.waitForTimeout(pauseMs);
+    const branchMs = await page.evaluate<number>(TIME_A_CRASH);
+    times.push(
+      `${branchMs.toFixed(0)} ms (offered ${readyMs.toFixed(0)} ms after loading began, clicked ${pauseMs} ms later)`,
+    );
+    const hash = await page.textContent('.fact code');
+    if (hash !== result.hash.slice(0, 8))
+      throw new Error(`the page has ${hash}, the stepper ${result.hash}`);
+    await page.close();
+  }
+  console.log(`\nA branch of ${length} events, with the stepper's hash:\n${times.join('\n')}`);
+}
+
 /** The best of a few rounds counts. */
 export async function explorerCost(): Promise<void> {
   console.log(
-    '| events | make, ms | page, MB | open, ms | step, ms of the main thread | heap, MiB |\n' +
-      '| --- | --- | --- | --- | --- | --- |',
+    '| events | make, ms | page, MB | open, ms | verified, ms | step, ms of the main thread | heap, MiB |\n' +
+      '| --- | --- | --- | --- | --- | --- | --- |',
   );
   const directory = mkdtempSync(join(tmpdir(), 'explorer-bench-'));
   const browser = await chromium.launch({
@@ -66,9 +109,9 @@ export async function explorerCost(): Promise<void> {
   });
   try {
     for (const events of LENGTHS) {
-      const recording = new Recording(raft, runOf(events));
+      const recording = new Recording(ownRaft, runOf(events));
       const start = performance.now();
-      const html = await runPage(recording, { commands: [] });
+      const html = await runPage(recording, { code: {} });
       const makeMs = performance.now() - start;
       const path = join(directory, 'run.html');
       writeFileSync(path, html);
@@ -77,10 +120,12 @@ export async function explorerCost(): Promise<void> {
       const best = (read: (each: Opened) => number): number => Math.min(...rounds.map(read));
       console.log(
         `| ${events} | ${makeMs.toFixed(0)} | ${(Buffer.byteLength(html) / 1e6).toFixed(2)} | ` +
-          `${best((each) => each.openMs).toFixed(0)} | ${best((each) => each.stepMs).toFixed(1)} | ` +
+          `${best((each) => each.openMs).toFixed(0)} | ${best((each) => each.verifiedMs).toFixed(0)} | ` +
+          `${best((each) => each.stepMs).toFixed(1)} | ` +
           `${best((each) => each.heapMib).toFixed(0)} |`,
       );
     }
+    await branchCost(browser, join(directory, 'branch.html'));
   } finally {
     await browser.close();
     rmSync(directory, { recursive: true, force: true });
