@@ -12,11 +12,11 @@ import { chromium } from 'playwright-core';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const RUN = ['1', '--scenario', 'bug-commit-to-end-of-log', '--peers', '3'];
 
-/** What each picture shows: the part of the address behind `#`, and the theme. */
+/** What each picture shows: the part of the address behind `#`, the theme, and what is clicked first. */
 const PICTURES = [
-  { name: 'explorer', hash: '', theme: 'light' },
-  { name: 'explorer-logs', hash: '#at=125&tab=log', theme: 'dark' },
-  { name: 'explorer-causes', hash: '#at=125&tab=message&causes=1', theme: 'light' },
+  { name: 'explorer', hash: '', theme: 'light', click: null },
+  { name: 'explorer-causes', hash: '#at=125&tab=message&causes=1', theme: 'light', click: 'Hide' },
+  { name: 'explorer-what-if', hash: '#tab=what-if', theme: 'dark', click: 'Drop' },
 ] as const;
 
 const directory = mkdtempSync(join(tmpdir(), 'pictures-'));
@@ -29,14 +29,16 @@ try {
     args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking'],
   });
   try {
-    for (const { name, hash, theme } of PICTURES) {
+    for (const { name, hash, theme, click } of PICTURES) {
       const tab = await browser.newPage({
-        viewport: { width: 1_300, height: 720 },
+        viewport: { width: 1_400, height: 900 },
         colorScheme: theme,
       });
       await tab.goto(pathToFileURL(page).href + hash);
-      await tab.waitForFunction('globalThis.__explorer !== undefined');
-      await tab.waitForTimeout(500);
+      await tab.waitForSelector('.replay.verified');
+      if (click !== null)
+        await tab.getByRole('button', { name: click, exact: true }).first().click();
+      await tab.waitForTimeout(1_500);
       await tab.screenshot({ path: join(ROOT, 'docs/pictures', `${name}.png`) });
       await tab.close();
     }

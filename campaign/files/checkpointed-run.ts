@@ -4,10 +4,7 @@ import type { Invariant } from '../../sim/judge/invariant.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { summarise } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import type {
-  Expectation,
-  HashCheckpoint,
-} from '../../sim/schedule/file/schedule-file.ts';
+import type { Expectation, HashCheckpoint } from '../../sim/schedule/file/schedule-file.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { TraceLines } from '../../record/lines/trace-lines.ts';
 
@@ -60,4 +57,3 @@ export function expectationOf({ result, checkpoints }: RecordedRun): Expectation
     checkpoints,
   };
 }
-

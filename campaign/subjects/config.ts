@@ -113,4 +113,3 @@ export function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
   });
   return withMembers(peer, { options: Object.fromEntries(changed) });
 }
-

@@ -31,7 +31,11 @@ export interface WasmOptions {
 }
 
 /** The peer that the module `bytes` is; `source` is the name of its file. Throws as {@link loadProgram}. */
-export function peerOfModule(source: string, bytes: Uint8Array, options: WasmOptions): Peer<Server, WasmMessage> {
+export function peerOfModule(
+  source: string,
+  bytes: Uint8Array,
+  options: WasmOptions,
+): Peer<Server, WasmMessage> {
   const { fields = {} } = options;
   const program = loadProgram(source, bytes);
   const servers = new Servers(program);
@@ -73,4 +77,3 @@ export function peerOfModule(source: string, bytes: Uint8Array, options: WasmOpt
     digest: digestMessage,
   };
 }
-
