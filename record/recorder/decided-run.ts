@@ -30,6 +30,7 @@ export function decidedRunOf<S, M extends PeerMessage>(
       } else if (aside.kind === 'restart') recorder.onRestart(aside.node);
       else if (aside.kind === 'offer') recorder.onProposal(aside.node, aside.command);
       else if (aside.kind === 'ask') recorder.onRequest(aside.node, aside.request);
+      else if (aside.kind === 'note') recorder.onNote(aside.note);
     }
   };
   for (const { number, happened, arrived, discarded, asides } of events) {

@@ -17,6 +17,7 @@ import type { FaultName } from '../../coverage/tally.ts';
 import type { Decision, MessageName } from '../../schedule/decision.ts';
 import type { Described, Envelope } from '../../node/envelope.ts';
 import { nameOf } from '../../node/envelope.ts';
+import type { Note } from '../../world/note.ts';
 
 /** What a recorder reads of the simulation that it watches. */
 export interface RecorderSource {
@@ -41,6 +42,8 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   private readonly arrived: boolean[] = [];
   /** What the event under way did to nodes, in its order. */
   private aside: Decision[] = [];
+  /** The connections that broke in the event under way. */
+  private broken: Extract<Decision, { do: 'disconnect' }>[] = [];
   /** The node that died when its write was durable and before it was sent what waited for it; 0: none. */
   private diedBeforeSending: PeerId = 0;
 
@@ -82,11 +85,24 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     this.aside.push({ do: 'ask', node, request });
   }
 
+  onNote(note: Note): void {
+    if (note.kind !== 'disconnected') return;
+    this.broken.push({ do: 'disconnect', node: note.node, other: note.other });
+  }
+
   onEvent({ event, discarded }: Happening<M>): void {
     if (event.kind === EventKind.Heal) {
       this.beforeHeal = this.decisions.length;
       this.lastBeforeHeal = this.lastSent;
+      // All connections break when the clock takes over from a walk. A restart breaks its own.
+      const restarted = this.aside.flatMap((each) => (each.do === 'restart' ? each.node : []));
+      this.decisions.push(
+        ...this.broken.filter(
+          ({ node, other }) => !restarted.includes(node) && !restarted.includes(other),
+        ),
+      );
     }
+    if (this.broken.length > 0) this.broken = [];
     const decision = discarded === null ? this.decisionOf(event) : null;
     if (decision !== null) this.decisions.push(decision);
     if (this.aside.length > 0) {
