@@ -197,16 +197,6 @@ export function arrival({ from, to, kind, nth, says }: RunMessage, again: boolea
   return { do: 'deliver', from, to, kind, nth, says, ...(again ? { again: true } : {}) };
 }
 
-/** The position after `count` decisions. */
-export function positionAfter<S, M extends PeerMessage>(
-  recording: Recording<S, M>,
-  count: number,
-): number {
-  let at = 0;
-  while (at < recording.length && recording.decidedAt(at) < count) at++;
-  return at;
-}
-
 /** Whether the change itself is the next event. */
 export function happensAtOnce(turn: WhatIf): boolean {
   if (turn.kind === 'choose') return turn.decisions.length > 0;

@@ -11,7 +11,7 @@ import { describeReason } from '../record/words/reasons.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import type { WhatIf } from './branch.ts';
-import { branchOff, describeWhatIf, happensAtOnce, positionAfter } from './branch.ts';
+import { branchOff, describeWhatIf, happensAtOnce } from './branch.ts';
 import { Causality } from '../record/causality.ts';
 import { factsOf } from './event-facts.ts';
 import type { Pending } from './pending.ts';
@@ -201,7 +201,7 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
       });
     }
     const branched = new Recording(recording.peer, schedule);
-    const here = positionAfter(branched, taken);
+    const here = branched.positionAfter(taken);
     const origin = { parent, position: this.at, here, text, inapplicable };
     const line = { number: this.all.length, recording: branched, origin };
     this.all.push(line);

@@ -107,6 +107,11 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.decided.counts[position] ?? this.decisions.length;
   }
 
+  /** The first position at which `count` of them have been taken. */
+  positionAfter(count: number): number {
+    return countBelow(this.decided.counts, count);
+  }
+
   private get decided(): DecidedRun {
     return (this.known.decided ??= decidedRunOf(this.peer, this.events, this.keeper));
   }

@@ -8,7 +8,8 @@ import type { Branched, Choices, Departure, EngineApi } from '../data/protocol.t
 import { BRANCH_FILE } from '../data/protocol.ts';
 import { packRun } from '../payload.ts';
 import { storyOf } from '../run-story.ts';
-import { besideParent, twinOf } from './beside-parent.ts';
+import { twinOf } from '../../record/compare/twin.ts';
+import { besideParent } from './beside-parent.ts';
 
 /** To rehearse a run of more events would keep the reader waiting. */
 const MOST_REHEARSED = 10_000;

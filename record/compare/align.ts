@@ -12,6 +12,7 @@ import { diff } from '../diff.ts';
 import type { RunEvent } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import { shownBy } from '../server.ts';
+import { eventBehind, twinOf } from './twin.ts';
 
 /** An event of each run; -1: the other has no counterpart. */
 export interface Row {
@@ -30,15 +31,28 @@ export interface Alignment {
 
 /**
  * Matches the events of two runs, in linear time. `areAlike` says whether two matched events have the same outcome.
+ * Beside a run on decisions, an event that holds several decisions has a row for each.
  *
  * @example
  * const { rows, first } = align(session.lines[0].recording, session.recording);
  */
-export function align(
-  a: Recording,
-  b: Recording,
-  areAlike = (x: number, y: number): boolean => differencesOf(a, x, b, y, 1).length === 0,
-): Alignment {
+export function align(a: Recording, b: Recording, areAlike = haveSameOutcome): Alignment {
+  if ((a.schedule.decisions ?? b.schedule.decisions) === undefined) return match(a, b, areAlike);
+  const [left, right] = [twinOf(a), twinOf(b)];
+  const { rows, first } = match(left, right, areAlike);
+  const inRuns = (row: Row): Row => ({
+    a: eventBehind(a, left, row.a),
+    b: eventBehind(b, right, row.b),
+    same: row.same,
+  });
+  return { rows: rows.map(inRuns), first };
+}
+
+function haveSameOutcome(a: Recording, x: number, b: Recording, y: number): boolean {
+  return differencesOf(a, x, b, y, 1).length === 0;
+}
+
+function match(a: Recording, b: Recording, areAlike: typeof haveSameOutcome): Alignment {
   const numbering = new Map<string, number>();
   const [left, right] = [namesIn(a, numbering), namesIn(b, numbering)];
   const onlyRight = [...right].filter(([name]) => !left.has(name)).map(([, { event }]) => event);
@@ -59,7 +73,7 @@ export function align(
     }
     catchUp(other.event);
     matched++;
-    const same = own.follows === other.follows && areAlike(own.event, other.event);
+    const same = own.follows === other.follows && areAlike(a, own.event, b, other.event);
     rows.push({ a: own.event, b: other.event, same });
   }
   catchUp(Infinity);
