@@ -71,6 +71,19 @@ export const MARKS: Readonly<Record<string, Marks>> = {
   'answer-not-kept': [6, 12, 12],
 };
 
+/** The mistake of these breaks no rule that views and messages show. Their cause is the later fact. */
+export const HIDDEN_MISTAKES = [
+  'entries-in-place-of-snapshot',
+  'learners-counted',
+  'snapshot-without-configuration',
+  'lease-from-answer',
+  'lease-during-transfer',
+  'promise-forgotten',
+  'lease-without-margin',
+  'repeated-request',
+  'sessions-not-captured',
+];
+
 /** The path of the smallest run of a planted bug. */
 export function fileOfBug(name: string): string {
   return fileURLToPath(new URL(`../docs/bugs/${name}.json`, import.meta.url));

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { allInvariants } from '../../sim/judge/invariants/index.ts';
-import { MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
+import { HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { sized } from '../../test/tier.ts';
 import { Recording } from '../recording.ts';
@@ -10,26 +10,13 @@ import { describeCause, printSides } from './card.ts';
 import { conflictOf } from './conflict.ts';
 import { misstepIn } from './missteps.ts';
 
-/** The mistake of these breaks no rule that views and messages show. Their cause is the later fact. */
-const HIDDEN = [
-  'entries-in-place-of-snapshot',
-  'learners-counted',
-  'snapshot-without-configuration',
-  'lease-from-answer',
-  'lease-during-transfer',
-  'promise-forgotten',
-  'lease-without-margin',
-  'repeated-request',
-  'sessions-not-captured',
-];
-
 describe('the catalogue', () => {
   test.each(Object.entries(MARKS))(
     '%s: the marked pair, and the cause',
     (name, [first, second, mistake]) => {
       const { earlier, later, cause } = conflictOf(recordingOfBug(name))!;
       expect([earlier?.event ?? null, later.event]).toEqual([first, second]);
-      expect(cause).toBe(HIDDEN.includes(name) ? second : mistake);
+      expect(cause).toBe(HIDDEN_MISTAKES.includes(name) ? second : mistake);
     },
   );
 

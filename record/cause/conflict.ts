@@ -4,9 +4,8 @@
  */
 import { NONE } from '../../contract/peer.ts';
 import type { Violation } from '../../sim/judge/violation.ts';
-import { runSchedule } from '../../sim/run.ts';
 import { Causality } from '../causality.ts';
-import type { Recording } from '../recording.ts';
+import { Recording } from '../recording.ts';
 import type { Misstep } from './missteps.ts';
 import { misstepIn } from './missteps.ts';
 import type { Side } from './references.ts';
@@ -56,7 +55,7 @@ function explain(recording: Recording, violation: Violation): Conflict {
     const earlier = event < 0 ? null : { event, node: NONE, text: 'all faults stopped' };
     return {
       earlier,
-      later: offence,
+      later: { ...offence, node: NONE },
       misstep: null,
       cause: earlier?.event ?? detection,
       detection,
@@ -104,11 +103,18 @@ function firstMisstep(recording: Recording, sides: readonly number[]): Misstep |
 
 /** What the local rules would have found, had they watched. */
 function localBreachIn(recording: Recording): Misstep | null {
-  const { peer, schedule, canResume } = recording;
-  const { checks, ...config } = schedule.config;
-  if (checks === undefined || !canResume) return null;
-  const { violation, events } = runSchedule(peer, { ...schedule, config });
-  if (violation?.kind !== 'local' || events === 0) return null;
-  const side = offenceOf(recording, violation, events - 1);
+  const stricter = withLocalRules(recording);
+  if (stricter === recording) return null;
+  const violation = stricter.violation!;
+  const side = offenceOf(stricter, violation, stricter.violationAt);
   return { ...side, text: clauseOf(violation), rule: violation.property };
+}
+
+/** A failing run up to the first local rule that it breaks, if those did not watch it. Else the run itself. */
+export function withLocalRules(recording: Recording): Recording {
+  const { peer, schedule, canResume, violation } = recording;
+  const { checks, ...config } = schedule.config;
+  if (checks === undefined || violation === null || !canResume) return recording;
+  const stricter = new Recording(peer, { ...schedule, config }, { strict: false });
+  return stricter.violation?.kind === 'local' && stricter.length > 0 ? stricter : recording;
 }

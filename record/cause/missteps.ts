@@ -77,7 +77,11 @@ function leadsWithoutMajority({ recording, event, before, after }: Look): string
   const configuration = before.configuration ?? bootstrapOf(recording.schedule.config);
   if (isQuorum(configuration, (id) => voters.has(id))) return false;
   const names = [...voters].map((id) => `n${id}`).join(', ');
-  return `took the lead in term ${after.term} with the votes of ${names} only, which is no majority of ${describeConfiguration(configuration)}`;
+  const repeated = received.find(
+    ({ arrivals }) => arrivals[1] !== undefined && arrivals[1] <= number,
+  );
+  const remark = repeated === undefined ? '' : `; the vote of n${repeated.from} had arrived twice`;
+  return `took the lead in term ${after.term} with the votes of ${names} only, which is no majority of ${describeConfiguration(configuration)}${remark}`;
 }
 
 function appendsWithoutLeading({ event, before, after }: Look): string | false {

@@ -8,6 +8,7 @@ import type { Schedule } from '../../schedule/schedule.ts';
 import { shrink } from '../../../search/shrink/shrink.ts';
 import { signatureOf } from '../../judge/signature.ts';
 import { writeDown } from '../../write-down.ts';
+import { onConnections } from '../../../scenarios/recipes/connections.ts';
 
 function drawn(name: string, seed: number, peers = 3): Schedule {
   const value = parseSeed(String(seed))!;
@@ -60,4 +61,16 @@ test('what breaks in the heal phase behind decisions is written down as decision
     expect(runSchedule(peer, written.schedule).violation).toEqual(violation);
   }
   expect(broken).toBeGreaterThan(0);
+});
+
+test('a walk on connections that fails after its faults have stopped fails as decisions too', () => {
+  const { peer } = scenarioNamed('canary')!;
+  const walks = [4, 5, 6].map((seed) => drawn('canary@uniform', seed));
+  const { schedule } = walks
+    .map((walk) => writeDown(peer, { ...walk, ...onConnections(walk) }))
+    .find(({ violation }) => violation !== null)!;
+  expect(runSchedule(peer, schedule)).toMatchObject({
+    violation: { property: 'Vote Once' },
+    inapplicable: [],
+  });
 });

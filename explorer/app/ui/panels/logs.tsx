@@ -56,7 +56,7 @@ export function LogsPanel({ run, at, server, index, commands }: Props) {
     <>
       <div class="log-bar">
         <p>
-          {disputed > 0 && <b class="broken">Index {disputed} is disputed. </b>}
+          {disputed > 0 && <b class="broken">The conflict is about index {disputed}. </b>}
           {disagree > 0
             ? `Entries differ from ${disagree} on.`
             : disputed === 0 && 'No two entries differ here.'}
