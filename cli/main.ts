@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 /** Entry point of the command line. */
+import { BISECT } from './bisect/bisect.ts';
 import { patienceMsOf } from './options/setup.ts';
 import { runProgram } from './program.ts';
 import { ExitCode, exitCodeFor } from './terminal/exit-codes.ts';
@@ -44,9 +45,14 @@ process.on('uncaughtException', (error) => {
   process.exit(ExitCode.Internal);
 });
 
+// Whatever else ends the process, git must not take it for a bad commit.
+const skipCommit = (): void => void (process.exitCode = ExitCode.Skip);
+if (args[0] === BISECT) process.on('exit', skipCommit);
+
 const stopWatching = watchForHangs(command, patienceOf());
 const code = await runProgram(createTerminal(), args, process.env);
 stopWatching();
+process.off('exit', skipCommit);
 verdict = code;
 if (!outputLost()) {
   process.exitCode = code;
@@ -64,5 +70,3 @@ function patienceOf(): number {
     return 0;
   }
 }
-
-/** Safe to print, line by line. */

@@ -31,6 +31,10 @@ import { printError } from './terminal/print-error.ts';
 import type { Terminal } from './terminal/terminal.ts';
 import { addCheckHistoryCommand } from './check-history/check-history.ts';
 import { addTrendsCommand } from './trends/trends.ts';
+import { addAskCommand } from './ask/ask.ts';
+import { addBisectCommand, BISECT, forGit } from './bisect/bisect.ts';
+import { addBlameCommand } from './blame/blame.ts';
+import { addDiffCommand } from './diff/diff.ts';
 
 const DEFAULT_SHRINK_RUNS = 2_500;
 
@@ -60,7 +64,8 @@ export async function runProgram(
     await program.parseAsync(args, { from: 'user' });
     return exitCode;
   } catch (error) {
-    return printError(terminal, error);
+    const code = printError(terminal, error);
+    return args[0] === BISECT ? forGit(code) : code;
   }
 }
 
@@ -113,6 +118,10 @@ function createProgram(terminal: Terminal, finish: (code: ExitCode) => void): Co
     });
 
   addStepCommand(program, terminal, finish);
+  addBlameCommand(program, terminal, finish);
+  addDiffCommand(program, terminal, finish);
+  addBisectCommand(program, terminal, finish);
+  addAskCommand(program, terminal, finish);
   addExportCommand(program, terminal, finish);
   addExploreCommand(program, terminal, finish);
   addSaveCommand(program, terminal, finish);

@@ -1,10 +1,15 @@
 /** What predicates may ask about an event of a recording, and how a debugger shows a server. */
-import type { LogView, PeerId, PeerMessage, PeerView, ProgressView } from '../contract/peer.ts';
+import type { LogView, PeerId, PeerMessage, PeerView, ProgressView, Us } from '../contract/peer.ts';
 import { describeEntry } from '../sim/node/clients.ts';
 import type { PredicateFacts, Vocabulary } from '../record/predicates/predicate.ts';
 import type { Recording } from '../record/recording.ts';
 import type { Shown } from '../record/server.ts';
 import { lacksAt, placeAt, shownBy } from '../record/server.ts';
+import type { ChangeCode } from '../record/changes.ts';
+import { hasChange } from '../record/changes.ts';
+import type { Timeline } from '../record/predicates/query.ts';
+import type { Path } from '../record/paths.ts';
+import type { RunEvent } from '../record/recorder/run-event.ts';
 
 /** The number of newest log entries that are shown. */
 const ENTRIES_SHOWN = 8;
@@ -14,21 +19,54 @@ export function factsOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
 ): PredicateFacts {
-  const { name, timeUs, node, from, message, what } = recording.events[number]!;
-  const arrived = message < 0 ? undefined : recording.messages[message];
+  return new EventFacts(recording, recording.events[number]!);
+}
+
+/** A class, because a query over many runs makes millions of them. */
+class EventFacts<S, M extends PeerMessage> implements PredicateFacts {
+  readonly number: number;
+  readonly timeUs: Us;
+  readonly kind: string;
+  readonly node: PeerId;
+  readonly from: PeerId;
+  readonly timer: string;
+  readonly message: PredicateFacts['message'];
+  private readonly recording: Recording<S, M>;
+
+  constructor(recording: Recording<S, M>, event: RunEvent<S, M>) {
+    const { arrived } = event;
+    this.recording = recording;
+    this.number = event.number;
+    this.timeUs = event.timeUs;
+    this.kind = event.name;
+    this.node = event.node;
+    this.from = event.from;
+    this.timer = event.name === 'timer' ? event.what : '';
+    this.message = arrived && { kind: arrived.kind, term: arrived.term, body: arrived.message };
+  }
+
+  valueAt(peer: PeerId, path: Path): unknown {
+    return placeAt(this.recording, peer, this.number, path);
+  }
+
+  lacks(peer: PeerId, path: Path): boolean {
+    return lacksAt(this.recording, peer, this.number, path);
+  }
+
+  leadsTo(code: ChangeCode): boolean {
+    return hasChange(this.recording, this.number, code);
+  }
+}
+
+/** What temporal queries ask about `recording`. */
+export function timelineOf<S, M extends PeerMessage>(recording: Recording<S, M>): Timeline {
+  const { events, schedule, result } = recording;
+  const isTimed = schedule.decisions === undefined && schedule.walk === undefined;
   return {
-    number,
-    timeUs,
-    kind: name,
-    node,
-    from,
-    timer: name === 'timer' ? what : '',
-    message:
-      arrived === undefined
-        ? null
-        : { kind: arrived.kind, term: arrived.term, body: arrived.message },
-    valueAt: (peer, path) => placeAt(recording, peer, number, path),
-    lacks: (peer, path) => lacksAt(recording, peer, number, path),
+    timesUs: events.map(({ timeUs }) => timeUs),
+    endUs: result.simulatedUs,
+    timedFrom: isTimed ? -1 : (events.find(({ name }) => name === 'heal')?.number ?? Infinity),
+    holds: (predicate, event) => predicate.matches(factsOf(recording, event)),
   };
 }
 

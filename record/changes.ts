@@ -116,6 +116,24 @@ export function changesOf<S, M extends PeerMessage>(
   return [...became, ...unsaid(became, effectChanges(node, lastIndex, effects))];
 }
 
+/** Whether event `number` changed a server's standing in this way, or cut its log. Far cheaper than {@link changesOf}. */
+export function hasChange<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  number: number,
+  code: ChangeCode,
+): boolean {
+  const { touches, effects } = recording.events[number]!;
+  if (code === 'cuts-log') {
+    const writes = effects.some(({ type }) => type === 'appendEntries');
+    return writes && changesOf(recording, number).some((each) => each.code === code);
+  }
+  return touches.some((touch) =>
+    standingChanges(touch.node, recording.touchAt(touch.node, number), touch).some(
+      (each) => each.code === code,
+    ),
+  );
+}
+
 /** What is committed is handed over in the same step, so that would say it twice. */
 export function unsaid(became: readonly Change[], did: readonly Change[]): readonly Change[] {
   const commits = became.some(({ code }) => code === 'commits');

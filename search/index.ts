@@ -6,3 +6,5 @@ export { allStrategies, registerStrategy, strategyNamed } from './strategies/ind
 export type { Strategy } from './strategies/strategy.ts';
 export { drawWorld, walkOf } from './strategies/world.ts';
 export type { WalkWorld } from './strategies/world.ts';
+export { blame } from './blame/blame.ts';
+export type { Blame, BlameOptions, BlamePoint } from './blame/blame.ts';

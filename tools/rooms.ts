@@ -132,7 +132,17 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   scenarios: ['contract', 'lib', 'linearizability', 'raft', 'sim/*', 'search'],
 
   // What has files, processes and a clock.
-  campaign: ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'lab'],
+  campaign: [
+    'contract',
+    'lib',
+    'raft',
+    'sim/*',
+    'record',
+    'search',
+    'debugger',
+    'scenarios',
+    'lab',
+  ],
   'explorer/data': ['contract', 'sim/schedule/file', 'record', 'debugger'],
   explorer: ['contract', 'lib', 'sim/*', 'record', 'campaign', 'host', 'explorer/data'],
   // What runs in a page's worker.

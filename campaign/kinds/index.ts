@@ -10,6 +10,7 @@ const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   fuzz: async () => (await import('./fuzz/runs.ts')).fuzz,
   lab: async () => (await import('./lab/runs.ts')).lab,
   hunt: async () => (await import('./hunt/hunt.ts')).hunts,
+  ask: async () => (await import('./ask/runs.ts')).ask,
   'crash-points': async () => (await import('./crash-points/trials.ts')).crashPoints,
 };
 

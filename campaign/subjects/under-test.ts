@@ -1,6 +1,6 @@
 /** What this thread tests: our own Raft, or what the user has named. The main thread tells its workers. */
 import type { Peer } from '../../contract/index.ts';
-import { peerUnderTest, testPeer } from '../../scenarios/subject.ts';
+import { peerUnderTest, testPeer, withClients } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { Config } from './config.ts';
 import { checkConfig, registerAll, withDefaults } from './config.ts';
@@ -55,6 +55,16 @@ export async function useSetup(next: Setup = NOTHING): Promise<void> {
   testPeer(peer === undefined ? peer : withDefaults(peer, loaded.options));
 }
 
+/** A second peer, set up as the one under test is. Throws RaftSimError as `loadPeer` does, and E_USAGE if it is not pure. */
+export async function loadRival(exported: Export): Promise<Peer> {
+  const { peer, name: found } = await loadPeer(exported);
+  if (peer !== null) return withClients(withDefaults(peer, config.options));
+  const source = exported.module.path;
+  throw new RaftSimError('E_USAGE', { source, found, expected: A_PURE_PEER });
+}
+
+const A_PURE_PEER = 'a pure peer: servers in the style of the lab run in the lab only';
+
 const known = new WeakSet<Config>();
 
 /** The pure peer that `given` puts under test, for code that imports a configuration. Makes known what it adds. Throws RaftSimError. */
@@ -64,12 +74,11 @@ export function peerOfConfig(given: Config): Peer {
   if (given.peer === undefined) return peerUnderTest();
   const { peer, name } = subjectOf(given.peer, 'the configuration', 'peer');
   if (peer !== null) return withDefaults(peer, given.options);
-  const expected = 'a pure peer: servers in the style of the lab run in the lab only';
   throw new RaftSimError('E_USAGE', {
     source: 'the configuration',
     path: 'peer',
     found: name,
-    expected,
+    expected: A_PURE_PEER,
   });
 }
 

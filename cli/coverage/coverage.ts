@@ -1,6 +1,5 @@
 /** `raft-sim coverage`: runs a campaign and prints what of the catalogue it reached. */
-import type { Command } from 'commander';
-import { Option } from 'commander';
+import type { Command, Option } from 'commander';
 import { workersFor } from '../../campaign/engine/chunk.ts';
 import type { Progress } from '../../campaign/engine/kind.ts';
 import { NO_CORPUS } from '../../campaign/journal/checks.ts';
@@ -14,11 +13,10 @@ import { runCount } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../scenarios/recipes/watched.ts';
 import { printResumed } from '../fuzz/fuzz.ts';
-import { jobsOption } from '../options/common.ts';
+import { boundedSeedsOption, jobsOption } from '../options/common.ts';
 import { COVERAGE_HELP } from '../options/help.ts';
 import { outputDirectory, outputFile } from '../options/output.ts';
-import type { PeerRange, SeedRange } from '../options/parse.ts';
-import { parseSeedRange, usage } from '../options/parse.ts';
+import type { PeerRange } from '../options/parse.ts';
 import type { RuleFlags } from '../options/rules.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption } from '../options/rules.ts';
 import type { ShardFlags } from '../options/shard.ts';
@@ -38,10 +36,8 @@ import { underWatch } from '../terminal/watch.ts';
 import type { CoverageFiles } from './report.ts';
 import { checkFiles, reportCoverage } from './report.ts';
 
-const DEFAULT_SEEDS: SeedRange = { first: 1n, last: 1_000n };
-
 interface CoverageFlags extends RuleFlags, ShardFlags, CoverageFiles {
-  readonly seeds: SeedRange;
+  readonly seeds: { readonly first: bigint; readonly last: bigint };
   readonly scenario: Scenario;
   readonly peers: PeerRange;
   readonly jobs: number;
@@ -59,11 +55,7 @@ export function addCoverageCommand(
   program
     .command('coverage')
     .description('run many seeds and show which situations they reached and missed')
-    .addOption(
-      new Option('--seeds <A..B>', 'the seeds to run, both ends included')
-        .argParser(parseSeedRange)
-        .default(DEFAULT_SEEDS, '1..1000'),
-    )
+    .addOption(boundedSeedsOption())
     .addOption(options.scenario)
     .addOption(options.peers)
     .addOption(jobsOption())
@@ -150,8 +142,6 @@ async function coverage(
 function specOf(flags: CoverageFlags): FuzzSpec {
   const { scenario, seeds, peers } = flags;
   const { first, last } = seeds;
-  if (last === undefined)
-    throw usage('--seeds', `${first}..`, 'a range that ends, such as 1..1000');
   const { min, max } = peers;
   return {
     scenario: scenario.name,

@@ -34,10 +34,11 @@ Exit codes
   1  a property was violated, or a test failed
   2  the command line or the environment is wrong
   3  a file is missing or malformed
-  4  a run did not repeat, or a decision of a file no longer applies
+  4  a run did not repeat, or a decision of a file no longer applies; 'diff': the runs differ
   5  a limit was reached, so the result is unknown
   6  with --strict: something that should have been tested was not; 'bugs': a planted bug was not found
   70  raft-sim itself failed
+  125, 128  'bisect': git is to skip this commit, or to give up
   130, 143  stopped by SIGINT or SIGTERM, after printing the summary so far`);
 
 export const FUZZ_HELP = filled(`
@@ -82,14 +83,14 @@ is event, time, server (and sender), input | the state of the server afterwards,
 t3: term 3. 6/3: log index 6, term 3. disk: what is durable, where that lags behind. w18: the 18th write.
 [LOST], [CUT], [CLOGGED], [TWICE], [HELD BACK]: what the network did to a message. !!: what else happened then.
 
---inspect-at, --break-at-violation and --break-on repeat the run under a JavaScript debugger, such as Chrome's or VS
+--inspect-at, --break-at-cause, --break-at-violation and --break-on repeat the run under a JavaScript debugger, such as Chrome's or VS
 Code's, which they wait for. The run stops before each event asked for: the locals are 'event' and 'before', the server
 before the event, and one "step into" leads into the peer's code. The options can be combined. See docs/inspector.md.
 ${PREDICATE_HELP}
 
 Examples
   ${command} replay 42 --scenario crashes --peers 3
-  ${command} replay 2 --scenario canary --break-at-violation
+  ${command} replay 2 --scenario canary --break-at-cause
   ${command} replay 42 --break-on 'deliver at n2 && n2.role == leader'
   ${command} replay failures/FILE.json --from 800 --to 900`);
 
@@ -228,7 +229,7 @@ A terminal has completion (Tab) and a history, also of earlier sessions, and an 
 pipe, commands are executed line by line; mistakes are told on stderr, and the exit code is that of the first one.
 
 Examples
-  ${command} step failures/FILE.json --at-violation
+  ${command} step failures/FILE.json --at-cause
   printf 'v\\nd\\nwhy n1.term\\n' | ${command} step 3 --scenario bug-double-vote`);
 
 export const EXPORT_HELP = filled(`

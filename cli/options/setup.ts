@@ -28,8 +28,8 @@ const CONFIG_FILES = ['ts', 'mts', 'js', 'mjs'].map((ending) => `raft-sim.config
 /** Commands that run nothing, or only planted bugs. */
 const WITHOUT_PEER = ['list', 'bugs', 'trends'];
 
-/** Commands that also take servers in the lab's own style. Results say which command has left them. */
-const LAB = ['lab', 'merge'];
+/** Commands that also take servers in the lab's own style. Results say which command has left them; servers hear later what to open. */
+const LAB = ['lab', 'merge', 'dap', 'mcp'];
 
 /** The command that writes a peer and a configuration file, and so needs none. */
 const INIT = 'init';
@@ -39,9 +39,13 @@ const PATHS = ['failures', 'regressions'] as const;
 const RULES = ['without', 'with'] as const;
 const REPORTER = 'reporter';
 
-/** Loads what `args` name, and the nearest configuration file. Throws RaftSimError. */
+/** Loads what the command in `args` needs before it starts. An editor says later where its project is. Throws RaftSimError. */
 export async function useSetupOf(args: readonly string[]): Promise<void> {
-  if (args[0] === INIT) return;
+  if (args[0] !== INIT && args[0] !== 'dap') await loadSetup(args);
+}
+
+/** Loads what `args` name, and the nearest configuration file. Throws RaftSimError. */
+export async function loadSetup(args: readonly string[]): Promise<void> {
   const named = valueOf(args, CONFIG);
   const config = named ?? nearestConfig(process.cwd());
   const peer = valueOf(args, PEER);

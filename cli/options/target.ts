@@ -21,6 +21,7 @@ import {
   scenarioOfSeed,
   strategyOption,
 } from './scenario.ts';
+import { fileTarget, seedTarget } from '../terminal/commands.ts';
 
 /** What may stand beside a seed; rules also beside a file. */
 export interface TargetFlags extends RuleFlags {
@@ -95,7 +96,7 @@ export function drawnBy(
   flags: TargetFlags,
 ): { readonly seed: bigint; readonly scenario: Scenario; readonly peers: number } | null {
   const { scenario, strategy, peers } = flags;
-  if (/^[0-9]+$/.test(target)) {
+  if (isSeed(target)) {
     const seed = parseSeedNumber(target);
     if (seed === undefined) {
       const expected = 'a seed from 0 to 18446744073709551615, without leading zeros';
@@ -118,4 +119,14 @@ export function drawnBy(
     );
   }
   return null;
+}
+
+/** Whether `target` is meant as a seed, and not as a file. */
+export function isSeed(target: string): boolean {
+  return /^[0-9]+$/.test(target);
+}
+
+/** `target` as another command takes it, to run `schedule` again. */
+export function targetWords(target: string, { scenario, config }: Schedule): string {
+  return isSeed(target) ? seedTarget(BigInt(target), scenario, config) : fileTarget(target);
 }

@@ -17,6 +17,9 @@ export const ExitCode = {
   Untested: 6,
   /** The simulator itself failed. */
   Internal: 70,
+  /** For `git bisect run`: this commit cannot be judged; no commit can. */
+  Skip: 125,
+  Abort: 128,
   /** Stopped by SIGINT or SIGTERM, after the summary. */
   Interrupted: 130,
   Terminated: 143,

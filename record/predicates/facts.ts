@@ -1,6 +1,7 @@
 /** What predicates are asked, and what they ask in turn: of an event, of a run, of a server. */
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import type { Path } from '../paths.ts';
+import type { ChangeCode } from '../changes.ts';
 
 /** What a predicate may ask about an event. */
 export interface PredicateFacts {
@@ -27,6 +28,8 @@ export interface PredicateFacts {
   valueAt(peer: PeerId, path: Path): unknown;
   /** Whether nothing can ever stand there in a server like this one. */
   lacks(peer: PeerId, path: Path): boolean;
+  /** Whether this comes of the event: one of `OUTCOMES`, see words.ts. Left out: nothing is known of that. */
+  leadsTo?(code: ChangeCode): boolean;
 }
 
 /** What words mean something in a run. */

@@ -4,7 +4,7 @@
  *     any   = all { '||' all }
  *     all   = one { [ '&&' ] one }                  words beside one another must all hold
  *     one   = '!' one | '(' any ')' | test
- *     test  = KIND | 'timer' NAME | MESSAGE-KIND | [ 'at' ] PEER | 'from' PEER | '#' NUMBER
+ *     test  = KIND | OUTCOME | 'timer' NAME | MESSAGE-KIND | [ 'at' ] PEER | 'from' PEER | '#' NUMBER
  *           | value [ ( '==' | '!=' | '<' | '<=' | '>' | '>=' ) value ]
  *
  * {@link PREDICATE_HELP} tells it to users. What a server shows of itself is as it was before the event.
@@ -16,7 +16,7 @@ import type { PredicateSource, Token } from './tokens.ts';
 import { failure, misspelt, named, tokensOf } from './tokens.ts';
 import type { Operand } from './values.ts';
 import { comparable, isFulfilled, ORDERS, valueOf } from './values.ts';
-import { EVENT_KINDS } from './words.ts';
+import { EVENT_KINDS, OUTCOMES } from './words.ts';
 
 export type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
 export { EVENT_KINDS, PREDICATE_HELP } from './words.ts';
@@ -25,7 +25,7 @@ export { EVENT_KINDS, PREDICATE_HELP } from './words.ts';
  * For a predicate that has held nowhere: throws RaftSimError E_USAGE if it compares what was never there. A misspelt name is
  * no reason to say that there is no such event.
  */
-export function requirePlaces(predicate: Predicate, source: string): void {
+export function requirePlaces(predicate: Pick<Predicate, 'nowhere'>, source: string): void {
   const [name] = predicate.nowhere();
   if (name === undefined) return;
   throw new RaftSimError('E_USAGE', {
@@ -141,7 +141,9 @@ class PredicateParser {
     if (word === 'timer') return this.timer();
     if (EVENT_KINDS.some((kind) => kind === word)) return (facts) => facts.kind === word;
     if (vocabulary.messageKinds.includes(word)) return (facts) => facts.message?.kind === word;
-    throw misspelt(this.source, token, A_TEST, this.words());
+    const codes = OUTCOMES.get(word);
+    if (codes) return (facts) => codes.some((code) => facts.leadsTo?.(code));
+    throw misspelt(this.source, token, A_TEST, [...this.words(), ...OUTCOMES.keys()]);
   }
 
   private words(): string[] {

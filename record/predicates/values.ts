@@ -44,7 +44,7 @@ export function valueOf(from: ValueToken, other?: Operand): Operand {
   const { source, token } = from;
   switch (token.kind) {
     case 'number':
-      return numberOf(source, token);
+      return constant(...numberOf(source, token));
     case 'text':
       return constant('open', token.text);
     case 'word':
@@ -58,8 +58,15 @@ function constant(type: ValueType, value: unknown): Operand {
   return { type, read: () => value };
 }
 
+/** A time in microseconds. Throws RaftSimError E_USAGE if the token is none. */
+export function timeOf(source: PredicateSource, token: Token): number {
+  const [type, value = 0] = token.kind === 'number' ? numberOf(source, token) : [];
+  if (type === 'time') return value;
+  throw failure(source, token.column, named(token), WANTED.time);
+}
+
 /** Digits are moved, not multiplied: `1.1s` is 1,100,000 us exactly. */
-function numberOf(source: PredicateSource, token: Token): Operand {
+function numberOf(source: PredicateSource, token: Token): [type: ValueType, value: number] {
   const [, whole = '', fraction = '', unit] = /^(\d+)(?:\.(\d+))?(us|ms|s)?$/.exec(token.text)!;
   const places = unit === undefined ? 0 : UNITS[unit]!;
   const value = Number(whole + fraction.padEnd(places, '0'));
@@ -67,7 +74,7 @@ function numberOf(source: PredicateSource, token: Token): Operand {
     const expected = unit === undefined ? 'a whole number' : 'a time in whole microseconds';
     throw failure(source, token.column, named(token), expected);
   }
-  return constant(unit === undefined ? 'number' : 'time', value);
+  return [unit === undefined ? 'number' : 'time', value];
 }
 
 function wordOf({ source, token, peers }: ValueToken, other: Operand | undefined): Operand {

@@ -1,4 +1,5 @@
 /** What users are told of predicates: the words that they may use. */
+import type { ChangeCode } from '../changes.ts';
 
 /** The kinds of event (see `EventName`). */
 export const EVENT_KINDS = [
@@ -20,6 +21,16 @@ export const EVENT_KINDS = [
   'note',
 ] as const;
 
+/** What may come of an event, and the changes that mean it. */
+export const OUTCOMES: ReadonlyMap<string, readonly ChangeCode[]> = new Map([
+  ['campaign', ['stands', 'stands-again']],
+  ['elected', ['leads']],
+  ['stepDown', ['steps-down']],
+  ['commit', ['commits']],
+  ['truncate', ['cuts-log']],
+  ['reconfigured', ['reconfigures']],
+]);
+
 /** For the help of commands. */
 export const PREDICATE_HELP = `
 A predicate selects the events to stop at. Words next to each other must all hold; && || ! ( ) combine them.
@@ -31,6 +42,9 @@ Kinds of event: deliver, timer, persisted (a write is durable), refused (a disk 
 propose (a client proposes a command), ask (a read, a reconfiguration, a transfer), client (one that finds no server),
 crash, restart, disconnect (a connection breaks), sendFailed (a server is told of a message that this may have lost),
 fault (any other begins or ends), heal (all faults stop), note.
+
+Outcomes: campaign (a server stands for election), elected, stepDown, commit (its commit index rises), truncate (it
+deletes entries), reconfigured (it uses another configuration).
 
 'at n2', or 'n2' alone: where it happens. 'timer' takes the name of a timer. '#812' is event number 812.
 

@@ -23,6 +23,7 @@ import type { SimEvent } from '../../node/events.ts';
 import { ANY_INCARNATION, disconnectEvent, EventKind, rescheduled } from '../../node/events.ts';
 import type { Node } from '../../node/node.ts';
 import type { World } from '../../world/world.ts';
+import type { Takeover } from './takeover.ts';
 
 /** So many of the messages that arrived last can arrive again. */
 const REMEMBERED = 64;
@@ -57,6 +58,13 @@ export class Moves<S, M extends PeerMessage> {
   /** A message sets out. */
   add(event: SimEvent): void {
     this.links[event.envelope!.from * this.stride + event.node]!.push(event);
+  }
+
+  /** Takes over a run that another order has led so far. */
+  takeOver({ arrived, offered }: Takeover): void {
+    this.ticks = this.world.nowUs / STEP_US;
+    this.offers = new Offers(this.world, offered);
+    this.arrivals = this.past.push(...arrived.slice(-REMEMBERED));
   }
 
   /** All messages on their way, link by link, and those that may arrive again. */

@@ -15,9 +15,10 @@ import { requestsOf } from '../requests.ts';
 export class Offers<S, M extends PeerMessage> {
   private readonly world: World<S, M>;
   /** Operations so far. */
-  private count = 0;
+  private count: number;
 
-  constructor(world: World<S, M>) {
+  constructor(world: World<S, M>, count = 0) {
+    this.count = count;
     this.world = world;
   }
 
@@ -53,9 +54,7 @@ export class Offers<S, M extends PeerMessage> {
   }
 
   clone(): Offers<S, M> {
-    const copy = new Offers(this.world);
-    copy.count = this.count;
-    return copy;
+    return new Offers(this.world, this.count);
   }
 }
 

@@ -18,6 +18,7 @@ import { Moves } from './moves.ts';
 import type { WalkPlan } from '../../schedule/walk-plan.ts';
 import type { Walker } from './walker.ts';
 import { walkerOf } from './walkers.ts';
+import type { Takeover } from './takeover.ts';
 
 export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
   private readonly plan: WalkPlan;
@@ -27,8 +28,11 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
   /** What has been chosen, and waits for a lease to fire. */
   private putOff: SimEvent | null = null;
 
-  /** Throws RaftSimError E_SCHEMA if the plan names a walker that nobody has registered. */
-  constructor(world: World<S, M>, plan: WalkPlan) {
+  /**
+   * Without `takeover` the walk is the whole run. Throws RaftSimError E_SCHEMA if the plan names a walker that nobody has
+   * registered.
+   */
+  constructor(world: World<S, M>, plan: WalkPlan, takeover?: Takeover) {
     super(world, plan.writesAtOnce, plan.appliesAtOnce);
     this.plan = plan;
     this.moves = new Moves(world);
@@ -37,7 +41,11 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
       const dice = new Dice(streamKey(world.seed, 'refuse'));
       this.diskErrors = new DiskErrors(threshold(refusedWritePpm), dice);
     }
-    this.walker = walkerOf(plan.walker, new Dice(streamKey(world.seed, 'walk')), world.size);
+    const dice = new Dice(streamKey(world.seed, 'walk', takeover?.variant));
+    this.walker = walkerOf(plan.walker, dice, world.size);
+    if (takeover === undefined) return;
+    this.moves.takeOver(takeover);
+    for (const event of takeover.pending) this.push(event, 0);
   }
 
   protected override get left(): number {

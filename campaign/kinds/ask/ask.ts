@@ -1,0 +1,79 @@
+/** Puts a temporal query to many runs, spread over workers. The answer does not depend on their number. */
+import { parseQuery } from '../../../record/predicates/query.ts';
+import type { CampaignHost, Outcome } from '../../engine/campaign.ts';
+import { runCampaign } from '../../engine/campaign.ts';
+import type { Plan } from '../../engine/kind.ts';
+import { startThreads } from '../../engine/workers.ts';
+import type { Population, Question, Replies, Reply, Seeds } from './runs.ts';
+import { ask, recordSeed } from './runs.ts';
+
+const SEEDS_A_JOB = 20n;
+const MATCHES_KEPT = 10;
+
+export interface Tally {
+  runs: number;
+  matching: number;
+  /** See {@link Reply}. */
+  cut: number;
+  untimed: number;
+  /** The first runs that match. */
+  readonly first: Reply[];
+  /** Names in the query that had no value in any run. */
+  nowhere: readonly string[];
+}
+
+/** Throws RaftSimError E_USAGE if `query` is none for these runs. */
+export function questionOf(
+  query: string,
+  population: Population,
+  { first, last }: Seeds,
+): Question {
+  const { peer, size } = recordSeed(population, first);
+  // A peer that declares no kinds of message shows them by sending them.
+  for (let seed = first + 1n; seed <= last && seed < first + SEEDS_A_JOB; seed++) {
+    if (!peer.declaresKinds) recordSeed(population, seed);
+  }
+  const vocabulary = {
+    messageKinds: [...peer.messageKinds],
+    peers: Math.min(size, population.peersMin),
+  };
+  parseQuery(query, vocabulary, 'ask');
+  return { ...population, query, vocabulary };
+}
+
+/** Rejects on errors of the simulator itself only. */
+export async function askRuns(
+  question: Question,
+  seeds: Seeds,
+  jobs: number,
+  host: CampaignHost,
+): Promise<Tally & Pick<Outcome<never>, 'error'>> {
+  const tally: Tally = { runs: 0, matching: 0, cut: 0, untimed: 0, first: [], nowhere: [] };
+  const plan: Plan<Seeds, Replies, never, never> = {
+    jobAt(index) {
+      const first = seeds.first + BigInt(index) * SEEDS_A_JOB;
+      const last = first + SEEDS_A_JOB - 1n;
+      return first > seeds.last
+        ? undefined
+        : { first, last: last < seeds.last ? last : seeds.last };
+    },
+    progressOf: ({ replies }) => ({
+      done: replies.length,
+      events: replies.reduce((sum, { events }) => sum + events, 0),
+    }),
+    add({ replies, nowhere }) {
+      tally.nowhere = nowhere.filter((name) => tally.runs === 0 || tally.nowhere.includes(name));
+      for (const reply of replies) {
+        tally.runs++;
+        if (reply.isCut) tally.cut++;
+        if (reply.isUntimed) tally.untimed++;
+        if (reply.match !== null && tally.matching++ < MATCHES_KEPT) tally.first.push(reply);
+      }
+      return {};
+    },
+    signatureOf: (failure) => failure,
+    investigate: (failure) => failure,
+  };
+  const { error } = await runCampaign(plan, { jobs }, startThreads(ask, question, jobs), host);
+  return { ...tally, error };
+}

@@ -1,0 +1,78 @@
+/** In a worker: records runs and puts a temporal query to each. */
+import { timelineOf } from '../../../debugger/event-facts.ts';
+import type { Vocabulary } from '../../../record/predicates/facts.ts';
+import { firstMatch, parseQuery } from '../../../record/predicates/query.ts';
+import { Recording } from '../../../record/recording.ts';
+import { scenarioNamed } from '../../../scenarios/index.ts';
+import { watchedBy } from '../../../scenarios/recipes/watched.ts';
+import type { RuleChoice } from '../../../sim/schedule/config.ts';
+import type { Kind } from '../../engine/kind.ts';
+import type { PeerRange } from '../../engine/seeds.ts';
+import { peersOf, toSeed } from '../../engine/seeds.ts';
+
+/** Which runs seeds draw. Plain data. */
+export interface Population extends PeerRange {
+  readonly scenario: string;
+  readonly rules: RuleChoice;
+}
+
+export interface Question extends Population {
+  readonly query: string;
+  readonly vocabulary: Vocabulary;
+}
+
+/** Seeds, both ends included. */
+export interface Seeds {
+  readonly first: bigint;
+  readonly last: bigint;
+}
+
+export interface Reply {
+  readonly seed: bigint;
+  /** The events that match; null: the run does not. */
+  readonly match: readonly number[] | null;
+  readonly events: number;
+  /** Whether a violation or a limit ended it. */
+  readonly isCut: boolean;
+  /** Whether the query measures time, and a part of the run has no clock. */
+  readonly isUntimed: boolean;
+}
+
+export interface Replies {
+  readonly replies: readonly Reply[];
+  /** Names in the query that had no value in any of these runs. */
+  readonly nowhere: readonly string[];
+}
+
+export function recordSeed(population: Population, value: bigint): Recording {
+  const scenario = watchedBy(scenarioNamed(population.scenario)!, population.rules);
+  const seed = toSeed(value);
+  const drawn = scenario.draw(seed, peersOf(population, seed));
+  return new Recording(
+    scenario.peer,
+    { scenario: scenario.name, seed, ...drawn },
+    { strict: false },
+  );
+}
+
+export const ask: Kind<Question, Seeds, Replies> = {
+  name: 'ask',
+  sourceOf: ({ first, last }) => `seeds ${first}..${last}`,
+  run(question, { first, last }) {
+    const query = parseQuery(question.query, question.vocabulary, 'ask');
+    const measures = query.some(({ withinUs }) => withinUs !== null);
+    const replies: Reply[] = [];
+    for (let seed = first; seed <= last; seed++) {
+      const recording = recordSeed(question, seed);
+      const timeline = timelineOf(recording);
+      replies.push({
+        seed,
+        match: firstMatch(query, timeline),
+        events: recording.length,
+        isCut: recording.result.verdict !== 'pass',
+        isUntimed: measures && timeline.timedFrom >= 0,
+      });
+    }
+    return { replies, nowhere: query.flatMap(({ predicate }) => predicate.nowhere()) };
+  },
+};
