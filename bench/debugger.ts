@@ -8,7 +8,19 @@ import { raft } from '../raft/index.ts';
 import { draw, streamKey } from '../sim/chance/choose.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
-import { CHAOS, chaosFaults, SEED } from './cases.ts';
+import { CHAOS, chaosFaults, R0, SEED } from './cases.ts';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { saveRun } from '../campaign/files/save-run.ts';
+import { Editor } from '../cli/dap/testing.ts';
+import { withLocalRules } from '../record/cause/conflict.ts';
+import { Recording } from '../record/recording.ts';
+import { drawn } from '../record/testing.ts';
+import { ownRaft } from '../scenarios/subject.ts';
+import { blame } from '../search/blame/blame.ts';
+import { MARKS, recordingOfBug } from '../test/marked-bugs.ts';
+import { measure } from './measure.ts';
 
 const LENGTHS = [1_000, 10_000, 100_000, 500_000];
 const SEEKS = 200;
@@ -76,5 +88,67 @@ export function debuggerCost(): void {
       `| ${events} | ${alone.toFixed(0)} | ${open.toFixed(0)} | ${(open / alone).toFixed(2)} | ` +
         `${median.toFixed(1)}, ${worst.toFixed(1)} | ${forwards.toFixed(0)} | ${back.toFixed(0)} | ${memory.toFixed(0)} |`,
     );
+  }
+}
+
+/** How long blame takes, and how often it names the marked mistake of a planted bug. */
+export function blameCost(): void {
+  const { min: yardstickNs } = measure([R0], 5)[0]!;
+  const { peer, schedule } = drawn('bug-commit-by-counting', 21, 5);
+  for (const run of [new Recording(peer, schedule), recordingOfBug('commit-by-counting')]) {
+    const ms = timed(() => blame(run));
+    console.log(
+      `${run.length} events: ${ms.toFixed(0)} ms, or ${(ms / yardstickNs).toFixed(1)} M events of R0`,
+    );
+  }
+  const bugs = Object.entries(MARKS).map(([name, [, , mistake]]) => ({
+    run: recordingOfBug(name),
+    mistake,
+  }));
+  const guesses: Record<string, (run: Recording) => number> = {
+    blame: (run) => blame(withLocalRules(run)).jump?.event ?? 0,
+    'blame --horizon 30': (run) => blame(withLocalRules(run), { horizon: 30 }).jump?.event ?? 0,
+    'blame, by the rules of the file': (run) => blame(run).jump?.event ?? 0,
+    'where the first rule breaks': (run) => withLocalRules(run).violationAt,
+  };
+  for (const [name, guess] of Object.entries(guesses)) {
+    // A decision takes one microsecond.
+    const near = bugs.filter(
+      ({ run, mistake }) =>
+        Math.abs(run.events[guess(run)]!.timeUs - run.events[mistake]!.timeUs) <= 1,
+    );
+    console.log(`${name}: ${near.length} of ${bugs.length} within one decision of the mark`);
+  }
+}
+
+/** A step as an editor takes it, in a run of 100,000 events: the move, the threads, the stack and the state of a server. */
+export async function adapterCost(): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
+  const editor = new Editor(['--import', 'tsx', 'cli/main.ts']);
+  try {
+    const long = runOf(100_000);
+    const durationUs = 600_000_000;
+    const config = { ...long.config, durationUs, healAtUs: durationUs };
+    const faults = chaosFaults(durationUs, config.peers);
+    const run = saveRun(ownRaft, { ...long, config, faults }, join(folder, 'run.json'));
+    await editor.open({ run, at: 99_000 });
+    for (const command of ['next', 'stepBack']) {
+      const times: number[] = [];
+      for (let i = 0; i < STEPS; i++) {
+        const start = performance.now();
+        await editor.go(command);
+        await editor.threadsRequest();
+        await editor.frames(20);
+        await editor.values(await editor.scope(''));
+        times.push(performance.now() - start);
+      }
+      const [median, most, worst] = [0.5, 0.99, 1].map((share) =>
+        percentile(times, share).toFixed(1),
+      );
+      console.log(`${command}: median ${median} ms, 99 % within ${most} ms, worst ${worst} ms`);
+    }
+  } finally {
+    await editor.close();
+    rmSync(folder, { recursive: true });
   }
 }

@@ -4,7 +4,7 @@
  *
  *     npm run bench              all of them (about five minutes)
  *     npm run bench -- engine    one: engine, full, recording, coverage, strategies, size, log, pending, memory,
- *                                debugger, explorer, hosts, extensions, clients, campaign
+ *                                debugger, blame, dap, explorer, hosts, extensions, clients, campaign
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
@@ -17,7 +17,7 @@ import { simulate } from '../sim/simulate.ts';
 import type { Simulation } from '../sim/engine/simulation.ts';
 import { CHAOS, chaosFaults, LOAD, SEED } from './cases.ts';
 import { coverageCost } from './coverage.ts';
-import { debuggerCost } from './debugger.ts';
+import { adapterCost, blameCost, debuggerCost } from './debugger.ts';
 import { explorerCost } from './explorer.ts';
 import { clientsCost, extensionsCost } from './features.ts';
 import { hostsCost } from './hosts.ts';
@@ -154,6 +154,8 @@ const benches: Record<string, () => void | Promise<void>> = {
   pending: () => table(['stub-4', 'stub-40', 'stub-1000'], []),
   memory,
   debugger: debuggerCost,
+  blame: blameCost,
+  dap: adapterCost,
   explorer: explorerCost,
   hosts: hostsCost,
   extensions: extensionsCost,

@@ -35,6 +35,8 @@ import { addAskCommand } from './ask/ask.ts';
 import { addBisectCommand, BISECT, forGit } from './bisect/bisect.ts';
 import { addBlameCommand } from './blame/blame.ts';
 import { addDiffCommand } from './diff/diff.ts';
+import { addDapCommand } from './dap/command.ts';
+import { addMcpCommand } from './mcp/command.ts';
 
 const DEFAULT_SHRINK_RUNS = 2_500;
 
@@ -122,6 +124,8 @@ function createProgram(terminal: Terminal, finish: (code: ExitCode) => void): Co
   addDiffCommand(program, terminal, finish);
   addBisectCommand(program, terminal, finish);
   addAskCommand(program, terminal, finish);
+  addDapCommand(program);
+  addMcpCommand(program);
   addExportCommand(program, terminal, finish);
   addExploreCommand(program, terminal, finish);
   addSaveCommand(program, terminal, finish);

@@ -208,9 +208,10 @@ describe('--break-on', () => {
 describe('the commands of docs/inspector.md stop where they say', () => {
   test.each([
     ['npm run -s raft-sim -- replay 2 --scenario canary --inspect-at 114', [114]],
+    ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-cause', [184]],
     ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-violation', [186]],
     [
-      'npm run -s raft-sim -- replay 1 --scenario bug-commit-to-end-of-log --peers 3 --break-at-violation',
+      'npm run -s raft-sim -- replay 1 --scenario bug-commit-to-end-of-log --peers 3 --break-at-cause',
       [124],
     ],
     [

@@ -1,6 +1,7 @@
 /** Node's own inspector, opened from inside: no flag is needed, and any debugger of JavaScript can attach. */
 import inspector from 'node:inspector';
 import { enterStep, leaveStep, stepUnderWay } from '../../sim/guard/purity-guard.ts';
+import { breakOnCall } from '../code/own-inspector.ts';
 
 const HOST = '127.0.0.1';
 
@@ -47,21 +48,8 @@ export function openInspector(functions: readonly unknown[]): OpenInspector {
 function breakAt(session: inspector.Session, functions: readonly unknown[]): void {
   suspendTripwires(session);
   session.post('Debugger.enable');
-  const holder = globalThis as { [HOLDER]?: unknown };
-  for (const each of functions) {
-    holder[HOLDER] = each;
-    session.post('Runtime.evaluate', { expression: HOLDER }, (failure, evaluated) => {
-      if (failure !== null) throw failure;
-      const { objectId } = evaluated.result;
-      session.post('Debugger.setBreakpointOnFunctionCall', { objectId }, (error: Error | null) => {
-        if (error !== null) throw error;
-      });
-    });
-  }
-  delete holder[HOLDER];
+  for (const each of functions) breakOnCall(session, each);
 }
-
-const HOLDER = '__raftSimHalt';
 
 /**
  * Whoever types `Date.now()` or `console.log(...)` where a step is under way means no harm. The calls are answered at once,

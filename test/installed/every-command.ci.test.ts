@@ -36,6 +36,12 @@ const WITHOUT_PEER: Readonly<Record<string, Row>> = {
   help: ['fuzz', 0, /--seeds/],
 };
 
+/** Each answers a first request. */
+const SERVERS: Readonly<Record<string, Row>> = {
+  dap: ['< ../dap.txt', 0, /"supportsStepBack":true/],
+  mcp: ['< ../mcp.txt', 0, /"name":"raft-sim"/],
+};
+
 const PURE: Readonly<Record<string, Row>> = {
   fuzz: ['--seeds 1..40 --results failures', 1, /VIOLATION of Vote Once/],
   merge: ['failures', 1, /VIOLATION of Vote Once/],
@@ -43,6 +49,11 @@ const PURE: Readonly<Record<string, Row>> = {
   lab: ['TestReElection2A --seeds 1..20', 1, /Vote Once/],
   shrink: ['FILE --output small.json', 0, /VIOLATION of Vote Once, shrunk/],
   step: ['FILE --at-violation', 0, /VIOLATION of Vote Once/],
+  blame: ['small.json', 0, /Blame +#\d/],
+  diff: ['FILE small.json', 4, /The first difference/],
+  bisect: ['small.json', 1, /bad: Vote Once is violated/],
+  ask: ['elected --seeds 1..2', 0, /Matches +2 of 2 runs/],
+  ...SERVERS,
   export: ['trace FILE -o run.jsonl', 0, /run\.jsonl/],
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 0, /Saved two-votes/],
@@ -67,6 +78,11 @@ const CLASS: Readonly<Record<string, Row>> = {
   replay: ['FILE', 1, /reproduced/],
   shrink: ONLY_LAB,
   step: ['FILE --at-violation', 0, /VIOLATION of Vote Once/],
+  blame: ['FILE', 2, /can be read but not resumed/],
+  diff: ['FILE FILE', 0, /the same in both/],
+  bisect: ['FILE', 128, /a run of the lab/],
+  ask: ['elected', 2, /expected a pure peer/],
+  ...SERVERS,
   export: ['mermaid FILE --to 40', 0, /sequenceDiagram/],
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 2, /a run of the lab/],
@@ -89,6 +105,15 @@ beforeAll(async () => {
   user = await newUser();
   writeFileSync(join(user.folder, 'verdict.ts'), 'export enum Verdict { No, Yes }\n');
   writeFileSync(join(user.folder, 'voter.ts'), VOTER);
+  const dap = JSON.stringify({ seq: 1, type: 'request', command: 'initialize', arguments: {} });
+  writeFileSync(join(user.folder, 'dap.txt'), `Content-Length: ${dap.length}\r\n\r\n${dap}`);
+  const params = {
+    protocolVersion: '2025-06-18',
+    capabilities: {},
+    clientInfo: { name: 'test', version: '1' },
+  };
+  const mcp = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'initialize', params });
+  writeFileSync(join(user.folder, 'mcp.txt'), `${mcp}\n`);
   const text = readFileSync(resolve('lab/examples/figure-2-raft.ts'), 'utf8');
   writeFileSync(join(user.folder, 'student.ts'), text.replace("'../api/api.ts'", "'raft-sim/lab'"));
 });
@@ -123,7 +148,7 @@ describe.each([
 
   test.each(Object.entries(table))('%s', (command, [args, exit, says]) => {
     const file = (): string => join('failures', failuresIn(join(folder(), 'failures'))[0]!);
-    const words = args.replace('FILE', () => file());
+    const words = args.replaceAll('FILE', () => file());
     const option = command in WITHOUT_PEER ? '' : ` --peer '../${peer}'`;
     const [code, out] = run(`${command} ${words}${option}`);
     expect([code, out]).toEqual([exit, expect.stringMatching(says)]);

@@ -1,0 +1,69 @@
+/** Talks to the inspector of this very thread, which answers at once. */
+import type { Debugger, Runtime, Session } from 'node:inspector';
+
+/** Values cross between the program and its inspector through this global. */
+const HOLDER = '__raftSimHeld';
+const holder = globalThis as { [HOLDER]?: unknown };
+
+/** The answer to a request of the DevTools protocol. Throws its error. */
+export function request(session: Session, method: string, params: object = {}): unknown {
+  let outcome: [Error | null, unknown] = [null, undefined];
+  session.post(method, params, (error, answer) => (outcome = [error, answer]));
+  if (outcome[0] !== null) throw outcome[0];
+  return outcome[1];
+}
+
+/** Pauses at the first statement of `called`. Returns the id of the breakpoint. */
+export function breakOnCall(session: Session, called: unknown): string {
+  holder[HOLDER] = called;
+  const { result } = request(session, 'Runtime.evaluate', {
+    expression: HOLDER,
+  }) as Runtime.EvaluateReturnType;
+  delete holder[HOLDER];
+  const set = request(session, 'Debugger.setBreakpointOnFunctionCall', {
+    objectId: result.objectId,
+  });
+  return (set as { readonly breakpointId: string }).breakpointId;
+}
+
+/** The variables of a paused function, `this` among them. */
+export function variablesOf(
+  session: Session,
+  { scopeChain, this: self }: Debugger.CallFrame,
+): Record<string, unknown> {
+  const own = scopeChain.slice(0, scopeChain.findIndex(({ type }) => type === 'local') + 1);
+  const variables: Record<string, unknown> = {};
+  for (const { object } of own.toReversed()) Object.assign(variables, valueBehind(session, object));
+  return self.type === 'object' ? { ...variables, this: valueBehind(session, self) } : variables;
+}
+
+/** The value behind a handle. Another realm has globals of its own, so its objects are copied, two levels deep. */
+function valueBehind(session: Session, remote: Runtime.RemoteObject): unknown {
+  const { objectId, value } = remote;
+  if (objectId === undefined) return value;
+  const functionDeclaration = `function () { if ('${HOLDER}' in globalThis) globalThis.${HOLDER} = this; }`;
+  holder[HOLDER] = undefined;
+  request(session, 'Runtime.callFunctionOn', { objectId, functionDeclaration });
+  const held: unknown = holder[HOLDER];
+  delete holder[HOLDER];
+  return held ?? fieldsBehind(session, remote, 2);
+}
+
+function fieldsBehind(
+  session: Session,
+  { type, objectId, value, description }: Runtime.RemoteObject,
+  levels: number,
+): unknown {
+  if (objectId === undefined) return value;
+  if (levels === 0 || type !== 'object') return type === 'function' ? 'a function' : description;
+  const { result } = request(session, 'Runtime.getProperties', {
+    objectId,
+    ownProperties: true,
+  }) as Runtime.GetPropertiesReturnType;
+  return Object.fromEntries(
+    result.map((field) => [
+      field.name,
+      field.value && fieldsBehind(session, field.value, levels - 1),
+    ]),
+  );
+}
