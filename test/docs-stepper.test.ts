@@ -17,7 +17,7 @@ function sessionsOf(page: string): [first: string, run: [string, number, number]
   });
 }
 
-const sessions = ['README.md', 'docs/debugging.md'].flatMap(sessionsOf);
+const sessions = ['README.md', 'docs/stepper.md'].flatMap(sessionsOf);
 
 test('there are some', () => {
   expect(sessions.length).toBeGreaterThan(2);

@@ -47,7 +47,10 @@ const timeless = (text: string): string =>
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^(npx (jest|vitest)|node) .*examples\//, 'property/examples.ci.test.ts'],
   // These wait for a debugger.
-  [/ replay .* --(inspect-at|break-at-violation|break-on)\b/, 'cli/replay/inspect.ci.test.ts'],
+  [
+    / replay .* --(inspect-at|break-at-cause|break-at-violation|break-on)\b/,
+    'cli/replay/inspect.ci.test.ts',
+  ],
 ];
 
 const CLI = 'npm run -s raft-sim -- ';
@@ -125,6 +128,11 @@ const INSTEAD: Readonly<Record<string, { readonly run?: string; readonly code?: 
   [`${CLI}fuzz --scenario bug-repeated-request --seeds 1..20`]: { code: 1 },
   [`${CLI}fuzz --peer examples/wasm/peer.ts#votesTwice --seeds 3..3`]: { code: 1 },
   [`${CLI}fuzz --peer examples/python/peer.ts#votesTwice --seeds 1..1`]: { code: 1 },
+  [`${CLI}diff docs/bugs/commit-to-end-of-log.json --against examples/our-raft.ts`]: { code: 4 },
+  [`${CLI}bisect docs/bugs/commit-to-end-of-log.json`]: { code: 1 },
+  [`${CLI}ask "elected, then no commit within 2s" --seeds 1..10000`]: {
+    run: 'ask elected --seeds 1..2',
+  },
   // The docs save the canary's failure.
   [`${CLI}replay scenarios/regressions/my-bug.json --lenient`]: { code: 1 },
 };

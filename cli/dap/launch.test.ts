@@ -1,0 +1,23 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { Launch } from './launch.ts';
+
+test('the extension for VS Code describes the options that the adapter takes', () => {
+  const { required, properties } = Launch.toJSONSchema();
+  const manifest: unknown = JSON.parse(readFileSync('editors/vscode/package.json', 'utf8'));
+  expect(manifest).toHaveProperty('contributes.debuggers.0.configurationAttributes.launch', {
+    required,
+    properties,
+  });
+});
+
+test.each(['docs/editors.md', 'docs/debugging.md'])(
+  '%s has a launch.json that the adapter takes',
+  (page) => {
+    const [, text] = /```json\n([^`]*)```/.exec(readFileSync(page, 'utf8'))!;
+    const { configurations } = JSON.parse(text!) as { configurations: Record<string, unknown>[] };
+    for (const { type, request, name: _name, ...options } of configurations) {
+      expect([type, request, Launch.parse(options)]).toEqual(['raft-sim', 'launch', options]);
+    }
+  },
+);
