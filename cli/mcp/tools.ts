@@ -133,7 +133,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     },
   ),
   blame: tool(
-    'Estimates how likely the failure was along the run, and names the event that sealed it. It takes seconds. It is the best start if a cluster does not recover.',
+    'Estimates how likely the failure was along the run, and names the event that sealed it. It takes seconds, or a minute if the peer is another program. It is the best start if a cluster does not recover.',
     {},
     ({ session }) => {
       const recording = withLocalRules(session.recording);
