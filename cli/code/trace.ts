@@ -89,7 +89,6 @@ export function traceCode(
     world.runTo(number + 1);
   } finally {
     session.removeAllListeners('Debugger.paused');
-
     request(session, 'Debugger.removeBreakpoint', { breakpointId });
   }
   return { lines: tracer.lines, isCut: tracer.pauses > MOST_PAUSES };
