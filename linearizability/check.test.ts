@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { sized } from '../test/tier.ts';
-import { check } from './check.ts';
+import { check, LIMITS } from './check.ts';
 import type { Model, Operation } from './model/operation.ts';
 import type { RegisterInput } from './model/register.ts';
 import { register } from './model/register.ts';
+import { HARD_HISTORIES } from './testing/hard.ts';
 import { drawnHistory, drawnUniqueHistory, judgedByHand } from './testing/histories.ts';
 
 const RUNS = { numRuns: sized({ check: 3_000, ci: 30_000, nightly: 1_000_000 }) };
@@ -59,5 +60,27 @@ describe('the verdict', () => {
         return isLinearizable(searched, other) === isLinearizable(searched, history);
       }),
     );
+  });
+});
+
+describe('fifty clients at once', () => {
+  test.each(Object.entries(HARD_HISTORIES))(
+    'are given up after so many steps: %s',
+    (_name, history) => {
+      expect(check(register, history, { ...LIMITS, steps: 10_240 })).toMatchObject({
+        verdict: 'unknown',
+        steps: 10_240,
+      });
+    },
+  );
+
+  test('are given up before their states fill the memory', () => {
+    const history = HARD_HISTORIES['appends, of which each order leaves another text'];
+    const { verdict, steps } = check(register, history, {
+      ...LIMITS,
+      steps: 100_000,
+      stateBytes: 1_000_000,
+    });
+    expect([verdict, steps < 10_000]).toEqual(['unknown', true]);
   });
 });

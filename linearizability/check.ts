@@ -14,6 +14,8 @@ export interface Limits {
   readonly steps: number;
   /** Places that all searches together may remember: the memory that they need. */
   readonly places: number;
+  /** Memory for the states of the object, roughly: each order may leave another one. Default: half a gigabyte. */
+  readonly stateBytes?: number;
 }
 
 export type Verdict =
@@ -25,6 +27,8 @@ export type Verdict =
 
 /** Some ten seconds and half a gigabyte. */
 export const LIMITS: Limits = { steps: 20_000_000, places: 10_000_000 };
+
+const STATE_BYTES = 500_000_000;
 
 /** A part gets so many steps before it is the next one's turn: one that is hard must not keep others from being judged. */
 const TURN = 1_024;
@@ -48,6 +52,7 @@ export function check<S, I, O>(
   const plain = model as Model;
   let steps = 0;
   let places = 0;
+  let bytesLeft = limits.stateBytes ?? STATE_BYTES;
   let open: { readonly part: Part; readonly search: Search }[] = [];
   for (const part of partsOf(plain, history)) {
     const known = plain.judge?.(part.operations) ?? null;
@@ -58,14 +63,15 @@ export function check<S, I, O>(
     const left: typeof open = [];
     for (const each of open) {
       const { part, search } = each;
-      const before = search.remembered;
+      const { remembered: before, stateBytes } = search;
       const outcome = search.advance(TURN);
       steps += TURN;
       places += search.remembered - before;
       if (outcome === false) return { verdict: 'not-linearizable', part, steps };
       if (outcome === null) left.push(each);
       else places -= search.remembered;
-      if (steps >= limits.steps || places >= limits.places) {
+      bytesLeft += stateBytes - (outcome === null ? search.stateBytes : 0);
+      if (steps >= limits.steps || bytesLeft <= 0 || places >= limits.places) {
         const names = open.map(({ part: { name } }) => name);
         return { verdict: 'unknown', open: names, steps };
       }

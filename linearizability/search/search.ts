@@ -37,6 +37,11 @@ export class Search {
     return this.visited.size;
   }
 
+  /** The memory for the states that it has met, roughly. */
+  get stateBytes(): number {
+    return this.states.bytes;
+  }
+
   /** Takes at most `steps` more. Whether there is such an order; null: not known yet. */
   advance(steps: number): boolean | null {
     const { timeline } = this;

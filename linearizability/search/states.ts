@@ -8,7 +8,13 @@ export const IMPOSSIBLE = -1;
 /** The number of the initial state. */
 export const INITIAL = 0;
 
+/** What a transition takes, and a state beside its text, roughly. */
+const TRANSITION_BYTES = 50;
+const STATE_BYTES = 150;
+
 export class States {
+  /** An estimate of the memory that all this takes. */
+  bytes = 0;
   private readonly model: Model;
   private readonly operations: readonly Operation[];
   private readonly numbers = new Map<string, number>();
@@ -29,6 +35,7 @@ export class States {
     if (next === undefined) {
       next = this.compute(state, operation);
       this.known.set(key, next);
+      this.bytes += TRANSITION_BYTES;
     }
     return next;
   }
@@ -46,6 +53,7 @@ export class States {
     if (number === undefined) {
       number = this.states.push(state) - 1;
       this.numbers.set(text, number);
+      this.bytes += STATE_BYTES + 2 * text.length;
     }
     return number;
   }
