@@ -28,13 +28,25 @@ const SNAPSHOT_INTERVAL = 32;
 /** So many are kept for servers that are behind. */
 const KEPT = 8;
 
+/** Servers that are no more than so many entries behind the first take over what it has worked out. */
+const SHARED = 256;
+
+/** What a command came to, behind those whose digest is `before`. */
+interface Applied {
+  readonly index: number;
+  readonly before: number;
+  readonly digest: number;
+  readonly state: WithSessions;
+  readonly reply: { readonly command: unknown; readonly output: unknown };
+}
+
 class Server {
   state: WithSessions = replica.initial;
   applied = 0;
   /** Of all commands up to there. */
   digest = 0;
   /** What was applied since it started, with its answer, by index. */
-  readonly replies = new Map<number, { readonly command: unknown; readonly output: unknown }>();
+  readonly replies = new Map<number, Applied['reply']>();
 }
 
 export class KeyValueServers extends KeyValueService {
@@ -45,6 +57,8 @@ export class KeyValueServers extends KeyValueService {
   private readonly requests = new Map<unknown, Request>();
   /** The newest snapshots, by index and digest: to write one takes longer than all else. */
   private readonly written = new Map<string, Uint8Array>();
+  /** By index, in a ring. */
+  private readonly shared: (Applied | undefined)[] = [];
 
   constructor(cluster: LabCluster, maxRaftState: number) {
     super(cluster);
@@ -73,21 +87,35 @@ export class KeyValueServers extends KeyValueService {
       this.fail(`expected server ${i} to apply index ${server.applied + 1}, found ${index}`);
       return;
     }
-    const request = this.requests.get(command);
-    if (request === undefined) {
+    const applied = this.outcomeOf(server, index, command);
+    if (applied === null) {
       this.fail(`expected server ${i} to apply what a client asked for, found ${show(command)}`);
       return;
     }
-    this.history.apply(index, nameOf(request));
-    const [state, output] = replica.apply(server.state, request);
-    server.state = state;
+    server.state = applied.state;
     server.applied = index;
-    server.digest = mix32(server.digest, hashName(String(command)));
-    server.replies.set(index, { command, output });
+    server.digest = applied.digest;
+    server.replies.set(index, applied.reply);
     this.maxIndex = Math.max(this.maxIndex, index);
     const { cluster, maxRaftState } = this;
     if (maxRaftState < 0 || index % SNAPSHOT_INTERVAL > 0) return;
     if (cluster.raftStateSize(i) > maxRaftState) cluster.snapshot(i, index, this.capture(server));
+  }
+
+  /** null: no client has asked for that. */
+  private outcomeOf(server: Server, index: number, command: unknown): Applied | null {
+    const before = server.digest;
+    const known = this.shared[index % SHARED];
+    if (known?.index === index && known.before === before && known.reply.command === command)
+      return known;
+    const request = this.requests.get(command);
+    if (request === undefined) return null;
+    this.history.apply(index, nameOf(request));
+    const [state, output] = replica.apply(server.state, request);
+    const digest = mix32(before, hashName(String(command)));
+    const applied = { index, before, digest, state, reply: { command, output } };
+    this.shared[index % SHARED] = applied;
+    return applied;
   }
 
   private capture({ state, applied: index, digest }: Server): Uint8Array {

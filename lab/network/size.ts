@@ -22,8 +22,9 @@ const STATE_BYTES = 68;
 /** Bytes of a message: a structure with the fields of `message`, but for its `type`. */
 export function messageBytes(message: object): number {
   let bytes = STRUCT_BYTES;
-  for (const [name, value] of Object.entries(message)) {
-    if (name !== 'type') bytes += name.length + FIELD_BYTES + valueBytes(value);
+  const fields = message as Readonly<Record<string, unknown>>;
+  for (const name of Object.keys(fields)) {
+    if (name !== 'type') bytes += name.length + FIELD_BYTES + valueBytes(fields[name]);
   }
   return bytes;
 }

@@ -14,6 +14,11 @@ export const store: Model<Store, RegisterInput> = {
     const key = String(input.key);
     const before = values[key] ?? null;
     const [after, output] = register.apply(before, input);
-    return [after === before ? values : { ...values, [key]: after }, output];
+    if (after === before) return [values, output];
+    if (!Object.hasOwn(values, key)) return [{ ...values, [key]: after }, output];
+    // To assign is much faster than to define a computed key.
+    const next = { ...values };
+    next[key] = after;
+    return [next, output];
   },
 };

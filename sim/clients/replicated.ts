@@ -18,11 +18,22 @@ export function inputOf(service: Service, asked: number | RequestId): unknown {
   return service.request({ client, sequence, word, reads: false });
 }
 
+/** So many commands of a run are worked out once for all servers. Memory stays flat behind them. */
+const MOST_SHARED = 4_096;
+
+/** What a command made of a state. */
+interface Transition {
+  readonly from: unknown;
+  readonly outcome: readonly [state: unknown, reply: unknown];
+}
+
 export class Replicated implements StateMachine {
   readonly initial: unknown;
   private readonly service: Service;
   readonly lazy: boolean;
   private readonly replica: Replica;
+  /** By command. The states of a lazy service depend on the entries alone, so servers may share them. */
+  private readonly shared = new Map<unknown, Transition>();
 
   constructor(service: Service) {
     this.service = service;
@@ -35,8 +46,19 @@ export class Replicated implements StateMachine {
     const client = ownerOf(command) + 1;
     // Not a client's: an empty entry, a configuration, or something that whoever debugs the run has proposed.
     if (client === 0) return [state, undefined];
+    const { shared } = this;
+    const known = shared.get(command);
+    if (known !== undefined && known.from === state) return known.outcome;
     const input = inputOf(this.service, command as number);
-    return this.replica.apply(state, { client, sequence: sequenceOf(command as number), input });
+    const outcome = this.replica.apply(state, {
+      client,
+      sequence: sequenceOf(command as number),
+      input,
+    });
+    if (this.lazy && known === undefined && outcome[0] !== state && shared.size < MOST_SHARED) {
+      shared.set(command, { from: state, outcome });
+    }
+    return outcome;
   }
 
   /** The answer to a read, from the state of one server. */

@@ -29,6 +29,7 @@ export interface SessionRules {
 
 const standard: SessionRules = {
   answered(answers, { sequence }) {
+    if (answers.length === 0 || answers[0]!.sequence < sequence) return null;
     const known = answers.find((answer) => answer.sequence === sequence);
     if (known !== undefined) return known;
     // It may have been applied or not: nobody knows any more, so it is not now, and the client learns nothing.
@@ -43,7 +44,12 @@ function withAnswer(answers: readonly Answer[], answer: Answer): readonly Answer
   // Nearly always a client asks for one thing after the other.
   const [first] = answers;
   if (first === undefined) return [answer];
-  if (first.sequence < answer.sequence) return [answer, ...answers.slice(0, REMEMBERED - 1)];
+  if (first.sequence < answer.sequence) {
+    const newer = answers.slice();
+    for (let i = Math.min(answers.length, REMEMBERED - 1); i > 0; i--) newer[i] = answers[i - 1]!;
+    newer[0] = answer;
+    return newer;
+  }
   const place = answers.findIndex(({ sequence }) => sequence < answer.sequence);
   return answers.toSpliced(place < 0 ? answers.length : place, 0, answer).slice(0, REMEMBERED);
 }

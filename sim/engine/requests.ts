@@ -100,7 +100,7 @@ export class Requests<S, M extends PeerMessage> {
     }
     const outcome = outcomeOf(answer, node);
     if (this.answers && outcome.index > 0) {
-      node.accepted = [...node.accepted, { index: outcome.index, term: outcome.term }];
+      node.accepted.push({ index: outcome.index, term: outcome.term });
     }
     if (input !== null && 'id' in input && input.id === id) step.answer = outcome;
     else this.world.workload.answered(node, id, outcome);
@@ -111,7 +111,8 @@ export class Requests<S, M extends PeerMessage> {
     const place = node.accepted.findIndex((each) => each.index === index);
     if (place < 0) return;
     const accepted = node.accepted[place]!;
-    node.accepted = node.accepted.toSpliced(place, 1);
+    if (place === 0) node.accepted.shift();
+    else node.accepted.splice(place, 1);
     if (accepted.term !== term) return;
     const { checker, ledger } = this.world;
     ledger.recordAnswer(index);

@@ -60,7 +60,7 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   /** Reads that this incarnation has yet to serve, oldest first. */
   reads: readonly Read[] = [];
   /** What it accepted and has yet to apply; kept if its peer serves reads. */
-  accepted: readonly Accepted[] = [];
+  accepted: Accepted[] = [];
   /** Steps taken, over all incarnations. */
   steps = 0;
   /** Events that came up while the node was paused. */
@@ -113,7 +113,7 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
     copy.held = this.held.slice();
     copy.open = this.open.slice();
     copy.reads = this.reads;
-    copy.accepted = this.accepted;
+    copy.accepted = this.accepted.slice();
     copy.steps = this.steps;
     copy.backlog = this.backlog.slice();
     copy.issuedToken = this.issuedToken;
