@@ -6,3 +6,5 @@ export { recordSchedule, schedulesFrom } from './recorded.ts';
 export { schedules } from './schedules/schedules.ts';
 export { simulate } from './simulate.ts';
 export type { SimulatedRun, SimulateOptions } from './simulate.ts';
+export { ServiceLawBroken, serviceLaws } from './service-laws.ts';
+export type { ServiceTurn } from './service-laws.ts';

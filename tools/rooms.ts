@@ -108,6 +108,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   sim: [
     'contract',
     'sim/chance',
+    'sim/clients',
     'sim/coverage',
     'sim/engine',
     'sim/faults',

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { Service } from '../../contract/index.ts';
+import { withExpiringSessions } from './expiring-sessions.ts';
 import { withSessions } from './sessions.ts';
 
 /** Adds up, and answers with the sum. */
@@ -51,4 +52,17 @@ test('a client that asks for one thing after the other can repeat the last one f
   }
   expect(replica.read(state, 0)).toBe(100);
   expect(JSON.stringify(state).length).toBeLessThan(300);
+});
+
+test('a session expires by the requests of others, and what it has done is not done again', () => {
+  const replica = withExpiringSessions(sum, { idleRequests: 2 });
+  let state = replica.initial;
+  const ask = (client: number, sequence: number): unknown => {
+    const [next, answer] = replica.apply(state, { client, sequence, input: 1 });
+    state = next;
+    return answer;
+  };
+  expect([ask(1, 1), ask(2, 1), ask(1, 1), ask(2, 2), ask(2, 3)]).toEqual([1, 2, 1, 3, 4]);
+  expect(state.sessions[1]).toEqual([]);
+  expect([ask(1, 1), ask(1, 2), ask(1, 1)]).toEqual([undefined, 5, undefined]);
 });

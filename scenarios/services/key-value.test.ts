@@ -1,0 +1,43 @@
+/** The store in whole runs. */
+import { expect, test } from '@jest/globals';
+import { modernRaft } from '../../raft/index.ts';
+import { withExpiringSessions } from '../../sim/clients/expiring-sessions.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { sized } from '../../test/tier.ts';
+import { modernChaos } from '../modern.ts';
+import { keyValue } from './key-value.ts';
+
+function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
+  for (let low = 1; low <= seeds; low++) {
+    const seed = { high: 0, low };
+    const { violation } = runSchedule(peer, {
+      scenario: 'store',
+      seed,
+      ...modernChaos.draw(seed, 3),
+    });
+    if (violation !== null) return violation.property;
+  }
+  return null;
+}
+
+test('is linearizable behind sessions that expire', () => {
+  const service = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
+  expect(
+    brokenBy({ ...modernRaft, service }, sized({ check: 5, ci: 10, nightly: 500 })),
+  ).toBeNull();
+});
+
+test('is not if a read does not wait until its index is applied (dissertation §6.4, step 4)', () => {
+  const hasty: typeof modernRaft = {
+    ...modernRaft,
+    service: keyValue,
+    step(config, before, input) {
+      const { state, effects } = modernRaft.step(config, before, input);
+      return {
+        state,
+        effects: effects.map((each) => (each.type === 'readReady' ? { ...each, index: 0 } : each)),
+      };
+    },
+  };
+  expect(brokenBy(hasty, 100)).toMatch(/Fresh Reads|Linearizability/);
+});
