@@ -25,7 +25,7 @@ export function printBugIndex(told: readonly ToldBug[]): string {
     '',
     '## Known bugs that are not planted',
     '',
-    'The simulator applies entries and answers clients by itself, so no peer can get these wrong:',
+    'The simulator applies entries and answers clients by itself, so no peer can get these wrong. They are planted in [a service of the lab](../../lab/examples/testing/key-value-mistakes.ts) instead:',
     '',
     '| bug | where it comes from |',
     '| --- | --- |',

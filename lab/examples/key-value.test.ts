@@ -39,6 +39,9 @@ test.each(TESTS)('the complete service passes %s', async (name) => {
 const FOUND: readonly (readonly [string, string, string])[] = [
   ['repeatedRequest', 'TestUnreliableOneKey3A', 'once and in order'],
   ['requestsNotCaptured', 'TestSnapshotUnreliableRecover3B', 'once and in order'],
+  ['filteredAtTheDoor', 'TestPersistPartitionUnreliable3A', 'to read what it has appended'],
+  ['answeredByIndex', 'TestOnePartition3A', 'expected the value 15, found 16'],
+  ['expiredByClock', 'TestUnreliableOneKey3A', 'once and in order'],
   ['readAtOnce', 'TestOnePartition3A', 'expected no answer from a minority, found one'],
   ['oneServerOnly', 'TestOnePartition3A', 'expected an answer to client 1, found none in 30 s'],
   ['raftHidden', 'TestSnapshotRPC3B', 'not a server with the raft that it has made'],

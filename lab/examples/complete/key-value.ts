@@ -42,7 +42,7 @@ export class KeyValueServer implements LabServer {
   isKilled = false;
   private readonly persister: Persister;
   private readonly maxRaftState: number;
-  private readonly env: LabEnv;
+  protected readonly env: LabEnv;
 
   constructor(...args: Parameters<LabKeyValue['startServer']>) {
     const [servers, me, persister, maxRaftState, env] = args;

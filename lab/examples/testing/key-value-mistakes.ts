@@ -28,6 +28,59 @@ export const requestsNotCaptured = served(
   },
 );
 
+/** Repeated requests are filtered where they come in, but both may be in the log before one is applied (atomix/copycat#80). */
+export const filteredAtTheDoor = served(
+  class extends KeyValueServer {
+    override request(request: Request): Promise<Reply> {
+      const answer = this.answered[request.client];
+      if (answer === undefined || answer.sequence < request.sequence) return super.request(request);
+      return Promise.resolve({ isDone: true, value: answer.value });
+    }
+
+    override execute(request: Request): void {
+      delete this.answered[request.client];
+      super.execute(request);
+    }
+  },
+);
+
+/** A command counts as done when its index is applied, whatever stands there by then (Students' Guide to Raft). */
+export const answeredByIndex = served(
+  class extends KeyValueServer {
+    applied = 0;
+
+    override async request(request: Request): Promise<Reply> {
+      const { index, isLeader } = this.raft.start(JSON.stringify(request));
+      if (!isLeader) return { isDone: false, value: '' };
+      while (!this.isKilled && this.applied < index) await this.env.sleep(15);
+      return { isDone: !this.isKilled, value: this.values[request.key] ?? '' };
+    }
+
+    override execute(request: Request): void {
+      this.applied++;
+      super.execute(request);
+    }
+  },
+);
+
+/** Each server lets sessions expire by its own clock (atomix/atomix#982). */
+export const expiredByClock = served(
+  class extends KeyValueServer {
+    constructor(...args: ServerArgs) {
+      super(...args);
+      this.env.go(async () => {
+        while (!this.isKilled) {
+          const earlier = Object.entries(this.answered);
+          await this.env.sleep(50);
+          for (const [client, answer] of earlier) {
+            if (this.answered[Number(client)] === answer) delete this.answered[Number(client)];
+          }
+        }
+      });
+    }
+  },
+);
+
 /** A leader reads without asking the others whether it still leads. */
 export const readAtOnce = served(
   class extends KeyValueServer {
