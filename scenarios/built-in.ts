@@ -12,7 +12,14 @@ import { faultsOnConnections, onConnections } from './recipes/connections.ts';
 import { faultNames } from './recipes/fault-names.ts';
 import { FIGURE_8 } from './recipes/recipes.ts';
 import type { Scenario } from './recipes/scenario.ts';
-import { leaseGuard, modernChaos, modernPortfolio, partial, rollingUpgrade } from './modern.ts';
+import {
+  audit,
+  leaseGuard,
+  modernChaos,
+  modernPortfolio,
+  partial,
+  rollingUpgrade,
+} from './modern.ts';
 import { peerUnderTest } from './subject.ts';
 
 const NOTHING: SwarmOptions = {
@@ -149,6 +156,7 @@ export const BUILT_IN: readonly Scenario[] = [
   }),
   rollingUpgrade,
   leaseGuard,
+  audit,
   figure8,
   partial,
   swarm(

@@ -8,6 +8,7 @@ import { suited } from '../sim/faults/suited.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { mixedVersions } from '../sim/guard/mixed-versions.ts';
 import type { Drawn } from '../sim/schedule/schedule.ts';
+import { audited } from './audit/audited.ts';
 import { drawPartial } from './partial/draw.ts';
 import { onConnections } from './recipes/connections.ts';
 import { faultNames, OPERATIONS } from './recipes/fault-names.ts';
@@ -61,6 +62,26 @@ export const partial = modern({
   draw: drawPartial,
 });
 
+const auditedPeer = withClients(audited(modernRaft));
+
+/** No user's peer takes its place: the rules read the messages of ours. */
+export const audit: Scenario = {
+  name: 'audit',
+  description: 'our modern Raft, which must also honour its options and waste nothing',
+  peer: auditedPeer,
+  planted: false,
+  faults: portfolio.faults,
+  thorough: false,
+  draw: (seed, peers) => {
+    const isChaos = new Sequence(seed, 'audit').chance(100_000);
+    return suited(
+      auditedPeer,
+      seed,
+      isChaos ? drawChaos(seed, peers) : portfolio.draw(seed, peers),
+    );
+  },
+};
+
 const guardedPeer = withClients(guardedRaft);
 
 /** By the clock, as such a peer needs one. No user's peer takes its place. */
@@ -80,8 +101,12 @@ export const leaseGuard: Scenario = {
   },
 };
 
-const versions: readonly Peer[] = [raft, modernRaft];
-const upgraded: Peer = mixedVersions(versions, (_server, start) => (start > 1 ? 1 : 0));
+/** A cluster whose servers run `old` until they restart, and `next` from then on. */
+export function upgrading(old: Peer, next: Peer): Peer {
+  return mixedVersions([old, next], (_server, start) => (start > 1 ? 1 : 0));
+}
+
+const upgraded = upgrading(raft, modernRaft);
 
 /** No user's peer takes its place: there would have to be two. */
 export const rollingUpgrade: Scenario = {

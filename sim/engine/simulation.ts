@@ -16,6 +16,7 @@ import { leaveStep, stepUnderWay, withTripwires } from '../guard/purity-guard.ts
 import { asShapeError } from '../guard/shapes.ts';
 import { describeThrown, thrownAt } from '../guard/thrown.ts';
 import { asHookError } from '../judge/accountable.ts';
+import { violationIn } from '../judge/broken-rule.ts';
 import { structuralDigest } from '../node/commands.ts';
 import type { SimEvent } from '../node/events.ts';
 import { ANY_INCARNATION, EventKind, interventionEvent, worldEvent } from '../node/events.ts';
@@ -91,7 +92,10 @@ export class Simulation<S, M extends PeerMessage> extends SimulatedWorld<S, M> {
   private threw({ peer, input }: StepUnderWay, error: unknown): void {
     this.thrown ??= error;
     const misshapen = asShapeError(error);
-    if (misshapen === null) {
+    const broken = violationIn(error);
+    if (broken !== null) {
+      this.checker.report(broken);
+    } else if (misshapen === null) {
       const facts = { error: describeThrown(error), during: input };
       const place = thrownAt(error);
       this.host.blame(peer, { code: 'threw', facts }, place);

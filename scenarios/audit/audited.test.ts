@@ -1,0 +1,100 @@
+/** Each rule of the audit finds a mistake, and none finds fault with our Rafts. */
+import { expect, test } from '@jest/globals';
+import type { Effect, OptionValues, Peer, PeerConfig } from '../../contract/index.ts';
+import type { RaftMessage, RaftPeer } from '../../raft/index.ts';
+import {
+  createGuardedRaftPeer,
+  createModernRaftPeer,
+  guardedRaft,
+  modernRaft,
+  raft,
+} from '../../raft/index.ts';
+import type { RunResult } from '../../sim/run.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { sized } from '../../test/tier.ts';
+import { scenarioNamed } from '../index.ts';
+import { AUDIT_RULES, audited } from './audited.ts';
+
+function run(peer: Peer, scenario: string, low: number): RunResult {
+  const seed = { high: 0, low };
+  return runSchedule(peer, {
+    scenario,
+    seed,
+    ...scenarioNamed(scenario)!.draw(seed, 3 + (low % 3)),
+  });
+}
+
+/** Goes by other settings than it was given. */
+function assuming(settings: Partial<PeerConfig>, options: OptionValues = {}): RaftPeer {
+  return {
+    ...modernRaft,
+    step: (config, state, input) =>
+      modernRaft.step(
+        { ...config, ...settings, options: { ...config.options, ...options } },
+        state,
+        input,
+      ),
+  };
+}
+
+function omitting(type: Effect<RaftMessage>['type']): RaftPeer {
+  return {
+    ...modernRaft,
+    step(config, before, input) {
+      const { state, effects } = modernRaft.step(config, before, input);
+      return { state, effects: effects.filter((effect) => effect.type !== type) };
+    },
+  };
+}
+
+const clinging: RaftPeer = {
+  ...modernRaft,
+  step: (config, state, input) => modernRaft.step(config, { ...state, heardFrom: -1 }, input),
+};
+
+const MISTAKES: readonly (readonly [rule: string, code: string, RaftPeer])[] = [
+  ['Fair Voting', 'disturbed', createModernRaftPeer({ ignoresCandidate: () => false })],
+  ['Orderly Candidacy', 'stands-unasked', assuming({}, { preVote: false })],
+  ['Vote Counting', 'early', createModernRaftPeer({ isVoteCurrent: () => true })],
+  ['Stepping Down', 'clings', clinging],
+  ['Requests Honoured', 'wrong-noop', assuming({ noopOnElection: true })],
+  ['Requests Honoured', 'wrong-way', assuming({}, { alwaysJoint: true })],
+  ['Timely Reads', 'late', createModernRaftPeer({ quorumToRead: (all) => all })],
+  ['Inherited Lease', 'late', createGuardedRaftPeer({ isLeaseOver: () => false })],
+  ['Forwarded Reads', 'wrong-way', assuming({}, { followerReads: false })],
+  ['Flow Control', 'overruns', assuming({ maxInflight: 100 })],
+  ['Flow Control', 'idles', assuming({ maxInflight: 1 })],
+  ['Flow Control', 'too-large', assuming({}, { maxBytesPerMessage: 0 })],
+  ['Flow Control', 'needless-snapshot', createModernRaftPeer({ resendsSnapshot: () => true })],
+  ['Backtracking', 'poor-hint', assuming({}, { fastBacktracking: false })],
+  ['Write Economy', 'needless-write', createModernRaftPeer({ mustSaveHardState: () => true })],
+  ['Timer Discipline', 'stray', omitting('cancelTimer')],
+];
+
+test('each rule has a mistake', () => {
+  expect([...new Set(MISTAKES.map(([rule]) => rule))]).toEqual(AUDIT_RULES.map(({ name }) => name));
+});
+
+test.each(MISTAKES)('%s finds: %s', (rule, code, mistaken) => {
+  const peer = audited(mistaken);
+  const scenario = peer.needs === undefined ? 'modern' : 'lease-guard';
+  const found = new Set<string>();
+  for (let low = 1; low <= 500 && !found.has(`${rule}: ${code}`); low++) {
+    const { violation } = run(peer, scenario, low);
+    found.add(`${violation?.property}: ${violation?.code}`);
+  }
+  expect(found).toContain(`${rule}: ${code}`);
+});
+
+test.each<readonly [string, RaftPeer, number]>([
+  ['portfolio', raft, 10],
+  ['modern', modernRaft, 20],
+  ['modern-chaos', modernRaft, 2],
+  ['lease-guard', guardedRaft, 1],
+])('in %s it raises no alarm, and changes no run', (scenario, plain, runs) => {
+  const peer = audited(plain);
+  for (let low = 1; low <= runs * sized({ check: 1, ci: 1, nightly: 300 }); low++) {
+    const { violation, hash } = run(peer, scenario, low);
+    expect([low, violation, hash]).toEqual([low, null, run(plain, scenario, low).hash]);
+  }
+});

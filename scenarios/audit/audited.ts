@@ -1,0 +1,103 @@
+/**
+ * The audit holds our own Rafts to what their documentation says beyond safety: that they honour their options, and waste no
+ * messages, writes or time. A Raft that fails it may well be correct.
+ *
+ * Its rules read the fields of our messages, which the judge must not know, so they stand between the peer and the world. They see
+ * inputs, effects and views, and change none. What they remember is part of the state, so runs go back and shrink as usual.
+ */
+import type { Configuration, Peer, StepResult } from '../../contract/index.ts';
+import type { RaftState } from '../../raft/core/state.ts';
+import type { RaftMessage } from '../../raft/messages/messages.ts';
+import type { RaftPeer } from '../../raft/peer.ts';
+import { backtracking } from './rules/backtracking.ts';
+import { candidacies } from './rules/candidacies.ts';
+import { steppingDown } from './rules/stepping-down.ts';
+import { flowControl } from './rules/flow-control.ts';
+import { forwardedReads } from './rules/forwarded-reads.ts';
+import { leaderReads } from './rules/leader-reads.ts';
+import { leaseGuard } from './rules/lease-guard.ts';
+import { requests } from './rules/requests.ts';
+import type { AuditRule } from './steps/rule.ts';
+import { Seen } from './steps/seen.ts';
+import { timers } from './rules/timers.ts';
+import { voteCounting } from './rules/vote-counting.ts';
+import { voting } from './rules/voting.ts';
+import { writeEconomy } from './rules/write-economy.ts';
+
+export const AUDIT_RULES: readonly AuditRule[] = [
+  voting,
+  candidacies,
+  voteCounting,
+  steppingDown,
+  requests,
+  leaderReads,
+  leaseGuard,
+  forwardedReads,
+  flowControl,
+  backtracking,
+  writeEconomy,
+  timers,
+];
+
+export interface AuditedState {
+  readonly raft: RaftState;
+  /** The configuration with which its log begins. */
+  readonly base: Configuration;
+  /** What each rule remembers. */
+  readonly notes: readonly unknown[];
+}
+
+/**
+ * The same peer with the same runs, which end as soon as it breaks a rule of the audit.
+ *
+ * @example
+ * runSchedule(audited(createRaftPeer({ mustSaveHardState: () => true })), schedule).violation?.property; // 'Write Economy'
+ */
+export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> {
+  const hasOptions = peer.options !== undefined;
+  return {
+    ...(peer as Omit<RaftPeer, 'save' | 'restore'>),
+    init(config, durable) {
+      const { state, effects } = peer.init(config, durable);
+      const view = peer.view(state);
+      const seen = new Seen({
+        config,
+        hasOptions,
+        base: durable.snapshot?.configuration ?? config.bootstrap,
+        input: null,
+        before: view,
+        after: view,
+        effects,
+      });
+      return judged(
+        seen,
+        state,
+        AUDIT_RULES.map(({ initial }) => initial),
+      );
+    },
+    step(config, { raft, base, notes }, input) {
+      const { state, effects } = peer.step(config, raft, input);
+      const seen = new Seen({
+        config,
+        hasOptions,
+        base,
+        input,
+        before: peer.view(raft),
+        after: peer.view(state),
+        effects,
+      });
+      return judged(seen, state, notes);
+    },
+    view: ({ raft }) => peer.view(raft),
+  };
+}
+
+function judged(
+  seen: Seen,
+  raft: RaftState,
+  earlier: readonly unknown[],
+): StepResult<AuditedState, RaftMessage> {
+  const notes = AUDIT_RULES.map((rule, i) => rule.judge(seen, earlier[i]));
+  const base = seen.did('saveSnapshot')[0]?.snapshot.configuration ?? seen.base;
+  return { state: { raft, base, notes }, effects: seen.effects };
+}

@@ -1,0 +1,149 @@
+/** How much a leader sends: in messages, entries, bytes and snapshots. The notes: its links, by follower. */
+import type { LogView, PeerId } from '../../../contract/index.ts';
+import type { AppendEntries } from '../../../raft/messages/messages.ts';
+import { electorateOf } from '../../../sim/judge/quorum.ts';
+import type { Link } from '../steps/link.ts';
+import { linkAfterInput, PROBING } from '../steps/link.ts';
+import type { Fail } from '../steps/rule.ts';
+import { auditRule } from '../steps/rule.ts';
+import type { Seen } from '../steps/seen.ts';
+import { NOTHING } from '../steps/seen.ts';
+
+/** A snapshot is sent again in place of this heartbeat after it. */
+const PATIENCE = 3;
+
+const breaches = {
+  overruns:
+    'sends entries although as much is on its way as `maxInflight`, `maxInflightBytes`, a probe or a snapshot allow',
+  idles: 'holds back what a follower lacks and has room for',
+  'too-large': 'puts more into a message than `maxEntriesPerMessage` or `maxBytesPerMessage` allow',
+  'too-small': 'leaves an entry out of a message that has room for it',
+  'wrong-place': 'does not go on from where a follower is',
+  'needless-snapshot': 'sends a snapshot where entries would do, or while one is on its way',
+  'wrong-audience': 'does not assert its leadership to each member once, and to nobody else',
+};
+
+type Failing = Fail<typeof breaches>;
+
+export const flowControl = auditRule({
+  name: 'Flow Control',
+  statement:
+    'A leader sends what a follower lacks once, as fast as its limits allow and no faster.',
+  source: 'dissertation §10.2.2; etcd/raft, tracker',
+  breaches,
+  initial: NOTHING,
+  judge(seen, earlier: readonly (Link | undefined)[], fail) {
+    if (!seen.leads) return NOTHING;
+    const { before, after, config } = seen;
+    if (!seen.led || seen.timer === 'heartbeat') judgeAudience(seen, fail);
+    const links: (Link | undefined)[] = [];
+    for (const to of config.peers) {
+      const now = after.progress?.[to];
+      if (to === config.id || now == null) continue;
+      const known = before.progress?.[to];
+      // A new follower is tried from the end of the log on.
+      const heard =
+        known == null
+          ? { ...PROBING, next: (seen.led ? after : before).log.lastIndex + 1 }
+          : linkAfterInput(seen, to, earlier[to]!, known);
+      const link = afterSending(seen, to, heard, fail);
+      if (link.next !== null && link.next !== now.nextIndex) fail(seen, 'wrong-place');
+      if (link.next === null && now.nextIndex >= known!.nextIndex) fail(seen, 'wrong-place');
+      const hasNews = seen.reply !== null && heard !== earlier[to] && known != null;
+      if ((hasNews || seen.timer === 'flush') && isIdle(seen, to, link, now.nextIndex))
+        fail(seen, 'idles');
+      links[to] = link.next === null ? { ...link, next: now.nextIndex } : link;
+    }
+    return links;
+  },
+});
+
+function judgeAudience(seen: Seen, fail: Failing): void {
+  const { configuration, config } = seen;
+  const members = [...electorateOf(configuration), ...configuration.learners].filter(
+    (id) => id !== config.id,
+  );
+  const told = seen.did('send').map(({ to }) => to);
+  // With a bound on bytes, the first entry may have to wait.
+  const mayWait = !seen.led && config.noopOnElection && (seen.options.maxInflightBytes ?? 0) > 0;
+  if (told.length > members.length || !(mayWait || members.every((id) => told.includes(id))))
+    fail(seen, 'wrong-audience');
+}
+
+function afterSending(seen: Seen, to: PeerId, heard: Link, fail: Failing): Link {
+  let link = heard;
+  for (const effect of seen.effects) {
+    if (effect.type !== 'send' || effect.to !== to) continue;
+    const { message } = effect;
+    const isSnapshotDue =
+      link.snapshot > 0
+        ? link.heartbeats + 1 >= PATIENCE
+        : (link.next ?? 0) <= seen.after.log.snapshotIndex;
+    if (message.type === 'InstallSnapshot') {
+      if (!isSnapshotDue) fail(seen, 'needless-snapshot');
+      const { index } = message.snapshot;
+      link = { ...PROBING, isProbing: false, snapshot: index, next: index + 1 };
+    } else if (message.type === 'AppendEntries' && message.entries.length > 0) {
+      link = afterEntries(seen, to, link, message, fail);
+    } else if (message.type === 'AppendEntries') {
+      if (isSnapshotDue && seen.options.checkQuorum !== true) fail(seen, 'idles');
+      if (message.prevLogIndex !== Math.max((link.next ?? 0) - 1, seen.after.log.snapshotIndex))
+        fail(seen, 'wrong-place');
+      if (link.snapshot > 0) link = { ...link, heartbeats: link.heartbeats + 1 };
+    }
+  }
+  return link;
+}
+
+function afterEntries(
+  seen: Seen,
+  to: PeerId,
+  link: Link,
+  { prevLogIndex, entries }: AppendEntries,
+  fail: Failing,
+): Link {
+  const first = prevLogIndex + 1;
+  const end = first + entries.length;
+  if (first !== (link.next ?? first)) fail(seen, 'wrong-place');
+  if (!hasRoom(seen, to, link, first)) fail(seen, 'overruns');
+  if (entries.length > 1 && !fits(seen, first, end)) fail(seen, 'too-large');
+  if (end <= seen.before.log.lastIndex && fits(seen, first, end + 1)) fail(seen, 'too-small');
+  return { ...link, inflight: link.inflight + 1, next: link.isProbing ? link.next : end };
+}
+
+function isIdle(seen: Seen, to: PeerId, link: Link, next: number): boolean {
+  const { snapshotIndex, lastIndex } = seen.before.log;
+  const mayBeSilent = seen.options.checkQuorum === true && seen.from !== to;
+  return (
+    next <= lastIndex && !(next <= snapshotIndex && mayBeSilent) && hasRoom(seen, to, link, next)
+  );
+}
+
+function hasRoom({ config, options, after }: Seen, to: PeerId, link: Link, next: number): boolean {
+  if (link.snapshot > 0 || link.inflight >= (link.isProbing ? 1 : config.maxInflight)) return false;
+  const { maxInflightBytes = 0 } = options;
+  return (
+    maxInflightBytes === 0 ||
+    isWithin(maxInflightBytes - 1, after.log, after.progress![to]!.matchIndex + 1, next)
+  );
+}
+
+function fits(
+  { config, options: { maxBytesPerMessage = 0 }, after }: Seen,
+  first: number,
+  end: number,
+): boolean {
+  return (
+    end - first <= config.maxEntriesPerMessage &&
+    (maxBytesPerMessage === 0 || isWithin(maxBytesPerMessage, after.log, first, end))
+  );
+}
+
+/** Whether the commands from `first` up to `end` take so many bytes at most. */
+function isWithin(bytes: number, log: LogView, first: number, end: number): boolean {
+  let left = bytes;
+  for (let index = end - 1; index >= first && index > log.snapshotIndex && left >= 0; index--) {
+    left -= JSON.stringify(log.entryAt(index)?.command)?.length ?? 0;
+  }
+  return left >= 0;
+}

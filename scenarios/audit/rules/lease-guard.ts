@@ -1,0 +1,52 @@
+/** How long a new leader with LeaseGuard holds back. The notes: until when a predecessor may read. */
+import type { Us } from '../../../contract/index.ts';
+import { isQuorum } from '../../../sim/judge/quorum.ts';
+import { dateAt } from '../steps/leases.ts';
+import { auditRule } from '../steps/rule.ts';
+import type { Seen } from '../steps/seen.ts';
+import { termAt } from '../steps/seen.ts';
+
+export const leaseGuard = auditRule({
+  name: 'Inherited Lease',
+  statement:
+    'With LeaseGuard, a leader dates its entries, and commits as soon as the lease of its predecessor is over.',
+  source: 'arXiv 2512.15659',
+  breaches: {
+    undated: 'writes an entry without the time',
+    early: 'commits while a predecessor may still read',
+    late: 'holds back commits after the lease, or sets no timer for its end',
+  },
+  initial: 0,
+  judge(seen, earlier: Us, fail) {
+    const {
+      before,
+      after,
+      config: { clock },
+      options: { leaseUs },
+    } = seen;
+    if (!seen.leads || clock === undefined || leaseUs === undefined) return earlier;
+    const { lastIndex } = before.log;
+    if (after.log.lastIndex > lastIndex && dateAt(after.log, lastIndex + 1) === undefined)
+      fail(seen, 'undated');
+    const writtenUs =
+      lastIndex === 0 ? Number.MIN_SAFE_INTEGER : (dateAt(before.log, lastIndex) ?? clock).latestUs;
+    const untilUs = seen.led ? earlier : writtenUs + leaseUs;
+    const waits = clock.earliestUs <= untilUs;
+    const commits = after.commitIndex > before.commitIndex;
+    if (waits && commits) fail(seen, 'early');
+    if (seen.led && seen.timer !== 'guard') return untilUs;
+    if (waits !== (seen.sets('guard') !== undefined) || (!waits && !commits && couldCommit(seen)))
+      fail(seen, 'late');
+    return untilUs;
+  },
+});
+
+function couldCommit({
+  after: { progress, log, term, commitIndex },
+  configuration,
+}: Seen): boolean {
+  return isQuorum(configuration, (id) => {
+    const match = progress?.[id]?.matchIndex ?? 0;
+    return match > commitIndex && termAt(log, match) === term;
+  });
+}

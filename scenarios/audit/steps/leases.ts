@@ -1,0 +1,64 @@
+/** Whether a leader may read by itself, worked out from its timers, its followers' promises and the dates in its log. */
+import type { Clock, LogEntry, LogView, PeerId } from '../../../contract/index.ts';
+import type { Seen } from './seen.ts';
+import { including, NOTHING, termAt } from './seen.ts';
+
+export interface Leases {
+  /** The timer of the lease that a majority has granted. */
+  readonly held: string | null;
+  readonly asked: {
+    readonly timer: string;
+    readonly round: number;
+    readonly by: readonly PeerId[];
+  } | null;
+  readonly isForgone: boolean;
+}
+
+export const NO_LEASES: Leases = { held: null, asked: null, isForgone: false };
+
+/** The leases after a step. `begun`: the timer of one that the step asks for, in `round`. */
+export function leasesAfter(
+  seen: Seen,
+  leases: Leases,
+  begun: string | undefined,
+  round: number,
+): Leases {
+  if (seen.options.leaseReads !== true || leases.isForgone) return leases;
+  if (seen.sent('TimeoutNow').length > 0) return { ...NO_LEASES, isForgone: true };
+  const { timer, reply } = seen;
+  const held = leases.held === timer || leases.held === begun ? null : leases.held;
+  let asked = leases.asked?.timer === timer ? null : leases.asked;
+  if (begun !== undefined) {
+    asked = { timer: begun, round, by: NOTHING };
+  } else if (
+    asked !== null &&
+    reply?.type === 'AppendEntriesReply' &&
+    reply.isPromise &&
+    reply.round >= asked.round
+  ) {
+    asked = { ...asked, by: including(asked.by, seen.from) };
+  } else {
+    return { held, asked, isForgone: false };
+  }
+  return seen.isQuorumWith(asked.by)
+    ? { held: asked.timer, asked: null, isForgone: false }
+    : { held, asked, isForgone: false };
+}
+
+/** LeaseGuard: whether the newest committed entry is young, and no entry of a predecessor is in limbo. */
+export function isGuarded({
+  before: { log, commitIndex, term },
+  config: { clock },
+  options: { leaseUs },
+}: Seen): boolean {
+  const written = dateAt(log, commitIndex);
+  if (written === undefined || clock === undefined || leaseUs === undefined) return false;
+  const isInLimbo = commitIndex < log.lastIndex && termAt(log, commitIndex + 1) < term;
+  return !isInLimbo && clock.latestUs - written.earliestUs < leaseUs;
+}
+
+/** When the entry at `index` says that it was written. */
+export function dateAt(log: LogView, index: number): Clock | undefined {
+  const entry: (LogEntry & { readonly written?: Clock }) | undefined = log.entryAt(index);
+  return entry?.written;
+}
