@@ -206,9 +206,9 @@ export class Workload<S, M extends PeerMessage> {
   }
 
   /** A server shows its state to the client that waits for it. */
-  read(server: PeerId, request: RequestId, state: unknown): void {
-    const client = this.clients.find(({ command }) => requestOf(command) === request);
-    if (client === undefined || !client.waiting || client.target !== server) return;
+  read(server: PeerId, id: RequestId, state: unknown): void {
+    const client = this.clients.find((c) => c.target === server && requestOf(c.command) === id);
+    if (client === undefined || !client.waiting) return;
     client.replies.set(server, state);
     this.finish(client, server);
   }

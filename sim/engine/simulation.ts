@@ -13,10 +13,7 @@ import { situation } from '../coverage/tally.ts';
 import { hookFailed } from '../guard/hook-failed.ts';
 import type { StepUnderWay } from '../guard/purity-guard.ts';
 import { leaveStep, stepUnderWay, withTripwires } from '../guard/purity-guard.ts';
-import { asShapeError } from '../guard/shapes.ts';
-import { describeThrown, thrownAt } from '../guard/thrown.ts';
 import { asHookError } from '../judge/accountable.ts';
-import { violationIn } from '../judge/broken-rule.ts';
 import { structuralDigest } from '../node/commands.ts';
 import type { SimEvent } from '../node/events.ts';
 import { ANY_INCARNATION, EventKind, interventionEvent, worldEvent } from '../node/events.ts';
@@ -24,6 +21,7 @@ import type { ProposalOutcome } from '../node/step.ts';
 import type { Intervention } from '../world/interventions.ts';
 import { perform, placeOf } from '../world/interventions.ts';
 import type { Discarded } from '../world/note.ts';
+import { reportThrown } from '../world/report-thrown.ts';
 import { asDiskTakesIt, happens } from './happens.ts';
 import { SimulatedWorld } from './simulated-world.ts';
 import type { SimulationOptions } from './simulation-options.ts';
@@ -91,20 +89,7 @@ export class Simulation<S, M extends PeerMessage> extends SimulatedWorld<S, M> {
   /** A peer threw. The event in which it did is the last of the run. */
   private threw({ peer, input }: StepUnderWay, error: unknown): void {
     this.thrown ??= error;
-    const misshapen = asShapeError(error);
-    const broken = violationIn(error);
-    if (broken !== null) {
-      this.checker.report(broken);
-    } else if (misshapen === null) {
-      const facts = { error: describeThrown(error), during: input };
-      const place = thrownAt(error);
-      this.host.blame(peer, { code: 'threw', facts }, place);
-      this.observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
-    } else {
-      const { path, found, expected } = misshapen;
-      const facts = { path, found, expected, during: input };
-      this.host.blame(peer, { code: 'returned-misshapen', facts });
-    }
+    reportThrown(this, { peer, input }, error);
     const event = this.underWay;
     if (event === null) return;
     this.hash.add(event.timeUs | 0, event.kind | (event.node << 4), 0, peer, 0, 0);
