@@ -48,6 +48,12 @@ test.each([
     'commits before the lease of its predecessor is over',
     createGuardedRaftPeer({ isLeaseOver: () => true }),
   ],
+  [
+    'waits for a shorter lease than its predecessor holds',
+    createGuardedRaftPeer({
+      isLeaseOver: ({ earliestUs }, writtenUs, leaseUs) => earliestUs > writtenUs + leaseUs / 10,
+    }),
+  ],
   ['takes clocks for exact', trusting(createGuardedRaftPeer())],
 ])('a leader that %s is found out', (_, peer) => {
   expect(firstStale(peer)).not.toBeNull();
