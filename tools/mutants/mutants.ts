@@ -1,0 +1,92 @@
+/**
+ * Makes the mutants of raft/. Each changes one place, as Stryker does it: another operator, a condition that always holds, a block
+ * without its content. Beside these, each call and each assignment that stands as a statement is removed.
+ */
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { Instrumenter } from '@stryker-mutator/instrumenter';
+import { parseSync } from '@swc/core';
+
+export interface Mutant {
+  /** Switches it on in the instrumented code. */
+  readonly number: number;
+  /** Stays the same as long as its line does, wherever that moves. */
+  readonly id: string;
+  readonly file: string;
+  readonly line: number;
+  readonly original: string;
+  readonly replacement: string;
+}
+
+export interface Instrumented {
+  readonly mutants: readonly Mutant[];
+  /** The sources with all mutants in them, by path. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/** Emptied strings and objects: nearly all are words for people, or errors of type. */
+const UNUSED_OPERATORS = ['StringLiteral', 'ObjectLiteral'];
+
+const [OPEN, CLOSE] = ['{/*(*/', '/*)*/}'];
+
+const silent = new Proxy({}, { get: () => () => false });
+
+/** The mutants of the files whose paths begin with `prefix`, in the order of the sources. Paths start at the repository. */
+export async function instrument(prefix: string): Promise<Instrumented> {
+  const files = readdirSync('raft', { recursive: true, encoding: 'utf8' })
+    .map((name) => `raft/${name.replaceAll('\\', '/')}`)
+    .filter((name) => name.startsWith(prefix) && /(?<!\.test|testing\/.*)\.ts$/.test(name))
+    .sort()
+    .map((name) => ({ name, content: inBlocks(readFileSync(name)), mutate: true }));
+  const options = { excludedMutations: UNUSED_OPERATORS, ignorers: [], plugins: null };
+  const made = await new Instrumenter(silent as never).instrument(files, options);
+  const linesOf = new Map(files.map(({ name, content }) => [name, content.split('\n')]));
+  const seen = new Map<string, number>();
+  const mutants = made.mutants
+    .filter(({ status }) => status !== 'Ignored')
+    .map(({ id, fileName: file, location: { start, end }, replacement: becomes }): Mutant => {
+      const lines = linesOf.get(file)!.slice(start.line, end.line + 1);
+      const upToEnd = [...lines.slice(0, -1), lines.at(-1)!.slice(0, end.column)].join(' ');
+      const [original, replacement] = [plain(upToEnd.slice(start.column)), plain(becomes)];
+      const key = [file, plain(lines[0]!), original, replacement].join('\n');
+      seen.set(key, (seen.get(key) ?? 0) + 1);
+      const hash = createHash('sha1')
+        .update(`${key}${seen.get(key)}`)
+        .digest('hex');
+      const line = start.line + 1;
+      return { number: Number(id), id: hash.slice(0, 6), file, line, original, replacement };
+    });
+  if (new Set(mutants.map(({ id }) => id)).size < mutants.length) {
+    throw new Error('Two mutants have the same id: make ids longer');
+  }
+  return { mutants, sources: new Map(made.files.map(({ name, content }) => [name, content])) };
+}
+
+function plain(code: string): string {
+  return code.replaceAll(OPEN, '').replaceAll(CLOSE, '').replaceAll(/\s+/g, ' ').trim();
+}
+
+interface Syntax {
+  readonly type?: string;
+  /** In bytes, from 1. */
+  readonly span: { readonly start: number; readonly end: number };
+}
+
+/** Stryker empties blocks but removes no statements. So each that has neighbours becomes a block. */
+function inBlocks(source: Buffer): string {
+  const marks: [at: number, text: string][] = [];
+  const visit = (node: unknown): void => {
+    if (typeof node !== 'object' || node === null) return;
+    for (const child of Object.values(node) as (Syntax | null)[]) {
+      if (child?.type === 'ExpressionStatement' && Array.isArray(node) && node.length > 1) {
+        marks.push([child.span.start - 1, OPEN], [child.span.end - 1, CLOSE]);
+      }
+      visit(child);
+    }
+  };
+  visit(parseSync(source.toString(), { syntax: 'typescript' }));
+  marks.sort(([a], [b]) => a - b).push([source.length, '']);
+  return marks
+    .map(([at, text], i) => source.toString('utf8', marks[i - 1]?.[0], at) + text)
+    .join('');
+}

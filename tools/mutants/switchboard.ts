@@ -1,0 +1,102 @@
+/**
+ * Our Rafts with all mutants in them, each behind a switch. Stryker's own switches compare strings and fill maps; these
+ * compare a number. One build for all keeps the compiled code warm, which a build for each mutant would not.
+ */
+import { relative } from 'node:path';
+import { compileFunction } from 'node:vm';
+import { build } from 'esbuild';
+import type { RaftPeer } from '../../raft/peer.ts';
+import type { Instrumented, Mutant } from './mutants.ts';
+
+export type Rafts = Readonly<Record<'raft' | 'modernRaft' | 'guardedRaft', RaftPeer>>;
+
+/** A step that passes so many switches goes round in circles. */
+const FUEL = 2_000_000;
+
+const MOST_MUTANTS = 4_096;
+
+export class Switchboard {
+  /** By the number of the mutant. */
+  readonly on = new Uint8Array(MOST_MUTANTS);
+  private fuel = FUEL;
+  /** By place. A place is named by the first of its mutants. */
+  private readonly reached = new Uint8Array(MOST_MUTANTS);
+  private readonly places = new Map<number, number>();
+  private load!: (board: Switchboard) => Rafts;
+  rafts!: Rafts;
+  private reachedByLoading!: Uint8Array;
+
+  /** Builds raft/ from the instrumented sources. */
+  static async of({ sources }: Instrumented): Promise<Switchboard> {
+    const board = new Switchboard();
+    const contentsOf = ({ path }: { readonly path: string }) => {
+      const code = sources.get(relative('.', path).replaceAll('\\', '/'));
+      return code === undefined ? null : { contents: board.rewired(code), loader: 'ts' as const };
+    };
+    const { outputFiles } = await build({
+      entryPoints: ['raft/peer.ts'],
+      bundle: true,
+      write: false,
+      globalName: 'rafts',
+      logLevel: 'error',
+      plugins: [{ name: 'mutants', setup: (it) => it.onLoad({ filter: /\.ts$/ }, contentsOf) }],
+    });
+    const code = `${outputFiles[0]!.text}; return { ...rafts };`;
+    board.load = compileFunction(code, ['board']) as typeof board.load;
+    board.rafts = board.load(board);
+    board.reachedByLoading = board.takeReached();
+    return board;
+  }
+
+  /** From now on these mutants are on, and no others. */
+  switchTo(mutants: readonly Mutant[]): void {
+    this.on.fill(0);
+    for (const { number } of mutants) this.on[number] = 1;
+    this.refuel();
+  }
+
+  /** Rafts of its own for a mutant that changes how raft/ is loaded; else null. Throws what the mutant throws. */
+  raftsOf(mutant: Mutant): Rafts | null {
+    this.switchTo([mutant]);
+    return this.isAmong(mutant, this.reachedByLoading) ? this.load(this) : null;
+  }
+
+  /** The places that were passed since the last call. */
+  takeReached(): Uint8Array {
+    const reached = this.reached.slice();
+    this.reached.fill(0);
+    return reached;
+  }
+
+  /** Whether the mutant can matter to a run that passes these places. */
+  touches(mutant: Mutant, reached: Uint8Array): boolean {
+    return this.isAmong(mutant, reached) || this.isAmong(mutant, this.reachedByLoading);
+  }
+
+  /** Before each step. */
+  refuel(): void {
+    this.fuel = FUEL;
+  }
+
+  /** Called by the instrumented code. */
+  pass(place: number): true {
+    this.reached[place] = 1;
+    if (--this.fuel < 0) throw new Error('endless loop');
+    return true;
+  }
+
+  private isAmong({ number }: Mutant, reached: Uint8Array): boolean {
+    return reached[this.places.get(number)!] !== 0;
+  }
+
+  private rewired(code: string): string {
+    return code
+      .replaceAll(/^stryNS_\w+\(\);/gm, '')
+      .replaceAll(/stryMutAct_\w+\("(\d+)"\)/g, '(board.on[$1] === 1 && board.pass($1))')
+      .replaceAll(/stryCov_\w+\(("[^)]+)\)/g, (_call, list: string) => {
+        const numbers = list.match(/\d+/g)!.map(Number);
+        for (const number of numbers) this.places.set(number, numbers[0]!);
+        return `board.pass(${numbers[0]})`;
+      });
+  }
+}
