@@ -71,7 +71,7 @@ const INSTEAD: Readonly<Record<string, { readonly run?: string; readonly code?: 
   'npm run partial -- 1000': {},
   // It takes half an hour; tools/mutants/ has a test of its own.
   'npm run mutants -- --list docs/mutants/README.md': {},
-  [`${CLI}fuzz --scenario audit --seeds 1..20000 --peers 3..7`]: {
+  [`${CLI}fuzz --scenario audit --seeds 1..15000 --peers 3..7`]: {
     run: 'fuzz --scenario audit --seeds 1..10',
   },
   // It takes half a minute.
