@@ -20,7 +20,7 @@ import { coverageCost } from './coverage.ts';
 import { adapterCost, blameCost, debuggerCost } from './debugger.ts';
 import { explorerCost } from './explorer.ts';
 import { clientsCost, extensionsCost } from './features.ts';
-import { historiesCost } from './checker/histories.ts';
+import { historiesCost } from './histories.ts';
 import { hostsCost } from './hosts.ts';
 import type { Figure } from './measure.ts';
 import { HEADER, row } from './measure.ts';

@@ -20,7 +20,7 @@ import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { signatureOf } from '../sim/judge/signature.ts';
-import { ddmin } from './ddmin.ts';
+import { ddmin } from './baselines/ddmin.ts';
 
 const BUGS = [
   'double-vote',
