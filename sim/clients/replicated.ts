@@ -32,8 +32,11 @@ export class Replicated implements StateMachine {
   private readonly service: Service;
   readonly lazy: boolean;
   private readonly replica: Replica;
-  /** By command. The states of a lazy service depend on the entries alone, so servers may share them. */
-  private readonly shared = new Map<unknown, Transition>();
+  /**
+   * By command. The states of a lazy service depend on the entries alone, so servers may share them. It is no state of the
+   * world: what it holds stays true when a run goes back.
+   */
+  readonly #shared = new Map<unknown, Transition>();
 
   constructor(service: Service) {
     this.service = service;
@@ -46,7 +49,7 @@ export class Replicated implements StateMachine {
     const client = ownerOf(command) + 1;
     // Not a client's: an empty entry, a configuration, or something that whoever debugs the run has proposed.
     if (client === 0) return [state, undefined];
-    const { shared } = this;
+    const shared = this.#shared;
     const known = shared.get(command);
     if (known !== undefined && known.from === state) return known.outcome;
     const input = inputOf(this.service, command as number);
