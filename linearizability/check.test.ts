@@ -5,8 +5,14 @@ import { check, LIMITS } from './check.ts';
 import type { Model, Operation } from './model/operation.ts';
 import type { RegisterInput } from './model/register.ts';
 import { register } from './model/register.ts';
+import { store } from './model/store.ts';
 import { HARD_HISTORIES } from './testing/hard.ts';
-import { drawnHistory, drawnUniqueHistory, judgedByHand } from './testing/histories.ts';
+import {
+  drawnHistory,
+  drawnStoreHistory,
+  drawnUniqueHistory,
+  judgedByHand,
+} from './testing/histories.ts';
 
 const RUNS = { numRuns: sized({ check: 3_000, ci: 30_000, nightly: 1_000_000 }) };
 
@@ -35,6 +41,23 @@ describe('the verdict', () => {
     );
     expect(fitting / RUNS.numRuns).toBeGreaterThan(0.1);
     expect(fitting / RUNS.numRuns).toBeLessThan(0.9);
+  });
+
+  test('on a store, judged key by key in either order, is that of trying every order of the whole', () => {
+    const numRuns = RUNS.numRuns / 10;
+    let fitting = 0;
+    fc.assert(
+      fc.property(drawnStoreHistory, (history) => {
+        const expected = judgedByHand(store, history);
+        if (expected) fitting++;
+        return [history, history.toReversed()].every(
+          (each) => isLinearizable(store, each) === expected,
+        );
+      }),
+      { numRuns },
+    );
+    expect(fitting / numRuns).toBeGreaterThan(0.05);
+    expect(fitting / numRuns).toBeLessThan(0.9);
   });
 
   test('is the same without a search, where that is possible', () => {

@@ -7,7 +7,7 @@ import { shrinkFailure } from '../campaign/failures/shrink-failure.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { parseSeed } from '../sim/chance/choose.ts';
 import { nodeBinary } from './node-binaries.ts';
-import { MAIN } from './program.ts';
+import { MAIN, runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const MAJORS = ['20', '22', '24', '26'];
@@ -56,6 +56,14 @@ for (const { major, binary } of binaries) {
     const { status, stdout, stderr } = run(MAIN, 'replay', fileOf(scenario));
     expect(stdout).toContain('reproduced: the same events and verdict as recorded');
     expect([status, stderr]).toEqual([1, '']);
+  });
+
+  test(`Node ${major} judges a history as this one does`, async () => {
+    const args = ['check-history', 'examples/histories/stale-read.edn'];
+    expect(run(MAIN, ...args)).toMatchObject({
+      status: 1,
+      stdout: (await runProgramAlone(args)).out,
+    });
   });
 
   test(`Node ${major} is what ran`, () => {

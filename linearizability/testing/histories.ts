@@ -102,3 +102,16 @@ export const drawnUniqueHistory = drawnWith(
       : operation,
   ),
 );
+
+/** Of a store: registers and texts under two keys, at the same time. */
+export const drawnStoreHistory = fc.tuple(drawnHistory, drawnTexts).map((parts) =>
+  parts.flatMap((operations, key) =>
+    operations.slice(0, 4).map(({ process, input, output, began, ended }) => ({
+      process: `${key}.${process}`,
+      input: { ...input, key },
+      output,
+      began: 2 * began + key,
+      ended: 2 * ended + key,
+    })),
+  ),
+);
