@@ -211,7 +211,7 @@ describe('an invariant of a user', () => {
     const { header, steps, references, past } = tellStory(raft, schedule);
     const server = header.violation!.peer;
     expect(header.violation!.message).toBe(`n${server} has come to term 2`);
-    expect(references.map(({ text }) => text)).toEqual([`n${server} spoke as one of term 1`]);
+    expect(references.map(({ text }) => text)).toEqual([`n${server} sent a message of term 1`]);
     expect(steps[references[0]!.step - 1]!.node).toBe(server);
     expect(past!.of).toBe('violation');
   });
