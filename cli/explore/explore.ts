@@ -33,6 +33,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { codeUnderTest } from '../report/page-code.ts';
 import { engineScript } from '../../explorer/code/engine-script.ts';
 import { timedFrom } from '../../explorer/payload.ts';
+import { requireViolation } from '../options/open-run.ts';
 
 interface ExploreFlags extends TargetFlags {
   readonly output?: string;
@@ -88,7 +89,9 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
   const { recording, commands, defaultOutput, file } =
     labRun === null ? recordTarget(target, flags, lenient === true) : labTarget(labRun);
   const code = flags.code ? codeUnderTest() : undefined;
-  const html = await runPage(recording, { commands, code, opensAt: openingOf(recording, flags) });
+  requireViolation(recording, flags);
+  const opensAt = flags.atViolation ? 'detection' : 'cause';
+  const html = await runPage(recording, { commands, code, opensAt });
   const path = output ?? defaultOutput;
   writeArtefactTo(path, html, '--output');
   const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
@@ -116,21 +119,6 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
   line('Open', `${openCommand()} ${fileTarget(resolve(path))}`);
   line('', 'or drop the file on a browser: it needs no network and no server');
   return ExitCode.Pass;
-}
-
-/** Throws RaftSimError E_USAGE if the flags name a place that the run does not have. */
-function openingOf(
-  { violation }: Recording,
-  { atCause, atViolation }: ExploreFlags,
-): 'cause' | 'detection' {
-  if (violation === null && (atCause ?? atViolation)) {
-    throw usage(
-      atCause ? '--at-cause' : '--at-violation',
-      'a run that violates no property',
-      'one that does',
-    );
-  }
-  return atViolation ? 'detection' : 'cause';
 }
 
 function sizeOf(recording: Recording): string {

@@ -43,6 +43,19 @@ export function warningsOf({ recording: { result }, expect }: OpenedRun): string
   ];
 }
 
+/** Throws RaftSimError E_USAGE if an option asks for the cause or the violation of a run that has none. */
+export function requireViolation(
+  { violation }: Recording,
+  {
+    atCause = false,
+    atViolation = false,
+  }: { readonly atCause?: boolean; readonly atViolation?: boolean },
+): void {
+  if (violation !== null || !(atCause || atViolation)) return;
+  const option = atCause ? '--at-cause' : '--at-violation';
+  throw usage(option, 'a run that violates no property', 'one that does');
+}
+
 /** A run as JSON names it. */
 export const NamedRun = z.object({
   run: z

@@ -12,7 +12,7 @@ import { wrapBelow } from '../../lib/wrap.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Expectation } from '../../sim/schedule/file/schedule-file.ts';
 import { STEP_HELP } from '../options/help.ts';
-import { openRun, warningsOf } from '../options/open-run.ts';
+import { openRun, requireViolation, warningsOf } from '../options/open-run.ts';
 import { parseInteger, usage } from '../options/parse.ts';
 import type { TargetFlags } from '../options/target.ts';
 import { withTarget } from '../options/target.ts';
@@ -100,10 +100,7 @@ function goTo(session: Session, { at, atCause = false, atViolation }: StepOption
     if (at > length) throw usage('--at', String(at), `a position from 0 to ${length}`);
     session.seek(at);
   }
-  if ((atCause || atViolation) && session.recording.violation === null) {
-    const option = atCause ? '--at-cause' : '--at-violation';
-    throw usage(option, 'a run that violates no property', 'one that does');
-  }
+  requireViolation(session.recording, { atCause, atViolation });
   if (atCause) session.seek(conflictOf(session.recording)!.cause);
   if (atViolation) session.toViolation();
 }
