@@ -50,16 +50,18 @@ export const register: Model<unknown, RegisterInput> = {
   judge: (operations) => judgeByZones(operations, null),
   describe(input, output) {
     const place = input.key === undefined ? '' : ` ${text(input.key)}`;
-    const answer = output === undefined ? ', never answered' : '';
+    // A faulty server may give any answer to anything.
+    const told = output === undefined ? ', never answered' : ` -> ${text(output)}`;
+    const answer = output === null ? '' : told;
     switch (input.f) {
       case 'read':
-        return `read${place}${output === undefined ? answer : ` -> ${text(output)}`}`;
+        return `read${place}${told}`;
       case 'write':
         return `write${place} ${text(input.value)}${answer}`;
       case 'append':
         return `append${place} ${text(input.value)}${answer}`;
       case 'cas': {
-        const outcome = output === undefined ? answer : output === true ? '' : ' -> refused';
+        const outcome = output === true ? '' : output === false ? ' -> refused' : told;
         return `cas${place} ${text(input.from)} to ${text(input.to)}${outcome}`;
       }
     }
