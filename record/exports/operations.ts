@@ -68,7 +68,7 @@ export function operationsOf(recording: AnyRecording): Operation[] {
     const { number, name, node, effects, answers, asides } = event;
     if (name === 'heal') isHealed = true;
     const asked = askedIn(event);
-    if (asked !== null) {
+    if (asked !== null && !log.isAnswered(asked)) {
       const operation = log.ask(asked, number);
       operation.accepted = null;
       for (const effect of effects) {
@@ -132,11 +132,17 @@ class OperationLog {
   readonly done: Operation[] = [];
   private readonly indices: ReadonlyMap<string, number>;
   private readonly busy = new Set<number>();
+  private readonly answered = new Set<string>();
   private began = 0;
 
   /** `indices`: the place of each command in the committed order. */
   constructor(indices: ReadonlyMap<string, number>) {
     this.indices = indices;
+  }
+
+  /** A client's command takes effect once. A copy that arrives after its answer is no new operation. */
+  isAnswered({ key, does, client }: Asked): boolean {
+    return does === 'propose' && client > 0 && this.answered.has(key);
   }
 
   /** A server is asked in event `at`, for the first time or again. */
@@ -168,7 +174,10 @@ class OperationLog {
     if (operation === undefined) return;
     this.open.delete(key);
     const { number, process, does, text, from } = operation;
-    if (end === 'ok') this.busy.delete(process);
+    if (end === 'ok') {
+      this.busy.delete(process);
+      this.answered.add(key);
+    }
     // A command that is refused may have been accepted when it was first asked for.
     const place = end === 'fail' ? 0 : (this.indices.get(key) ?? 0);
     const index = does === 'read' ? shown : place;
