@@ -20,7 +20,8 @@ const POLL_MS = 15;
 /** A handler gives up then: its leader may be cut off for ever. */
 const PATIENCE_MS = 10_000;
 
-const replica = withSessions(keyValue);
+/** A clerk asks for one thing at a time. */
+const replica = withSessions(keyValue, { remembered: 1 });
 
 /** Snapshots end at multiples of this: with many clients the log is never short, and servers that agree write the same ones. */
 const SNAPSHOT_INTERVAL = 32;
@@ -144,7 +145,7 @@ export class KeyValueServers extends KeyValueService {
   /** A clerk asks server `i`, which must be up. Undefined: the server was killed before it could answer. */
   async ask(i: number, request: Request): Promise<Reply | undefined> {
     const { cluster } = this;
-    const command = JSON.stringify(request);
+    const command = commandFor(request);
     this.requests.set(command, request);
     const { index, term, isLeader } = cluster.start(i, command);
     if (!isLeader) return null;
@@ -161,6 +162,12 @@ export class KeyValueServers extends KeyValueService {
     }
     return null;
   }
+}
+
+/** `3.17 append 2 x 3 5 y`: short, since each server and each message digests it. */
+function commandFor({ client, sequence, input }: Request): string {
+  const value = 'value' in input ? ` ${String(input.value)}` : '';
+  return `${client}.${sequence} ${input.f} ${String(input.key)}${value}`;
 }
 
 interface Snapshot {

@@ -1,7 +1,7 @@
 /** What clients ask of a key/value service and are told, whoever has written that. */
 import type { ClientRequest, Service } from '../../contract/index.ts';
 import type { RegisterInput } from '../../linearizability/model/register.ts';
-import { store } from '../../linearizability/model/store.ts';
+import { register } from '../../linearizability/model/register.ts';
 import { judgeByZones } from '../../linearizability/model/zones.ts';
 import { History } from '../../sim/judge/history.ts';
 import { commandOf } from '../../sim/node/clients.ts';
@@ -10,12 +10,22 @@ import { AboveRaft } from '../harness/above-raft.ts';
 
 export type Request = ClientRequest<RegisterInput>;
 
+/** A list, since engines are slow to copy objects whose keys are numbers, as those of the lab are. */
+type Values = readonly (readonly [key: unknown, value: unknown])[];
+
 /** What the lab asks for: texts by key, empty at first. */
 export const keyValue: Service = {
-  ...store,
-  apply(values: never, input: RegisterInput) {
-    const [next, output] = store.apply(values, input);
-    return [next, input.f === 'read' ? (output ?? '') : output];
+  ...register,
+  name: 'key/value store',
+  initial: [],
+  apply(values: Values, input: RegisterInput) {
+    const place = values.findIndex((pair) => pair[0] === input.key);
+    const before = place < 0 ? '' : values[place]![1];
+    const [after, output] = register.apply(before, input);
+    if (after === before) return [values, output];
+    const next = values.slice();
+    next[place < 0 ? values.length : place] = [input.key, after];
+    return [next, output];
   },
   judge: (operations: never) => judgeByZones(operations, ''),
   request: () => null,

@@ -16,11 +16,10 @@ export interface WithSessions {
   readonly sessions: readonly (readonly Answer[])[];
 }
 
-/** Clients may have so many requests under way; the answers to older ones are forgotten. */
-const REMEMBERED = 8;
-
 /** The rules of the sessions, each of which can be broken in a planted bug. */
 export interface SessionRules {
+  /** Clients may have so many requests under way; the answers to older ones are forgotten. */
+  readonly remembered: number;
   /** The answer that a request has had, if it was applied before; null: it was not. */
   answered(answers: readonly Answer[], request: ClientRequest): { readonly output: unknown } | null;
   /** What a snapshot keeps. */
@@ -28,30 +27,30 @@ export interface SessionRules {
 }
 
 const standard: SessionRules = {
+  remembered: 8,
   answered(answers, { sequence }) {
     if (answers.length === 0 || answers[0]!.sequence < sequence) return null;
     const known = answers.find((answer) => answer.sequence === sequence);
     if (known !== undefined) return known;
     // It may have been applied or not: nobody knows any more, so it is not now, and the client learns nothing.
-    const isForgotten =
-      answers.length === REMEMBERED && sequence < answers[REMEMBERED - 1]!.sequence;
+    const isForgotten = answers.length === this.remembered && sequence < answers.at(-1)!.sequence;
     return isForgotten ? { output: undefined } : null;
   },
   capture: (state) => state,
 };
 
-function withAnswer(answers: readonly Answer[], answer: Answer): readonly Answer[] {
+function withAnswer(answers: readonly Answer[], answer: Answer, most: number): readonly Answer[] {
   // Nearly always a client asks for one thing after the other.
   const [first] = answers;
   if (first === undefined) return [answer];
   if (first.sequence < answer.sequence) {
     const newer = answers.slice();
-    for (let i = Math.min(answers.length, REMEMBERED - 1); i > 0; i--) newer[i] = answers[i - 1]!;
+    for (let i = Math.min(answers.length, most - 1); i > 0; i--) newer[i] = answers[i - 1]!;
     newer[0] = answer;
     return newer;
   }
   const place = answers.findIndex(({ sequence }) => sequence < answer.sequence);
-  return answers.toSpliced(place < 0 ? answers.length : place, 0, answer).slice(0, REMEMBERED);
+  return answers.toSpliced(place < 0 ? answers.length : place, 0, answer).slice(0, most);
 }
 
 /** What servers run for a service: the service itself, which applies no request twice. */
@@ -71,7 +70,7 @@ export function withSessions(
       const sessions = state.sessions.slice();
       // Replicas may lack a client that others have: what is not there is no answer.
       while (sessions.length <= client) sessions.push([]);
-      sessions[client] = withAnswer(answers, { sequence, output });
+      sessions[client] = withAnswer(answers, { sequence, output }, rules.remembered);
       return [{ object, sessions }, output];
     },
     read: ({ object }, input) => service.apply(object, input)[1],

@@ -16,7 +16,7 @@ import type { Node } from '../node/node.ts';
 import { stateDigestIn } from '../node/service.ts';
 import type { Step } from '../node/step.ts';
 import type { Outbox } from './outbox.ts';
-import type { Requests } from './requests.ts';
+import type { Answer, Requests } from './requests.ts';
 import type { Timekeeper } from './timekeeper.ts';
 import type { WholeWorld } from './whole-world.ts';
 
@@ -102,7 +102,7 @@ export class Effects<S, M extends PeerMessage> {
         case 'proposalAccepted':
         case 'readReady':
         case 'requestDropped':
-          checkEffect(effect, i);
+          if (!isSound(effect)) checkEffect(effect, i);
           requests.answered(step, effect);
           break;
         default:
@@ -171,6 +171,12 @@ export class Effects<S, M extends PeerMessage> {
     // All writes of a node share one place in the order of an instant, so that they complete in order.
     this.world.queue.push(nodeEvent(node, EventKind.Persisted, doneUs, token), id);
   }
+}
+
+function isSound(answer: Answer): boolean {
+  if (typeof answer.id !== 'string') return false;
+  if (answer.type === 'requestDropped') return isCount(answer.leader);
+  return isCount(answer.index) && (answer.type === 'readReady' || isCount(answer.term));
 }
 
 /** What is wrong with `effects[at]`, which saves a blob of a peer with this `storage`; null: nothing. */
