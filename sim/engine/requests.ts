@@ -52,7 +52,7 @@ export class Requests<S, M extends PeerMessage> {
     countOther(this.world.tally, node, PROPOSE);
     const id = requestOf(command);
     if (ownerOf(command) >= 0) this.world.ledger.history?.begin(command as number);
-    node.open.push({ id, sinceStep: node.steps, asks: 'entry' });
+    node.open.push({ id, sinceStep: node.steps, asks: 'entry', command });
     return this.peers.step(node, { type: 'propose', id, command }).answer;
   }
 
@@ -100,14 +100,14 @@ export class Requests<S, M extends PeerMessage> {
     }
     const outcome = outcomeOf(answer, node);
     if (this.answers && outcome.index > 0) {
-      node.accepted.push({ index: outcome.index, term: outcome.term });
+      node.accepted.push({ index: outcome.index, term: outcome.term, command: request.command });
     }
     if (input !== null && 'id' in input && input.id === id) step.answer = outcome;
     else this.world.workload.answered(node, id, outcome);
   }
 
   /** The service of a node has applied `entry` at `index`: whoever proposed it there has the answer, as the service replies. */
-  applied(node: Node<S, M>, index: number, { term, command }: LogEntry): void {
+  applied(node: Node<S, M>, index: number, { term }: LogEntry): void {
     const place = node.accepted.findIndex((each) => each.index === index);
     if (place < 0) return;
     const accepted = node.accepted[place]!;
@@ -117,6 +117,7 @@ export class Requests<S, M extends PeerMessage> {
     const { checker, ledger } = this.world;
     ledger.recordAnswer(index);
     const { history } = ledger;
+    const { command } = accepted;
     if (history === null || ownerOf(command) < 0) return;
     history.answer(command as number, node.service.reply);
     checker.answered(node, history);

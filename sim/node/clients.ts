@@ -3,8 +3,8 @@
  * applied it. A client reaches every node that is up, also across partitions (it stands outside the cluster network), so
  * stale leaders get proposals too.
  *
- * Commands are integers, `client * 2^24 + sequence`: distinct, cheap to compare, and readable as `c1.7`. Repeated
- * commands may be applied twice; the service does not filter them (sessions are not modelled).
+ * Commands are integers, `client * 2^24 + sequence`: distinct, cheap to compare, and readable as `c1.7`. A repeated
+ * command may stand in the log twice; sessions keep it from taking effect twice (../clients/sessions.ts).
  */
 import type {
   Configuration,

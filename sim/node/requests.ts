@@ -2,13 +2,15 @@
  * What a server has been asked for and has yet to answer. A client that had no answer asks again under the same name. A
  * server may answer each time it was asked, or once for all of them.
  */
-import type { RequestId } from '../../contract/peer.ts';
+import type { Command, RequestId } from '../../contract/peer.ts';
 
 export interface OpenRequest {
   readonly id: RequestId;
   /** How many steps the server had taken when it was asked. Infinity: it has answered this name since, and owes nothing more. */
   readonly sinceStep: number;
   readonly asks: 'entry' | 'state';
+  /** What a client has proposed. */
+  readonly command?: Command;
 }
 
 /** A client waits for the state of a server's service. */
@@ -24,6 +26,8 @@ export interface Read {
 export interface Accepted {
   readonly index: number;
   readonly term: number;
+  /** What the client proposed. A faulty server may have something else at that place. */
+  readonly command: Command;
 }
 
 /** What is open when the server has answered `request`, one of `open`. */
