@@ -54,7 +54,7 @@ import { onInstallSnapshot, onSnapshotTaken } from './replication/snapshot.ts';
 import { onSendFailed } from './replication/unreachable.ts';
 
 /** How it keeps its books. */
-const RULES = ['Next Beyond Match', 'Commit Progress', 'Log As Written'];
+const RULES = ['Next Beyond Match', 'Commit Progress', 'Log As Written', 'Economy After Heal'];
 
 type Described = Required<
   Pick<Peer<RaftState, RaftMessage>, 'kinds' | 'kind' | 'claims' | 'describe' | 'digest'>

@@ -124,6 +124,7 @@ export class Outbox<S, M extends PeerMessage> {
       match: claims?.match ?? 0,
     };
     if (claims !== null) world.checker.sent(node, envelope, view);
+    world.recovery.sent(envelope);
     const fate = this.fateOf(envelope);
     if (world.observer !== null) this.tell(world.observer, envelope, fate);
   }

@@ -78,7 +78,7 @@ export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
   /** What a peer threw, if it did, for people who debug it. The violation has it as text. */
   thrown: unknown = undefined;
 
-  protected readonly recovery: Recovery<S, M>;
+  readonly recovery: Recovery<S, M>;
   protected limits: RunLimits;
   /** The number of the `wakeAt` moment that has come; -1 if none has. */
   protected woken = -1;

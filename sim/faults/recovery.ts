@@ -5,9 +5,11 @@
  */
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { commandOf, requestOf } from '../node/clients.ts';
+import type { Envelope } from '../node/envelope.ts';
 import { contractViolation } from '../judge/contract.ts';
 import type { LivenessReport, Progress } from '../judge/liveness/liveness.ts';
 import { livenessAfterHeal } from '../judge/liveness/breaches.ts';
+import { economyAfterHeal, Meter } from '../judge/liveness/economy.ts';
 import {
   judgeLiveness,
   leaderOf,
@@ -30,6 +32,9 @@ const MAX_EXTENSIONS = 10;
  */
 const PATIENCE = 200;
 
+/** Economy is judged at the end of a heal phase, for at most so long. */
+const METERED_US: Us = 2_000_000;
+
 /** What a checkpoint keeps of a recovery. */
 export interface RecoveryImage {
   readonly healed: boolean;
@@ -40,6 +45,7 @@ export interface RecoveryImage {
   readonly progress: Progress | null;
   readonly aftermathUs: Us;
   readonly request: LastRequest | null;
+  readonly meter: Meter | null;
 }
 
 export class Recovery<S, M extends PeerMessage> {
@@ -59,6 +65,8 @@ export class Recovery<S, M extends PeerMessage> {
   private aftermathUs: Us = 0;
   /** What the cluster is asked for since it has recovered; null: nothing. */
   private request: LastRequest | null = null;
+  /** What it has spent since it came to rest; null: it has not. */
+  private meter: Meter | null = null;
   private readonly world: World<S, M>;
   /** Who does not come back. */
   private readonly lost: readonly PeerId[];
@@ -111,6 +119,17 @@ export class Recovery<S, M extends PeerMessage> {
     }
   }
 
+  /** A message leaves. */
+  sent(envelope: Envelope): void {
+    const { world } = this;
+    if (!this.healed || world.nowUs < this.endUs - METERED_US || this.request !== null) return;
+    if (this.meter === null && world.nowUs > this.aftermathUs) {
+      const isOff = world.checker.unwatched.some(({ name }) => name === economyAfterHeal.name);
+      this.meter = isOff ? null : Meter.start(world);
+    }
+    this.meter?.count(envelope, world.peer.meanings[envelope.kind] === 'snapshot');
+  }
+
   /** `endUs` has come: did the cluster recover? Sets `finished`, or a later end. */
   timeIsUp(): void {
     const { world } = this;
@@ -130,13 +149,16 @@ export class Recovery<S, M extends PeerMessage> {
         liveness.closing || (liveness.verdict !== 'recovered' && settledUs > this.endUs);
       if (mayRecover && this.endUs < this.healedUs + (1 + MAX_EXTENSIONS) * phaseUs) {
         this.progress = progressOf(world);
+        this.meter = null;
         this.endUs += phaseUs;
         return;
       }
       const violation = liveness.verdict === 'recovered' ? this.unanswered() : liveness.violation;
       if (violation !== null) world.checker.report(violation);
       else if (liveness.verdict === 'recovered' && whatStandsInTheWay(world, 0) === null) {
-        this.begin(requestAfter(world));
+        const waste = this.meter?.waste(world) ?? null;
+        if (waste !== null) world.checker.report(waste);
+        this.begin(waste === null ? requestAfter(world) : null);
         return;
       }
     }
@@ -200,10 +222,11 @@ export class Recovery<S, M extends PeerMessage> {
 
   save(): RecoveryImage {
     const { healed, finished, liveness, healedUs, endUs, progress, aftermathUs, request } = this;
-    return { healed, finished, liveness, healedUs, endUs, progress, aftermathUs, request };
+    const meter = this.meter?.clone() ?? null;
+    return { healed, finished, liveness, healedUs, endUs, progress, aftermathUs, request, meter };
   }
 
   load(image: RecoveryImage): void {
-    Object.assign(this, image);
+    Object.assign(this, image, { meter: image.meter?.clone() ?? null });
   }
 }

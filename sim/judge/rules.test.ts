@@ -17,6 +17,7 @@ import { configurationTruth } from './invariants/local/configuration-truth.ts';
 import { freshReads } from './invariants/promises/fresh-reads.ts';
 import { linearizability } from './invariants/promises/linearizability.ts';
 import { oneChangeAtATime } from './invariants/local/one-change-at-a-time.ts';
+import { onlyVotersLead } from './invariants/local/only-voters-lead.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';
 
 const foreign: Peer = { ...raft, rules: undefined };
@@ -64,6 +65,7 @@ describe('which rules watch', () => {
       linearizability,
       configurationTruth,
       oneChangeAtATime,
+      onlyVotersLead,
     ]);
   });
 
@@ -72,8 +74,9 @@ describe('which rules watch', () => {
       { name: NEXT, why: 'not-asked-for' },
       { name: PROGRESS, why: 'not-asked-for' },
       { name: 'Log As Written', why: 'not-asked-for' },
+      { name: 'Economy After Heal', why: 'not-asked-for' },
     ]);
-    const asked = { with: [NEXT, PROGRESS, 'Log As Written'] };
+    const asked = { with: [NEXT, PROGRESS, 'Log As Written', 'Economy After Heal'] };
     expect(rulesFor(asked, completePeer(foreign)).unwatched).toEqual([]);
     const silent = rulesFor(asked, completePeer(terse)).unwatched;
     expect(silent.map(({ name, why }) => [name, why])).toEqual(

@@ -54,7 +54,7 @@ describe('the report says which rules cannot watch it', () => {
   test('and why', () => {
     const [{ unwatched, evaluations }] = runs(inBlobs, 'timed', 1) as [RunResult];
     expect(describeUnwatched(unwatched)).toBe(
-      'Next Beyond Match (bookkeeping rules that this peer does not name); 9 rules (the peer keeps its log in blobs, which the world cannot read)',
+      'Next Beyond Match, Economy After Heal (bookkeeping rules that this peer does not name); 9 rules (the peer keeps its log in blobs, which the world cannot read)',
     );
     expect(evaluations['Leader Completeness']).toBeGreaterThan(0);
     expect(evaluations['State Machine Safety']).toBeGreaterThan(0);

@@ -21,6 +21,7 @@ import { matchTruth } from './local/match-truth.ts';
 import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './local/monotone.ts';
 import { nextBeyondMatch } from './bookkeeping/next-beyond-match.ts';
 import { oneChangeAtATime } from './local/one-change-at-a-time.ts';
+import { onlyVotersLead } from './local/only-voters-lead.ts';
 import { replicaAgreement } from './promises/replica-agreement.ts';
 import { restartTruth } from './local/restart-truth.ts';
 import { snapshotTruth } from './local/snapshot-truth.ts';
@@ -61,6 +62,7 @@ export let localInvariants: readonly Invariant[] = [
   snapshotTruth,
   configurationTruth,
   oneChangeAtATime,
+  onlyVotersLead,
 ];
 
 export let allInvariants: readonly Invariant[] = [...endToEndInvariants, ...localInvariants];

@@ -11,6 +11,7 @@ import type { Unwatched } from '../unwatched.ts';
 import { effectConsistency } from '../contract.ts';
 import type { Invariant } from '../invariant.ts';
 import { livenessAfterHeal } from '../liveness/breaches.ts';
+import { economyAfterHeal } from '../liveness/economy.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
 
@@ -33,7 +34,7 @@ export interface Judged {
 
 /** Every rule that can be left out or asked for. */
 export function allRules(): readonly Property[] {
-  return [...allInvariants, effectConsistency, livenessAfterHeal];
+  return [...allInvariants, effectConsistency, livenessAfterHeal, economyAfterHeal];
 }
 
 /** Cached by the chosen names: most runs share their rules, and checkers cache their hooks by list. */
@@ -91,7 +92,8 @@ function whyUnwatched(
   if (readsDisk === true && storage !== undefined && storage !== 'log') return 'log-in-blobs';
   if (readsLog === true && storage === 'hidden') return 'log-not-shown';
   if (asked.includes(name)) return null;
-  if (checks === 'end-to-end' && (kind === 'local' || kind === 'contract')) return 'no-promise';
+  const isPromise = kind !== 'local' && kind !== 'contract' && bookkeeping !== true;
+  if (checks === 'end-to-end' && !isPromise) return 'no-promise';
   return bookkeeping === true && !rules.includes(name) ? 'not-asked-for' : null;
 }
 
