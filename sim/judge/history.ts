@@ -97,7 +97,7 @@ export class History {
     let entry = this.newest.get(id);
     if (entry === undefined) return;
     const { service, states } = this;
-    const isKnown = index >= shown && index < states.length;
+    const isKnown = index < states.length && (index >= shown || states[index] === states[shown]);
     const expected = isKnown ? service.apply(states[index], entry.input)[1] : undefined;
     if (entry.output !== undefined) {
       if (sameCommand(entry.output, output)) return;

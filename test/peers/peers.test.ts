@@ -85,8 +85,8 @@ describe('a peer that serves reads and hands its leadership over', () => {
   );
 
   test('is found out by an exhaustive search, in the fewest decisions', () => {
-    const bounds = { depth: 12, maxStates: 100_000, crashes: 0, proposals: 2, timeouts: 2 };
-    const { violation } = searchExhaustively(hasty, plainConfig(3), bounds);
+    const bounds = { depth: 14, maxStates: 100_000, crashes: 0, proposals: 2, timeouts: 3 };
+    const { violation } = searchExhaustively(hasty, plainConfig(2, { noop: false }), bounds);
     expect(violation?.property).toBe('Fresh Reads');
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Fresh Reads (dissertation §6.4): reads are linearizable, as are commands. A server answers a command when it applies the
  * entry that it accepted, and from then on every read must show its effect, at whichever server. So must every read that
- * begins after another one has shown it.
+ * begins after another one has shown it. No-ops and configurations change nothing that a client can read, so a read may miss them.
  *
  * Not checked: what the state machine makes of its entries. Replica Agreement does that.
  */
@@ -32,6 +32,11 @@ export const freshReads = invariant({
   compares: 'references',
   judges: 'read',
   trustsClocks: true,
-  onRead: (_world, { id: server }, { id: request, shown }, index) =>
-    index >= shown ? null : { code: 'stale', facts: { server, request, index, shown } },
+  onRead: ({ ledger }, { id: server }, { id: request, shown }, index) => {
+    for (let missed = shown; missed > index; missed--) {
+      const kind = ledger.committedAt(missed)?.kind ?? 'command';
+      if (kind === 'command') return { code: 'stale', facts: { server, request, index, shown } };
+    }
+    return null;
+  },
 });
