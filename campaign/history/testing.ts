@@ -31,7 +31,7 @@ export function leaveResult(directory: string, made: Made): string {
     format: JOURNAL_FORMAT,
     formatVersion: 3,
     kind: 'fuzz',
-    engine: { name: 'raft-sim', version: packageVersion(), semantics: 3 },
+    engine: { name: 'raft-sim', version: packageVersion(), semantics: 4 },
     peer: { name: 'my-raft', code },
     owner: { pid: 2 ** 31, started: '' },
     written: `${date}T03:10:00.000Z`,

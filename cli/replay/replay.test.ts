@@ -16,7 +16,7 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
     expect(code).toBe(0);
     expect(printed).not.toContain('3a7e1d2cfba199d0');
     expect(printed).toMatch(
-      /reproduced: it recorded pass; .* semantics 1, this is 3, so the steps/,
+      /reproduced: it recorded pass; .* semantics 1, this is 4, so the steps/,
     );
   });
 

@@ -21,15 +21,8 @@ import { bounce, calm, late, listener } from './macros/disorder.ts';
 import { comeback, duel, reign, unfit } from './macros/elections.ts';
 import { isOperable, operate, OPERATES_ONE_IN } from './macros/operations.ts';
 import { isReadable, read, READS_ONE_IN } from './macros/reads.ts';
-import {
-  compact,
-  hasty,
-  overtake,
-  relapse,
-  replicate,
-  retry,
-  revenant,
-} from './macros/replications.ts';
+import { compact, hasty, overtake, relapse, replicate, revenant } from './macros/replications.ts';
+import { retry } from './macros/retries.ts';
 import { Script } from './macros/script.ts';
 import type { ScriptHabits, Step } from './macros/script.ts';
 import type { Strategy } from './strategy.ts';

@@ -67,25 +67,6 @@ export function relapse<S, M extends PeerMessage>(director: Director<S, M>): Ste
   ];
 }
 
-/** A client repeats a command that is in a snapshot by now, at a server that knows it from there alone. */
-export function retry<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
-  const leader = director.newestLeader();
-  // It matters only if the cluster does something for its clients.
-  if (leader === 0 || director.moves.world.ledger.history === null) return [];
-  const voters = director.voters(leader);
-  return [
-    { do: 'propose', at: leader },
-    ...director.round(leader, voters, true),
-    { do: 'settle', at: leader },
-    { do: 'capture', at: leader },
-    { do: 'settle', at: leader },
-    ...bounced(leader),
-    ...elect(director, leader, voters),
-    { do: 'repeat', at: leader },
-    ...director.round(leader, voters, true),
-  ];
-}
-
 /** A deposed leader carries on, with a server that may know its successor or may have forgotten it. */
 export function revenant<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const leader = director.oldLeader();

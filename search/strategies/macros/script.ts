@@ -2,7 +2,7 @@
  * The steps of a macro: what a walker plans to do next. Each step expands to single moves; one that is impossible when its
  * turn comes is skipped.
  */
-import type { OptionalInput, PeerId, PeerMessage } from '../../../contract/peer.ts';
+import type { Command, OptionalInput, PeerId, PeerMessage } from '../../../contract/peer.ts';
 import { threshold } from '../../../sim/chance/choose.ts';
 import { hasVote } from '../../../sim/judge/quorum.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
@@ -15,8 +15,8 @@ export type Step =
   /** A timer other than a prompt one runs out. */
   | { readonly do: 'timeout'; readonly at: PeerId }
   | { readonly do: 'propose'; readonly at: PeerId }
-  /** A client repeats its command. */
-  | { readonly do: 'repeat'; readonly at: PeerId }
+  /** A client offers this command, for the first time or again. */
+  | { readonly do: 'offer'; readonly at: PeerId; readonly command: Command }
   /** An operator asks for something else than a command. */
   | { readonly do: 'ask'; readonly at: PeerId; readonly for: OptionalInput }
   /** An operator wants `to` to lead. */
@@ -108,12 +108,16 @@ export class Script {
         return moves.runOut(step.at, true);
       case 'propose':
         return moves.propose(step.at);
-      case 'repeat':
-        return moves.repeat(step.at);
+      case 'offer':
+        return moves.request({ kind: 'propose', node: step.at, command: step.command });
       case 'ask':
         return moves.ask(step.at, step.for);
       case 'transfer':
-        return moves.transfer(step.at, step.to);
+        return moves.request({
+          kind: 'ask',
+          node: step.at,
+          request: { type: 'transfer', to: step.to },
+        });
       case 'capture':
         return moves.capture(step.at);
       case 'crash':

@@ -35,7 +35,7 @@ export class Moves<S, M extends PeerMessage> {
   made = 0;
   /** Events so far, with those that follow from others at once. */
   private ticks = 0;
-  private offers: Offers<S, M>;
+  offers: Offers<S, M>;
   private readonly stride: number;
   /** By link, oldest first. */
   private readonly links: SimEvent[][] = [];
@@ -189,20 +189,14 @@ export class Moves<S, M extends PeerMessage> {
     return this.node(id).up ? this.act(this.offers.command(id)) : null;
   }
 
-  /** A client offers once more what was offered last. */
-  repeat(id: PeerId): SimEvent | null {
-    return this.node(id).up ? this.act(this.offers.repeated(id)) : null;
-  }
-
   /** An operator, or a client, asks for something of this kind. */
   ask(id: PeerId, type: OptionalInput): SimEvent | null {
     return this.node(id).up ? this.act(this.offers.request(id, type)) : null;
   }
 
-  /** An operator wants server `to` to take over from `id`. */
-  transfer(id: PeerId, to: PeerId): SimEvent | null {
-    const request = { type: 'transfer', to } as const;
-    return this.node(id).up ? this.act({ kind: 'ask', node: id, request }) : null;
+  /** A client or an operator asks for exactly this. */
+  request(asked: Extract<Intervention, { kind: 'propose' | 'ask' }>): SimEvent | null {
+    return this.node(asked.node).up ? this.act(asked) : null;
   }
 
   /** A process dies; what is left of its unfinished writes is drawn. */

@@ -34,9 +34,9 @@ export class Offers<S, M extends PeerMessage> {
     return { kind: 'propose', node, command: commandOf(1, this.count - age) };
   }
 
-  /** A client offers once more what was offered last. */
-  repeated(node: PeerId): Intervention {
-    return { kind: 'propose', node, command: commandOf(1, this.count) };
+  /** A new command of `client`, to be offered later and as often as one likes. */
+  reserve(client: number): Command {
+    return commandOf(client, ++this.count);
   }
 
   /** An operator, or a client, asks for something of this kind; null: there is nothing of it to ask for. */

@@ -33,9 +33,10 @@ export const SCHEDULE_FORMAT = 'raft-sim/schedule';
 export const FORMAT_VERSION = 3;
 /**
  * Bumped whenever the trace hash of any schedule changes: only runs of the same semantics compare byte for byte. Since 2 the
- * clocks run true in the heal phase; since 3 a cluster that has recovered is asked for more.
+ * clocks run true in the heal phase; since 3 a cluster that has recovered is asked for more; since 4 clients in a walk with a
+ * plan repeat several commands at a time.
  */
-export const ENGINE_SEMANTICS = 3;
+export const ENGINE_SEMANTICS = 4;
 
 /** How far a run has come, by its hash: position and hash at that position. */
 export type HashCheckpoint = readonly [position: number, hash: string];
