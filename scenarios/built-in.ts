@@ -6,6 +6,7 @@ import { EVERYTHING, drawSwarm } from '../sim/faults/swarm.ts';
 import type { SwarmOptions } from '../sim/faults/swarm.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { doubleVote } from './bugs/votes/double-vote.ts';
+import { CLOCK_BUGS } from './bugs/clocks.ts';
 import { PLANTED_BUGS } from './bugs/index.ts';
 import type { PlantedBug } from './bugs/index.ts';
 import { faultsOnConnections, onConnections } from './recipes/connections.ts';
@@ -165,5 +166,5 @@ export const BUILT_IN: readonly Scenario[] = [
     EVERYTHING,
     doubleVote,
   ),
-  ...PLANTED_BUGS.map(bugScenario),
+  ...[...PLANTED_BUGS, ...CLOCK_BUGS].map(bugScenario),
 ];

@@ -4,10 +4,13 @@ import { modernRaft } from '../raft/index.ts';
 import type { Seed } from '../sim/chance/choose.ts';
 import { parseSeed } from '../sim/chance/choose.ts';
 import { runSchedule } from '../sim/run.ts';
+import { CLOCK_BUGS } from './bugs/clocks.ts';
 import { PLANTED_BUGS } from './bugs/index.ts';
 import { scenarioNamed, scenarios } from './index.ts';
 import type { Scenario } from './recipes/scenario.ts';
 import { leading, sized } from '../test/tier.ts';
+
+const BUGS = [...PLANTED_BUGS, ...CLOCK_BUGS];
 
 const RECIPES = [...new Set(PLANTED_BUGS.flatMap(({ recipe }) => recipe ?? []))];
 
@@ -66,7 +69,7 @@ test.each(scenarios.filter(({ planted }) => !planted))(
 
 test('names of planted bugs say which scenarios are theirs', () => {
   const planted = scenarios.filter((scenario) => scenario.planted).map(({ name }) => name);
-  expect(planted).toEqual(['canary', ...PLANTED_BUGS.map(({ name }) => `bug-${name}`)]);
+  expect(planted).toEqual(['canary', ...BUGS.map(({ name }) => `bug-${name}`)]);
 });
 
 describe('a planted bug is found', () => {
@@ -74,7 +77,7 @@ describe('a planted bug is found', () => {
     expect(broken('canary', 8)).toContain('Vote Once');
   });
 
-  test.each(leading(PLANTED_BUGS, 10))('$name', ({ name, seeds, breaks }) => {
+  test.each(leading(BUGS, 10))('$name', ({ name, seeds, breaks }) => {
     const properties = broken(`bug-${name}`, seeds, 5, breaks);
     expect(properties).toContain(breaks);
     // The violation must be of Raft, not of the peer contract.

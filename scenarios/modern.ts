@@ -13,6 +13,7 @@ import { drawPartial } from './partial/draw.ts';
 import { onConnections } from './recipes/connections.ts';
 import { faultNames, OPERATIONS } from './recipes/fault-names.ts';
 import type { Scenario } from './recipes/scenario.ts';
+import { withUnevenLeases } from './recipes/uneven-leases.ts';
 import { drawUsurpers } from './recipes/usurpers.ts';
 import { ownRaft, peerUnderTest, withClients } from './subject.ts';
 
@@ -82,7 +83,7 @@ export const audit: Scenario = {
   },
 };
 
-const guardedPeer = withClients(guardedRaft);
+const guardedPeer = withClients(withUnevenLeases(guardedRaft));
 
 /** By the clock, as such a peer needs one. No user's peer takes its place. */
 export const leaseGuard: Scenario = {

@@ -71,7 +71,7 @@ const INSTEAD: Readonly<Record<string, { readonly run?: string; readonly code?: 
   'npm run partial -- 1000': {},
   // It takes half an hour; tools/mutants/ has a test of its own.
   'npm run mutants -- --list docs/mutants/README.md': {},
-  [`${CLI}fuzz --scenario audit --seeds 1..15000 --peers 3..7`]: {
+  [`${CLI}fuzz --scenario audit --seeds 1..3000 --peers 3..7`]: {
     run: 'fuzz --scenario audit --seeds 1..10',
   },
   // It takes half a minute.
@@ -130,6 +130,10 @@ const INSTEAD: Readonly<Record<string, { readonly run?: string; readonly code?: 
     code: 1,
   },
   [`${CLI}check-history examples/histories/stale-read.edn`]: { code: 1 },
+  [`${CLI}fuzz --scenario lease-guard --seeds 1..50`]: {
+    run: 'fuzz --scenario lease-guard --seeds 1..4',
+  },
+  [`${CLI}fuzz --scenario bug-read-in-limbo --seeds 1..1`]: { code: 1 },
   [`${CLI}fuzz --scenario bug-repeated-request --seeds 1..20`]: { code: 1 },
   [`${CLI}fuzz --peer examples/wasm/peer.ts#votesTwice --seeds 3..3`]: { code: 1 },
   [`${CLI}fuzz --peer examples/python/peer.ts#votesTwice --seeds 1..1`]: { code: 1 },

@@ -1,4 +1,5 @@
 /** Prints one failure: what broke, how, what came before it, and how to see it again. */
+import { scenarioNamed } from '../../scenarios/index.ts';
 import type { EndToEndView, FailureReport } from '../../campaign/failures/failure.ts';
 import { printable } from '../../lib/errors.ts';
 import type { Violation } from '../../sim/judge/violation.ts';
@@ -65,7 +66,10 @@ function printReplay(terminal: Terminal, report: FailureReport): void {
     );
     const without = bySeed === null ? '' : `; without the file: ${bySeed}`;
     terminal.out(`${label('')}add --trace to see every event${without}`);
-    terminal.out(`${label('Shrink')}${commandLine(`shrink ${shellQuote(artefact)}`)}`);
+    // Shrinking makes an order of events, which tells no time.
+    const needsClock = scenarioNamed(scenario)?.peer.needs?.includes('clock') === true;
+    if (!needsClock)
+      terminal.out(`${label('Shrink')}${commandLine(`shrink ${shellQuote(artefact)}`)}`);
     printLooking(terminal, shellQuote(artefact));
     return;
   }

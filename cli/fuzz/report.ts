@@ -88,8 +88,8 @@ export function printSummary(
 export function headline(outcome: FuzzOutcome, scenario: Scenario): string {
   const { spec, totals, endedBy } = outcome;
   const peers =
-    spec.peersMin === spec.peersMax
-      ? plural(spec.peersMin, 'server')
+    scenario.size !== undefined || spec.peersMin === spec.peersMax
+      ? plural(scenario.size ?? spec.peersMin, 'server')
       : `${spec.peersMin} to ${spec.peersMax} servers`;
   return `Scenario ${scenario.name}, ${peers}, ${seedWords(outcome)}: ${plural(totals.runs, 'run')}${ENDINGS[endedBy]}`;
 }

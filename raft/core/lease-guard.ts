@@ -1,12 +1,13 @@
 /**
- * LeaseGuard (arXiv 2512.15659): the log is the lease. Each entry says when it was written. As long as the newest committed one is
- * younger than the lease, a leader reads without asking anybody, since whoever succeeds it holds that entry too, and commits
+ * LeaseGuard (arXiv 2512.15659): the log is the lease. Each entry says when it was written, and how long its lease is. While the
+ * newest committed one is young, a leader reads without asking anybody, since whoever succeeds it holds that entry too, and commits
  * nothing before it has become old. A successor reads at once as well, unless its predecessor may have committed more than it
  * knows of.
  *
  * It takes clocks that know their own error, and no timer that anybody has to trust.
  */
-import type { Clock, LogEntry, PeerConfig, Us } from '../../contract/peer.ts';
+import type { LogEntry, Snapshot, Us } from '../../contract/peer.ts';
+import type { Dated, Written } from '../messages/written.ts';
 import { startGuardTimer } from './timers.ts';
 import type { Turn } from './turn.ts';
 
@@ -14,60 +15,70 @@ import type { Turn } from './turn.ts';
 export interface Inheritance {
   /** Where their entries end. */
   readonly lastIndex: number;
-  /** When the newest of them was written, at the latest. */
-  readonly writtenUs: Us;
+  /** When the last of their leases ends, at the latest. */
+  readonly untilUs: Us;
 }
 
 /** Of an empty log. */
 const NEVER: Us = Number.MIN_SAFE_INTEGER;
 
-/** What the guard rests on; null: there is none. */
-function guardOf({
-  clock,
-  options,
-}: PeerConfig): { readonly clock: Clock; readonly leaseUs: Us } | null {
+/** What an entry of this step would say; null: there is no guard. */
+function now({ config: { clock, options } }: Turn): Written | null {
   const leaseUs = options?.['leaseUs'];
-  return clock === undefined || typeof leaseUs !== 'number' ? null : { clock, leaseUs };
+  if (clock === undefined || typeof leaseUs !== 'number') return null;
+  return { earliestUs: clock.earliestUs, latestUs: clock.latestUs, leaseUs };
 }
 
 /** `entry` with the time, if there is a guard. */
-export function dated({ config }: Turn, entry: LogEntry): LogEntry {
-  const guard = guardOf(config);
-  if (guard === null) return entry;
-  const { earliestUs, latestUs } = guard.clock;
-  return Object.assign({ written: { earliestUs, latestUs } }, entry);
+export function dated(turn: Turn, entry: LogEntry): Dated<LogEntry> {
+  const written = now(turn);
+  return written === null ? entry : { ...entry, written };
 }
 
-/** When the entry at `index` was written; undefined: nobody knows, as it is gone from the log. */
-function dateAt({ state }: Turn, index: number): Clock | undefined {
-  return (state.log.entryAt(index) as { readonly written?: Clock } | undefined)?.written;
+/** `snapshot` with the time of its last entry, whose lease outlives the compaction. */
+export function datedAsLog(turn: Turn, snapshot: Snapshot): Dated<Snapshot> {
+  const written = writtenAt(turn, snapshot.index);
+  return written === undefined ? snapshot : { ...snapshot, written };
 }
 
-/** A leadership begins, and has appended nothing yet. */
+/** For an index from that of the snapshot on. */
+function writtenAt({ state: { log, snapshot } }: Turn, index: number): Written | undefined {
+  const holder: Dated<LogEntry | Snapshot> | null = log.entryAt(index) ?? snapshot;
+  return holder?.written;
+}
+
+/**
+ * A leadership begins, and has appended nothing yet. An older entry may have a longer lease than the newest. But whoever committed
+ * an entry has waited for the leases of all terms before it.
+ */
 export function inherit(turn: Turn): void {
-  const { state, config } = turn;
-  const guard = guardOf(config);
-  if (guard === null) return;
+  const { state, rules } = turn;
+  const own = now(turn);
+  if (own === null) return;
   const { lastIndex } = state.log;
-  const writtenUs = lastIndex === 0 ? NEVER : (dateAt(turn, lastIndex) ?? guard.clock).latestUs;
-  state.inheritance = { lastIndex, writtenUs };
-  if (isHeldBack(turn)) startGuardTimer(turn, guard.leaseUs);
+  let untilUs = NEVER;
+  for (let index = state.commitIndex; index <= lastIndex; index++) {
+    const written = writtenAt(turn, index);
+    if (written === undefined) continue;
+    const leaseUs = rules.inheritedLeaseUs(written.leaseUs, own.leaseUs);
+    untilUs = Math.max(untilUs, written.latestUs + leaseUs);
+  }
+  state.inheritance = { lastIndex, untilUs };
+  if (isHeldBack(turn)) startGuardTimer(turn, own.leaseUs);
 }
 
 /** Whether a predecessor may still read without knowing of us, so that nothing may be committed. */
 export function isHeldBack({ state: { inheritance }, config, rules }: Turn): boolean {
-  const guard = inheritance === null ? null : guardOf(config);
-  if (inheritance === null || guard === null) return false;
-  return !rules.isLeaseOver(guard.clock, inheritance.writtenUs, guard.leaseUs);
+  return inheritance !== null && !rules.isLeaseOver(config.clock!, inheritance.untilUs);
 }
 
 /** Whether a leader may read what it knows to be committed, at once. */
 export function isGuarded(turn: Turn): boolean {
   const { state, config, rules } = turn;
   const { commitIndex, inheritance, log, term } = state;
-  const guard = inheritance === null ? null : guardOf(config);
-  const written = guard === null ? undefined : dateAt(turn, commitIndex);
-  if (inheritance === null || guard === null || written === undefined) return false;
-  if (!rules.isLeaseOn(guard.clock, written.earliestUs, guard.leaseUs)) return false;
+  if (inheritance === null) return false;
+  const written = writtenAt(turn, commitIndex);
+  if (written === undefined) return false;
+  if (!rules.isLeaseOn(config.clock!, written.earliestUs + written.leaseUs)) return false;
   return log.termAt(commitIndex) === term || rules.mayInherit(commitIndex, inheritance.lastIndex);
 }

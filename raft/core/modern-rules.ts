@@ -49,10 +49,12 @@ export interface ModernRules {
   /** Whether a leader that hands over gives up its lease: its successor needs no majority that waits. */
   readonly forgoesLease: () => boolean;
 
-  /** LeaseGuard: whether what was written at `writtenUs` at the latest has been there for `leaseUs`, for sure (arXiv 2512.15659). */
-  readonly isLeaseOver: (clock: Clock, writtenUs: number, leaseUs: number) => boolean;
-  /** The same: whether what was written at `writtenUs` at the earliest has not, for sure. */
-  readonly isLeaseOn: (clock: Clock, writtenUs: number, leaseUs: number) => boolean;
+  /** LeaseGuard: whether `untilUs` has passed, for sure (arXiv 2512.15659). */
+  readonly isLeaseOver: (clock: Clock, untilUs: number) => boolean;
+  /** The same: whether it has not, for sure. */
+  readonly isLeaseOn: (clock: Clock, untilUs: number) => boolean;
+  /** The same: how long a predecessor may read by an entry. The entry says so, whatever this server is configured with. */
+  readonly inheritedLeaseUs: (entryUs: number, configuredUs: number) => number;
   /** The same: whether a new leader knows all that its predecessor may have committed. What is behind `commitIndex` is in limbo. */
   readonly mayInherit: (commitIndex: number, inheritedIndex: number) => boolean;
 
@@ -101,8 +103,9 @@ export const modernRules: ModernRules = {
     Math.floor((promiseUs * (1_000_000 - driftPpm)) / (1_000_000 + driftPpm)),
   mayHavePromised: (term) => term > 0,
   forgoesLease: () => true,
-  isLeaseOver: ({ earliestUs }, writtenUs, leaseUs) => earliestUs > writtenUs + leaseUs,
-  isLeaseOn: ({ latestUs }, writtenUs, leaseUs) => latestUs < writtenUs + leaseUs,
+  isLeaseOver: ({ earliestUs }, untilUs) => earliestUs > untilUs,
+  isLeaseOn: ({ latestUs }, untilUs) => latestUs < untilUs,
+  inheritedLeaseUs: (entryUs) => entryUs,
   mayInherit: (commitIndex, inheritedIndex) => commitIndex === inheritedIndex,
 
   isChangeOver: (index, commitIndex) => index <= commitIndex,

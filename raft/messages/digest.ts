@@ -4,8 +4,9 @@
  * Commands and snapshot data are taken to be plain data (numbers, strings, booleans, null, arrays, plain objects);
  * the order of an object's keys counts, as it does in JSON.
  */
-import type { LogEntry } from '../../contract/peer.ts';
+import type { LogEntry, Snapshot } from '../../contract/peer.ts';
 import { unreachable } from '../../lib/unreachable.ts';
+import type { Dated } from './written.ts';
 import type { RaftMessage } from './messages.ts';
 
 /** Mixes one 32-bit word into the running digest (the round of MurmurHash3). */
@@ -51,14 +52,13 @@ export function digest(message: RaftMessage): number {
     }
     case 'AppendEntriesReply': {
       const { term, success, matchIndex, rejectedIndex, conflictIndex, conflictTerm } = message;
-      const numbers = success
-        ? sum(4, term, matchIndex, 0, 0, 0)
-        : sum(5, term, matchIndex, rejectedIndex, conflictIndex, conflictTerm);
+      const kind = success ? 4 : 5;
+      const numbers = sum(kind, term, matchIndex, rejectedIndex, conflictIndex, conflictTerm);
       return finish(withPromise(withRound(numbers, message.round), message.isPromise));
     }
     case 'InstallSnapshot': {
       const { index, term, configuration, data } = message.snapshot;
-      const h = mixValue(sum(6, message.term, index, term, 0, 0), data);
+      const h = withDate(mixValue(sum(6, message.term, index, term, 0, 0), data), message.snapshot);
       return finish(configuration === undefined ? h : mixValue(h, configuration));
     }
     case 'InstallSnapshotReply':
@@ -88,6 +88,11 @@ function withPromise(hash: number, isPromise: boolean): number {
   return isPromise ? mix(hash, TRUE) : hash;
 }
 
+function withDate(hash: number, { written }: Dated<LogEntry | Snapshot>): number {
+  if (written === undefined) return hash;
+  return mix(mix(mix(hash, written.earliestUs), written.latestUs), written.leaseUs);
+}
+
 function sum(kind: number, a: number, b: number, c: number, d: number, e: number): number {
   return (
     (Math.imul(kind, 0x9e3779b1) +
@@ -102,7 +107,7 @@ function sum(kind: number, a: number, b: number, c: number, d: number, e: number
 
 function mixEntries(start: number, entries: readonly LogEntry[]): number {
   let h = start;
-  for (const entry of entries) h = mixContent(mix(h, entry.term), entry);
+  for (const entry of entries) h = withDate(mixContent(mix(h, entry.term), entry), entry);
   return h;
 }
 
@@ -136,9 +141,9 @@ function mixValue(start: number, value: unknown): number {
     for (const item of value) h = mixValue(h, item);
     return h;
   }
-  const fields = Object.entries(value);
-  let h = mix(mix(start, 8), fields.length);
-  for (const [key, field] of fields) h = mixValue(mixText(h, key), field);
+  const keys = Object.keys(value);
+  let h = mix(mix(start, 8), keys.length);
+  for (const key of keys) h = mixValue(mixText(h, key), (value as Record<string, unknown>)[key]);
   return h;
 }
 

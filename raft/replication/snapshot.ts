@@ -5,6 +5,7 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
 import { becomeFollower } from '../core/follow.ts';
+import { datedAsLog } from '../core/lease-guard.ts';
 import { followSnapshot } from '../core/membership.ts';
 import { sendAfterWrites, writeCompaction, writeReplacement } from '../core/persistence.ts';
 import { restartElectionTimer } from '../core/timers.ts';
@@ -25,7 +26,7 @@ export function onSnapshotTaken(turn: Turn, index: number, data: unknown): void 
       : configurationAt(index, log, snapshot, config.bootstrap).configuration;
   const isFirst = asOf === config.bootstrap;
   const configuration = isFirst ? undefined : rules.configurationInSnapshot(asOf, snapshot);
-  writeCompaction(turn, { index, term: log.termAt(index), configuration, data });
+  writeCompaction(turn, datedAsLog(turn, { index, term: log.termAt(index), configuration, data }));
 }
 
 /**

@@ -47,6 +47,13 @@ function omitting(type: Effect<RaftMessage>['type']): RaftPeer {
   };
 }
 
+function describing(right: string | RegExp, wrong: string): RaftPeer {
+  return {
+    ...modernRaft,
+    describe: (message) => modernRaft.describe(message).replace(right, wrong),
+  };
+}
+
 const clinging: RaftPeer = {
   ...modernRaft,
   step: (config, state, input) => modernRaft.step(config, { ...state, heardFrom: -1 }, input),
@@ -69,6 +76,15 @@ const MISTAKES: readonly (readonly [rule: string, code: string, RaftPeer])[] = [
   ['Backtracking', 'poor-hint', assuming({}, { fastBacktracking: false })],
   ['Write Economy', 'needless-write', createModernRaftPeer({ mustSaveHardState: () => true })],
   ['Timer Discipline', 'stray', omitting('cancelTimer')],
+  ['Faithful Traces', 'wrong-kind', { ...modernRaft, kind: ({ type }) => type }],
+  [
+    'Faithful Traces',
+    'wrong-claims',
+    { ...modernRaft, claims: ({ term }) => ({ term, vote: 0, match: 0 }) },
+  ],
+  ['Faithful Traces', 'same-digest', { ...modernRaft, digest: ({ term }) => term }],
+  ['Faithful Traces', 'same-line', describing('denied', 'granted')],
+  ['Faithful Traces', 'wrong-numbers', describing(/ c\d+/, '')],
 ];
 
 test('each rule has a mistake', () => {

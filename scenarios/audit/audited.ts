@@ -5,13 +5,14 @@
  * Its rules read the fields of our messages, which the judge must not know, so they stand between the peer and the world. They see
  * inputs, effects and views, and change none. What they remember is part of the state, so runs go back and shrink as usual.
  */
-import type { Configuration, Peer, StepResult } from '../../contract/index.ts';
+import type { Peer, Snapshot, StepResult } from '../../contract/index.ts';
 import type { RaftState } from '../../raft/core/state.ts';
 import type { RaftMessage } from '../../raft/messages/messages.ts';
 import type { RaftPeer } from '../../raft/peer.ts';
 import { backtracking } from './rules/backtracking.ts';
 import { candidacies } from './rules/candidacies.ts';
 import { steppingDown } from './rules/stepping-down.ts';
+import { faithfulTraces } from './rules/faithful-traces.ts';
 import { flowControl } from './rules/flow-control.ts';
 import { forwardedReads } from './rules/forwarded-reads.ts';
 import { leaderReads } from './rules/leader-reads.ts';
@@ -37,12 +38,13 @@ export const AUDIT_RULES: readonly AuditRule[] = [
   backtracking,
   writeEconomy,
   timers,
+  faithfulTraces,
 ];
 
 export interface AuditedState {
   readonly raft: RaftState;
-  /** The configuration with which its log begins. */
-  readonly base: Configuration;
+  /** What its log begins behind. */
+  readonly base: Snapshot | null;
   /** What each rule remembers. */
   readonly notes: readonly unknown[];
 }
@@ -61,9 +63,10 @@ export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> {
       const { state, effects } = peer.init(config, durable);
       const view = peer.view(state);
       const seen = new Seen({
+        peer,
         config,
         hasOptions,
-        base: durable.snapshot?.configuration ?? config.bootstrap,
+        base: durable.snapshot,
         input: null,
         before: view,
         after: view,
@@ -78,6 +81,7 @@ export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> {
     step(config, { raft, base, notes }, input) {
       const { state, effects } = peer.step(config, raft, input);
       const seen = new Seen({
+        peer,
         config,
         hasOptions,
         base,
@@ -98,6 +102,6 @@ function judged(
   earlier: readonly unknown[],
 ): StepResult<AuditedState, RaftMessage> {
   const notes = AUDIT_RULES.map((rule, i) => rule.judge(seen, earlier[i]));
-  const base = seen.did('saveSnapshot')[0]?.snapshot.configuration ?? seen.base;
+  const base = seen.did('saveSnapshot')[0]?.snapshot ?? seen.base;
   return { state: { raft, base, notes }, effects: seen.effects };
 }

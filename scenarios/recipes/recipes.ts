@@ -2,6 +2,7 @@
  * Ways to draw a run for bugs that chaos finds hardly ever: each dwells on the situations that one kind of bug needs. They
  * know nothing of the bugs; a correct peer passes them all.
  */
+import { macros } from '../../search/strategies/macros.ts';
 import { EVERYTHING, drawLost, drawSwarm } from '../../sim/faults/swarm.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { drawFigure8 } from './figure-8.ts';
@@ -99,4 +100,26 @@ export const USURPERS: Recipe = {
   where: 'with early successors',
   faults: ['partition', 'message-cut', 'crash', 'slow', 'transfer'],
   draw: drawUsurpers,
+};
+
+/** Walks leave terms and logs more diverse than a clock does. Then a minority is lost, so that every other server is needed. */
+export const BARE_MAJORITIES: Recipe = {
+  where: 'in walks after which a minority is lost',
+  faults: macros.faults,
+  draw: (seed, peers) => {
+    const drawn = macros.draw(seed, peers);
+    const config = { ...drawn.config, durationUs: drawn.config.healAtUs + 6_000 * MS };
+    return { ...drawn, config: withLost(config, drawLost(seed, peers, ALWAYS)) };
+  },
+};
+
+/** The same walks in clusters that begin with two voters. Each is needed, although nobody is lost. */
+export const FEW_VOTERS: Recipe = {
+  where: 'in walks that begin with two voters',
+  faults: ['crash', 'write-lost', 'write-torn'],
+  draw: (seed, peers) => {
+    const drawn = BARE_MAJORITIES.draw(seed, peers);
+    const bootstrap = { voters: [1, 2].slice(0, peers), learners: [] };
+    return { ...drawn, config: { ...withLost(drawn.config, []), bootstrap } };
+  },
 };

@@ -4,6 +4,7 @@ import type { RaftPeer } from '../../raft/peer.ts';
 import { audited } from '../../scenarios/audit/audited.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { upgrading } from '../../scenarios/modern.ts';
+import { withUnevenLeases } from '../../scenarios/recipes/uneven-leases.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -29,6 +30,9 @@ const SIZES = [3, 3, 5, 4, 3, 5, 2, 3, 5, 4, 7, 1];
 
 /** As in a campaign, one run in so many notices a peer that changes what it has given away. */
 const STRICT_ONE_IN = 500;
+
+/** A tape holds no digests and descriptions of messages. For mutants of these, one run in so many is simulated. */
+const UNTAPED_ONE_IN = 10;
 
 /** A run that takes twice its usual events and so many more is given up, and has found nothing: storms of messages take hours. */
 const SPARE_EVENTS = 10_000;
@@ -117,9 +121,11 @@ export class Hunter {
         const isReached = board.touches(hunt.mutant, run.reached);
         const differs = differing.includes(hunt);
         const isStrict = isReached && i % STRICT_ONE_IN === 0;
+        const isUntaped = isReached && !board.touches(hunt.mutant, run.onTape);
+        const isPlayed = differs || isStrict || (isUntaped && hunt.reached % UNTAPED_ONE_IN === 0);
         board.switchTo([hunt.mutant]);
         const most = Math.min(2 * run.events + SPARE_EVENTS, this.events - hunt.events);
-        const ended = differs || isStrict ? play(hunt.peers, run.schedule, isStrict, most) : null;
+        const ended = isPlayed ? play(hunt.peers, run.schedule, isStrict, most) : null;
         hunt.reached += Number(isReached);
         hunt.differed += Number(differs);
         hunt.events += (ended ?? run).events;
@@ -197,7 +203,7 @@ function peersOf({
     portfolio: plain,
     'modern-chaos': modern,
     chaos: plain,
-    'lease-guard': withClients(guardedRaft),
+    'lease-guard': withClients(withUnevenLeases(guardedRaft)),
     'rolling-upgrade': upgrading(raft, modernRaft),
     partial: modern,
   };

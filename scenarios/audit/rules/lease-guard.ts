@@ -12,7 +12,7 @@ export const leaseGuard = auditRule({
     'With LeaseGuard, a leader dates its entries, and commits as soon as the lease of its predecessor is over.',
   source: 'arXiv 2512.15659',
   breaches: {
-    undated: 'writes an entry without the time',
+    undated: 'writes an entry or a snapshot without the time',
     early: 'commits while a predecessor may still read',
     late: 'holds back commits after the lease, or sets no timer for its end',
   },
@@ -26,11 +26,10 @@ export const leaseGuard = auditRule({
     } = seen;
     if (!seen.leads || clock === undefined || leaseUs === undefined) return earlier;
     const { lastIndex } = before.log;
-    if (after.log.lastIndex > lastIndex && dateAt(after.log, lastIndex + 1) === undefined)
-      fail(seen, 'undated');
-    const writtenUs =
-      lastIndex === 0 ? Number.MIN_SAFE_INTEGER : (dateAt(before.log, lastIndex) ?? clock).latestUs;
-    const untilUs = seen.led ? earlier : writtenUs + leaseUs;
+    const isDated = (index: number): boolean => index === 0 || dateAt(seen, index) !== undefined;
+    if (after.log.lastIndex > lastIndex && !isDated(lastIndex + 1)) fail(seen, 'undated');
+    if (!isDated(before.log.snapshotIndex)) fail(seen, 'undated');
+    const untilUs = seen.led ? earlier : endOfLeases(seen);
     const waits = clock.earliestUs <= untilUs;
     const commits = after.commitIndex > before.commitIndex;
     if (waits && commits) fail(seen, 'early');
@@ -40,6 +39,16 @@ export const leaseGuard = auditRule({
     return untilUs;
   },
 });
+
+function endOfLeases(seen: Seen): Us {
+  const { commitIndex, log } = seen.before;
+  let endUs = Number.MIN_SAFE_INTEGER;
+  for (let index = log.lastIndex; index >= commitIndex; index--) {
+    const date = dateAt(seen, index);
+    if (date !== undefined) endUs = Math.max(endUs, date.latestUs + date.leaseUs);
+  }
+  return endUs;
+}
 
 function couldCommit({
   after: { progress, log, term, commitIndex },

@@ -1,5 +1,6 @@
 /** Whether a leader may read by itself, worked out from its timers, its followers' promises and the dates in its log. */
-import type { Clock, LogEntry, LogView, PeerId } from '../../../contract/index.ts';
+import type { LogEntry, PeerId, Snapshot } from '../../../contract/index.ts';
+import type { Dated, Written } from '../../../raft/messages/written.ts';
 import type { Seen } from './seen.ts';
 import { including, NOTHING, termAt } from './seen.ts';
 
@@ -46,19 +47,18 @@ export function leasesAfter(
 }
 
 /** LeaseGuard: whether the newest committed entry is young, and no entry of a predecessor is in limbo. */
-export function isGuarded({
-  before: { log, commitIndex, term },
-  config: { clock },
-  options: { leaseUs },
-}: Seen): boolean {
-  const written = dateAt(log, commitIndex);
-  if (written === undefined || clock === undefined || leaseUs === undefined) return false;
+export function isGuarded(seen: Seen): boolean {
+  const { log, commitIndex, term } = seen.before;
+  const { clock } = seen.config;
+  const written = dateAt(seen, commitIndex);
+  if (written === undefined || clock === undefined) return false;
   const isInLimbo = commitIndex < log.lastIndex && termAt(log, commitIndex + 1) < term;
-  return !isInLimbo && clock.latestUs - written.earliestUs < leaseUs;
+  return !isInLimbo && clock.latestUs - written.earliestUs < written.leaseUs;
 }
 
-/** When the entry at `index` says that it was written. */
-export function dateAt(log: LogView, index: number): Clock | undefined {
-  const entry: (LogEntry & { readonly written?: Clock }) | undefined = log.entryAt(index);
-  return entry?.written;
+/** When the entry at `index`, or the snapshot that ends there, says that it was written. */
+export function dateAt({ after, base }: Seen, index: number): Written | undefined {
+  const holder: Dated<LogEntry | Snapshot> | undefined =
+    index === base?.index ? base : after.log.entryAt(index);
+  return holder?.written;
 }

@@ -1,4 +1,4 @@
-/** One step as the audit sees it, with the questions that several rules ask. It calls no code of raft/. */
+/** One step as the audit sees it, with the questions that several rules ask. */
 import { NONE } from '../../../contract/index.ts';
 import type {
   AnyInput,
@@ -8,9 +8,11 @@ import type {
   PeerConfig,
   PeerId,
   PeerView,
+  Snapshot,
 } from '../../../contract/index.ts';
 import type { Extensions } from '../../../raft/core/extensions.ts';
 import type { RaftMessage } from '../../../raft/messages/messages.ts';
+import type { RaftPeer } from '../../../raft/peer.ts';
 import { isQuorum } from '../../../sim/judge/quorum.ts';
 
 type Of<U, T> = Extract<U, { readonly type: T }>;
@@ -22,10 +24,12 @@ export const NOTHING: readonly never[] = [];
 const NO_OPTIONS: Options = {};
 
 export class Seen {
+  /** What the peer says of its messages. */
+  readonly peer: Pick<RaftPeer, 'kind' | 'claims' | 'describe' | 'digest'>;
   readonly config: PeerConfig;
   readonly options: Options;
-  /** The configuration with which the log began before the step. */
-  readonly base: Configuration;
+  /** What the log began behind before the step. */
+  readonly base: Snapshot | null;
   /** null: the server starts. */
   readonly input: AnyInput<RaftMessage> | null;
   readonly before: PeerView;
@@ -40,11 +44,12 @@ export class Seen {
   readonly leads: boolean;
 
   constructor(
-    step: Pick<Seen, 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'> & {
+    step: Pick<Seen, 'peer' | 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'> & {
       readonly hasOptions: boolean;
     },
   ) {
     const { config, input, before, after } = step;
+    this.peer = step.peer;
     this.config = config;
     // Where versions are mixed, a peer without options is told those of the other.
     this.options = (step.hasOptions ? config.options : undefined) ?? NO_OPTIONS;
@@ -72,7 +77,7 @@ export class Seen {
       const entry = log.entryAt(at);
       if (entry?.kind === 'config') return entry.configuration;
     }
-    return this.base;
+    return this.base?.configuration ?? this.config.bootstrap;
   }
 
   /** Whether the message is from a leader whose term is not over. */

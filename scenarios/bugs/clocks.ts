@@ -1,0 +1,70 @@
+/**
+ * Planted bugs of LeaseGuard (arXiv 2512.15659). Their peers need a clock, which walks and shrunk runs do not have. So each has a
+ * scenario, but no page, and `raft-sim bugs` does not hunt it.
+ */
+import type { PeerConfig } from '../../contract/index.ts';
+import { createGuardedRaftPeer, guardedRaft } from '../../raft/index.ts';
+import type { Recipe } from '../recipes/recipes.ts';
+import { USURPERS } from '../recipes/recipes.ts';
+import { withUnevenLeases } from '../recipes/uneven-leases.ts';
+import type { PlantedBug } from './planting/planted-bug.ts';
+import { configured } from './planting/planting.ts';
+
+/** Leases that outlast an election. */
+export const LONG_LEASES: Recipe = {
+  ...USURPERS,
+  draw(seed, peers) {
+    const { config, faults } = USURPERS.draw(seed, peers);
+    const leaseUs = Math.floor(1.5 * config.raft.electionTimeoutMinUs);
+    return { config: { ...config, options: { leaseUs } }, faults };
+  },
+};
+
+const STALE_READ = {
+  source: 'arXiv 2512.15659',
+  breaks: 'Fresh Reads',
+  recipe: LONG_LEASES,
+  peers: 3,
+};
+
+/** Takes the middle of the interval for the time. Like a wall clock, that is now ahead and now behind. */
+function wallClock({ clock }: PeerConfig): Partial<PeerConfig> {
+  const us = Math.floor((clock!.earliestUs + clock!.latestUs) / 2);
+  return { clock: { earliestUs: us, latestUs: us } };
+}
+
+export const CLOCK_BUGS: readonly PlantedBug[] = [
+  {
+    ...STALE_READ,
+    name: 'read-in-limbo',
+    description: 'a new leader reads what its predecessor may have overwritten',
+    rule: 'An inherited lease does not cover entries of which the leader cannot tell whether they are committed.',
+    peer: createGuardedRaftPeer({ mayInherit: () => true }),
+    seeds: 10,
+  },
+  {
+    ...STALE_READ,
+    name: 'commit-during-old-lease',
+    description: 'a new leader commits while its predecessor may still read',
+    rule: 'A leader commits nothing until the leases of earlier terms are over.',
+    peer: createGuardedRaftPeer({ isLeaseOver: () => true }),
+    seeds: 15,
+  },
+  {
+    ...STALE_READ,
+    name: 'lease-as-configured',
+    description: 'a new leader takes the length of the old lease from its own configuration',
+    rule: 'Each entry says how long its lease lasts.',
+    peer: withUnevenLeases(createGuardedRaftPeer({ inheritedLeaseUs: (_, ownUs) => ownUs })),
+    seeds: 20,
+  },
+  {
+    ...STALE_READ,
+    name: 'lease-by-wall-clock',
+    description: 'servers measure leases by clocks that they take for exact',
+    source: 'arXiv 2512.15659, vesoft-inc/nebula#2723',
+    rule: 'A lease counts as on, or as over, only if it is so at both ends of the interval that the clock gives.',
+    peer: configured(guardedRaft, wallClock),
+    seeds: 15,
+  },
+];

@@ -1,0 +1,18 @@
+/** A cluster with LeaseGuard whose operator is halfway through shortening the leases. */
+import type { Peer, PeerConfig } from '../../contract/index.ts';
+
+/** `peer`, whose servers with even numbers are configured with a tenth of `leaseUs`. */
+export function withUnevenLeases(peer: Peer): Peer {
+  return {
+    ...peer,
+    init: (config, durable) => peer.init(shortened(config), durable),
+    step: (config, state, input) => peer.step(shortened(config), state, input),
+  };
+}
+
+function shortened(config: PeerConfig): PeerConfig {
+  const { id, options } = config;
+  if (id % 2 === 1) return config;
+  const leaseUs = Math.ceil(Number(options?.['leaseUs']) / 10);
+  return { ...config, options: { ...options, leaseUs } };
+}
