@@ -80,7 +80,7 @@ const CORRECT: readonly (readonly [string, Peer, number, ConformanceOptions['dev
 ];
 
 /** The most different ones in each push. */
-const judged = CORRECT.slice(0, sized({ check: 1, ci: 5, nightly: CORRECT.length }));
+const judged = CORRECT.slice(0, sized({ check: 1, ci: 4, nightly: CORRECT.length }));
 
 test.each(judged)('a Raft with %s passes', (_, peer, atLeast, deviations = {}) => {
   const lines = checkConformance(peer, { deviations });

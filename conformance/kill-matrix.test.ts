@@ -212,6 +212,26 @@ const CAUGHT: Readonly<Record<string, readonly string[]>> = {
   'lease-without-margin': ['a leader that was cut off answers no read from the past'],
   'repeated-request': ['leaders are cut off again and again, with entries that nobody else has'],
   'answer-not-kept': ['one server after the other is cut off'],
+  'sessions-not-captured': [
+    'clients repeat their commands at servers that have restarted from snapshots',
+  ],
+  'sessions-expire-locally': [
+    'clients repeat their commands at servers that have restarted from snapshots',
+  ],
+  'filtered-on-arrival': ['leaders are cut off again and again, with entries that nobody else has'],
+  'answered-by-index': ['a majority goes on while the others are cut off, and they catch up'],
+  'read-before-apply': ['a network that loses, repeats and delays messages'],
+  'lease-until-step-down': ['a leader that was cut off answers no read from the past'],
+  'pre-vote-spreads-no-term': [
+    'the server with the newest log learns of a newer term, although nobody leads',
+  ],
+  'learner-campaigns': ['a learner neither votes nor leads'],
+  'outgoing-voter-abstains': [
+    'a voter that a change demotes votes for itself until the change is over',
+  ],
+  'hasty-heartbeats': [
+    'a leader goes on leading and serves its clients, as long as nothing happens',
+  ],
   'transfer-without-end': ['a leader whose successor is gone goes on leading'],
 };
 
@@ -249,8 +269,6 @@ const CAUGHT_BESIDES: Readonly<Record<string, readonly string[]>> = {
 
 /** Planted bugs that a Raft may have. */
 const ALLOWED: Readonly<Record<string, string>> = {
-  'sessions-not-captured': 'it takes snapshots and many clients: its Raft is right',
-  'hasty-heartbeats': 'it costs messages, and Raft promises nothing about their number',
   'leader-noop': "it is right everywhere but in the lab's tests",
   'snapshot-erased': "it erases the bytes of the lab's snapshots, which are data here",
 };

@@ -60,18 +60,28 @@ export const MARKS: Readonly<Record<string, Marks>> = {
   'pre-vote-counted': [8, 10, 8],
   'unconfirmed-read': [28, 29, 29],
   'read-before-own-commit': [4, 9, 9],
-  'read-quorum-one-short': [27, 28, 28],
+  'read-quorum-one-short': [28, 29, 29],
   'read-at-follower': [6, 7, 7],
   'lease-from-answer': [29, 30, 10],
   'lease-during-transfer': [26, 27, 10],
   'promise-forgotten': [35, 36, 20],
-  'lease-without-margin': [28, 29, 6],
+  'lease-without-margin': [29, 30, 6],
   'repeated-request': [6, 12, 9],
   'sessions-not-captured': [14, 39, 15],
   'answer-not-kept': [6, 12, 12],
 };
 
-/** The mistake of these breaks no rule that views and messages show. Their cause is the later fact. */
+/** The same for bugs that were planted after the tools were written. They were marked before the tools were asked. */
+export const HELD_OUT_MARKS: Readonly<Record<string, Marks>> = {
+  'learner-campaigns': [0, 4, 0],
+  'read-before-apply': [16, 19, 19],
+  'lease-until-step-down': [29, 30, 21],
+  'filtered-on-arrival': [null, 16, 8],
+  'answered-by-index': [null, 21, 20],
+  'sessions-expire-locally': [14, 34, 15],
+};
+
+/** No rule for missteps sees the mistake of these. Their cause is the later fact. */
 export const HIDDEN_MISTAKES = [
   'entries-in-place-of-snapshot',
   'learners-counted',
@@ -82,6 +92,11 @@ export const HIDDEN_MISTAKES = [
   'lease-without-margin',
   'repeated-request',
   'sessions-not-captured',
+  'learner-campaigns',
+  'lease-until-step-down',
+  'filtered-on-arrival',
+  'answered-by-index',
+  'sessions-expire-locally',
 ];
 
 /** The path of the smallest run of a planted bug. */

@@ -1,8 +1,8 @@
 /** The table of all planted bugs, with what one needs to know to read their pages. */
+import { CLOCK_BUGS } from '../scenarios/bugs/clocks.ts';
 import { BUG_PAGES, WRITTEN_BY } from './bug-page.ts';
 import type { ToldBug } from './bug-page.ts';
 import { linkSources } from './source-links.ts';
-import { UNPLANTED } from './unplanted-bugs.ts';
 
 /** The text of `docs/bugs/README.md`. */
 export function printBugIndex(told: readonly ToldBug[]): string {
@@ -23,13 +23,16 @@ export function printBugIndex(told: readonly ToldBug[]): string {
     '',
     ...HOW_TO_READ,
     '',
-    '## Known bugs that are not planted',
+    '## Bugs that need a clock',
     '',
-    'The simulator applies entries and answers clients by itself, so no peer can get these wrong. They are planted in [a service of the lab](../../lab/examples/testing/key-value-mistakes.ts) instead:',
+    'These are [planted in LeaseGuard](../../scenarios/bugs/clocks.ts), and each leads to a stale read. Their runs can be replayed but not shrunk, since an order of events tells no time. So they have no pages.',
     '',
-    '| bug | where it comes from |',
-    '| --- | --- |',
-    ...UNPLANTED.map(([what, source]) => `| ${what} | ${linkSources(source)} |`),
+    '| scenario | what the servers do wrong | the rule | where it comes from |',
+    '| --- | --- | --- | --- |',
+    ...CLOCK_BUGS.map(
+      ({ name, description, rule, source }) =>
+        `| \`bug-${name}\` | ${description} | ${rule} | ${linkSources(source)} |`,
+    ),
     '',
   ].join('\n');
 }

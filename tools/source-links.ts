@@ -25,6 +25,7 @@ export function linkSources(source: string): string {
 function linkReading(source: string): string {
   if (/^Raft (?:§|figure )/.test(source)) return `[${source}](${PAPER})`;
   if (source.startsWith('dissertation §')) return `[${source}](${DISSERTATION})`;
+  if (source.startsWith('arXiv ')) return `[${source}](https://arxiv.org/abs/${source.slice(6)})`;
   if (source.startsWith('raft-dev')) return `[${source}](${FLAW})`;
   if (source === "Students' Guide to Raft") return `[${source}](${GUIDE})`;
   if (source.endsWith('6.824 lab')) return `[${source}](${LAB})`;

@@ -18,9 +18,19 @@ function verdict(bug: string, peer: Peer): string {
   return `${commit}: ${because}`;
 }
 
-test.each(PLANTED_BUGS)('$name is bad, and the Raft without it good', ({ name, peer }) => {
-  expect(verdict(name, peer)).toMatch(/^bad/);
-  expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
+/** Its mistake is the first decision, and all others depend on it. */
+const AT_ONCE = 'learner-campaigns';
+
+test.each(PLANTED_BUGS.filter(({ name }) => name !== AT_ONCE))(
+  '$name is bad, and the Raft without it good',
+  ({ name, peer }) => {
+    expect(verdict(name, peer)).toMatch(/^bad/);
+    expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
+  },
+);
+
+test('a fix that leaves nothing of the schedule looks like another protocol', () => {
+  expect(verdict(AT_ONCE, modernRaft)).toBe('skip: only 1 of 3 decisions apply');
 });
 
 test('a schedule of another protocol says nothing', () => {

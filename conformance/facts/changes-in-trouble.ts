@@ -42,6 +42,25 @@ export const TROUBLED_CHANGE_FACTS: readonly Fact[] = [
     },
   },
   {
+    name: 'a voter that a change demotes votes for itself until the change is over',
+    source: 'Dissertation §4.3',
+    cluster: WITH_STRANGERS,
+    play(cluster) {
+      lead(cluster, 1);
+      cluster.isolate(1);
+      change(cluster, 1, [2, 4, 5], [1]);
+      cluster.crash(1, 3);
+      cluster.restart(1);
+      cluster.reunite();
+      // Only n1 holds the change, and the old voters have no majority without it.
+      for (let round = 0; round < 3; round++) {
+        for (const voter of [2, 1, 1]) cluster.stand(voter);
+      }
+      cluster.elect(2);
+      cluster.commit(2, 'a');
+    },
+  },
+  {
     name: 'a snapshot carries the configuration',
     source: 'Dissertation §5.1',
     needs: ['snapshots'],

@@ -64,6 +64,25 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
     },
   },
   {
+    name: 'the server with the newest log learns of a newer term, although nobody leads',
+    source: 'Dissertation §9.6',
+    needs: ['pre-vote'],
+    cluster: { raft: { noopOnElection: false } },
+    play(cluster) {
+      cluster.elect(1);
+      cluster.commit(1, 'a');
+      cluster.isolate(1);
+      cluster.propose(1, 'b');
+      cluster.elect(2);
+      cluster.crash(1, 2, 3);
+      cluster.restart(1, 2);
+      cluster.reunite();
+      const isLed = (): boolean => cluster.leads(1) || cluster.leads(2);
+      for (let round = 0; round < 6 && !isLed(); round++) cluster.stand(1 + (round % 2), 2);
+      cluster.expect(isLed(), 'n1 or n2 to lead, as they are a majority');
+    },
+  },
+  {
     name: 'two servers that seek support at once do not refuse each other for ever',
     source: 'Dissertation §9.6',
     needs: ['pre-vote'],

@@ -77,6 +77,27 @@ export const SERVER_SCENARIOS: readonly Scenario[] = [
     faults: [4, 5].map((node): Fault => ({ kind: 'crash', node, ...during(500, 2_000) })),
   },
   {
+    name: 'clients repeat their commands at servers that have restarted from snapshots',
+    source: 'Dissertation §6.3',
+    needs: ['snapshots'],
+    config: {
+      peers: 3,
+      service: { ...CALM_CONFIG.service, snapshotEvery: 1 },
+      disk: { ...CALM_CONFIG.disk, writeMinUs: 5 * MS, writeMaxUs: 30 * MS },
+      // They give up about as soon as the disks are done, so many commands stand in the log twice.
+      clients: {
+        ...CALM_CONFIG.clients,
+        count: 4,
+        thinkMinUs: 0,
+        thinkMaxUs: 10 * MS,
+        timeoutUs: 30 * MS,
+      },
+    },
+    faults: [400, 1_000, 1_600, 2_200].flatMap((atMs) =>
+      [1, 2, 3].map((node): Fault => ({ kind: 'crash', node, ...during(atMs, 20) })),
+    ),
+  },
+  {
     name: 'disks refuse writes for a while, one after the other',
     source: 'Raft §5.5',
     needs: ['writeFailed'],

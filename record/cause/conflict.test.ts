@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { allInvariants } from '../../sim/judge/invariants/index.ts';
-import { HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
+import { HELD_OUT_MARKS, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { sized } from '../../test/tier.ts';
 import { Recording } from '../recording.ts';
@@ -10,8 +10,10 @@ import { describeCause, printSides } from './card.ts';
 import { conflictOf } from './conflict.ts';
 import { misstepIn } from './missteps.ts';
 
+const ALL_MARKS = { ...MARKS, ...HELD_OUT_MARKS };
+
 describe('the catalogue', () => {
-  test.each(Object.entries(MARKS))(
+  test.each(Object.entries(ALL_MARKS))(
     '%s: the marked pair, and the cause',
     (name, [first, second, mistake]) => {
       const { earlier, later, cause } = conflictOf(recordingOfBug(name))!;
@@ -20,7 +22,7 @@ describe('the catalogue', () => {
     },
   );
 
-  test.each(PLANTED_BUGS.filter(({ name }) => !(name in MARKS)))(
+  test.each(PLANTED_BUGS.filter(({ name }) => !(name in ALL_MARKS)))(
     '$name: the faults stop, and the run ends stuck',
     ({ name }) => {
       const recording = recordingOfBug(name);

@@ -26,18 +26,3 @@ test('is linearizable behind sessions that expire', () => {
     brokenBy({ ...modernRaft, service }, sized({ check: 5, ci: 10, nightly: 500 })),
   ).toBeNull();
 });
-
-test('is not if a read does not wait until its index is applied (dissertation §6.4, step 4)', () => {
-  const hasty: typeof modernRaft = {
-    ...modernRaft,
-    service: keyValue,
-    step(config, before, input) {
-      const { state, effects } = modernRaft.step(config, before, input);
-      return {
-        state,
-        effects: effects.map((each) => (each.type === 'readReady' ? { ...each, index: 0 } : each)),
-      };
-    },
-  };
-  expect(brokenBy(hasty, 100)).toMatch(/Fresh Reads|Linearizability/);
-});

@@ -1,9 +1,12 @@
-/** Planted bugs: pre-votes and leadership transfer (dissertation §9.6, §3.10). */
-import { LAST_ORDERS } from '../../recipes/recipes.ts';
+/** Planted bugs: pre-votes, leadership transfer, and who may lead (dissertation §9.6, §3.10, §4.2). */
+import { BARE_MAJORITIES, FEW_VOTERS, LAST_ORDERS } from '../../recipes/recipes.ts';
 import type { CatalogueEntry } from '../planting/planted-bug.ts';
 import { deadLeaderRemembered } from './dead-leader-remembered.ts';
+import { learnerCampaigns } from './learner-campaigns.ts';
+import { outgoingVoterAbstains } from './outgoing-voter-abstains.ts';
 import { preVoteCounted } from './pre-vote-counted.ts';
 import { preVoteOfOtherTerm } from './pre-vote-of-other-term.ts';
+import { preVoteSpreadsNoTerm } from './pre-vote-spreads-no-term.ts';
 import { transferWithoutEnd } from './transfer-without-end.ts';
 
 export const LEADERSHIP_BUGS: readonly CatalogueEntry[] = [
@@ -44,5 +47,34 @@ export const LEADERSHIP_BUGS: readonly CatalogueEntry[] = [
     breaks: 'Liveness After Heal',
     seeds: 70,
     recipe: LAST_ORDERS,
+  },
+  {
+    name: 'pre-vote-spreads-no-term',
+    description: 'nobody learns a newer term from a pre-vote or its refusal',
+    source: 'databendlabs/openraft#1796',
+    rule: 'Servers learn of newer terms from each other, whatever they exchange (Raft §5.1).',
+    peer: preVoteSpreadsNoTerm,
+    breaks: 'Liveness After Heal',
+    seeds: 60,
+    recipe: BARE_MAJORITIES,
+  },
+  {
+    name: 'learner-campaigns',
+    description: 'a learner stands for election',
+    source: 'redpanda-data/redpanda#8495',
+    rule: 'A learner receives the log, and takes no part in elections (dissertation §4.2.1).',
+    peer: learnerCampaigns,
+    breaks: 'Only Voters Lead',
+    seeds: 15,
+  },
+  {
+    name: 'outgoing-voter-abstains',
+    description: 'a candidate that a joint change demotes does not count its own vote',
+    source: 'scylladb/scylladb#10618',
+    rule: 'During a joint change, any server of either configuration may lead, and votes in its own (Raft §6).',
+    peer: outgoingVoterAbstains,
+    breaks: 'Liveness After Heal',
+    seeds: 60,
+    recipe: FEW_VOTERS,
   },
 ];

@@ -3,9 +3,11 @@ import { MINORITIES, USURPERS } from '../../recipes/recipes.ts';
 import type { CatalogueEntry } from '../planting/planted-bug.ts';
 import { leaseDuringTransfer } from './lease-during-transfer.ts';
 import { leaseFromAnswer } from './lease-from-answer.ts';
+import { leaseUntilStepDown } from './lease-until-step-down.ts';
 import { leaseWithoutMargin } from './lease-without-margin.ts';
 import { promiseForgotten } from './promise-forgotten.ts';
 import { readAtFollower } from './read-at-follower.ts';
+import { readBeforeApply } from './read-before-apply.ts';
 import { readBeforeOwnCommit } from './read-before-own-commit.ts';
 import { readQuorumOneShort } from './read-quorum-one-short.ts';
 import { unconfirmedRead } from './unconfirmed-read.ts';
@@ -28,7 +30,7 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     rule: 'A leader knows what is committed only once an entry of its own term is (dissertation §6.4).',
     peer: readBeforeOwnCommit,
     breaks: 'Fresh Reads',
-    seeds: 10,
+    seeds: 25,
   },
   {
     name: 'read-quorum-one-short',
@@ -47,7 +49,7 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     rule: 'A follower must ask the leader how far a read has to see (dissertation §6.4).',
     peer: readAtFollower,
     breaks: 'Fresh Reads',
-    seeds: 10,
+    seeds: 15,
   },
   {
     name: 'lease-from-answer',
@@ -90,6 +92,26 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     peer: leaseWithoutMargin,
     breaks: 'Fresh Reads',
     seeds: 150,
+    recipe: USURPERS,
+    peers: 3,
+  },
+  {
+    name: 'read-before-apply',
+    description: 'a read is answered before the service has applied what it has to see',
+    source: 'dissertation §6.4',
+    rule: 'A server answers a read once its service has applied everything up to the read index (dissertation §6.4).',
+    peer: readBeforeApply,
+    breaks: 'Fresh Reads',
+    seeds: 70,
+  },
+  {
+    name: 'lease-until-step-down',
+    description: 'a leader keeps its lease until it steps down',
+    source: 'tikv/tikv#964, sofastack/sofa-jraft#34',
+    rule: 'A lease ends before the promises that it rests on, whether or not the leader has noticed anything (dissertation §6.4.1).',
+    peer: leaseUntilStepDown,
+    breaks: 'Fresh Reads',
+    seeds: 15,
     recipe: USURPERS,
     peers: 3,
   },
