@@ -1,4 +1,5 @@
 /** What features cost that can be switched on: extensions of Raft, one at a time, and the judgement of what clients are told. */
+import { checkConformance } from '../conformance/index.ts';
 import type { OptionValues, Peer } from '../contract/index.ts';
 import { EXTENSIONS, modernRaft, raft } from '../raft/index.ts';
 import { withClients } from '../scenarios/subject.ts';
@@ -71,20 +72,32 @@ function scheduleOf({ draw }: Kind, peer: Peer, low: number): Schedule {
 export function clientsCost(): void {
   console.log('| runs | time with answers judged / without (target 1.05) |\n| --- | --- |');
   for (const kind of KINDS) {
-    const all = [raft, withClients(raft)].map((peer, i): Case => {
-      const schedules = Array.from({ length: kind.runs }, (_, low) =>
-        scheduleOf(kind, peer, low + 1),
-      );
-      return {
-        name: String(i),
-        run: () => {
-          let events = 0;
-          for (const schedule of schedules) events += runSchedule(peer, schedule).events;
-          return { events, proof: String(events) };
-        },
-      };
-    });
-    const [told, judged] = measure(all, ROUNDS);
-    console.log(`| ${kind.name}, ${kind.runs} runs | ${(judged!.min / told!.min).toFixed(2)} |`);
+    const peers = [raft, withClients(raft)];
+    const totals = peers.map(() => ({ ms: 0, events: 0 }));
+    // Run by run in turn: a shared machine changes its speed within a second. The first round only warms up.
+    for (let round = 0; round <= ROUNDS; round++) {
+      for (let low = 1; low <= kind.runs; low++) {
+        for (const i of (low + round) % 2 === 0 ? [0, 1] : [1, 0]) {
+          const schedule = scheduleOf(kind, peers[i]!, low);
+          const startMs = performance.now();
+          const { events } = runSchedule(peers[i]!, schedule);
+          if (round === 0) continue;
+          totals[i]!.ms += performance.now() - startMs;
+          totals[i]!.events += events;
+        }
+      }
+    }
+    const [told, judged] = totals.map(({ ms, events }) => ms / events);
+    console.log(`| ${kind.name}, ${kind.runs} runs | ${(judged! / told!).toFixed(2)} |`);
   }
+}
+
+/** The conformance suite once, as a user's test runner starts it: without warming up. */
+export function conformanceCost(): void {
+  console.log('| peer | cases that pass | seconds (target 5) |\n| --- | --- | --- |');
+  const startMs = performance.now();
+  const passed = checkConformance(modernRaft).filter(({ outcome }) => outcome === 'passes');
+  console.log(
+    `| modernRaft | ${passed.length} | ${((performance.now() - startMs) / 1_000).toFixed(1)} |`,
+  );
 }

@@ -4,7 +4,7 @@
  *
  *     npm run bench              all of them (about five minutes)
  *     npm run bench -- engine    one: engine, full, recording, coverage, strategies, size, log, pending, memory,
- *                                debugger, blame, dap, explorer, hosts, extensions, clients, histories, campaign
+ *                                debugger, blame, dap, explorer, hosts, extensions, clients, conformance, histories, campaign
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
@@ -19,7 +19,7 @@ import { CHAOS, chaosFaults, LOAD, SEED } from './cases.ts';
 import { coverageCost } from './coverage.ts';
 import { adapterCost, blameCost, debuggerCost } from './debugger.ts';
 import { explorerCost } from './explorer.ts';
-import { clientsCost, extensionsCost } from './features.ts';
+import { clientsCost, conformanceCost, extensionsCost } from './features.ts';
 import { historiesCost } from './histories.ts';
 import { hostsCost } from './hosts.ts';
 import type { Figure } from './measure.ts';
@@ -161,6 +161,7 @@ const benches: Record<string, () => void | Promise<void>> = {
   hosts: hostsCost,
   extensions: extensionsCost,
   clients: clientsCost,
+  conformance: conformanceCost,
   histories: historiesCost,
   campaign,
 };

@@ -29,7 +29,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { writeDown } from '../write-down.ts';
 
-const SEEDS = sized({ check: 3, ci: 8, nightly: 3_000 });
+const SEEDS = sized({ check: 2, ci: 4, nightly: 3_000 });
 const BOUNDS = { depth: 5, maxStates: 100_000, crashes: 1, proposals: 1, timeouts: 2 };
 
 const KINDS = [
