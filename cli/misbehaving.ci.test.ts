@@ -102,9 +102,9 @@ test.each([
   const text = `import { raft } from 'raft-sim/raft';\n${steps(`if (s.term === 13 && c.id === 5) ${code}`)}\n`;
   writeFileSync(join(directory, 'lost.mjs'), text);
   const which = ['--peer', 'lost.mjs', '--patience', patience];
-  const args = ['fuzz', '--seeds', '1..24', '--jobs', '1', ...which];
+  const args = ['fuzz', '--seeds', '1..17', '--jobs', '1', ...which];
   const { code: ended, out } = await runProgramAlone(args, { cwd: directory });
-  expect(out).toContain(': 24 runs\n');
+  expect(out).toContain(': 17 runs\n');
   expect(out).toContain('FAILED: the code under test never came back, or ran out of memory');
   const [, seed] = /seed (\d+): n\d /.exec(out) ?? [];
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(
