@@ -63,6 +63,7 @@ const FOUND: Readonly<Record<string, string>> = {
   TestSnapshotSize3B: 'never-compacts',
   TestSpeed3B: 'commit-by-counting',
   TestSnapshotRecover3B: 'vote-kept-in-new-term',
+  TestSnapshotUnreliableRecover3B: 'never-compacts',
 };
 
 test.each(TESTS)('%s finds a planted bug without the invariants', async (name, each) => {
