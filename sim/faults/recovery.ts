@@ -13,6 +13,7 @@ import { economyAfterHeal, Meter } from '../judge/liveness/economy.ts';
 import {
   judgeLiveness,
   leaderOf,
+  longestRoundUs,
   progressOf,
   whatStandsInTheWay,
 } from '../judge/liveness/liveness.ts';
@@ -176,9 +177,9 @@ export class Recovery<S, M extends PeerMessage> {
   /** Asks, and sees to it again after an election and some rounds. */
   private await(request: LastRequest): void {
     const { world } = this;
-    const { raft, network, disk } = world.config;
+    const { raft } = world.config;
     ask(world, request);
-    const roundUs = 2 * (network.latencyMaxUs + disk.writeMaxUs);
+    const roundUs = longestRoundUs(world.config);
     this.endUs = world.nowUs + raft.electionTimeoutMaxUs + 4 * roundUs;
   }
 

@@ -26,6 +26,11 @@ export function electorateOf({ voters, outgoing }: Configuration): readonly Peer
   return outgoing.length === 0 ? voters : [...new Set([...voters, ...outgoing])];
 }
 
+/** Everybody to whom a leader replicates. */
+export function membersOf(configuration: Configuration): readonly PeerId[] {
+  return [...electorateOf(configuration), ...configuration.learners];
+}
+
 /** Whether a server has a vote by the configuration that is in effect at it. */
 export function hasVote({ id, configuration }: Pick<NodeFacts, 'id' | 'configuration'>): boolean {
   return electorateOf(configuration).includes(id);

@@ -153,6 +153,15 @@ export function bounced(at: PeerId): Step[] {
   ];
 }
 
+/** Each of the others in turn gets a message from `from`, finishes its writes, and answers. */
+export function exchanged(from: PeerId, others: readonly PeerId[]): Step[] {
+  return others.flatMap((at): Step[] => [
+    { do: 'carry', from, to: at },
+    { do: 'settle', at },
+    { do: 'carry', from: at, to: from },
+  ]);
+}
+
 /** Clients propose this many commands. */
 export function burst(at: PeerId, count: number): Step[] {
   const steps: Step[] = [];

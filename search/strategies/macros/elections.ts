@@ -3,7 +3,7 @@ import type { PeerId, PeerMessage, PeerView } from '../../../contract/peer.ts';
 import { hasVote } from '../../../sim/judge/quorum.ts';
 import { sameEntry } from '../../../sim/node/commands.ts';
 import type { Director } from './director.ts';
-import { bounced, burst } from './director.ts';
+import { bounced, burst, exchanged } from './director.ts';
 import { late } from './disorder.ts';
 import type { Step } from './script.ts';
 
@@ -87,19 +87,12 @@ function campaign<S, M extends PeerMessage>(
 
 /** One round of vote requests and their answers. */
 export function ballot(candidate: PeerId, voters: readonly PeerId[]): Step[] {
-  const steps: Step[] = [
+  return [
     { do: 'outbid', at: candidate, voters },
     { do: 'settle', at: candidate },
+    ...exchanged(candidate, voters),
+    { do: 'settle', at: candidate },
   ];
-  for (const voter of voters) {
-    steps.push(
-      { do: 'carry', from: candidate, to: voter },
-      { do: 'settle', at: voter },
-      { do: 'carry', from: voter, to: candidate },
-    );
-  }
-  steps.push({ do: 'settle', at: candidate });
-  return steps;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Macros that replicate and compact logs. */
 import type { PeerMessage } from '../../../contract/peer.ts';
 import type { Director } from './director.ts';
-import { bounced, burst } from './director.ts';
+import { bounced, burst, exchanged } from './director.ts';
 import { late } from './disorder.ts';
 import { elect } from './elections.ts';
 import type { Step } from './script.ts';
@@ -33,11 +33,7 @@ export function hasty<S, M extends PeerMessage>(director: Director<S, M>): Step[
     { do: 'settle', at: leader },
     ...burst(leader, 1 + director.dice.below(2)),
     { do: 'flush', at: leader },
-    ...followers.flatMap((id): Step[] => [
-      { do: 'carry', from: leader, to: id },
-      { do: 'settle', at: id },
-      { do: 'carry', from: id, to: leader },
-    ]),
+    ...exchanged(leader, followers),
     ...bounced(leader),
   ];
 }

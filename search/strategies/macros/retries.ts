@@ -1,7 +1,7 @@
 /** What clients do in a walk with a plan when they had no answer: they ask again, where that is hardest to recognise. */
 import type { Command, PeerId, PeerMessage } from '../../../contract/peer.ts';
 import type { Director } from './director.ts';
-import { bounced } from './director.ts';
+import { bounced, exchanged } from './director.ts';
 import { elect } from './elections.ts';
 import type { Step } from './script.ts';
 
@@ -35,15 +35,10 @@ export function retry<S, M extends PeerMessage>(director: Director<S, M>): Step[
 const ROUNDS = 4;
 
 function committed(at: PeerId, voters: readonly PeerId[], commands: readonly Command[]): Step[] {
-  const round = voters.flatMap((voter): Step[] => [
-    { do: 'carry', from: at, to: voter },
-    { do: 'settle', at: voter },
-    { do: 'carry', from: voter, to: at },
-  ]);
   return [
     ...commands.map((command): Step => ({ do: 'offer', at, command })),
     { do: 'settle', at },
-    ...Array.from({ length: ROUNDS }, () => round).flat(),
+    ...Array.from({ length: ROUNDS }, () => exchanged(at, voters)).flat(),
     { do: 'settle', at },
   ];
 }

@@ -10,11 +10,11 @@ import type { Envelope } from '../../node/envelope.ts';
 import type { NodeFacts } from '../../node/node-facts.ts';
 import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
-import { electorateOf } from '../quorum.ts';
+import { membersOf } from '../quorum.ts';
 import type { Property, Violation } from '../violation.ts';
 import { violationOf } from '../violation.ts';
 import type { RecoveringWorld } from './liveness.ts';
-import { leaderOf } from './liveness.ts';
+import { leaderOf, longestRoundUs } from './liveness.ts';
 
 /** What a server may spend on each heartbeat and on each entry. A leader may send that much to each follower. */
 const ALLOWED = {
@@ -77,7 +77,7 @@ export class Meter {
     if (leader === 0) return null;
     const { configuration, view } = nodes[leader]!;
     const { lastIndex } = view.log;
-    const members = new Set([...electorateOf(configuration), ...configuration.learners]);
+    const members = new Set(membersOf(configuration));
     const counts = ({ id, up }: NodeFacts): boolean => up && members.has(id);
     if (nodes.some((node) => counts(node) && node.service.appliedIndex < lastIndex)) return null;
     const accounts = nodes.map((node) =>
@@ -103,8 +103,7 @@ export class Meter {
     const entries = view.log.lastIndex - lastIndex;
     const heartbeats = Math.ceil((nowUs - atUs) / config.raft.heartbeatUs);
     // What is not answered yet may be sent again with each heartbeat.
-    const roundUs = 2 * (config.network.latencyMaxUs + config.disk.writeMaxUs);
-    const copies = 1 + Math.floor(roundUs / config.raft.heartbeatUs);
+    const copies = 1 + Math.floor(longestRoundUs(config) / config.raft.heartbeatUs);
     const followers = this.accounts.filter((each, id) => each !== null && id !== leader).length;
     for (const [server, account] of this.accounts.entries()) {
       if (account === null) continue;

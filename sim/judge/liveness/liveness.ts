@@ -14,7 +14,7 @@ import { inWords, whyNobodyCanLead } from './electability.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Missing, Standing } from './breaches.ts';
 import { livenessAfterHeal } from './breaches.ts';
-import { electorateOf, isQuorum } from '../quorum.ts';
+import { isQuorum, membersOf } from '../quorum.ts';
 import type { Violation } from '../violation.ts';
 import { violationOf } from '../violation.ts';
 
@@ -128,7 +128,7 @@ function whatIsMissing(
   }
   const { configuration } = nodes[leader]!;
   // Nobody replicates to a server outside the configuration.
-  const members = [...electorateOf(configuration), ...configuration.learners];
+  const members = membersOf(configuration);
   const behind = ids.filter(
     (id) => members.includes(id) && nodes[id]!.service.appliedIndex < index,
   );
@@ -168,9 +168,9 @@ export function whatStandsInTheWay(world: RecoveringWorld, aftermathUs: Us): str
     if (2 * up <= size) return `${up} of ${size} servers are up, which is no majority`;
     return `nobody can win an election: ${obstacles.map(inWords).join('; ')}`;
   }
-  const { raft, network, disk, service, clients, healAtUs, durationUs } = world.config;
+  const { raft, network, service, clients, healAtUs, durationUs } = world.config;
   const phaseUs = durationUs - healAtUs;
-  const roundUs = 2 * (network.latencyMaxUs + disk.writeMaxUs);
+  const roundUs = longestRoundUs(world.config);
   const { electionTimeoutMinUs, electionTimeoutMaxUs, heartbeatUs } = raft;
   const neededUs = Math.max(roundUs, heartbeatUs + network.latencyMaxUs);
   if (electionTimeoutMinUs < neededUs) {
@@ -194,6 +194,11 @@ export function whatStandsInTheWay(world: RecoveringWorld, aftermathUs: Us): str
     return `what faults have delayed arrives as late as ${aftermathUs} us`;
   }
   return null;
+}
+
+/** How long a request and its answer may take without faults, with a write at each end. */
+export function longestRoundUs({ network, disk }: SimulationConfig): Us {
+  return 2 * (network.latencyMaxUs + disk.writeMaxUs);
 }
 
 /** The servers that are expected to recover. */
