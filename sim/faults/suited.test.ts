@@ -5,6 +5,8 @@ import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../../test/tier.ts';
 import { runSchedule } from '../run.ts';
 import type { Drawn } from '../schedule/schedule.ts';
+import { simulate } from '../simulate.ts';
+import type { Observer } from '../world/observer.ts';
 import { suited } from './suited.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
 
@@ -49,10 +51,26 @@ describe('a peer whose cluster can change', () => {
   });
 
   test('is asked for changes in walks as well', () => {
-    const seed = SEEDS[0]!;
-    const drawn = strategyNamed('macros')!.draw(seed, 3);
-    const { config, walk } = suited(modernRaft, seed, drawn);
-    expect(walk).toEqual(drawn.walk);
-    expect(config.options).toBeDefined();
+    const asked = new Set<string>();
+    let changes = 0;
+    const observer: Observer = {
+      onEvent() {},
+      onRequest: (_node, { type }) => void asked.add(type),
+      onStep({ input, answer }) {
+        if (input?.type === 'reconfigure' && answer !== null && answer.index > 0) changes++;
+      },
+    };
+    for (const seed of SEEDS.slice(0, 4)) {
+      const drawn = strategyNamed('macros')!.draw(seed, 3);
+      const schedule = { scenario: 'test', seed, ...suited(modernRaft, seed, drawn) };
+      expect(schedule.walk).toEqual(drawn.walk);
+      expect(schedule.config.options).toBeDefined();
+      // The heal phase makes requests of its own, so stop when the walk ends.
+      const simulation = simulate({ peer: modernRaft, ...schedule, observer });
+      while (!simulation.ended && !simulation.healed) simulation.runTo(simulation.position + 1);
+      expect(simulation.violation).toBeNull();
+    }
+    expect(asked).toEqual(new Set(['read', 'transfer', 'reconfigure']));
+    expect(changes).toBeGreaterThan(0);
   });
 });

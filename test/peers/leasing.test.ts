@@ -100,7 +100,17 @@ describe('no answer is stale', () => {
       ...leasing,
       step: (config, state, input) => leasing.step({ ...config, clockDriftPpm: 0 }, state, input),
     };
-    expect(firstAlarm(forgetful, lonelyWalk, SEEDS)).not.toBeNull();
+    const low = firstAlarm(forgetful, lonelyWalk, SEEDS);
+    expect(low).not.toBeNull();
+    const schedule = lonelyWalk(low!);
+    expect(runSchedule(forgetful, schedule).violation).toMatchObject({
+      property: 'Fresh Reads',
+      code: 'stale',
+    });
+    // Drift is the cause: the run passes if the peer allows for it, or if the clocks are exact.
+    expect(runSchedule(leasing, schedule).verdict).toBe('pass');
+    const config = { ...schedule.config, clocks: { ratePpm: [], driftPpm: 0 } };
+    expect(runSchedule(forgetful, { ...schedule, config }).verdict).toBe('pass');
   });
 
   test('in decisions: those that forget the lease are refused', () => {
