@@ -38,7 +38,10 @@ export interface ConformanceCase {
   readonly expected: 'passes' | 'deviates' | 'missing';
   /** Why it is not to pass: what it needs, or the reason of the deviation. Empty if it is. */
   readonly why: string;
-  /** Throws if the peer does otherwise, or if it passes in spite of a deviation. Does nothing if the case is missing. */
+  /**
+   * Throws if the peer does otherwise, or if it passes in spite of a deviation. A missing case
+   * checks nothing; as a test function of Vitest or node:test, it skips its test.
+   */
   readonly check: () => void;
 }
 
@@ -51,8 +54,7 @@ const BY_HAND: readonly Feature[] = ['time by order', 'timers by meaning'];
  * How far `peer` is a Raft, as cases for any test runner. Throws RaftSimError E_USAGE if a deviation is none of a case that is
  * checked.
  *
- * @example
- * for (const { name, check } of conformanceCases(mine)) test(name, check);
+ * To run them as tests use {@link testConformance}, which skips missing cases in Jest too.
  */
 export function conformanceCases<S, M extends PeerMessage>(
   peer: Peer<S, M>,
@@ -77,6 +79,30 @@ export function conformanceCases<S, M extends PeerMessage>(
     });
   }
   return cases;
+}
+
+/** The `test` function of Jest, Vitest or node:test. */
+export interface TestFunction {
+  (name: string, body: () => void): unknown;
+  skip(name: string, body: () => void): unknown;
+}
+
+/**
+ * Registers one test for each case. A case that does not apply to `peer` is reported as skipped,
+ * with the reason in its name. Throws RaftSimError E_USAGE if a deviation names no checked case.
+ *
+ * @example
+ * testConformance(test, mine);
+ */
+export function testConformance<S, M extends PeerMessage>(
+  register: TestFunction,
+  peer: Peer<S, M>,
+  options: ConformanceOptions = {},
+): void {
+  for (const { name, expected, check } of conformanceCases(peer, options)) {
+    if (expected === 'missing') register.skip(name, check);
+    else register(name, check);
+  }
 }
 
 function claimsOf(peer: Peer): readonly Claim[] {
@@ -104,7 +130,15 @@ function plainCase(claim: Claim): ConformanceCase {
 function missingCase(claim: Claim, why: string): ConformanceCase {
   const plain = plainCase(claim);
   const name = `missing, ${why}: ${plain.name}`;
-  return { ...plain, name, expected: 'missing', why, check: () => {} };
+  return { ...plain, name, expected: 'missing', why, check: skipTest };
+}
+
+/**
+ * Vitest and node:test pass a context that can skip the running test. This is a rest parameter
+ * because Jest would take a declared one for a `done` callback and wait for it.
+ */
+function skipTest(...[context]: readonly ({ readonly skip?: unknown } | undefined)[]): void {
+  if (typeof context?.skip === 'function') context.skip();
 }
 
 function deviatingCase(claim: Claim, why: string): ConformanceCase {

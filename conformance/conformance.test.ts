@@ -22,13 +22,42 @@ import { told } from '../test/peers/told.ts';
 import { tuned } from '../test/peers/tuned.ts';
 import { sized } from '../test/tier.ts';
 import type { ConformanceOptions, ConformanceOutcome } from './index.ts';
-import { conformanceCases, checkConformance, printConformance } from './index.ts';
+import { conformanceCases, checkConformance, printConformance, testConformance } from './index.ts';
 
 /** All that a modern Raft has, on a network that loses single messages. */
-const modern: typeof modernRaft = { ...modernRaft, inputs: ['transfer', 'reconfigure'] };
+const modern: typeof modernRaft = { ...modernRaft, inputs: ['read', 'transfer', 'reconfigure'] };
 
-test.each(conformanceCases(modern))('a modern Raft: $name', ({ check }) => {
+describe('a modern Raft', () => {
+  testConformance(test, modern);
+
+  test('skips only the case about refused writes', () => {
+    const skipped = conformanceCases(modern).filter(({ expected }) => expected === 'missing');
+    expect(skipped.map(({ needs }) => needs)).toEqual([['writeFailed']]);
+  });
+});
+
+test('a case that does not apply is registered as skipped', () => {
+  const run: string[] = [];
+  const skipped: string[] = [];
+  const skip = (name: string): number => skipped.push(name);
+  testConformance(
+    Object.assign((name: string) => run.push(name), { skip }),
+    raft,
+  );
+  const names = conformanceCases(raft).map(({ name }) => name);
+  expect(skipped.length).toBeGreaterThan(5);
+  expect(skipped).toEqual(names.filter((name) => name.startsWith('missing')));
+  expect(run).toEqual(names.filter((name) => !name.startsWith('missing')));
+});
+
+test('a missing case skips its own test if the runner passes a context', () => {
+  const { check } = conformanceCases(raft).find(({ expected }) => expected === 'missing')!;
+  let skips = 0;
+  Reflect.apply(check, undefined, [{ skip: () => skips++ }]);
+  expect(skips).toBe(1);
+  // Jest passes no context, and waits for a callback if a parameter is declared.
   expect(check).not.toThrow();
+  expect(check).toHaveLength(0);
 });
 
 function count(
