@@ -184,4 +184,13 @@ export interface Peer<
   describe?(message: M): string;
   /** A 32-bit integer that depends on the whole message; part of the trace hash. Default: the world computes one. */
   digest?(message: M): number;
+
+  /** @deprecated Use `kinds`. */
+  readonly messageKinds?: readonly string[];
+  /** @deprecated Use `kind`. */
+  messageKind?(message: M): number;
+  /** @deprecated Use `claims`. */
+  claimedVote?(message: M, from: PeerId, to: PeerId): PeerId;
+  /** @deprecated Use `claims`. */
+  claimedMatch?(message: M): number;
 }

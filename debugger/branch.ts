@@ -17,6 +17,7 @@ import type { Schedule } from '../sim/schedule/schedule.ts';
 import type { Recording } from '../record/recording.ts';
 import { countBelow } from '../lib/ascending.ts';
 import type { RunMessage } from '../record/recorder/run-message.ts';
+import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
 
 /** How a branch diverges from its parent. */
 export type WhatIf =
@@ -42,8 +43,11 @@ export type WhatIf =
   /** Nothing happens after this position: the run ends, and the user continues it by choice. */
   | { readonly kind: 'cut' };
 
+/** @deprecated Use `WhatIf`. */
+export type Turn = WhatIf | SingleChoice;
+
 /** In words: `m7 is dropped`. */
-export function describeWhatIf(turn: WhatIf): string {
+export function describeWhatIf(turn: WhatIf | SingleChoice): string {
   switch (turn.kind) {
     case 'choose':
       return 'another event is chosen';
@@ -80,14 +84,15 @@ export interface BranchedSchedule {
 }
 
 /**
- * The schedule of a branch that leaves `recording` at `position` (0 .. its length) by `turn`. Throws RangeError if the
+ * The schedule of a branch that leaves `recording` at `position` (0 .. its length) by `whatIf`. Throws RangeError if the
  * message or server does not exist.
  */
 export function branchOff<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   position: number,
-  turn: WhatIf,
+  whatIf: WhatIf | SingleChoice,
 ): BranchedSchedule {
+  const turn = upgradeTurn<WhatIf>(whatIf);
   const { schedule, decisions, violation, peer } = recording;
   const taken = recording.decidedAt(position);
   const { decidedBeforeHeal: heal } = recording;

@@ -8,7 +8,6 @@ export type { EventWords } from '../record/words/events.ts';
 export { allExports, exportNamed, registerExport } from '../record/exports/index.ts';
 export type { ExportFormat, ExportOptions } from '../record/exports/index.ts';
 export { describeFault, describeNote } from '../record/words/notes.ts';
-export { downtimesOf, faultsOf } from '../record/faults-in-time.ts';
 export type { Stretch } from '../record/faults-in-time.ts';
 export { fatesOf } from '../record/message-fate.ts';
 export type { MessageFate, MessageOutcome } from '../record/message-fate.ts';
@@ -33,3 +32,13 @@ export { conflictOf } from '../record/cause/conflict.ts';
 export type { Conflict, Misstep, Side } from '../record/cause/conflict.ts';
 export { align, differencesOf } from '../record/compare/align.ts';
 export type { Alignment, Row } from '../record/compare/align.ts';
+export * from '../deprecated/debugger/index.ts';
+export type { Turn } from './branch.ts';
+export {
+  /** @deprecated Use `describeWhatIf`. */
+  describeWhatIf as describeTurn,
+} from './branch.ts';
+export type {
+  /** @deprecated Use `ValueOrigin`. */
+  ValueOrigin as Origin,
+} from './why.ts';

@@ -26,6 +26,8 @@ export interface Pending {
    * decision.
    */
   readonly turn: WhatIf;
+  /** @deprecated Use `turn`. Absent if the event is not a decision, such as a network fault. */
+  readonly decision?: Decision;
   /** `AppendEntries t3 ... from n1 reaches n2`. */
   readonly text: string;
   /** The number of the message that would arrive; -1 if none would. */
@@ -62,12 +64,19 @@ export function pendingAt<S, M extends PeerMessage>(
     ...worldAt(recording, upcoming, refusal(world, { do: 'heal' }) === null),
   ];
   const soon = (each: Pending): number => (each.happensIn < 0 ? Infinity : each.happensIn);
-  return all.sort(
-    (a, b) =>
-      compareNumbers(soon(a), soon(b)) ||
-      Number(a.message >= 0) - Number(b.message >= 0) ||
-      b.message - a.message,
-  );
+  return all
+    .map(withDecision)
+    .sort(
+      (a, b) =>
+        compareNumbers(soon(a), soon(b)) ||
+        Number(a.message >= 0) - Number(b.message >= 0) ||
+        b.message - a.message,
+    );
+}
+
+function withDecision(pending: Pending): Pending {
+  const decision = pending.turn.kind === 'choose' ? pending.turn.decisions[0] : undefined;
+  return decision === undefined ? pending : { ...pending, decision };
 }
 
 function compareNumbers(a: number, b: number): number {

@@ -26,6 +26,7 @@ import type { Path } from '../record/paths.ts';
 import { changesRole, changesTerm } from './turning-points.ts';
 import type { ValueOrigin } from './why.ts';
 import { originOf } from './why.ts';
+import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
 
 /** 1: to the next; -1: to the previous. */
 export type Direction = 1 | -1;
@@ -182,8 +183,8 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
    * this position (the server is down, the message answers an earlier incarnation), and RangeError as {@link branchOff}
    * does.
    */
-  inject(turn: WhatIf): Line<S, M> {
-    return this.branch(turn, describeWhatIf(turn));
+  inject(turn: WhatIf | SingleChoice): Line<S, M> {
+    return this.branch(upgradeTurn<WhatIf>(turn), describeWhatIf(turn));
   }
 
   private branch(turn: WhatIf, text: string): Line<S, M> {

@@ -13,12 +13,15 @@ import { PureCluster } from './cluster/pure-cluster.ts';
 import type { LabReport } from './report/report.ts';
 import { runLabTest } from './report/report.ts';
 import type { SimulatedCluster } from './cluster/simulated-cluster.ts';
+import { thrownAt } from '../sim/guard/thrown.ts';
 
 export interface LabRun {
   readonly report: LabReport;
   /** The property that the simulator found broken, if it did; the report says the same as a failure. */
   readonly violation: Violation | null;
   readonly limit: LimitReached | null;
+  /** @deprecated The place where the peer threw, or empty. `violation.message` includes it. */
+  readonly thrownAt?: string;
   /** The rules that did not watch, and why. */
   readonly unwatched: readonly Unwatched[];
   /** Handlers of peers in the lab's own style that had not returned when the run ended. */
@@ -78,6 +81,7 @@ export async function runOn<S, M extends PeerMessage>(
     report: { ...figures, name: test.name, passed: failure === null, failure, failedAtMs },
     violation,
     limit,
+    thrownAt: thrownAt(simulation.thrown),
     unwatched: cluster.unwatched(),
     openCalls: cluster.openCalls(),
     hash: simulation.hash.digest(),

@@ -52,6 +52,7 @@ import {
 import { onPropose } from './replication/proposals.ts';
 import { onInstallSnapshot, onSnapshotTaken } from './replication/snapshot.ts';
 import { onSendFailed } from './replication/unreachable.ts';
+import { withFirstMembers } from '../deprecated/contract/built-in.ts';
 
 /** How it keeps its books. */
 const RULES = ['Next Beyond Match', 'Commit Progress', 'Log As Written', 'Economy After Heal'];
@@ -75,7 +76,8 @@ export type ModernRaftPeer = Peer<RaftState, RaftMessage, Operation> & Described
  */
 export function createRaftPeer(replaced: Partial<Rules> = {}): RaftPeer {
   // Where versions are mixed, it is told the options of the other one as well.
-  return { ...peerWith({ extensionsOf: () => FIGURE_2, ...replaced }), name: 'raft', kinds };
+  const peer = peerWith({ extensionsOf: () => FIGURE_2, ...replaced });
+  return withFirstMembers({ ...peer, name: 'raft', kinds });
 }
 
 /**

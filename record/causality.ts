@@ -27,6 +27,11 @@ export class Causality extends Clocks {
     this.causes = causes;
   }
 
+  /** @deprecated Use `of`. */
+  clockOf(event: number): Uint32Array {
+    return this.of(event);
+  }
+
   /** The event that sent what arrived in `event`; -1: nothing did, or it left as the run began. */
   causeOf(event: number): number {
     return this.causes[event]!;

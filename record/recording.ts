@@ -79,6 +79,11 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.events.length;
   }
 
+  /** @deprecated Use `violation`, whose `code` is `threw` if a peer threw. */
+  get thrown(): Violation | null {
+    return this.violation?.code === 'threw' ? this.violation : null;
+  }
+
   get violation(): Violation | null {
     return this.result.violation;
   }

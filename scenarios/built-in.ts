@@ -22,6 +22,7 @@ import {
   rollingUpgrade,
 } from './modern.ts';
 import { peerUnderTest } from './subject.ts';
+import { DEPRECATED_BUGS } from '../deprecated/scenarios/bugs.ts';
 
 const NOTHING: SwarmOptions = {
   faults: [],
@@ -166,5 +167,5 @@ export const BUILT_IN: readonly Scenario[] = [
     EVERYTHING,
     doubleVote,
   ),
-  ...[...PLANTED_BUGS, ...CLOCK_BUGS].map(bugScenario),
+  ...[...PLANTED_BUGS, ...CLOCK_BUGS, ...DEPRECATED_BUGS].map(bugScenario),
 ];

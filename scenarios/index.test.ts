@@ -69,7 +69,11 @@ test.each(scenarios.filter(({ planted }) => !planted))(
 
 test('names of planted bugs say which scenarios are theirs', () => {
   const planted = scenarios.filter((scenario) => scenario.planted).map(({ name }) => name);
-  expect(planted).toEqual(['canary', ...BUGS.map(({ name }) => `bug-${name}`)]);
+  expect(planted).toEqual([
+    'canary',
+    ...BUGS.map(({ name }) => `bug-${name}`),
+    'bug-timer-reset-by-any-request',
+  ]);
 });
 
 describe('a planted bug is found', () => {

@@ -27,18 +27,22 @@ export interface SimulateOptions<S, M extends PeerMessage>
  * const simulation = simulate({ peer: raft, ...schedule });
  * simulation.run();
  */
-export function simulate<S, M extends PeerMessage>({
+export function simulate<S, M extends PeerMessage>(
+  options: SimulateOptions<S, M>,
+): Simulation<S, M> {
+  const order = orderOf(options);
+  return new Simulation<S, M>({ ...options, decisions: undefined, walk: undefined, order });
+}
+
+/** The order that follows a schedule's decisions or walk; undefined if the clock decides. */
+export function orderOf<S, M extends PeerMessage>({
   decisions,
   walk,
   lineage,
   replacesLost,
-  ...options
-}: SimulateOptions<S, M>): Simulation<S, M> {
-  let order: MakeOrder<S, M> | undefined;
+}: SimulateOptions<S, M>): MakeOrder<S, M> | undefined {
   if (decisions !== undefined) {
-    order = (world) => new DecisionOrder(world, decisions, lineage, replacesLost);
-  } else if (walk !== undefined) {
-    order = (world) => new WalkOrder(world, walk);
+    return (world) => new DecisionOrder(world, decisions, lineage, replacesLost);
   }
-  return new Simulation<S, M>({ ...options, order });
+  return walk === undefined ? undefined : (world) => new WalkOrder(world, walk);
 }

@@ -9,13 +9,13 @@ import { folderCircles, folderOf, isProduct } from './imports.ts';
 export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   lib: [],
   contract: [],
-  raft: ['contract', 'lib'],
+  raft: ['contract', 'lib', 'deprecated/contract'],
   // Whether clients of any system were told the truth.
   linearizability: ['contract', 'lib'],
 
   // The simulator. It knows of Raft what the contract says.
   'sim/chance': ['contract'],
-  'sim/guard': ['contract', 'lib', 'sim/chance', 'sim/node'],
+  'sim/guard': ['contract', 'lib', 'sim/chance', 'sim/node', 'deprecated/contract'],
   'sim/past': ['contract', 'lib', 'sim/chance', 'sim/guard', 'sim/node'],
   'sim/schedule': ['contract', 'lib', 'sim/chance'],
   'sim/schedule/file': [
@@ -85,6 +85,8 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'sim/past',
     'sim/schedule',
     'sim/world',
+    'deprecated/invariants',
+    'deprecated/contract',
   ],
   // Orders that a simulation is given, by whoever starts it.
   'sim/order/decisions': [
@@ -126,11 +128,19 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   // Whoever reads runs, and whoever looks for them.
   record: ['contract', 'lib', 'linearizability', 'sim/*'],
   search: ['contract', 'lib', 'sim/*', 'record'],
-  debugger: ['contract', 'lib', 'sim/*', 'record'],
+  debugger: ['contract', 'lib', 'sim/*', 'record', 'deprecated/debugger'],
 
   // Whose code runs.
-  lab: ['contract', 'linearizability', 'sim/*', 'record'],
-  scenarios: ['contract', 'lib', 'linearizability', 'raft', 'sim/*', 'search'],
+  lab: ['contract', 'linearizability', 'sim/*', 'record', 'deprecated/sim'],
+  scenarios: [
+    'contract',
+    'lib',
+    'linearizability',
+    'raft',
+    'sim/*',
+    'search',
+    'deprecated/scenarios',
+  ],
 
   // What has files, processes and a clock.
   campaign: [
@@ -143,6 +153,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'debugger',
     'scenarios',
     'lab',
+    'deprecated/scenarios',
   ],
   'explorer/data': ['contract', 'sim/schedule/file', 'record', 'debugger'],
   explorer: ['contract', 'lib', 'sim/*', 'record', 'campaign', 'host', 'explorer/data'],
@@ -179,9 +190,16 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'explorer',
     'explorer/data',
     'linearizability',
+    'deprecated/scenarios',
   ],
+  // Adapters for programs written against earlier releases, one folder for each layer.
+  'deprecated/contract': ['contract', 'lib'],
+  'deprecated/invariants': ['sim/judge', 'sim/node'],
+  'deprecated/sim': ['contract', 'sim/*', 'record', 'deprecated/contract'],
+  'deprecated/debugger': ['contract', 'sim/schedule', 'record'],
+  'deprecated/scenarios': ['raft', 'sim/chance', 'scenarios'],
   // What a user of the package gets.
-  '.': ['raft', 'sim/*', 'record', 'search', 'scenarios', 'campaign'],
+  '.': ['raft', 'sim/*', 'record', 'search', 'scenarios', 'campaign', 'deprecated/sim'],
 };
 
 /** Who looks at the house from outside may enter every room, and nobody imports it. */

@@ -12,6 +12,7 @@ import { huntAt, huntCount, huntsOf, MAX_REPEAT, MAX_SERIES } from '../kinds/hun
 import { sizeOf } from '../engine/shard.ts';
 import { amount, count, seed, shard } from './fields.ts';
 import type { PartKind } from './part-kind.ts';
+import { DEPRECATED_BUGS } from '../../deprecated/scenarios/bugs.ts';
 
 /** A hunt by its number in the request, from 0 on. */
 interface NumberedHunt extends HuntResult {
@@ -37,7 +38,7 @@ const caught = z.strictObject({
 export const huntsPart: PartKind<HuntRequest, HuntsState> = {
   name: 'bugs',
   request: z.strictObject({
-    bugs: z.array(oneOf(PLANTED_BUGS.map(({ name }) => name))).min(1),
+    bugs: z.array(oneOf([...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name))).min(1),
     strategies: names,
     oracles: z.array(oneOf(['all', 'end-to-end'])).min(1),
     repeat: int(1, MAX_REPEAT),

@@ -9,6 +9,7 @@ import { usage } from '../options/parse.ts';
 import type { RuleFlags } from '../options/rules.ts';
 import { choiceOf } from '../options/rules.ts';
 import type { ShardFlags } from '../options/shard.ts';
+import { DEPRECATED_BUGS } from '../../deprecated/scenarios/bugs.ts';
 
 export const DEFAULT_CAP = 300_000;
 /** A worker must come to the end of a hunt before it is taken for one in an endless loop. */
@@ -52,14 +53,15 @@ export function huntRequestOf(words: readonly string[], flags: BugsFlags): HuntR
 
 /** The planted bugs that are meant, each once and in the order of the catalogue. Throws RaftSimError E_USAGE. */
 function parseBugs(words: readonly string[]): readonly string[] {
-  const names = PLANTED_BUGS.map(({ name }) => name);
+  if (words.length === 0) return PLANTED_BUGS.map(({ name }) => name);
+  const names = [...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name);
   const wanted = words.map((word) => word.replace(/^bug-/, ''));
   words.forEach((word, i) => {
     if (names.includes(wanted[i]!)) return;
     const hint = didYouMean(wanted[i]!, names, `See ${invocation()} list.`);
     throw usage('bugs', word, 'the name of a planted bug', hint);
   });
-  return words.length === 0 ? names : names.filter((name) => wanted.includes(name));
+  return names.filter((name) => wanted.includes(name));
 }
 
 /** Names with commas between them, each taken once. Throws RaftSimError E_USAGE. */

@@ -24,6 +24,7 @@ import { LONGEST_US } from '../runtime/env.ts';
 import { Stream } from '../runtime/stream.ts';
 import { RpcMeter } from '../network/rpc-meter.ts';
 import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { upgradeObserver } from '../../deprecated/sim/observer.ts';
 
 /**
  * What fits the lab's rules: at most ten heartbeats a second, elections slower than in the paper, no entry of the
@@ -86,7 +87,11 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
       // The harness is the service.
       machine: null,
       service: this,
-      observer: observers([this.meter, insider, options.observer]),
+      observer: observers([
+        this.meter,
+        insider,
+        options.observer && upgradeObserver(options.observer),
+      ]),
       invariants: options.invariants,
       strict: options.strict,
       startDown: true,

@@ -1,5 +1,6 @@
 /** Checks what a peer is told at start. Nothing else in raft/ looks at the plausibility of a configuration. */
 import type { PeerConfig } from '../../contract/peer.ts';
+import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
 /** Votes are kept in a 32-bit mask, hence the bound. */
 export const MAX_PEER_ID = 31;
@@ -26,7 +27,7 @@ export class PeerConfigError extends RangeError {
  * @throws {PeerConfigError} naming the first field that is out of range.
  */
 export function checkConfig(config: PeerConfig): void {
-  const { peers, bootstrap, id, electionTimeoutMinUs, noopOnElection } = config;
+  const { peers, id, electionTimeoutMinUs, noopOnElection } = config;
   if (
     peers.length === 0 ||
     !peers.every((peer, i) => isPeerId(peer) && peer > (peers[i - 1] ?? 0))
@@ -39,6 +40,7 @@ export function checkConfig(config: PeerConfig): void {
   }
   if (!peers.includes(id))
     throw new PeerConfigError('id', id, `one of the peers ${peers.join(', ')}`);
+  const bootstrap = bootstrapIn(config);
   const { voters, outgoing } = bootstrap;
   if (
     outgoing.length > 0 ||

@@ -5,6 +5,7 @@ import { probing, replicating } from './progress.ts';
 import type { Progress } from './progress.ts';
 import { countVotes } from './rules.ts';
 import type { Turn } from './turn.ts';
+import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
 /** Whether the servers in `votes`, a set as the peer's `votes` is, are enough to elect a leader, or to know that it leads. */
 export function isQuorum(
@@ -27,7 +28,7 @@ function setOf(group: readonly number[]): number {
 export function mayStand({ state, rules, config }: Turn): boolean {
   const { configuration, configurationIndex, commitIndex, log, snapshot } = state;
   if (configurationIndex <= commitIndex) return rules.mayStand([configuration], config.id);
-  const committed = configurationAt(commitIndex, log, snapshot, config.bootstrap);
+  const committed = configurationAt(commitIndex, log, snapshot, bootstrapIn(config));
   return rules.mayStand([configuration, committed.configuration], config.id);
 }
 
@@ -51,7 +52,7 @@ export function followSnapshot(turn: Turn): void {
 
 function adoptAsOf(turn: Turn, at: number): void {
   const { log, snapshot } = turn.state;
-  const { configuration, index } = configurationAt(at, log, snapshot, turn.config.bootstrap);
+  const { configuration, index } = configurationAt(at, log, snapshot, bootstrapIn(turn.config));
   adopt(turn, configuration, index);
 }
 

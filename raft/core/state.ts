@@ -20,6 +20,7 @@ import type { PendingWrites } from '../log/pending-writes.ts';
 import type { Inheritance } from './lease-guard.ts';
 import type { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
+import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
 /** A read that a leader will allow when a majority has confirmed that it leads. */
 export interface PendingRead {
@@ -146,7 +147,7 @@ export function initialState(config: PeerConfig, rules: Rules, durable: Durable)
   const { term, votedFor, snapshot, entries } = durable;
   const base = RaftLog.startingAfter(snapshot?.index ?? 0, snapshot?.term ?? 0);
   const log = base.append(entries);
-  const { configuration, index } = rules.configurationOnDisk(log, snapshot, config.bootstrap);
+  const { configuration, index } = rules.configurationOnDisk(log, snapshot, bootstrapIn(config));
   return {
     term,
     votedFor,

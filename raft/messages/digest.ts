@@ -79,7 +79,7 @@ export function digest(message: RaftMessage): number {
 }
 
 /** Where nobody reads, there are no rounds: then it is as if messages did not know of them. */
-function withRound(hash: number, round: number): number {
+function withRound(hash: number, round = 0): number {
   return round === 0 ? hash : mix(hash, round);
 }
 

@@ -107,7 +107,7 @@ export function describe(message: RaftMessage): string {
   }
 }
 
-function roundOf({ round }: { readonly round: number }): string {
+function roundOf({ round = 0 }: { readonly round?: number }): string {
   return round === 0 ? '' : ` round ${round}`;
 }
 

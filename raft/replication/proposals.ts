@@ -6,16 +6,17 @@ import { dated } from '../core/lease-guard.ts';
 import { writeEntries } from '../core/persistence.ts';
 import { startFlushTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
+import { acceptanceOf, refusalOf } from '../../deprecated/contract/built-in.ts';
 
 /** Appends the command to a leader's log; followers get it when the instant is over. */
 export function onPropose(turn: Turn, id: RequestId, command: Command): void {
   const { state } = turn;
   if (state.role !== 'leader' || state.successor !== NONE) {
-    turn.effects.push({ type: 'requestDropped', id, leader: state.successor || state.leader });
+    turn.effects.push(refusalOf(id, state.successor || state.leader));
     return;
   }
   const index = appendOwn(turn, { term: state.term, command });
-  turn.effects.push({ type: 'proposalAccepted', id, index, term: state.term });
+  turn.effects.push(acceptanceOf(id, index, state.term));
   startFlushTimer(turn);
 }
 

@@ -14,6 +14,7 @@ import { configurationAt } from '../log/configuration.ts';
 import { RaftLog } from '../log/log.ts';
 import { installSnapshotReply } from '../messages/messages.ts';
 import type { InstallSnapshot } from '../messages/messages.ts';
+import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
 /** The service has captured its state as of `index`. Ignored if the log was compacted further, or not applied that far. */
 export function onSnapshotTaken(turn: Turn, index: number, data: unknown): void {
@@ -23,8 +24,8 @@ export function onSnapshotTaken(turn: Turn, index: number, data: unknown): void 
   const asOf =
     state.configurationIndex <= index
       ? state.configuration
-      : configurationAt(index, log, snapshot, config.bootstrap).configuration;
-  const isFirst = asOf === config.bootstrap;
+      : configurationAt(index, log, snapshot, bootstrapIn(config)).configuration;
+  const isFirst = asOf === bootstrapIn(config);
   const configuration = isFirst ? undefined : rules.configurationInSnapshot(asOf, snapshot);
   writeCompaction(turn, datedAsLog(turn, { index, term: log.termAt(index), configuration, data }));
 }

@@ -20,6 +20,7 @@ import type { Survival } from '../../sim/schedule/survival.ts';
 import type { Discarded, Note } from '../../sim/world/note.ts';
 import { hex } from '../../sim/engine/trace-hash.ts';
 import type { RunMessage } from './run-message.ts';
+import { describeDiscarded } from './discarded.ts';
 
 /** What kind of event it was, as people call it. */
 export type EventName =
@@ -185,6 +186,27 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
   /** The rolling hash after the event, as in `RunResult.hash`. */
   get hash(): string {
     return hex(this.first) + hex(this.second);
+  }
+
+  /** @deprecated Use `discarded`. */
+  get note(): string | null {
+    const { discarded } = this;
+    return discarded === null ? null : describeDiscarded(discarded);
+  }
+
+  /** @deprecated Use `sent`. 0 if the event sent nothing. */
+  get firstSent(): number {
+    return this.sent[0]?.number ?? 0;
+  }
+
+  /** @deprecated Use `sent`. 0 if the event sent nothing. */
+  get endSent(): number {
+    return this.firstSent + this.sent.length;
+  }
+
+  /** @deprecated Use `hash`. */
+  get rolling(): { readonly first: number; readonly second: number; digest(): string } {
+    return { first: this.first, second: this.second, digest: () => this.hash };
   }
 
   private pick<T>(part: (aside: Aside) => T | null): readonly T[] {

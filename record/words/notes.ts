@@ -3,7 +3,7 @@ import { describeCommand, describeConfiguration, describeRequest } from '../../s
 import type { DiskError } from '../../contract/peer.ts';
 import type { Fault, Link } from '../../sim/schedule/fault.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
-import type { Discarded, Note } from '../../sim/world/note.ts';
+import type { Note } from '../../sim/world/note.ts';
 import type { Stretch } from '../faults-in-time.ts';
 
 /** `fault: crash n3 for 120 ms`, `n2 is lost for good`. */
@@ -39,15 +39,7 @@ export const DISK_ERROR_WORDS: Readonly<Record<DiskError, string>> = {
   'io-error': 'I/O error',
 };
 
-const DISCARDED: Readonly<Record<Discarded, string>> = {
-  'node-is-down': 'discarded: the node is down',
-  'answers-earlier-incarnation': 'discarded: it answers an earlier incarnation',
-};
-
-/** `discarded: the node is down`. */
-export function describeDiscarded(why: Discarded): string {
-  return DISCARDED[why];
-}
+export { describeDiscarded } from '../recorder/discarded.ts';
 
 /** `crash n3 for 120 ms`, `n3 is down`. */
 export function describeStretch({ node, fault }: Pick<Stretch, 'node' | 'fault'>): string {

@@ -19,6 +19,7 @@ import type { Outbox } from './outbox.ts';
 import type { Answer, Requests } from './requests.ts';
 import type { Timekeeper } from './timekeeper.ts';
 import type { WholeWorld } from './whole-world.ts';
+import { upgradeAnswer } from '../../deprecated/contract/peer.ts';
 
 const SNAPSHOT_INSTALLED = situation('snapshot-installed');
 
@@ -102,10 +103,14 @@ export class Effects<S, M extends PeerMessage> {
         case 'proposalAccepted':
         case 'readReady':
         case 'requestDropped':
-          if (!isSound(effect)) checkEffect(effect, i);
+          if (!isSound(effect)) {
+            if (this.answerWithoutId(step, i)) break;
+            checkEffect(effect, i);
+          }
           requests.answered(step, effect);
           break;
         default:
+          if (this.answerWithoutId(step, i)) break;
           checkEffect(effect, i);
           this.blame(node.id, {
             code: 'returned-unknown-effect',
@@ -114,6 +119,17 @@ export class Effects<S, M extends PeerMessage> {
       }
     }
     if (lastToken > 0) this.write(node, effects, lastToken);
+  }
+
+  /** Performs effect `i` and returns true if it is an answer of the first contract. */
+  private answerWithoutId(step: StepOf<S, M>, i: number): boolean {
+    const answer = upgradeAnswer(step.effects[i], step.input);
+    if (answer === null) return false;
+    checkEffect(answer, i);
+    // Traces and exports read the step's effects, and know only the current ones.
+    Object.assign(step, { effects: step.effects.with(i, answer) });
+    this.hands.requests.answered(step, answer);
+    return true;
   }
 
   /** Checks and records a write's token. */

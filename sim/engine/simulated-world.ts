@@ -49,6 +49,7 @@ import { RunLimits } from './run-limits.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 import { Supplies } from './supplies.ts';
 import { TraceHash } from './trace-hash.ts';
+import { upgradeInvariants } from '../../deprecated/invariants/invariants.ts';
 
 export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
   readonly config: SimulationConfig;
@@ -122,9 +123,8 @@ export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
     const { invariants, unwatched } = rulesFor(config, complete);
-    this.checker = new Checker(this, options.invariants ?? invariants, unwatched, () =>
-      this.clocksBetray(),
-    );
+    const chosen = options.invariants && upgradeInvariants(options.invariants);
+    this.checker = new Checker(this, chosen ?? invariants, unwatched, () => this.clocksBetray());
     this.host = new Host(this, code, supplies);
     this.workload = new Workload(this);
     this.injector = new FaultInjector(this, options.faults);

@@ -41,10 +41,9 @@ describe('a peer', () => {
     [{ ...raft, kinds: {} }, 'at kinds: found an object, expected what each kind'],
     [{ ...raft, kinds: ['Vote'] }, 'at kinds: found a list of 1, expected what each kind'],
     [{ ...raft, kinds: { Vote: 'vote' } }, 'at kinds.Vote: found "vote", expected null or one of'],
-    [
-      { ...raft, messageKinds: ['Vote'], messageKind: () => 0, claimedVote: () => 0 },
-      'found a peer of the first version of the contract, with messageKinds, messageKind, claimedVote, expected a peer of the second version, with kinds, kind, claims in their place',
-    ],
+    [{ ...raft, messageKinds: [] }, 'expected a list of at least one name'],
+    [{ ...raft, claimedVote: 1 }, 'at claimedVote: found 1, expected a function'],
+    [{ ...raft, claims: undefined, claimedVote: () => 0 }, 'at claimedMatch: found nothing'],
   ])('that is none is refused wherever it is brought in: %#', (value, message) => {
     expect(() => checkPeer(value, 'mine')).toThrow(message);
     if (value !== null) expect(() => completePeer(value as typeof raft)).toThrow(message);

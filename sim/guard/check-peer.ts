@@ -24,12 +24,12 @@ const OPTIONAL = [
 const A_PEER = 'a peer, as contract/peer.ts describes it';
 
 /** Members of the first version of the contract, and their replacements. */
-const FORMER: Readonly<Record<string, string>> = {
+const FORMER = {
   messageKinds: 'kinds',
-  messageKind: 'kind',
+  messageKind: 'kinds',
   claimedVote: 'claims',
   claimedMatch: 'claims',
-};
+} as const;
 
 /**
  * Returns `value` if it is a peer. Throws RaftSimError E_SCHEMA at the first member that is missing or has the wrong type;
@@ -64,16 +64,7 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   }
   const { name, inputs, kinds, needs, options, rules, storage } = members;
   if (typeof name !== 'string' || name === '') fail('name', describeValue(name), 'a short name');
-  const former = Object.keys(FORMER).filter((member) => member in members);
-  if (former.length > 0) {
-    const present = [...new Set(former.map((member) => FORMER[member]!))].join(', ');
-    fail(
-      '',
-      `a peer of the first version of the contract, with ${former.join(', ')}`,
-      `a peer of the second version, with ${present} in their place`,
-      'docs/migrating-peers.md says how to change it.',
-    );
-  }
+  checkFormer(members, fail);
   for (const member of OPTIONAL) {
     const found = members[member];
     if (found !== undefined && typeof found !== 'function') {
@@ -93,6 +84,21 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   if (members['service'] !== undefined) checkService(members['service'], fail);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- this is as much as can be known of it
   return value as Peer;
+}
+
+/** A peer of the first contract needs all its members, or invariants would be disabled silently. */
+function checkFormer(members: Readonly<Record<string, unknown>>, fail: Fail): void {
+  if (Object.keys(FORMER).every((member) => members[member] === undefined)) return;
+  const hint = 'This peer uses the first version of the contract: see docs/migrating-peers.md.';
+  for (const [member, replacement] of Object.entries(FORMER)) {
+    const found = members[member];
+    if (found === undefined && members[replacement] !== undefined) continue;
+    if (member === 'messageKinds') {
+      const areNames =
+        Array.isArray(found) && found.length > 0 && found.every((kind) => typeof kind === 'string');
+      if (!areNames) fail(member, describeValue(found), 'a list of at least one name', hint);
+    } else if (typeof found !== 'function') fail(member, describeValue(found), 'a function', hint);
+  }
 }
 
 function checkService(service: unknown, fail: Fail): void {

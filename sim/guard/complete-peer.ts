@@ -25,6 +25,7 @@ import { describeFields } from './describe-fields.ts';
 import { checkResult, checkView, ShapeError } from './shapes.ts';
 import { describeThrown } from './thrown.ts';
 import { Traits, traitsOf } from './traits.ts';
+import { upgradePeer } from '../../deprecated/contract/peer.ts';
 
 /** In all runs of a process together. A single run may have far fewer: see `Streams`. */
 const MOST_KINDS = 1024;
@@ -128,7 +129,7 @@ export function completePeer<S, M extends PeerMessage>(
   if (complete === undefined) {
     if (isComplete<S, M>(peer)) return peer;
     checkPeer(peer, 'the peer');
-    complete = new Completed(peer);
+    complete = new Completed(upgradePeer(peer));
     known.set(peer, complete);
   }
   return complete;

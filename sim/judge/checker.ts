@@ -69,7 +69,7 @@ export class Checker extends Findings {
     }
     if (vote !== NONE) {
       for (const hook of this.hooks.onVote) {
-        this.note(hook.at, node.id, hook.run(world, node, term, vote));
+        this.note(hook.at, node.id, hook.run(world, node, term, vote, envelope));
       }
       revealed.recordVote(term, vote);
     }

@@ -83,6 +83,7 @@ export interface Hooks<F extends Finding> {
     node: NodeFacts,
     term: number,
     vote: PeerId,
+    envelope?: Envelope,
   ) => F | null;
   /**
    * A message leaves, during a step or on its own, with a new claim about its sender: a vote, another term, a higher match.

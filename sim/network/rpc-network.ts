@@ -38,7 +38,8 @@ const NOBODY = 0;
 
 export interface RpcNetworkOptions<M extends PeerMessage> {
   readonly servers: number;
-  readonly kinds: Kinds;
+  /** The kinds of message, or (deprecated) their number. */
+  readonly kinds: Kinds | number;
   readonly seed: Seed;
   /** Whether a message answers a request of its receiver. */
   readonly isReply: (message: M) => boolean;
@@ -54,7 +55,7 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
   private registered: Int32Array;
 
   constructor(options: RpcNetworkOptions<M>) {
-    super(CALM_CONFIG.network, options.servers, options.kinds, options.seed);
+    super(CALM_CONFIG.network, options.servers, kindsOf(options.kinds), options.seed);
     this.options = options;
     this.registered = new Int32Array(options.servers + 1);
   }
@@ -110,4 +111,9 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
     copy.registered = this.registered.slice();
     return copy;
   }
+}
+
+function kindsOf(kinds: Kinds | number): Kinds {
+  if (typeof kinds !== 'number') return kinds;
+  return { messageKinds: Array.from({ length: kinds }, (_, i) => String(i)), declaresKinds: true };
 }

@@ -7,7 +7,7 @@ import { NONE } from '../../contract/peer.ts';
 import type { Envelope } from './envelope.ts';
 
 export const EventKind = {
-  /** A message reaches `node`: `envelope`, whose number is `ordinal`. */
+  /** A message reaches `node`: `envelope`, whose number is `ordinal` and message `payload`. */
   Deliver: 0,
   /** A timer of `node` may have run out; `ordinal` is the timer's slot. */
   Timer: 1,
@@ -87,12 +87,22 @@ export class SimEvent<M extends PeerMessage = PeerMessage> {
     this.envelope = envelope;
     this.payload = payload;
   }
+
+  /** @deprecated Use `envelope.from`. */
+  get from(): PeerId {
+    return this.envelope?.from ?? NONE;
+  }
+
+  /** @deprecated Use `envelope.fromIncarnation`. */
+  get fromIncarnation(): number {
+    return this.envelope?.fromIncarnation ?? 0;
+  }
 }
 
 /** A message arrives. */
 export function arrivalOf<M extends PeerMessage>(envelope: Envelope<M>, timeUs: Us): SimEvent<M> {
-  const { to, incarnation, number } = envelope;
-  return new SimEvent<M>(EventKind.Deliver, timeUs, to, incarnation, number, envelope, null);
+  const { to, incarnation, number, message } = envelope;
+  return new SimEvent<M>(EventKind.Deliver, timeUs, to, incarnation, number, envelope, message);
 }
 
 /** An event of the world itself. */

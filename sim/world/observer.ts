@@ -1,5 +1,12 @@
 /** Those who watch a run from outside: recorders, traces, debuggers. A run without one keeps nothing but its hash. */
-import type { Command, PeerId, PeerMessage, PeerRequest, RequestId } from '../../contract/peer.ts';
+import type {
+  Command,
+  Effect,
+  PeerId,
+  PeerMessage,
+  PeerRequest,
+  RequestId,
+} from '../../contract/peer.ts';
 import type { Survival } from '../schedule/survival.ts';
 import type { Step } from '../node/step.ts';
 import type { SimEvent } from '../node/events.ts';
@@ -14,6 +21,10 @@ export interface Happening<M extends PeerMessage = PeerMessage> {
   readonly event: SimEvent<M>;
   /** What kept a message from its node; null: nothing did, or it was no message. */
   readonly discarded: Discarded | null;
+  /** @deprecated Use `discarded`. */
+  readonly note?: string | null;
+  /** @deprecated Use `Observer.onStep`. */
+  readonly effects?: readonly Effect<M>[];
 }
 
 export interface Observer<M extends PeerMessage = PeerMessage> {
@@ -36,6 +47,8 @@ export interface Observer<M extends PeerMessage = PeerMessage> {
   onAnswer?(node: PeerId, command: Command, reply: unknown): void;
   /** Anything else worth telling, such as a fault that struck. Before the `onEvent` of its event. */
   onNote?(note: Note): void;
+  /** @deprecated Use `onNote`. Selects the old arguments of all hooks: see docs/library.md. */
+  onThrown?(event: SimEvent<M>): void;
 }
 
 /** Several observers as one, told in this order. */

@@ -12,6 +12,7 @@ import type { Kind } from '../../engine/kind.ts';
 import { peersOf } from '../../engine/seeds.ts';
 import type { HuntId, HuntRequest } from './request.ts';
 import { huntSeed } from './request.ts';
+import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
 
 /** How a bug came to light. */
 export interface Catch {
@@ -94,7 +95,7 @@ export const hunts: Kind<HuntConditions, HuntId, Hunt> = {
 
 /** The planted bug of this name. Throws Error if there is none, which the command line has checked. */
 export function registeredBug(name: string): PlantedBug {
-  const bug = PLANTED_BUGS.find((each) => each.name === name);
+  const bug = [...PLANTED_BUGS, ...DEPRECATED_BUGS].find((each) => each.name === name);
   if (bug === undefined) throw new Error(`no planted bug '${name}'`);
   return bug;
 }

@@ -1,0 +1,42 @@
+/** Planted bugs that left the catalogue, but that commands and stored files may still name. */
+import { ELECTION_TIMER, raft, type RaftPeer } from '../../raft/index.ts';
+import type { PlantedBug } from '../../scenarios/bugs/index.ts';
+import { DEPARTED } from '../../scenarios/recipes/recipes.ts';
+import { Sequence } from '../../sim/chance/choose.ts';
+
+const timerResetByAnyRequest: RaftPeer = {
+  ...raft,
+  step: (config, before, input) => {
+    const { state, effects } = raft.step(config, before, input);
+    const isAsked = input.type === 'message' && input.message.type === 'RequestVote';
+    if (!isAsked || state.role === 'leader') return { state, effects };
+    const { electionTimeoutMinUs: minUs, electionTimeoutMaxUs: maxUs } = config;
+    return {
+      state,
+      effects: [...effects, { type: 'setTimer', timer: ELECTION_TIMER, minUs, maxUs }],
+    };
+  },
+};
+
+/** The timer bug blocks elections only while a clock is slow, and the heal phase resets clocks. */
+export const DEPRECATED_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'timer-reset-by-any-request',
+    description: 'a refused vote resets the election timer (deprecated: runs recover from it)',
+    source: "lni/dragonboat commit 0045aa2, Students' Guide to Raft",
+    rule: 'A follower resets its election timer only when it hears from the leader or grants a vote (Raft figure 2).',
+    peer: timerResetByAnyRequest,
+    breaks: 'Liveness After Heal',
+    seeds: 30,
+    recipe: {
+      where: 'in figure-8 with slow clocks and servers lost for good',
+      faults: DEPARTED.faults,
+      draw: (seed, peers) => {
+        const { config, faults } = DEPARTED.draw(seed, peers);
+        const draw = new Sequence(seed, 'slow-clocks');
+        const ratePpm = Array.from({ length: peers }, () => draw.pick([0, 0, -500_000]));
+        return { config: { ...config, clocks: { ratePpm } }, faults };
+      },
+    },
+  },
+];

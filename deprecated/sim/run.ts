@@ -1,0 +1,76 @@
+/**
+ * The exported `Simulation` and `runSchedule`, which also accept deprecated options. Campaigns use
+ * the engine directly and do not pay for the adapters.
+ */
+import { NONE, type Peer, type PeerMessage } from '../../contract/index.ts';
+import type { SimulationOptions as EngineOptions } from '../../sim/engine/simulation-options.ts';
+import { Simulation as Engine } from '../../sim/engine/simulation.ts';
+import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
+import type { RunOptions as CurrentOptions, RunResult } from '../../sim/run.ts';
+import { runSchedule as runCurrent, summarise } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { orderOf, type SimulateOptions } from '../../sim/simulate.ts';
+import { type Observer, observers } from '../../sim/world/observer.ts';
+import { upgradeObserver } from './observer.ts';
+import type { Recorder } from './recorder.ts';
+
+export interface RunOptions<M extends PeerMessage> extends CurrentOptions<M> {
+  /** @deprecated Use `observer`, or a `Recording`. */
+  readonly recorder?: Recorder | undefined;
+}
+
+export interface SimulationOptions<S, M extends PeerMessage>
+  extends SimulateOptions<S, M>, Pick<EngineOptions<S, M>, 'order'> {
+  /** @deprecated Use `observer`, or a `Recording`. */
+  readonly recorder?: Recorder | undefined;
+}
+
+/** One deterministic run, which can be advanced event by event, saved and restored. */
+export class Simulation<S, M extends PeerMessage> extends Engine<S, M> {
+  /** @deprecated Use `decisionsOf(simulation)`. */
+  declare readonly decisions?: ReturnType<typeof decisionsOf<S, M>>;
+
+  /** Builds the run at position 0. Throws RaftSimError E_SCHEMA for an invalid peer or walker. */
+  constructor(options: SimulationOptions<S, M>) {
+    const { recorder } = options;
+    const observer = options.observer && upgradeObserver(options.observer);
+    const recording: Observer<M> | undefined = recorder && {
+      onEvent: ({ event }) =>
+        recorder.record(
+          event,
+          event.node === NONE ? null : this.nodes[event.node]!.view,
+          this.hash,
+        ),
+    };
+    super({
+      ...options,
+      decisions: undefined,
+      walk: undefined,
+      order: options.order ?? orderOf(options),
+      observer: recording === undefined ? observer : observers([recording, observer]),
+    });
+    Object.defineProperty(this, 'decisions', { get: () => decisionsOf(this) });
+  }
+
+  /** The simulations that `simulate` and recordings return are instances too. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return Function.prototype[Symbol.hasInstance].call(this === Simulation ? Engine : this, value);
+  }
+}
+
+/**
+ * Runs `schedule` with `peer` to its end, deterministically. A violation is returned, not thrown.
+ * Throws RaftSimError E_SCHEMA for an invalid peer.
+ */
+export function runSchedule<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+  options: RunOptions<M> = {},
+): RunResult {
+  if (options.observer === undefined && options.recorder === undefined) {
+    return runCurrent(peer, schedule, options);
+  }
+  const simulation = new Simulation<S, M>({ peer, ...schedule, ...options });
+  simulation.run();
+  return summarise(simulation);
+}
