@@ -1,16 +1,33 @@
 import { expect, test } from '@jest/globals';
 import { readGolden } from './golden.ts';
 import { GUEST_RUNS } from './guests.ts';
-import { GOLDEN_RUNS, goldenHash } from './runs.ts';
+import { GOLDEN_GROUPS, GOLDEN_RUNS, goldenHash } from './runs.ts';
 import { sized } from '../tier.ts';
 
-/** Checks one run in this many. */
-const SHARE = sized({ check: 3, ci: 1, nightly: 1 });
+/** The events to spend on each group. */
+const BUDGET = sized({ check: 2_500, ci: Infinity, nightly: Infinity });
 
-test('the golden hashes are reproduced in this process, in any order', async () => {
-  const golden = readGolden();
-  expect(Object.keys(golden)).toHaveLength(GOLDEN_RUNS.length + GUEST_RUNS.length);
-  const runs = GOLDEN_RUNS.filter((_, i) => i % SHARE === 0);
-  for (const run of runs.toReversed())
+const golden = readGolden();
+const eventsOf = (run: string) => Number(golden[run]?.split(' ')[1]);
+
+/** The runs that fit into the budget, or else the shortest. */
+function sample(runs: readonly string[]) {
+  let left = BUDGET;
+  const fitting = runs.filter((run) => {
+    if (eventsOf(run) > left) return false;
+    left -= eventsOf(run);
+    return true;
+  });
+  if (fitting.length > 0) return fitting;
+  return runs.toSorted((a, b) => eventsOf(a) - eventsOf(b)).slice(0, 1);
+}
+
+test('every run has a hash, and no run or scenario was removed', () => {
+  expect(Object.keys(golden).toSorted()).toEqual([...GOLDEN_RUNS, ...GUEST_RUNS].toSorted());
+});
+
+test.each(Object.entries(GOLDEN_GROUPS))('%s keeps its hashes, in any order', async (_, runs) => {
+  for (const run of sample(runs).toReversed()) {
     expect([run, await goldenHash(run)]).toEqual([run, golden[run]]);
+  }
 });

@@ -1,7 +1,7 @@
 /**
  * The golden hashes: what a sample of seeds and the tests of the lab hash to, committed to the repository. Any change of
- * one means that recorded runs no longer replay to the same bytes: bump ENGINE_SEMANTICS and write them anew. (Not if only
- * what seeds *draw* has changed: schedule files hold what was drawn.)
+ * one means that recorded runs no longer replay to the same bytes: bump ENGINE_SEMANTICS and write them anew. A seed of a
+ * named scenario must keep its run, so a change to what seeds draw needs a new scenario name.
  *
  *     npm run golden                       compares with hashes.json what the engine of this process gives: Node's, or Bun's
  *     npm run golden -- --engine quickjs   the same for QuickJS
