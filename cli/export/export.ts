@@ -13,6 +13,7 @@ import { compareTrace, scheduleOfTrace } from '../../record/exports/trace/verify
 import { Recording } from '../../record/recording.ts';
 import { describeUnwatched } from '../../record/words/rules.ts';
 import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
+import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { describeValue, didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
 import { grouped, label, plural } from '../terminal/format.ts';
@@ -24,17 +25,14 @@ import type { TargetFlags, TargetRun } from '../options/target.ts';
 import { runOf, withTarget } from '../options/target.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { exportText, parseFormat } from './format.ts';
+import type { Exported } from './stored.ts';
+import { exportStored } from './stored.ts';
 
 interface ExportFlags extends TargetFlags {
   readonly output?: string;
   readonly from?: number;
   readonly to?: number;
   readonly time?: ExportTime;
-}
-
-/** A run, and the trace that it was read from, if it was. */
-interface Source extends Omit<TargetRun, 'expect'> {
-  readonly trace: Trace | null;
 }
 
 /** Adds the command to `program`. */
@@ -87,10 +85,7 @@ async function exportRun(
   if (output !== undefined) {
     requireOther('--output', output, [target], 'another file than the one that is read');
   }
-  const labRun = await labRunOf('export', target, flags);
-  const recording = labRun === null ? recordTarget(target, flags) : labRun.recording;
-  const text = exportText(recording, format, { from, to, time });
-  const window = windowOf(recording, { from, to }, format.mostEvents);
+  const { recording, text, window } = await exportTarget(terminal, format, target, flags);
   if (window.end - window.from < recording.length && from === undefined && to === undefined) {
     terminal.err(
       `Only events ${grouped(window.from)} to ${grouped(window.end - 1)} of ${grouped(recording.length)}; --from and --to tell others.`,
@@ -116,24 +111,42 @@ async function exportRun(
   return ExitCode.Pass;
 }
 
+/** Exports a seed, a schedule file, a lab run or a trace. */
+async function exportTarget(
+  terminal: Terminal,
+  format: ExportFormat,
+  target: string,
+  flags: ExportFlags,
+): Promise<Exported> {
+  const options = { from: flags.from, to: flags.to, time: flags.time };
+  const labRun = await labRunOf('export', target, flags);
+  const trace = labRun === null ? traceIn(target, flags) : null;
+  if (trace !== null && trace.header.engine.semantics !== ENGINE_SEMANTICS) {
+    return exportStored(terminal, trace, target, format, options);
+  }
+  const recording = labRun?.recording ?? recordTarget(target, flags, trace);
+  const text = exportText(recording, format, options);
+  return { recording, text, window: windowOf(recording, options, format.mostEvents) };
+}
+
 /** Throws RaftSimError if a trace tells of another run. */
-function recordTarget(target: string, flags: ExportFlags): Recording {
-  const run = sourceOf(target, flags);
+function recordTarget(target: string, flags: ExportFlags, trace: Trace | null): Recording {
+  const run = trace === null ? runOf('export', target, flags) : runOfTrace(trace, target);
   const recording = new Recording(run.scenario.peer, run.schedule);
-  if (run.trace !== null) requireSame(run.trace, recording, run.source);
+  if (trace !== null) requireSame(trace, recording, run.source);
   return recording;
 }
 
-/** The run of a seed, a schedule file or a trace. */
-function sourceOf(target: string, flags: TargetFlags): Source {
+/** The trace that `target` names; null if it is a seed or another kind of file. */
+function traceIn(target: string, flags: TargetFlags): Trace | null {
   const isSeed = /^[0-9]+$/.test(target);
   const hasFlags = flags.scenario ?? flags.strategy ?? flags.peers;
-  if (isSeed || hasFlags !== undefined) return { ...runOf('export', target, flags), trace: null };
+  if (isSeed || hasFlags !== undefined) return null;
   const text = readTextFile(target, 'a schedule file or a trace');
-  if (!text.startsWith(`{"format":"${TRACE_FORMAT}"`)) {
-    return { ...runOf('export', target, flags), trace: null };
-  }
-  const trace = parseTrace(text, target);
+  return text.startsWith(`{"format":"${TRACE_FORMAT}"`) ? parseTrace(text, target) : null;
+}
+
+function runOfTrace(trace: Trace, target: string): Omit<TargetRun, 'expect'> {
   const { schedule, peer } = trace.header;
   const scenario = scenarioNamed(schedule.scenario);
   if (scenario === undefined || scenario.peer.name !== peer.name) {
@@ -150,7 +163,6 @@ function sourceOf(target: string, flags: TargetFlags): Source {
     scenario,
     schedule: scheduleOfTrace(trace.header, (seed, peers) => scenario.draw(seed, peers)),
     source: target,
-    trace,
   };
 }
 

@@ -114,6 +114,8 @@ export function subjectOf({ name, what, notes, touches, happened }: RunEvent): s
         : `${name} of ${touches.map(({ node }) => `n${node}`).join(', ')}`;
     }
     case 'refused':
+      // An event rebuilt from a trace does not have the reason.
+      if (happened.payload === null) return what;
       return `${what} (${DISK_ERROR_WORDS[happened.payload as DiskError]})`;
     default:
       return what;

@@ -8,6 +8,7 @@ import {
   SCHEDULE_FORMAT,
 } from '../../../sim/schedule/file/schedule-file.ts';
 import { LineDigest } from './line-digest.ts';
+import { migrateEvent } from './migrate.ts';
 import { TraceChecks } from './checking.ts';
 import { checked, inLine, linesOf, requireTrace } from './text.ts';
 import { endSchema, eventSchema, headerSchema, keyframeSchema, violationSchema } from './schema.ts';
@@ -24,7 +25,9 @@ export function parseTrace(text: string, source: string): Trace {
   const lines = linesOf(text, source);
   const [first, ...rest] = lines;
   const digest = new LineDigest();
-  const header = headerOf(checked(first!, digest, source), source);
+  const head = checked(first!, digest, source);
+  const header = headerOf(head, source);
+  const version = fieldOf(head, 'formatVersion');
   const checks = new TraceChecks(header);
   const trace = { keyframes: [] as Trace['keyframes'][number][], events: [] as TraceEvent[] };
   let violation: Trace['violation'] = null;
@@ -41,7 +44,7 @@ export function parseTrace(text: string, source: string): Trace {
       });
     if (end !== null) throw fail('', value, 'nothing behind the end of the run');
     if (fieldOf(value, 'event') !== undefined) {
-      const event = eventOf(shaped(eventSchema, value, place, source), fail);
+      const event = eventOf(shaped(eventSchema, migrateEvent(value, version), place, source), fail);
       checks.event(event, fail);
       trace.events.push(event);
     } else if (fieldOf(value, 'key') !== undefined) {

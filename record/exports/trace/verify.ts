@@ -2,9 +2,10 @@
 import type { Peer, PeerMessage } from '../../../contract/peer.ts';
 import type { Drawn, Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Seed } from '../../../sim/chance/choose.ts';
+import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { Recording } from '../../recording.ts';
 import { plainOf } from '../format/plain.ts';
-import type { Trace, TraceHeader } from './trace.ts';
+import type { Trace, TraceEvent, TraceHeader } from './trace.ts';
 import { traceOf } from './of.ts';
 
 /** Where a run parts from its trace. */
@@ -53,18 +54,27 @@ export function compareTrace<S, M extends PeerMessage>(
   // What is not in the trace need not be made again.
   const to = end === null ? Math.max(from, from + recorded.length - 1) : undefined;
   const again = isInside ? traceOf(recording, { from, to }) : null;
+  const isOlder = trace.header.engine.semantics < ENGINE_SEMANTICS;
   for (const [i, event] of recorded.entries()) {
     const found = again?.events[i];
     if (found !== undefined && same(event, found)) continue;
+    if (found !== undefined && isOlder && same(stepOf(event), stepOf(found))) continue;
     return { event: event.number, recorded: event.hash, found: found?.hash ?? null };
   }
   if (end === null) return null;
   const { result, length } = recording;
   const isSame =
-    same(violation, again?.violation ?? null) &&
+    (isOlder
+      ? violation?.property === again?.violation?.property
+      : same(violation, again?.violation ?? null)) &&
     same(end, again?.end ?? null) &&
     end.events === length;
   return isSame ? null : { event: end.events, recorded: end.hash, found: result.hash };
+}
+
+/** What is compared of an older trace, in which wording and the layout of messages may differ. */
+function stepOf({ timeUs, name, node, message, changes, hash }: TraceEvent): object {
+  return { timeUs, name, node, message, changes, hash };
 }
 
 /** Whatever the order of their fields. */
