@@ -5,6 +5,7 @@ import { MAX_SEED } from '../engine/seeds.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { thisEngine } from '../files/version.ts';
 import { checkFuzz } from '../journal/checks.ts';
+import { isCompatibleVersion } from '../journal/compatible.ts';
 import { parseJournal } from '../journal/file.ts';
 import { fuzzPart } from '../journal/fuzz-part.ts';
 import { testedPeer } from '../journal/result.ts';
@@ -46,9 +47,9 @@ export function continuationOf(
 
 function isAlike({ engine, peer, runs }: PastResult, scenario: Scenario, spec: FuzzSpec): boolean {
   const tested = testedPeer(scenario.peer);
-  const { version, semantics } = thisEngine();
+  const { semantics } = thisEngine();
   return (
-    engine.version === version &&
+    isCompatibleVersion(engine.version) &&
     engine.semantics === semantics &&
     peer.name === tested.name &&
     peer.code === tested.code &&

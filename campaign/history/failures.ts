@@ -1,5 +1,6 @@
 /** The failures of a history, each kind once: since when there has been one, and whether it has gone. */
 import { dirname, join } from 'node:path';
+import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { failureFileName } from '../failures/failure.ts';
 import { ERROR } from './bound.ts';
 import { groupedBy, sum } from './groups.ts';
@@ -47,9 +48,28 @@ interface Met extends Sighting {
 /** `versions`: the newest last. Failures that it has come first, then those that may have gone. */
 export function failuresOf(versions: readonly Campaigns[]): readonly FailureTrend[] {
   const met = versions.flatMap((campaigns) => metIn(campaigns));
-  return groupedBy(met, ({ signature }) => signature)
+  return groupedBy(withCurrentSignatures(met), ({ signature }) => signature)
     .map((sightings) => failureOf(sightings, versions))
     .toSorted((a, b) => rank(a) - rank(b) || b.last.atMs - a.last.atMs);
+}
+
+/**
+ * Older engines computed other signatures, so a failure that persists would be reported as fixed.
+ * An old signature that never recurs is matched to the latest failure of the same invariant.
+ */
+function withCurrentSignatures(met: readonly Met[]): readonly Met[] {
+  return met.map((old) => {
+    if (semanticsOf(old) >= ENGINE_SEMANTICS) return old;
+    const newer = met.filter(
+      (each) => each.property === old.property && semanticsOf(each) > semanticsOf(old),
+    );
+    const match = newer.find(({ signature }) => signature === old.signature) ?? newer.at(-1) ?? old;
+    return { ...old, signature: match.signature };
+  });
+}
+
+function semanticsOf({ campaigns }: Met): number {
+  return campaigns.results[0]!.engine.semantics;
 }
 
 function metIn(campaigns: Campaigns): readonly Met[] {

@@ -2,6 +2,7 @@
  * What the results that are kept say of past campaigns. A history outlives versions of raft-sim: only what all of them write is
  * read, and what cannot be read is told, not thrown, as one bad file must not end what runs each night.
  */
+import { statSync } from 'node:fs';
 import { z } from 'zod';
 import { jsonText, RaftSimError } from '../../lib/errors.ts';
 import { parseSeed } from '../../sim/chance/choose.ts';
@@ -12,6 +13,7 @@ import { isCommit } from '../files/commit.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { JOURNAL_FORMAT } from '../journal/file.ts';
 import { findResults } from '../journal/merge.ts';
+import { isOldJournal, migrateJournal } from '../journal/migrate.ts';
 
 const count = int(0, Number.MAX_SAFE_INTEGER);
 const seed = z
@@ -30,7 +32,7 @@ const schema = z.object({
   engine: z.object({ name: text(100), version: text(100), semantics: count }),
   peer: z.object({ name: text(100), code: text(100).optional() }),
   owner: z.object({ pid: count, started: text(100) }),
-  written: date,
+  written: date.optional(),
   commit: z.custom<string>((value) => isCommit(value), { error: 'a commit' }).optional(),
   request: z.object({
     scenario: text(100),
@@ -99,7 +101,7 @@ export interface History {
 
 /** All results below `directory`; none if it is not there. */
 export function readHistory(directory: string): History {
-  const results: PastResult[] = [];
+  const results: ReadResult[] = [];
   const unread: RaftSimError[] = [];
   for (const path of pathsIn(directory)) {
     try {
@@ -110,7 +112,21 @@ export function readHistory(directory: string): History {
       unread.push(error);
     }
   }
-  return { results: results.toSorted((a, b) => a.writtenMs - b.writtenMs), unread };
+  return { results: dated(results).toSorted((a, b) => a.writtenMs - b.writtenMs), unread };
+}
+
+type ReadResult = Omit<PastResult, 'writtenMs'> & { readonly writtenMs: number | undefined };
+
+/**
+ * Journals before version 3 have no date, so they get their modification time. Copying resets that,
+ * so it is capped at the first dated result: old code must not pass for the newest version.
+ */
+function dated(results: readonly ReadResult[]): PastResult[] {
+  const firstMs = results.reduce((min, { writtenMs }) => Math.min(min, writtenMs ?? min), Infinity);
+  return results.map((result) => ({
+    ...result,
+    writtenMs: result.writtenMs ?? Math.min(statSync(result.path).mtime.getTime(), firstMs - 1),
+  }));
 }
 
 function pathsIn(directory: string): readonly string[] {
@@ -123,11 +139,12 @@ function pathsIn(directory: string): readonly string[] {
 }
 
 /** Null: the journal of a campaign whose outcome is not kept, or of another kind of campaign. Throws RaftSimError. */
-function readResult(path: string): PastResult | null {
+function readResult(path: string): ReadResult | null {
   const what = 'the result of a campaign';
-  const parsed = parseCheckedJson(readTextFile(path, what), path, what);
+  const parsed = migrateJournal(parseCheckedJson(readTextFile(path, what), path, what));
   if (fieldOf(parsed, 'format') !== JOURNAL_FORMAT) return null;
-  if (fieldOf(parsed, 'kind') !== 'fuzz' || fieldOf(parsed, 'written') === undefined) return null;
+  if (fieldOf(parsed, 'kind') !== 'fuzz') return null;
+  if (fieldOf(parsed, 'written') === undefined && !isOldJournal(parsed)) return null;
   const { success, data, error } = schema.safeParse(parsed, { jitless: true });
   if (!success) throw schemaError(parsed, error.issues, path);
   const { engine, peer, owner, ended, commit, written, request, done } = data;

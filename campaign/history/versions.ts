@@ -1,4 +1,5 @@
 /** The versions of the code that a history has seen, and what can be said of each. */
+import { campaignVersion } from '../journal/compatible.ts';
 import { failureBound } from './bound.ts';
 import { groupedBy, sum } from './groups.ts';
 import type { PastResult } from './past.ts';
@@ -36,7 +37,7 @@ export function versionsOf(results: readonly PastResult[]): readonly Campaigns[]
 
 /** Without a digest of its sources a peer may change with each commit. */
 function codeOf({ engine, peer, commit }: PastResult): string {
-  return JSON.stringify([engine.version, engine.semantics, peer.code ?? commit]);
+  return JSON.stringify([campaignVersion(engine.version), engine.semantics, peer.code ?? commit]);
 }
 
 function versionOf(results: readonly PastResult[]): Version {

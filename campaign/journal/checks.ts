@@ -8,6 +8,7 @@ import { completePeer } from '../../sim/guard/complete-peer.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
 import { ENGINE_SEMANTICS, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { NO_HASH } from '../engine/lost-runs.ts';
+import { isCompatibleVersion } from './compatible.ts';
 import type { JournalFile } from './file.ts';
 import type { CampaignRequest } from './fuzz-part.ts';
 import type { Regression } from '../corpus/regressions.ts';
@@ -56,13 +57,14 @@ export function knownScenario(name: string, source: string): Scenario {
   });
 }
 
-/** Throws RaftSimError E_OTHER_ENGINE if another version of raft-sim has written the file. */
+/** Throws RaftSimError E_OTHER_ENGINE if an incompatible version of raft-sim has written the file. */
 export function checkEngine(
   { engine }: Pick<JournalFile<unknown, unknown>, 'engine'>,
   source: string,
 ): void {
   requireSame(source, 'engine.name', engine.name, 'raft-sim');
   requireSame(source, 'engine.semantics', engine.semantics, ENGINE_SEMANTICS);
+  if (isCompatibleVersion(engine.version)) return;
   requireSame(source, 'engine.version', engine.version, packageVersion());
 }
 

@@ -9,6 +9,7 @@ import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { hex } from './fields.ts';
+import { isOldJournal, migrateJournal } from './migrate.ts';
 import type { PartKind, PartName } from './part-kind.ts';
 import { PART_NAMES } from './part-kind.ts';
 import type { ProcessId } from './process-id.ts';
@@ -76,7 +77,7 @@ export function withoutBigints(value: unknown): unknown {
 
 /**
  * Reads a file of this kind; `source` names it in errors. Throws RaftSimError: what `parseCheckedJson` throws, E_FORMAT,
- * E_FORMAT_TOO_NEW or E_SCHEMA. Never throws anything else.
+ * E_FORMAT_TOO_NEW, E_OTHER_ENGINE (see stored.ts) or E_SCHEMA. Never throws anything else.
  */
 export function parseJournal<Q, S>(
   input: string,
@@ -86,6 +87,15 @@ export function parseJournal<Q, S>(
   const parsed = parseCheckedJson(input, source, 'the journal of a campaign');
   const name = kindIn(parsed, source);
   if (name !== kind.name) throw otherKind(source, name, kind.name);
+  if (isOldJournal(parsed)) {
+    throw new RaftSimError('E_OTHER_ENGINE', {
+      source,
+      path: 'formatVersion',
+      found: describeValue(fieldOf(parsed, 'formatVersion')),
+      expected: `${JOURNAL_VERSION}, as older campaigns ran under other engine semantics`,
+      hint: 'Merge old and new results separately.',
+    });
+  }
   const schema = z.strictObject({ ...envelope, request: kind.request, done: kind.done });
   const result = schema.safeParse(parsed, { jitless: true });
   if (!result.success) throw schemaError(parsed, result.error.issues, source);
@@ -107,7 +117,7 @@ export function kindOf(input: string, source: string): PartName {
 
 function kindIn(parsed: unknown, source: string): PartName {
   checkFormat(parsed, source);
-  const found = fieldOf(parsed, 'kind');
+  const found = fieldOf(migrateJournal(parsed), 'kind');
   const name = PART_NAMES.find((each) => each === found);
   if (name !== undefined) return name;
   throw otherKind(source, found, ...PART_NAMES);

@@ -9,6 +9,7 @@ import { describeSystemError } from '../../lib/system-error.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { checkEngine } from './checks.ts';
+import { isCompatibleVersion } from './compatible.ts';
 import type { JournalFile } from './file.ts';
 import { kindOf, parseJournal, withoutBigints } from './file.ts';
 import type { PartKind, PartName } from './part-kind.ts';
@@ -81,7 +82,9 @@ export function mergeResults<Q, S>(
   const sum = new PairwiseSum<S>((a, b) => kind.add(a, b, { request, directory: '.' }));
   paths.forEach((path, i) => {
     const file = i === 0 ? first : readLike(source, () => read(path));
-    requireSame(path, headOf(kind, file), source, head);
+    // The first file has a compatible version, so any other compatible one counts as equal.
+    const { version } = (isCompatibleVersion(file.engine.version) ? first : file).engine;
+    requireSame(path, headOf(kind, { ...file, engine: { ...file.engine, version } }), source, head);
     const { index } = partOf(kind, file);
     const before = sources.get(index);
     if (before !== undefined) {

@@ -4,6 +4,7 @@ import type { Outcome } from '../engine/campaign.ts';
 import { writeArtefact } from '../files/artefact.ts';
 import { thisEngine } from '../files/version.ts';
 import { currentSetup, originOf } from '../subjects/under-test.ts';
+import { campaignVersion } from './compatible.ts';
 import type { JournalFile } from './file.ts';
 import { printJournal, withoutBigints } from './file.ts';
 import type { PartKind } from './part-kind.ts';
@@ -29,7 +30,9 @@ export function resultName<Q, S>(
   attempt = 0,
 ): string {
   const asked = kind.requestJson?.(request) ?? request;
-  const words = [kind.name, thisEngine(), testedPeer(peer), asked];
+  // The name must survive an upgrade, or a restarted shard would leave a second result.
+  const engine = { ...thisEngine(), version: campaignVersion(thisEngine().version) };
+  const words = [kind.name, engine, testedPeer(peer), asked];
   return nameOf(JSON.stringify(withoutBigints(attempt === 0 ? words : [...words, attempt])));
 }
 

@@ -16,6 +16,7 @@ import type { CampaignRequest } from './fuzz-part.ts';
 import { fuzzPart } from './fuzz-part.ts';
 import type { ProcessId } from './process-id.ts';
 import { isAlive, thisProcess } from './process-id.ts';
+import { isStoredCampaign } from './stored.ts';
 import { readTextFile } from '../files/read-text.ts';
 import type { FuzzState, FailureNote } from '../kinds/fuzz/state.ts';
 
@@ -45,7 +46,10 @@ export function findJournal(directory: string): string {
     .filter((name) => name.endsWith(JOURNAL_ENDING) && !name.startsWith('.'))
     .toSorted()
     .map((name) => join(directory, name));
-  const idle = paths.filter((path) => isInterrupted(path));
+  const interrupted = paths.filter((path) => isInterrupted(path));
+  // A journal of an older engine is never removed, so it must not block one that can be resumed.
+  const current = interrupted.filter((path) => !isStoredCampaign(path));
+  const idle = current.length > 0 ? current : interrupted;
   const [only, ...others] = idle;
   if (only === undefined) {
     const running =

@@ -7,6 +7,7 @@ import { completePeer } from '../../sim/guard/complete-peer.ts';
 import { situationsOf } from '../../sim/coverage/tally.ts';
 
 export const COVERAGE_FORMAT = 'raft-sim/coverage';
+export const COVERAGE_VERSION = 1;
 
 /** The text of the file: every cell and every situation of the catalogue, with how often it was reached. */
 export function coverageJson({ spec, lastSeed, totals }: FuzzOutcome, scenario: Scenario): string {
@@ -14,7 +15,7 @@ export function coverageJson({ spec, lastSeed, totals }: FuzzOutcome, scenario: 
   const { cells, situations, faults } = totals.tally;
   const file = {
     format: COVERAGE_FORMAT,
-    formatVersion: 1,
+    formatVersion: COVERAGE_VERSION,
     scenario: spec.scenario,
     peersMin: spec.peersMin,
     peersMax: spec.peersMax,

@@ -2,6 +2,8 @@
 import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../campaign/corpus/regressions.ts';
 import { MOST_FAILURES } from '../../campaign/journal/fuzz-part.ts';
+import { findJournal } from '../../campaign/journal/resume.ts';
+import { isStoredCampaign } from '../../campaign/journal/stored.ts';
 import { jobsOption } from '../options/common.ts';
 import { FUZZ_HELP } from '../options/help.ts';
 import { outputDirectory } from '../options/output.ts';
@@ -15,6 +17,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { fuzz } from './fuzz.ts';
 import type { FuzzFlags } from './options.ts';
 import { fuzzOptionsOf } from './options.ts';
+import { reportStored } from './stored.ts';
 
 /** Adds the command to `program`. */
 export function addFuzzCommand(
@@ -81,6 +84,10 @@ export function addFuzzCommand(
         command.getOptionValueSource(name) === 'cli' ||
         // A strategy makes another scenario of it.
         (name === 'scenario' && command.getOptionValueSource('strategy') === 'cli');
+      if (flags.resume !== undefined && flags.since === undefined) {
+        const path = flags.resume === true ? findJournal(flags.failures) : flags.resume;
+        if (isStoredCampaign(path)) return finish(reportStored(terminal, [path], flags));
+      }
       const scenario = chosen(flags.scenario, flags.strategy);
       finish(await fuzz(terminal, fuzzOptionsOf({ ...flags, scenario }, isGiven)));
     });

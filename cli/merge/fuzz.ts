@@ -5,6 +5,7 @@ import { checkFuzz } from '../../campaign/journal/checks.ts';
 import type { CampaignRequest } from '../../campaign/journal/fuzz-part.ts';
 import { fuzzPart } from '../../campaign/journal/fuzz-part.ts';
 import type { Merged } from '../../campaign/journal/merge.ts';
+import { isStoredCampaign } from '../../campaign/journal/stored.ts';
 import type { FuzzOutcome } from '../../campaign/kinds/fuzz/fuzz.ts';
 import { failureOf } from '../../campaign/kinds/fuzz/fuzz.ts';
 import { registeredScenario } from '../../campaign/kinds/fuzz/runs.ts';
@@ -15,6 +16,7 @@ import type { FuzzConclusion } from '../fuzz/conclude.ts';
 import { conclude } from '../fuzz/conclude.ts';
 import { corpusFor, requireCorpus } from '../fuzz/corpus.ts';
 import { printFailure } from '../fuzz/report-failure.ts';
+import { reportStored } from '../fuzz/stored.ts';
 import { missingWords } from '../report/missing.ts';
 import { Reporters } from '../reporters/reporters.ts';
 import { plural } from '../terminal/format.ts';
@@ -23,7 +25,8 @@ import { lookInto, merged } from './request.ts';
 import { pagesOf } from '../report/page-code.ts';
 
 export const mergeFuzz: Merger = async (asked) => {
-  const { terminal, flags, watch } = asked;
+  const { terminal, files, flags, watch } = asked;
+  if (isStoredCampaign(files[0]!)) return reportStored(terminal, files, flags);
   const sum = merged(asked, fuzzPart, checkFuzz);
   const { request, state, basis, parts } = sum;
   const { spec, maxFailures } = request;

@@ -3,12 +3,13 @@ import type { Trends } from '../../campaign/history/trends.ts';
 import { jsonText } from '../../lib/errors.ts';
 
 export const TRENDS_FORMAT = 'raft-sim/trends';
+export const TRENDS_VERSION = 1;
 
 /** The text of the file. Seeds are texts: JSON numbers are too small for them. */
 export function trendsJson({ trends, unread }: Trends): string {
   const file = {
     format: TRENDS_FORMAT,
-    formatVersion: 1,
+    formatVersion: TRENDS_VERSION,
     trends: trends.map(({ asked, ...rest }) => ({
       ...rest,
       asked: { ...asked, rules: JSON.parse(asked.rules) as unknown },
