@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { thisEngine } from '../../campaign/files/version.ts';
 import { expectationOf, recordRun } from '../../campaign/files/recorded-run.ts';
 import { replayRegression } from '../../campaign/regression.ts';
 import { regressionTest } from '../../campaign/corpus/test-file.ts';
@@ -93,7 +94,7 @@ describe('raft-sim save', () => {
     const { code, out } = await save(write('x.json', bare), 'two-votes');
     expect(code).toBe(0);
     expect(out).toContain('Broken     n1 voted for n2 in term 1 after it had voted for n1.');
-    expect(parsed(join(corpus, 'two-votes.json'))).toEqual(file);
+    expect(parsed(join(corpus, 'two-votes.json'))).toEqual({ ...file, engine: thisEngine() });
   });
 
   test('keeps what was recorded of a bug that is fixed already', async () => {
