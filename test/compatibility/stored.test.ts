@@ -1,0 +1,295 @@
+/** Opens the files that earlier versions wrote; see stored/README.md. */
+import { run } from '../command-line.ts';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from '@jest/globals';
+import { LAB_RUN_VERSION, parseLabRunFile } from '../../campaign/files/lab-run-file.ts';
+import { packageVersion } from '../../campaign/files/version.ts';
+import { JOURNAL_VERSION } from '../../campaign/journal/file.ts';
+import { findJournal } from '../../campaign/journal/resume.ts';
+import { replayRegression } from '../../campaign/regression.ts';
+import { REPORT_VERSION } from '../../campaign/reporting/report.ts';
+import { COVERAGE_VERSION } from '../../cli/coverage/json.ts';
+import { TRENDS_VERSION } from '../../cli/trends/json.ts';
+import { runLabClass } from '../../lab/run.ts';
+import { fromPlain, plainOf } from '../../record/exports/format/plain.ts';
+import { parseTrace } from '../../record/exports/trace/parse.ts';
+import { TRACE_VERSION } from '../../record/exports/trace/trace.ts';
+import { verifyTrace } from '../../record/exports/trace/verify.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import { ENGINE_SEMANTICS, FORMAT_VERSION } from '../../sim/schedule/file/schedule-file.ts';
+import { edit } from '../journals.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { tierOf } from '../tier.ts';
+import { withoutSpeed } from '../timeless.ts';
+import make from './stored/idle-raft.ts';
+
+const STORED = fileURLToPath(new URL('stored', import.meta.url));
+const FILES = readdirSync(STORED, { recursive: true, encoding: 'utf8' }).toSorted();
+const CANARY = '--scenario canary --strategy macros --peers 3 --jobs 1';
+/** The fixtures were written without this repository's regressions. */
+const NO_CORPUS = ['--regressions', temporaryFolder()];
+
+const stored = (name: string) => join(STORED, name);
+const named = (pattern: RegExp) => FILES.filter((name) => pattern.test(name));
+/** The check tier skips these files, which take thousands of events to replay. */
+const SLOW = /^f7a05a6.(start|window|schedule)|^(0489697|cb26ade).schedule/;
+const sampled = (pattern: RegExp) =>
+  named(pattern).filter((name) => tierOf() !== 'check' || !SLOW.test(name));
+const read = (path: string) => readFileSync(path, 'utf8');
+const json = (path: string) => JSON.parse(read(path));
+const cli = (words: string, ...paths: string[]) => run(...words.split(' '), ...paths);
+const journalsIn = (folder: string) =>
+  readdirSync(folder)
+    .filter((name) => name.endsWith('.journal'))
+    .map((name) => join(folder, name));
+
+function copyOf(...names: string[]) {
+  const folder = temporaryFolder();
+  for (const name of names) cpSync(stored(name), folder, { recursive: true });
+  return folder;
+}
+
+/** The path of every field, with all items of a list under one path. */
+function fieldsOf(value: unknown, path = ''): string[] {
+  if (typeof value !== 'object' || value === null) return [path];
+  const below = Object.entries(value).flatMap(([key, item]) =>
+    fieldsOf(item, Array.isArray(value) ? path : `${path}.${key}`),
+  );
+  return [...new Set([path, ...below])];
+}
+
+function expectFieldsOf(old: unknown, current: unknown) {
+  const fields = fieldsOf(current);
+  expect(fieldsOf(old).filter((field) => !fields.includes(field))).toEqual([]);
+}
+
+describe('versions', () => {
+  const formats = {
+    schedule: FORMAT_VERSION,
+    trace: TRACE_VERSION,
+    campaign: JOURNAL_VERSION,
+    'lab-run': LAB_RUN_VERSION,
+    report: REPORT_VERSION,
+    coverage: COVERAGE_VERSION,
+    trends: TRENDS_VERSION,
+  };
+  /** Add a row for each package version. Never change an existing one. */
+  const RELEASES: Record<string, string> = {
+    '0.1.0': 'semantics 4 schedule 3 trace 1 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
+    '0.2.0': 'semantics 4 schedule 3 trace 2 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
+  };
+
+  test('a new format version or new engine semantics need a new package version', () => {
+    const current = Object.entries({ semantics: ENGINE_SEMANTICS, ...formats });
+    expect(current.flat().join(' ')).toBe(RELEASES[packageVersion()]);
+  });
+
+  test('every version of every format has a fixture', () => {
+    const present = named(/\.(jsonl?|journal)$/).map((name) => {
+      const text = read(stored(name));
+      const head = JSON.parse(name.endsWith('.jsonl') ? text.split('\n')[0]! : text);
+      return `${head.format} ${head.formatVersion}`;
+    });
+    for (const [format, current] of Object.entries(formats)) {
+      for (let i = 1; i <= current; i++) expect(present).toContain(`raft-sim/${format} ${i}`);
+    }
+  });
+});
+
+test.each(sampled(/schedule\.json$/))('%s replays to its violation', async (name) => {
+  const { code, out } = await cli('replay', stored(name));
+  expect(code).toBe(1);
+  expect(out).toMatch(/Vote Once.*File +reproduced/s);
+});
+
+test.each(named(/(shrunk|double-vote|vote-once-\w+)\.json$/))('%s still fails', (name) => {
+  const { violation, inapplicable, hash } = replayRegression(stored(name));
+  expect([violation?.property, inapplicable]).toEqual(['Vote Once', []]);
+  const file = json(stored(name));
+  if (file.engine.semantics === ENGINE_SEMANTICS) expect(hash).toBe(file.expect.hash);
+});
+
+test.each(named(/lab-run\.json$/))('%s is reproduced', async (name) => {
+  const file = parseLabRunFile(read(stored(name)), name);
+  const { report, hash } = await runLabClass(file.test, { make, seed: file.seed });
+  expect([report.name, report.passed, hash]).toEqual([
+    'TestInitialElection2A',
+    false,
+    file.expect?.hash,
+  ]);
+});
+
+describe('traces', () => {
+  const body = (text: string) =>
+    text
+      .replaceAll(/,"digest":"\w+"/g, '')
+      .trim()
+      .split('\n')
+      .slice(1);
+
+  test.each(sampled(/\.jsonl$/))('%s is rewritten without loss', async (name) => {
+    const text = read(stored(name));
+    const { header, events } = parseTrace(text, name);
+    const range = `--from ${header.from} --to ${events.at(-1)!.number}`;
+    const { code, out } = await cli(`export trace ${range}`, stored(name));
+    expect(code).toBe(0);
+    expect(body(out)).toEqual(body(text.replaceAll('proposalDropped', 'requestDropped')));
+    expect(out).toContain(`"formatVersion":${TRACE_VERSION}`);
+    expect(parseTrace(out, name).header.engine.semantics).toBe(header.engine.semantics);
+  });
+
+  test.each(sampled(/\.itf$/))('%s is exported as it was', async (name) => {
+    const { out } = await cli('export itf --to 12', stored(name.replace('.itf', '.trace.jsonl')));
+    expect(JSON.parse(out)).toEqual(json(stored(name)));
+  });
+
+  test('an old trace shows its violation, and says that it was not replayed', async () => {
+    const { out, err } = await cli('export mermaid', stored('cb26ade/shrunk.trace.jsonl'));
+    expect(out).toContain('Vote Once is broken');
+    expect(err).toContain('6 stored events, without a replay');
+  });
+
+  test('an old trace verifies against its own peer only', () => {
+    const trace = parseTrace(read(stored('cb26ade/shrunk.trace.jsonl')), 'trace');
+    const verify = (name: string) =>
+      verifyTrace(trace, scenarioNamed(name)!.peer, trace.header.schedule);
+    expect(verify('canary')).toBeNull();
+    expect(verify('calm')).toMatchObject({ event: 4 });
+  });
+
+  test('an old window yields only its own events', async () => {
+    const path = stored('cb26ade/window.trace.jsonl');
+    expect((await cli('export mermaid', path)).out).toContain('events 480 to 520');
+    expect(await cli('export mermaid --from 3', path)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('480 or more'),
+    });
+  });
+
+  test('an edited old trace is refused', async () => {
+    const path = join(temporaryFolder(), 'edited.jsonl');
+    writeFileSync(
+      path,
+      read(stored('cb26ade/start.trace.jsonl')).replace('proposalDropped', 'requestDropped'),
+    );
+    expect(await cli('export trace', path)).toMatchObject({
+      code: 3,
+      err: expect.stringContaining('line 3.digest'),
+    });
+  });
+
+  test('values that JSON cannot hold are restored', () => {
+    const value = [5n, 0.5, undefined, new Map([[1, new Set([2])]]), { '#a': 'x'.repeat(2_000) }];
+    expect(fromPlain(plainOf(value))).toEqual(value);
+  });
+});
+
+describe('campaigns with older engine semantics', () => {
+  test.each([
+    ['cb26ade/interrupted', 1, /4 runs, 3 violations.*481 events.*Vote Once \(local\), seed 2/s],
+    ['0489697/interrupted', 1, /4 runs, 3 violations.*481 events.*Vote Once \(local\), seed 2/s],
+    ['cb26ade/interrupted-passing', 6, /4 runs, 0 violations.*1,885 events.*INCOMPLETE/s],
+  ])('%s shows its results and is left intact', async (name, code, results) => {
+    const folder = copyOf(name);
+    for (const command of ['fuzz --verbose --resume --failures', 'merge --verbose']) {
+      const outcome = await cli(command, folder);
+      expect(outcome).toMatchObject({ code, out: expect.stringMatching(results) });
+      expect(outcome.out).toMatch(/\d+ {2}leader-elected.*cannot be continued/s);
+      expect(outcome.out).not.toContain('is missing');
+    }
+    expect(journalsIn(folder).map(read)).toEqual(journalsIn(stored(name)).map(read));
+  });
+
+  test.each([
+    ['runs', 5, 3, 'at done.totals.runs'],
+    ['violations', 'x', 3, 'at done.totals.violations'],
+    ['limits', 1, 5, '1 cut short'],
+  ])('a count of %s of %s gives exit code %d', async (field, value, code, text) => {
+    const [path] = journalsIn(copyOf('cb26ade/interrupted-passing'));
+    edit(path!, ['done', 'totals', field], value);
+    expect(await cli('fuzz --resume', path!)).toMatchObject({
+      code,
+      printed: expect.stringContaining(text),
+    });
+  });
+
+  test('they neither block a current journal nor merge with it', async () => {
+    for (const name of ['a.journal', 'z.journal']) {
+      const folder = copyOf('f7a05a6/interrupted');
+      cpSync(journalsIn(stored('cb26ade/interrupted'))[0]!, join(folder, name));
+      expect(json(findJournal(folder)).formatVersion).toBe(3);
+      expect(await cli('merge', folder)).toMatchObject({
+        code: 3,
+        err: expect.stringContaining('separately'),
+      });
+    }
+  });
+
+  test('--since starts again, and trends does not call their failure fixed', async () => {
+    const folder = copyOf('cb26ade/interrupted');
+    const { err } = await cli(`fuzz ${CANARY} --max-failures 1 --since`, folder, ...NO_CORPUS);
+    expect(err).toContain('from seed 1 on, as the results are of other code');
+    cpSync(stored('0489697/interrupted'), folder, { recursive: true });
+    const path = join(folder, 'trends.json');
+    await cli('trends --json', path, folder);
+    expect(json(path).trends).toMatchObject([
+      {
+        versions: [{ violations: 3 }, { violations: 3 }, { raftSim: packageVersion() }],
+        failures: [{ property: 'Vote Once', gone: null }],
+      },
+    ]);
+  });
+});
+
+describe('campaigns of f7a05a6', () => {
+  test('a journal resumes to the report of the uninterrupted campaign', async () => {
+    const folder = copyOf('f7a05a6/interrupted');
+    const { out } = await cli(
+      'fuzz --jobs 1 --reporter json --resume --failures',
+      folder,
+      ...NO_CORPUS,
+    );
+    const old = json(stored('f7a05a6/report.json'));
+    expect(JSON.parse(out)).toMatchObject({ hash: old.hash, counts: old.counts, exitCode: 1 });
+    expectFieldsOf(old, JSON.parse(out));
+  });
+
+  test.each([
+    ['fuzz', `${CANARY} --seeds 1..4`, 1, /Vote Once.*4 runs/s],
+    ['coverage', '--peers 3 --seeds 1..4', 0, /4 runs/],
+    ['lab', 'TestInitialElection2A --seeds 1..2', 0, /2 runs/],
+    ['bugs', 'double-vote --strategy uniform --repeat 2', 0, /double-vote/],
+    ['crash-points', '1 --scenario calm --peers 3 --decisions 20 --limit 2', 0, /2 of/],
+  ])('%s shards merge, also after one is run again', async (kind, flags, code, text) => {
+    const folder = copyOf(`f7a05a6/shards/${kind}`);
+    const corpus = kind === 'fuzz' ? NO_CORPUS : [];
+    const before = await cli('merge', folder, ...corpus);
+    expect(before).toMatchObject({ code, out: expect.stringMatching(text) });
+    await cli(`${kind} ${flags} --shard 2/2 --results`, folder, ...corpus);
+    const versions = journalsIn(folder).map((path) => String(json(path).engine.version));
+    expect(versions.toSorted()).toEqual(['0.1.0', packageVersion()]);
+    const after = await cli('merge', folder, ...corpus);
+    const untimed = (out: string) => withoutSpeed(out).replace(/Seconds a hunt.*/, '');
+    expect([after.code, untimed(after.out)]).toEqual([code, untimed(before.out)]);
+  });
+
+  test('trends reads the history as before, and --since continues it', async () => {
+    const folder = copyOf('f7a05a6/history');
+    const path = join(folder, 'trends.json');
+    await cli('trends --json', path, folder);
+    const old = json(stored('f7a05a6/trends.json'));
+    expect(JSON.parse(read(path).replaceAll(folder, 'history'))).toMatchObject(old);
+    const { err } = await cli(`fuzz ${CANARY} --max-failures 1 --since`, folder, ...NO_CORPUS);
+    expect(err).toContain('from seed 5 on, behind those that the same code has done');
+  });
+});
+
+test('coverage JSON keeps its fields', async () => {
+  const path = join(temporaryFolder(), 'coverage.json');
+  await cli('coverage --peers 3 --seeds 1..4 --json', path);
+  for (const name of named(/coverage\.json$/)) expectFieldsOf(json(stored(name)), json(path));
+  const { events, faults } = json(stored('f7a05a6/coverage.json'));
+  expect(json(path)).toMatchObject({ events, faults });
+});
