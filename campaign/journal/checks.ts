@@ -16,7 +16,7 @@ import { MAX_SEED, peersOf, toSeed } from '../engine/seeds.ts';
 import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
 import { runSeed, seedsOf } from '../kinds/fuzz/runs.ts';
 import type { FuzzState } from '../kinds/fuzz/state.ts';
-import { packageVersion } from '../files/version.ts';
+import { packageVersion } from '../files/package-version.ts';
 
 /** Seeds whose draws are compared. */
 const DRAWS = 16n;

@@ -10,9 +10,8 @@ import { ExitCode } from '../terminal/exit-codes.ts';
 import { invocation } from '../terminal/format.ts';
 import { printError } from '../terminal/print-error.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { BISECT } from './exit-code.ts';
 import { verdictOf } from './verdict.ts';
-
-export const BISECT = 'bisect';
 
 const HELP = filled(`
 Shrink the failure first: a short list of decisions means the same on most versions of a peer. Keep the file untracked, so
@@ -42,12 +41,6 @@ export function addBisectCommand(
     .description('tell git bisect run whether this commit has the bug')
     .addHelpText('after', HELP)
     .action((path: string) => finish(bisect(terminal, path)));
-}
-
-/** The exit code of an error, for git, which takes every code from 1 to 124 for a bad commit. */
-export function forGit(code: ExitCode): ExitCode {
-  if (code === ExitCode.Pass) return code;
-  return code === ExitCode.Usage ? ExitCode.Abort : ExitCode.Skip;
 }
 
 function bisect(terminal: Terminal, path: string): ExitCode {

@@ -1,5 +1,5 @@
 /** `raft-sim coverage`: runs a campaign and prints what of the catalogue it reached. */
-import type { Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { workersFor } from '../../campaign/engine/chunk.ts';
 import type { Progress } from '../../campaign/engine/kind.ts';
 import { NO_CORPUS } from '../../campaign/journal/checks.ts';
@@ -18,6 +18,7 @@ import { COVERAGE_HELP } from '../options/help.ts';
 import { outputDirectory, outputFile } from '../options/output.ts';
 import type { PeerRange } from '../options/parse.ts';
 import type { RuleFlags } from '../options/rules.ts';
+import { peersOfRuns, scenarioOfRuns } from '../options/scenario.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption } from '../options/rules.ts';
 import type { ShardFlags } from '../options/shard.ts';
 import {
@@ -50,14 +51,13 @@ export function addCoverageCommand(
   program: Command,
   terminal: Terminal,
   finish: (code: ExitCode) => void,
-  options: { readonly scenario: Option; readonly peers: Option },
 ): void {
   program
     .command('coverage')
     .description('run many seeds and show which situations they reached and missed')
     .addOption(boundedSeedsOption())
-    .addOption(options.scenario)
-    .addOption(options.peers)
+    .addOption(scenarioOfRuns())
+    .addOption(peersOfRuns())
     .addOption(jobsOption())
     .option(
       '--failures <directory>',

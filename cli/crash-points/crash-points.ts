@@ -1,6 +1,6 @@
 /** `raft-sim crash-points`: crashes the servers of one run at every place where that can make a difference. */
 import { completePeer } from '../../sim/guard/complete-peer.ts';
-import type { Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { jobsOption } from '../options/common.ts';
 import { outputDirectory } from '../options/output.ts';
 import type { Progress } from '../../campaign/engine/kind.ts';
@@ -19,6 +19,7 @@ import { CRASH_POINTS_HELP } from '../options/help.ts';
 import { parseInteger } from '../options/parse.ts';
 import { concludeCrashSearch, printCrashFailure } from './report.ts';
 import type { RuleFlags } from '../options/rules.ts';
+import { peersOfSeed, scenarioOfSeed } from '../options/scenario.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption } from '../options/rules.ts';
 import type { ShardFlags } from '../options/shard.ts';
 import {
@@ -47,18 +48,11 @@ interface CrashPointsFlags extends RuleFlags, ShardFlags {
   readonly maxFailures: number;
 }
 
-/** What commands on a seed or a file have in common. */
-export interface TargetOptions {
-  readonly scenario: Option;
-  readonly peers: Option;
-}
-
 /** Adds the command to `program`. */
 export function addCrashPointsCommand(
   program: Command,
   terminal: Terminal,
   finish: (code: ExitCode) => void,
-  { scenario, peers }: TargetOptions,
 ): void {
   program
     .command('crash-points')
@@ -91,8 +85,8 @@ export function addCrashPointsCommand(
     .addOption(endToEndOption())
     .addOption(withoutOption())
     .addOption(withOption())
-    .addOption(scenario)
-    .addOption(peers)
+    .addOption(scenarioOfSeed())
+    .addOption(peersOfSeed())
     .addHelpText('after', withShardHelp(CRASH_POINTS_HELP))
     .action(async (target: string, flags: CrashPointsFlags, command: Command) => {
       const results = resultsOf(flags, givenFailures(command));

@@ -1,5 +1,5 @@
 /** Exports by their names, for `export` and whoever else offers them. */
-import { packageVersion } from '../../campaign/files/version.ts';
+import { packageVersion } from '../../campaign/files/package-version.ts';
 import type { AnyRecording, ExportFormat, ExportOptions } from '../../record/exports/index.ts';
 import { allExports, exportNamed } from '../../record/exports/index.ts';
 import { didYouMean } from '../../lib/errors.ts';

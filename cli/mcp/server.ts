@@ -1,7 +1,7 @@
 /** Serves the tools on stdin and stdout, and keeps their answers short. */
 import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
-import { packageVersion } from '../../campaign/files/version.ts';
+import { packageVersion } from '../../campaign/files/package-version.ts';
 import { endOfInput, errorText, keepStdoutClean } from '../terminal/protocol.ts';
 import { bounded } from './bounded.ts';
 import type { Desk } from './tools.ts';

@@ -82,6 +82,7 @@ function nearestConfig(directory: string): string | null {
 /** Gives all commands the options about it. */
 export function addSetupOptions(program: Command): void {
   for (const command of program.commands) {
+    if (command.name() === INIT) continue;
     command.addOption(
       new Option(
         `${CONFIG} <file>`,

@@ -1,7 +1,7 @@
 /** `raft-sim search`: tries every order of events in a tiny cluster, up to so many decisions. */
 import { completePeer } from '../../sim/guard/complete-peer.ts';
 import { setImmediate as breathe } from 'node:timers/promises';
-import type { Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { writeArtefactTo } from '../../campaign/files/artefact.ts';
 import { fileOfRun, recordRun } from '../../campaign/files/recorded-run.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
@@ -19,6 +19,7 @@ import { SEARCH_HELP } from '../options/help.ts';
 import { outputFile } from '../options/output.ts';
 import { parseInteger } from '../options/parse.ts';
 import type { RuleFlags } from '../options/rules.ts';
+import { scenarioOfRuns } from '../options/scenario.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption } from '../options/rules.ts';
 import type { SearchBounds } from './report.ts';
 import { printSearch } from './report.ts';
@@ -45,12 +46,11 @@ export function addSearchCommand(
   program: Command,
   terminal: Terminal,
   finish: (code: ExitCode) => void,
-  { scenario }: { readonly scenario: Option },
 ): void {
   const command = program
     .command('search')
     .description('try every order of events in a tiny cluster, up to a depth')
-    .addOption(scenario);
+    .addOption(scenarioOfRuns());
   const count = (name: string, text: string, min: number, max: number, byDefault: number): void => {
     const parse = (given: string): number => parseInteger(`--${name}`, given, min, max);
     command.option(`--${name} <N>`, text, parse, byDefault);

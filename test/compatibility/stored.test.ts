@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { LAB_RUN_VERSION, parseLabRunFile } from '../../campaign/files/lab-run-file.ts';
-import { packageVersion } from '../../campaign/files/version.ts';
+import { packageVersion } from '../../campaign/files/package-version.ts';
 import { JOURNAL_VERSION } from '../../campaign/journal/file.ts';
 import { findJournal } from '../../campaign/journal/resume.ts';
 import { replayRegression } from '../../campaign/regression.ts';

@@ -1,0 +1,49 @@
+/** The commands. Each is imported on demand, so a process pays only for the one that it runs. */
+import type { Command } from 'commander';
+import type { ExitCode } from './terminal/exit-codes.ts';
+import type { Terminal } from './terminal/terminal.ts';
+
+/** Adds one command to `program`. Its action passes the exit code to `finish`. */
+export type AddCommand = (
+  program: Command,
+  terminal: Terminal,
+  finish: (code: ExitCode) => void,
+) => void;
+
+/** In the order of the help. */
+const LOADERS: Readonly<Record<string, () => Promise<AddCommand>>> = {
+  fuzz: async () => (await import('./fuzz/command.ts')).addFuzzCommand,
+  merge: async () => (await import('./merge/merge.ts')).addMergeCommand,
+  trends: async () => (await import('./trends/trends.ts')).addTrendsCommand,
+  replay: async () => (await import('./replay/command.ts')).addReplayCommand,
+  lab: async () => (await import('./lab/lab.ts')).addLabCommand,
+  'check-history': async () =>
+    (await import('./check-history/check-history.ts')).addCheckHistoryCommand,
+  shrink: async () => (await import('./shrink/command.ts')).addShrinkCommand,
+  step: async () => (await import('./step/step.ts')).addStepCommand,
+  blame: async () => (await import('./blame/blame.ts')).addBlameCommand,
+  diff: async () => (await import('./diff/diff.ts')).addDiffCommand,
+  bisect: async () => (await import('./bisect/bisect.ts')).addBisectCommand,
+  ask: async () => (await import('./ask/ask.ts')).addAskCommand,
+  dap: async () => (await import('./dap/command.ts')).addDapCommand,
+  mcp: async () => (await import('./mcp/command.ts')).addMcpCommand,
+  export: async () => (await import('./export/export.ts')).addExportCommand,
+  explore: async () => (await import('./explore/explore.ts')).addExploreCommand,
+  save: async () => (await import('./save/save.ts')).addSaveCommand,
+  search: async () => (await import('./search/search.ts')).addSearchCommand,
+  'crash-points': async () =>
+    (await import('./crash-points/crash-points.ts')).addCrashPointsCommand,
+  bugs: async () => (await import('./bugs/bugs.ts')).addBugsCommand,
+  coverage: async () => (await import('./coverage/coverage.ts')).addCoverageCommand,
+  list: async () => (await import('./list.ts')).addListCommand,
+  init: async () => (await import('./init/init.ts')).addInitCommand,
+};
+
+/**
+ * Imports the command called `name`. Any other word imports all commands, because the help and the
+ * suggestion for a misspelt command list them.
+ */
+export function loadCommands(name = ''): Promise<readonly AddCommand[]> {
+  const loaders = Object.hasOwn(LOADERS, name) ? [LOADERS[name]!] : Object.values(LOADERS);
+  return Promise.all(loaders.map((load) => load()));
+}
