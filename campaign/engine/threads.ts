@@ -1,5 +1,6 @@
 /** Worker threads, and what it means that one of them gives up. */
 import { Piscina } from 'piscina';
+import { workerUrl } from '../subjects/library.ts';
 import type { Delivery } from './delivery.ts';
 import { unpack } from './delivery.ts';
 import type { Desk } from './vigil/desk.ts';
@@ -23,10 +24,8 @@ export interface Threads<T, R> {
 
 /** Threads that perform their tasks as the entry of workers does, kinds/worker.ts. */
 export function createThreads<T, R>(count: number): Threads<T, R> {
-  // The same ending as this file's: sources run under a loader that the workers inherit.
-  const ending = import.meta.url.endsWith('.ts') ? '.ts' : '.js';
   const threads = new Piscina<AtDesk<T>, Delivery<R>>({
-    filename: new URL(`../kinds/worker${ending}`, import.meta.url).href,
+    filename: workerUrl(),
     minThreads: count,
     maxThreads: count,
     resourceLimits: { maxOldGenerationSizeMb: WORKER_HEAP_MB },

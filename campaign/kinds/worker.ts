@@ -7,7 +7,11 @@ import type { Delivery } from '../engine/delivery.ts';
 import type { AtDesk } from '../engine/threads.ts';
 import type { Task } from '../engine/workers.ts';
 
+/** See subjects/library.ts, which cannot be imported before the loader is registered. */
+declare const CHECKOUT_BUILD: string | undefined;
+
 async function prepare(): Promise<void> {
+  if (typeof CHECKOUT_BUILD === 'string') return process.setSourceMapsEnabled(true);
   if (!import.meta.url.endsWith('.ts')) return;
   const { register } = await import('tsx/esm/api');
   register();

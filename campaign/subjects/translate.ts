@@ -21,6 +21,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
 import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
+import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
 
 /** Plain data: it crosses to the workers. */
 export interface UserModule {
@@ -31,11 +32,6 @@ export interface UserModule {
   /** Digest of all the user's sources in it, the same on every machine. */
   readonly code: string;
 }
-
-const PACKAGE = 'raft-sim';
-/** The folder of the library that is running: the sources, or what was built from them. */
-const LIBRARY = fileURLToPath(new URL('../../', import.meta.url));
-const RUNS_SOURCES = import.meta.url.endsWith('.ts');
 
 /** Throws RaftSimError: E_FILE if the file cannot be read, E_SYNTAX if it cannot be translated. */
 export async function translate(path: string): Promise<UserModule> {
@@ -59,11 +55,13 @@ export async function translate(path: string): Promise<UserModule> {
       sourcemap: 'inline',
       sourcesContent: false,
       define: { 'import.meta.url': JSON.stringify(pathToFileURL(file).href) },
-      plugins: [outside],
+      plugins: [outside, ownUrls(file)],
       logLevel: 'silent',
     });
     writeFileSync(output, outputFiles[0]!.contents);
-    const sources = Object.keys(metafile.inputs).sort();
+    const sources = Object.keys(metafile.inputs)
+      .filter((input) => !input.startsWith(`${SHARED}:`))
+      .sort();
     return { path, url: pathToFileURL(output).href, code: digestOf(dirname(file), sources) };
   } catch (error) {
     throw asError(path, error);
@@ -104,20 +102,52 @@ function digestOf(directory: string, sources: readonly string[]): string {
   return hash.digest('hex').slice(0, 16);
 }
 
+const SHARED = 'raft-sim-module';
+
 /** Leaves everything outside that is not the user's own code. */
 const outside: Plugin = {
   name: 'outside',
   setup(build) {
     build.onResolve({ filter: /./ }, (wanted): OnResolveResult | undefined => {
       if (wanted.kind === 'entry-point' || isBuiltin(wanted.path)) return undefined;
+      if (wanted.namespace === SHARED) return { external: true };
       const file = locate(wanted);
       if (file === null) return undefined;
-      return isOutside(wanted.path, file)
-        ? { path: pathToFileURL(file).href, external: true }
-        : { path: file };
+      const running = runningFile(file);
+      if (running !== null) return external(running);
+      if (isBundledModule(file)) return { path: file, namespace: SHARED };
+      return /^(?:[./]|file:)/.test(wanted.path) ? { path: file } : external(file);
     });
+    build.onLoad({ filter: /./, namespace: SHARED }, ({ path }) => ({ contents: reexport(path) }));
   },
 };
+
+function external(file: string): OnResolveResult {
+  return { path: pathToFileURL(file).href, external: true };
+}
+
+/** Gives each module besides `entry` its own `import.meta.url`, so it finds the files next to it. */
+function ownUrls(entry: string): Plugin {
+  return {
+    name: 'own-urls',
+    setup(build) {
+      build.onLoad({ filter: /\.m?[jt]s$/, namespace: 'file' }, async ({ path }) => {
+        const text = readFileSync(path, 'utf8');
+        if (path === entry || !text.includes('import.meta.url')) return undefined;
+        // A build of the one file, unlike a transform, obeys the user's tsconfig.json.
+        const { outputFiles } = await build.esbuild.build({
+          entryPoints: [path],
+          outfile: `${path}.js`,
+          write: false,
+          sourcemap: 'inline',
+          define: { 'import.meta.url': JSON.stringify(pathToFileURL(path).href) },
+          logLevel: 'silent',
+        });
+        return { contents: outputFiles[0]!.text };
+      });
+    },
+  };
+}
 
 /** The file that an import means; null: esbuild finds it. */
 function locate({ path, importer, resolveDir }: OnResolveArgs): string | null {
@@ -126,29 +156,13 @@ function locate({ path, importer, resolveDir }: OnResolveArgs): string | null {
     const file = resolve(resolveDir, path);
     return existsSync(file) && statSync(file).isFile() ? file : null;
   }
-  if (path === PACKAGE || path.startsWith(`${PACKAGE}/`)) return entryOf(path);
+  if (/^raft-sim(?:\/|$)/.test(path)) return entryOf(path);
   try {
     return createRequire(importer).resolve(path);
   } catch {
     // A package for ES modules only.
     return null;
   }
-}
-
-function isOutside(path: string, file: string): boolean {
-  const isPackage = !/^(?:[./]|file:)/.test(path);
-  return isPackage || (RUNS_SOURCES && file.startsWith(LIBRARY));
-}
-
-/** The file of this very library behind `raft-sim/testing` and its like; null: there is none. */
-export function entryOf(name: string): string | null {
-  const root = RUNS_SOURCES ? LIBRARY : dirname(LIBRARY);
-  const text = readFileSync(join(root, 'package.json'), 'utf8');
-  const { exports } = JSON.parse(text) as { readonly exports: Readonly<Record<string, unknown>> };
-  const entry = exports[`.${name.slice(PACKAGE.length)}`];
-  if (typeof entry !== 'object' || entry === null || !('default' in entry)) return null;
-  const built = String(entry.default);
-  return join(root, RUNS_SOURCES ? built.replace('./dist/', '').replace(/\.js$/, '.ts') : built);
 }
 
 function asError(source: string, error: unknown): unknown {

@@ -12,6 +12,12 @@ export interface Place {
   readonly line: number;
 }
 
+/** A place, and the source file that it was built from, which an installed package lacks. */
+export interface MappedPlace {
+  readonly place: Place;
+  readonly source: string;
+}
+
 interface Script {
   readonly url: URL;
   readonly mapUrl: string;
@@ -34,12 +40,12 @@ export class Scripts {
   }
 
   /** The source of a place, or the script itself where a package ships no sources. Null for what a bundler has added. */
-  placeOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): Place | null {
+  placeOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): MappedPlace | null {
     const script = this.known.get(scriptId);
     if (script === undefined) return null;
     const itself = { file: fileURLToPath(script.url), line: lineNumber + 1 };
     if (script.map === undefined) script.map = mapOf(script);
-    if (script.map === null) return itself;
+    if (script.map === null) return { place: itself, source: itself.file };
     const entry = script.map.findEntry(lineNumber, columnNumber);
     if (!('originalSource' in entry) || entry.generatedLine !== lineNumber) return null;
     const source = new URL(entry.originalSource, script.url);
@@ -48,7 +54,8 @@ export class Scripts {
     const file = [fileURLToPath(source), resolve(entry.originalSource)].find((path) =>
       existsSync(path),
     );
-    return file === undefined ? itself : { file, line: entry.originalLine + 1 };
+    if (file === undefined) return { place: itself, source: fileURLToPath(source) };
+    return { place: { file, line: entry.originalLine + 1 }, source: file };
   }
 }
 

@@ -47,7 +47,7 @@ const MOST_PAUSES = 3_000;
 /** Below this depth, variables are not copied: they show what the end of the step left there. */
 const COPIED_LEVELS = 4;
 /** The rooms that stand between the simulator and a peer. */
-const PLUMBING = /^(?:sim|lib|host|record|campaign)[/\\]/;
+const PLUMBING = /^(?:sim|lib|host|record|campaign|deprecated)[/\\]/;
 
 const scripts = new Scripts();
 let connected: Session | undefined;
@@ -117,11 +117,11 @@ class Tracer {
   /** Takes note of a pause, and says how to go on. */
   pausedAt(frames: readonly Debugger.CallFrame[]): 'stepInto' | 'stepOut' | 'resume' {
     const [frame, height] = [frames[0]!, frames.length];
-    const place = scripts.placeOf(frame.location);
+    const mapped = scripts.placeOf(frame.location);
     // The breakpoint is in sim/guard/.
     this.door ??= {
       height,
-      root: resolve(place!.file, '../../..'),
+      root: resolve(mapped!.source, '../../..'),
       input: variablesOf(this.session, frame)['input'] as Input | undefined,
     };
     if (++this.pauses > MOST_PAUSES || (this.hasEntered && height <= this.door.height))
@@ -129,8 +129,8 @@ class Tracer {
     this.hasEntered = height > this.door.height;
     if (scripts.isOpaque(frame.location)) return 'stepOut';
     this.open = this.open.filter((each) => each.height <= height);
-    if (place !== null && !PLUMBING.test(relative(this.door.root, place.file)))
-      this.note(frame, height, place);
+    if (mapped !== null && !PLUMBING.test(relative(this.door.root, mapped.source)))
+      this.note(frame, height, mapped.place);
     return 'stepInto';
   }
 
@@ -138,7 +138,7 @@ class Tracer {
     const { open, lines } = this;
     const before = open.at(-1)?.height === height ? open.pop()!.line : null;
     const call: Call = before?.call ?? {
-      ...(scripts.placeOf(frame.functionLocation ?? frame.location) ?? place),
+      ...(scripts.placeOf(frame.functionLocation ?? frame.location)?.place ?? place),
       name: frame.functionName || '(anonymous)',
       caller: open.at(-1)?.line ?? null,
       depth: open.length,

@@ -149,8 +149,9 @@ function tripwire(name: string, original: Callable): Callable {
 
 /** Node itself asks for a tick when a peer writes to the console. */
 function isCalledByHost(): boolean {
-  const frames = (new Error('here').stack ?? '').split('\n').slice(1);
-  const caller = frames.find((frame) => !/[/\\]purity-guard\.|Object\.apply/.test(frame));
+  // Skip the message, this function, `check` and the trap. In a bundle no file name marks them.
+  const frames = (new Error('here').stack ?? '').split('\n').slice(4);
+  const caller = frames.find((frame) => !/Object\.(?:apply|construct)/.test(frame));
   return caller !== undefined && /\(?node:[a-z_/]+:[0-9]+:[0-9]+\)?$/.test(caller);
 }
 

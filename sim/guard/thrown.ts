@@ -45,9 +45,10 @@ function placesIn(error: unknown): readonly string[] {
 
 /** This very file in a stack says where the library is, also where a source map gives it another path. */
 function pathInLibrary(place: string): string | null {
-  const here = /(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]*)sim[/\\]guard[/\\]thrown\./.exec(
-    new Error('here').stack ?? '',
-  );
+  const here =
+    /(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]*)(?:sim[/\\]guard[/\\]thrown\.|dist[/\\]chunks[/\\])/.exec(
+      new Error('here').stack ?? '',
+    );
   const root = here?.[1];
   return root !== undefined && place.startsWith(root) ? place.slice(root.length) : null;
 }
@@ -57,7 +58,7 @@ function isOurs(place: string): boolean {
   const path = pathInLibrary(place);
   // Examples are there to be changed.
   if (path === null || /\.test\.|^lab[/\\]examples[/\\]/.test(path)) return false;
-  return /^(?:campaign|cli|conformance|contract|debugger|explorer|host|lab|lib|property|raft|record|search|sim|workbench)[/\\]/.test(
+  return /^(?:campaign|cli|conformance|contract|debugger|deprecated|dist|explorer|host|lab|lib|property|raft|record|search|sim|workbench)[/\\]/.test(
     path,
   );
 }

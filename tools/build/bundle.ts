@@ -1,0 +1,105 @@
+/**
+ * Bundles the library and the command line. All entry points go through one build and share its
+ * chunks, so a process that imports several of them still loads each module once.
+ *
+ * The bundler is Rolldown because it leaves the names of local variables alone, and people read
+ * those when they step through a peer in a debugger.
+ */
+import { readFileSync } from 'node:fs';
+import { isAbsolute, join, relative, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build, type OutputChunk, type Plugin } from 'rolldown';
+import { Visitor } from 'rolldown/utils';
+
+/** Dependencies on the start-up path. Loading them file by file takes longer than a replay. */
+export const BUNDLED_PACKAGES: readonly string[] = ['commander', 'pure-rand', 'zod'];
+
+export interface BundleOptions {
+  /** The checkout, as an absolute path. */
+  readonly root: string;
+  /** The output directory, as an absolute path. */
+  readonly directory: string;
+  /** Whether the result runs next to its sources, or ships without them. */
+  readonly form: 'checkout' | 'package';
+  /** Further entry points, relative to `root`. */
+  readonly entries?: readonly string[];
+  readonly plugins?: readonly Plugin[];
+}
+
+/** The sources of the entry points that package.json exports, relative to `root`. */
+export function publicEntries(root: string): readonly string[] {
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+    readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
+  };
+  return Object.values(exports).flatMap((entry) =>
+    typeof entry === 'string' ? [] : [entry.default.replace(/^\.\/dist\/(.*)\.js$/, '$1.ts')],
+  );
+}
+
+/** Writes the bundle and its source maps. Rejects if a source does not compile. */
+export async function bundle(options: BundleOptions): Promise<readonly OutputChunk[]> {
+  const { root, directory, form, entries = [], plugins = [] } = options;
+  const sources = ['cli/main.ts', 'campaign/kinds/worker.ts', ...publicEntries(root), ...entries];
+  const { output } = await build({
+    cwd: root,
+    input: Object.fromEntries(sources.map((path) => [path.replace(/\.ts$/, ''), join(root, path)])),
+    platform: 'node',
+    tsconfig: join(root, 'tsconfig.json'),
+    external: isExternal,
+    transform: { define: { CHECKOUT_BUILD: form === 'checkout' ? BUNDLE_URL : 'undefined' } },
+    plugins: [...plugins, ownUrls(options)],
+    checks: { pluginTimings: false },
+    output: {
+      dir: directory,
+      chunkFileNames: 'chunks/[name]-[hash].js',
+      sourcemap: true,
+      sourcemapExcludeSources: form === 'checkout',
+      keepNames: true,
+      minify: false,
+      comments: { jsdoc: false },
+    },
+  });
+  return output.filter((each) => each.type === 'chunk');
+}
+
+function isExternal(id: string): boolean {
+  if (/^[.\0]/.test(id) || isAbsolute(id)) return false;
+  return !BUNDLED_PACKAGES.includes(id.split('/')[0]!);
+}
+
+/** A constant with the URL of the output directory, declared in each chunk that needs it. */
+const BUNDLE_URL = 'BUNDLE_URL';
+
+/**
+ * Keeps `import.meta.url` independent of the chunk that a module lands in. It names the source file
+ * in a checkout, and the same path below `dist/` in the package.
+ */
+function ownUrls({ root, form }: BundleOptions): Plugin {
+  const users = new Set<string>();
+  return {
+    name: 'own-urls',
+    transform: {
+      filter: { id: /\.ts$/, code: 'import.meta.url' },
+      handler(code, id) {
+        users.add(id);
+        const built = relative(root, id).replaceAll(sep, '/').replace(/\.ts$/, '.js');
+        const url =
+          form === 'checkout'
+            ? JSON.stringify(pathToFileURL(id).href)
+            : `(${BUNDLE_URL} + '${built}')`;
+        // Search the syntax tree: the same words also occur in the text of generated tests.
+        const starts: number[] = [];
+        const visitor = new Visitor({ MetaProperty: ({ start }) => void starts.push(start) });
+        visitor.visit(this.parse(code, { lang: 'ts' }));
+        const replace = (found: string, at: number): string => (starts.includes(at) ? url : found);
+        // No line moves, so the source map stays valid.
+        return { code: code.replaceAll('import.meta.url', replace), map: null };
+      },
+    },
+    intro({ fileName, moduleIds }) {
+      if (!moduleIds.some((id) => users.has(id))) return '';
+      const up = '../'.repeat(fileName.split('/').length - 1);
+      return `const ${BUNDLE_URL} = new URL('./${up}', import.meta.url).href;`;
+    },
+  };
+}
