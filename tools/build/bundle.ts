@@ -11,8 +11,8 @@ import { pathToFileURL } from 'node:url';
 import { build, type OutputChunk, type Plugin } from 'rolldown';
 import { Visitor } from 'rolldown/utils';
 
-/** Dependencies on the start-up path. Loading them file by file takes longer than a replay. */
-export const BUNDLED_PACKAGES: readonly string[] = ['commander', 'pure-rand', 'zod'];
+/** ES modules on the start-up path, which take long to load file by file. */
+export const BUNDLED_PACKAGES: readonly string[] = ['pure-rand', 'zod'];
 
 export interface BundleOptions {
   /** The checkout, as an absolute path. */
@@ -43,7 +43,8 @@ export async function bundle(options: BundleOptions): Promise<readonly OutputChu
   const { output } = await build({
     cwd: root,
     input: Object.fromEntries(sources.map((path) => [path.replace(/\.ts$/, ''), join(root, path)])),
-    platform: 'node',
+    // With 'node', Rolldown's own helpers import node:module, which pages and realms lack.
+    platform: 'neutral',
     tsconfig: join(root, 'tsconfig.json'),
     external: isExternal,
     transform: { define: { CHECKOUT_BUILD: form === 'checkout' ? BUNDLE_URL : 'undefined' } },

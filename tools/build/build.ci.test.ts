@@ -1,0 +1,108 @@
+/** The cached build of a copied checkout, and what bundling must not change for a user's peer. */
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { join, resolve } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { MAIN } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+
+const root = join(fs.realpathSync(temporaryFolder()), 'checkout');
+const CACHED = join(root, 'tools/build/run-cached.js');
+const builds = () =>
+  fs
+    .readdirSync(join(root, 'node_modules/.cache/raft-sim'))
+    .filter((name) => name !== 'inputs.txt');
+
+function run(program: string, line: string) {
+  const env = { TMPDIR: process.env['TMPDIR'] };
+  const options = { cwd: root, encoding: 'utf8', env } as const;
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [program, ...line.split(' ')],
+    options,
+  );
+  return { status, output: stdout + stderr };
+}
+
+const ended = (status: number, text: string) => ({ status, output: expect.stringContaining(text) });
+
+/** Writes a peer whose every step first executes `statement`, which is on line 4. */
+function writePeer(statement: string, imports = '') {
+  const lines = [
+    `import { raft } from 'raft-sim/raft';`,
+    imports,
+    `export default { ...raft, name: 'mine', step(config, state, input) {`,
+    statement,
+    'return raft.step(config, state, input); } };',
+  ];
+  fs.writeFileSync(join(root, 'peer.ts'), lines.join('\n'));
+}
+
+beforeAll(() => {
+  for (const name of fs.readdirSync('.')) {
+    if (/^(?:\.|node_modules|dist|docs|examples|test)/.test(name)) continue;
+    fs.cpSync(name, join(root, name), { recursive: true });
+  }
+  fs.mkdirSync(join(root, 'node_modules'));
+  for (const name of fs.readdirSync('node_modules').filter((each) => each !== '.cache')) {
+    fs.symlinkSync(resolve('node_modules', name), join(root, 'node_modules', name));
+  }
+});
+
+describe.each([
+  ['the package', MAIN],
+  ['the cached build', CACHED],
+])('a peer in %s', (_, program) => {
+  test('may log, although Node then calls a forbidden function', () => {
+    writePeer(`if (input.type === 'timer') console.log('tick');`);
+    expect(run(program, 'replay 5 --peer peer.ts')).toEqual(ended(0, 'tick'));
+  });
+
+  test('may not read the clock, and is given its own line', () => {
+    writePeer('Date.now();');
+    expect(run(program, 'replay 5 --peer peer.ts')).toEqual(ended(1, 'peer.ts:4:'));
+  });
+
+  test('shares its registries with the command line and the workers', () => {
+    writePeer(
+      '',
+      `import { registerScenario, scenarioNamed } from 'raft-sim';
+      registerScenario({ ...scenarioNamed('portfolio'), name: 'added' });`,
+    );
+    const line = 'fuzz --seeds 5 --jobs 1 --scenario added --peer peer.ts';
+    expect(run(program, line)).toEqual(ended(0, 'Scenario added'));
+  });
+
+  test('may import a module that finds files by its own URL', () => {
+    fs.writeFileSync(join(root, 'helper.ts'), 'console.log(import.meta.url); export default 1;');
+    writePeer('void [one].pop();', `import one from './helper.ts';`);
+    expect(run(program, 'replay 5 --peer peer.ts')).toEqual(ended(0, '/helper.ts'));
+  });
+});
+
+describe('the cached build', () => {
+  test('gives the running instance of a source file to a peer that imports it by path', () => {
+    writePeer(
+      `if (stepUnderWay() === null || same !== raft) throw new Error('a second copy');`,
+      `import { stepUnderWay } from './sim/guard/purity-guard.ts';
+       import { raft as same } from './raft/index.ts';`,
+    );
+    expect(run(CACHED, 'fuzz --seeds 5 --jobs 1 --peer peer.ts')).toEqual(ended(0, 'PASS'));
+  });
+
+  test('is reused until a source changes, even with the same size and time', () => {
+    const file = join(root, 'cli/replay/replay.ts');
+    fs.utimesSync(file, 1, 1);
+    expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'Seed 5'));
+    expect(builds()).toHaveLength(1);
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('`Seed ', '`SEED '));
+    fs.utimesSync(file, 1, 1);
+    expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'SEED 5'));
+    expect(builds()).toHaveLength(2);
+  });
+
+  test('is not used once the sources no longer build', () => {
+    fs.rmSync(join(root, 'raft/peer.ts'));
+    expect(run(CACHED, 'replay 5')).toEqual(ended(70, 'the checkout does not build'));
+  });
+});
