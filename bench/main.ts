@@ -3,7 +3,7 @@
  * machine only.
  *
  *     npm run bench              all of them (about five minutes)
- *     npm run bench -- engine    one: engine, full, recording, coverage, strategies, size, log, pending, memory,
+ *     npm run bench -- engine    one: engine, full, recording, coverage, strategies, size, log, pending, memory, startup,
  *                                debugger, blame, dap, explorer, hosts, extensions, clients, conformance, histories, campaign
  */
 import { execFileSync } from 'node:child_process';
@@ -24,6 +24,7 @@ import { historiesCost } from './histories.ts';
 import { hostsCost } from './hosts.ts';
 import type { Figure } from './measure.ts';
 import { HEADER, row } from './measure.ts';
+import { startupCost } from './startup.ts';
 import { strategyCost } from './strategies.ts';
 
 /** A case and the yardstick, measured in a process of their own. */
@@ -164,6 +165,7 @@ const benches: Record<string, () => void | Promise<void>> = {
   conformance: conformanceCost,
   histories: historiesCost,
   campaign,
+  startup: startupCost,
 };
 
 const wanted = process.argv.slice(2);

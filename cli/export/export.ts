@@ -17,7 +17,7 @@ import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { describeValue, didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
 import { grouped, label, plural } from '../terminal/format.ts';
-import { EXPORT_HELP } from '../options/help.ts';
+import { EXPORT_HELP } from './help.ts';
 import { outputFile, requireOther } from '../options/output.ts';
 import { labRunOf } from '../options/lab-run.ts';
 import { parseInteger, usage } from '../options/parse.ts';

@@ -1,5 +1,4 @@
 /** What the help says beyond the list of options. */
-import { allExports } from '../../record/exports/index.ts';
 import { PREDICATE_HELP } from '../../record/predicates/predicate.ts';
 import { invocation } from '../terminal/format.ts';
 import { filled } from './filled.ts';
@@ -231,17 +230,3 @@ pipe, commands are executed line by line; mistakes are told on stderr, and the e
 Examples
   ${command} step failures/FILE.json --at-cause
   printf 'v\\nd\\nwhy n1.term\\n' | ${command} step 3 --scenario bug-double-vote`);
-
-export const EXPORT_HELP = filled(`
-Formats
-${allExports()
-  .map(({ name, description }) => `  ${name.padEnd(10)}  ${description}`)
-  .join('\n')}
-
-FILE is a schedule file or a trace. The run is repeated; a run that differs from the trace is an error. The same run gives
-the same bytes everywhere. See docs/exports.md for what each format is good for.
-
-Examples
-  ${command} export trace 42 -o run.jsonl
-  ${command} export perfetto 2 --scenario canary --time virtual -o run.json
-  ${command} export shiviz run.jsonl --from 100 --to 300`);

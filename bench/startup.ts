@@ -1,0 +1,38 @@
+/** The wall time of short commands as whole processes, in multiples of starting Node. */
+import { execFileSync } from 'node:child_process';
+import { resolve } from 'node:path';
+
+const ROOT = resolve(import.meta.dirname, '..');
+const ROUNDS = 15;
+
+/** The first is the unit. */
+const COMMANDS: readonly string[] = [
+  'node -e 0',
+  'node dist/cli/main.js --version',
+  'node dist/cli/main.js replay 5',
+  'npm run -s raft-sim -- replay 5',
+];
+
+function wallMs(command: string): number {
+  const [program, ...args] = command.split(' ');
+  const start = performance.now();
+  execFileSync(program!, args, { cwd: ROOT });
+  return performance.now() - start;
+}
+
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
+}
+
+/** Builds the package, runs the commands in turn, and prints the medians. */
+export function startupCost(): void {
+  // The first round fills the caches.
+  for (const command of ['npm run -s build', ...COMMANDS]) wallMs(command);
+  const rounds = Array.from({ length: ROUNDS }, () => COMMANDS.map(wallMs));
+  console.log('| command | ms | / node -e 0 |\n| --- | --- | --- |');
+  COMMANDS.forEach((command, i) => {
+    const ms = median(rounds.map((round) => round[i]!));
+    const ratio = median(rounds.map((round) => round[i]! / round[0]!));
+    console.log(`| ${command} | ${ms.toFixed(0)} | ${ratio.toFixed(1)} |`);
+  });
+}
