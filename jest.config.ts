@@ -4,15 +4,17 @@ import { higherThan, tierOf } from './test/tier.ts';
 
 const config: Config = {
   testEnvironment: '<rootDir>/test/environment.ts',
+  // Jest's sweep over all globals after each file takes about a second.
+  testEnvironmentOptions: { globalsCleanup: 'off' },
   testMatch: ['**/*.test.ts'],
   injectGlobals: false,
   restoreMocks: true,
-  testSequencer: '<rootDir>/test/regressions-first.js',
+  testSequencer: '<rootDir>/test/sequencer.js',
   // No test is about time: a busy machine must not fail one.
-  testTimeout: 120_000,
+  testTimeout: tierOf() === 'nightly' ? 3_600_000 : 120_000,
   // All cores: by default Jest leaves one idle, which of two is half of the machine.
   maxWorkers: '100%',
-  modulePathIgnorePatterns: ['<rootDir>/dist/'],
+  modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/test/compatibility/(stored|projects)/'],
   // Some fail on purpose, and some are for other runners: property/examples.ci.test.ts and cli/init/ run them.
   testPathIgnorePatterns: [
     '/node_modules/',

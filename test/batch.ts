@@ -1,0 +1,49 @@
+/**
+ * Runs several test files with one copy of the modules (see sequencer.js).
+ *
+ * A file that mocks a module or registers something needs modules of its own, and says so with
+ * `@isolated` in a comment.
+ */
+// oxlint-disable import/no-unassigned-import -- their mock and hook apply to the whole batch
+import './without-threads.ts';
+import './temporary-folder.ts';
+import { relative } from 'node:path';
+import { afterAll, describe } from '@jest/globals';
+import { allExports } from '../record/exports/index.ts';
+import { scenarios } from '../scenarios/index.ts';
+import { peerUnderTest } from '../scenarios/subject.ts';
+import { allStrategies } from '../search/strategies/index.ts';
+import { allInvariants } from '../sim/judge/invariants/index.ts';
+
+function globalState(): Readonly<Record<string, unknown>> {
+  return {
+    'the working directory': process.cwd(),
+    'the peer under test': peerUnderTest(),
+    'the invariants': allInvariants.length,
+    'the scenarios': scenarios.length,
+    'the strategies': allStrategies().length,
+    'the export formats': allExports().length,
+  };
+}
+
+/** Declares the tests of each file in a block named after it. A file that leaks state fails. */
+export function describeFiles(paths: readonly string[], load: (path: string) => void): void {
+  let before = globalState();
+  const requireUnchanged = (file: string): void => {
+    const after = globalState();
+    const changed = Object.keys(after).filter((name) => after[name] !== before[name]);
+    before = after;
+    if (changed.length === 0) return;
+    throw new Error(
+      `${file} changed ${changed.join(', ')}. Undo that, or mark the file @isolated.`,
+    );
+  };
+  for (const path of paths) {
+    const file = relative(process.cwd(), path);
+    describe(`${file}:`, () => {
+      load(path);
+      requireUnchanged(file);
+      afterAll(() => requireUnchanged(file));
+    });
+  }
+}
