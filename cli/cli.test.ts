@@ -9,6 +9,7 @@ import type { Program } from '../test/program.ts';
 import { ended, runProgramAlone, startProgram } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { withoutSpeed } from '../test/timeless.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 jest.setTimeout(300_000);
 
@@ -39,7 +40,7 @@ describe('raft-sim fuzz', () => {
     expect(code).toBe(0);
   });
 
-  test('fits a passing run on a screen, with the verdict at its end', async () => {
+  ciTest('fits a passing run on a screen, with the verdict at its end', async () => {
     const { out } = await fuzz('--seeds', '1..10', '--without', 'Match Truth');
     const lines = out.split('\n');
     expect(lines.length).toBeLessThanOrEqual(15);
@@ -56,7 +57,7 @@ describe('raft-sim fuzz', () => {
   });
 
   test('finds the canary (exit code 1), and says the same with workers as without', async () => {
-    const seeds = ['--seeds', '1..12', '--scenario', 'canary', '--peers', '3..5'];
+    const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--peers', '3..5'];
     const args = [...seeds, '--max-failures', '2'];
     const [one, two] = await Promise.all([
       fuzz(...args, '--jobs', '1'),
@@ -90,17 +91,20 @@ describe('raft-sim fuzz', () => {
     expect(err).toContain('expected the name of a directory');
   });
 
-  test('prints the verdict although the directory that nobody chose cannot be written', async () => {
-    writeFileSync(join(directory, 'failures'), 'a file');
-    const args = ['fuzz', '--seeds', '1..40', '--scenario', 'canary'];
-    const { code, out, err } = await runProgramAlone(args, { cwd: directory });
-    expect(err).toContain('E_WRITE');
-    expect(out).toMatch(/replay [0-9]+ --scenario canary --peers 5/);
-    expect(out).toContain('VIOLATED');
-    expect(code).toBe(1);
-  });
+  ciTest(
+    'prints the verdict although the directory that nobody chose cannot be written',
+    async () => {
+      writeFileSync(join(directory, 'failures'), 'a file');
+      const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
+      const { code, out, err } = await runProgramAlone(args, { cwd: directory });
+      expect(err).toContain('E_WRITE');
+      expect(out).toMatch(/replay [0-9]+ --scenario canary --peers 5/);
+      expect(out).toContain('VIOLATED');
+      expect(code).toBe(1);
+    },
+  );
 
-  test('stops in order when interrupted (exit code 130), with the summary so far', async () => {
+  ciTest('stops in order when interrupted (exit code 130), with the summary so far', async () => {
     const child = start([
       'fuzz',
       '--time',
@@ -129,11 +133,14 @@ test('raft-sim list shows the scenarios', async () => {
   expect(code).toBe(0);
 });
 
-test('raft-sim replay survives a reader that goes away, ends with its verdict, and writes no file', async () => {
-  const child = start(['replay', '1', '--trace']);
-  child.stdout.once('data', () => child.stdout.destroy());
-  const { code, err } = await ended(child);
-  expect(err).toBe('');
-  expect(code).toBe(0);
-  expect(readdirSync(directory)).toEqual([]);
-});
+ciTest(
+  'raft-sim replay survives a reader that goes away, ends with its verdict, and writes no file',
+  async () => {
+    const child = start(['replay', '1', '--trace']);
+    child.stdout.once('data', () => child.stdout.destroy());
+    const { code, err } = await ended(child);
+    expect(err).toBe('');
+    expect(code).toBe(0);
+    expect(readdirSync(directory)).toEqual([]);
+  },
+);

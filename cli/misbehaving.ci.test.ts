@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
+import { nightlyTest } from '../test/tiered-test.ts';
 
 jest.setTimeout(300_000);
 
@@ -133,7 +134,7 @@ test('a hosted class that never comes back is told with its line', async () => {
   }
 });
 
-test('a peer that takes its time is left alone', async () => {
+nightlyTest('a peer that takes its time is left alone', async () => {
   const code = steps(
     'const end = performance.timeOrigin; for (let k = 0; k < 3e6; k++) c.id + end;',
   );

@@ -9,6 +9,7 @@ import { run, runIn } from '../test/command-line.ts';
 import { runProgram } from './program.ts';
 import type { Terminal } from './terminal/terminal.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -98,7 +99,7 @@ describe('what is wrong on the command line is told (exit code 2)', () => {
 });
 
 describe('replaying', () => {
-  test('a seed gives the same hash each time', async () => {
+  ciTest('a seed gives the same hash each time', async () => {
     const [a, b] = [
       await run('replay', '7', '--scenario', 'calm'),
       await run('replay', '7', '--scenario', 'calm'),
@@ -108,7 +109,7 @@ describe('replaying', () => {
     expect(b.out).toBe(a.out);
   });
 
-  test('prints a window of the trace', async () => {
+  ciTest('prints a window of the trace', async () => {
     const { out } = await run('replay', '7', '--scenario', 'calm', '--from', '10', '--to', '12');
     expect(
       out

@@ -20,15 +20,25 @@ import { terse } from '../test/peers/terse.ts';
 import { timing } from '../test/peers/timing.ts';
 import { told } from '../test/peers/told.ts';
 import { tuned } from '../test/peers/tuned.ts';
-import { sized } from '../test/tier.ts';
+import { leading } from '../test/tier.ts';
 import type { ConformanceOptions, ConformanceOutcome } from './index.ts';
 import { conformanceCases, checkConformance, printConformance, testConformance } from './index.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 /** All that a modern Raft has, on a network that loses single messages. */
 const modern: typeof modernRaft = { ...modernRaft, inputs: ['read', 'transfer', 'reconfigure'] };
 
+const FACTS = new Set(
+  conformanceCases(modern).flatMap(({ tier, name }) => (tier === 'facts' ? [name] : [])),
+);
+
+/** Facts take a few steps each. The other cases take whole runs. */
+function register(name: string, check: () => void): void {
+  (FACTS.has(name) ? test : ciTest)(name, check);
+}
+
 describe('a modern Raft', () => {
-  testConformance(test, modern);
+  testConformance(Object.assign(register, { skip: test.skip }), modern);
 
   test('skips only the case about refused writes', () => {
     const skipped = conformanceCases(modern).filter(({ expected }) => expected === 'missing');
@@ -108,17 +118,17 @@ const CORRECT: readonly (readonly [string, Peer, number, ConformanceOptions['dev
   ],
 ];
 
-/** The most different ones in each push. */
-const judged = CORRECT.slice(0, sized({ check: 1, ci: 4, nightly: CORRECT.length }));
+ciTest.each(leading(CORRECT, 1, 1))(
+  'a Raft with %s passes',
+  (_, peer, atLeast, deviations = {}) => {
+    const lines = checkConformance(peer, { deviations });
+    expect(lines.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
+    expect(count(lines, 'passes')).toBeGreaterThanOrEqual(atLeast);
+    expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
+  },
+);
 
-test.each(judged)('a Raft with %s passes', (_, peer, atLeast, deviations = {}) => {
-  const lines = checkConformance(peer, { deviations });
-  expect(lines.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
-  expect(count(lines, 'passes')).toBeGreaterThanOrEqual(atLeast);
-  expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
-});
-
-test('a module in WebAssembly conforms, but for what it has not', async () => {
+ciTest('a module in WebAssembly conforms, but for what it has not', async () => {
   const peer = await wasmPeer({ module: resolve('examples/wasm/raft.wasm') });
   const facts = conformanceCases(peer, { lacks: ['snapshots', 'pre-vote'] }).filter(
     ({ tier, expected }) => tier === 'facts' && expected === 'passes',
@@ -127,7 +137,7 @@ test('a module in WebAssembly conforms, but for what it has not', async () => {
   for (const { check } of facts) expect(check).not.toThrow();
 });
 
-test('a protocol with a fixed leader is found out by what it cannot survive', () => {
+nightlyTest('a protocol with a fixed leader is found out by what it cannot survive', () => {
   const failures = checkConformance(logShipping).filter(({ outcome }) => outcome === 'fails');
   expect(failures).toEqual([
     {

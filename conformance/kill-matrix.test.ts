@@ -5,6 +5,7 @@ import { CATALOGUE } from '../scenarios/bugs/index.ts';
 import { leading } from '../test/tier.ts';
 import { conformanceCases } from './index.ts';
 import { MISTAKES } from './testing/mistakes.ts';
+import { nightlyTest } from '../test/tiered-test.ts';
 
 /** What each planted bug contradicts: cases that are there for it. Most contradict others as well. */
 const CAUGHT: Readonly<Record<string, readonly string[]>> = {
@@ -307,7 +308,7 @@ test('each fact and each scenario catches somebody', () => {
 const sample = pairs.filter((_, i) => i % 10 === 0);
 const others = pairs.filter((pair) => !sample.includes(pair));
 
-test.each(leading([...sample, ...others], sample.length))('$bug: "$title"', ({ bug, title }) => {
+test.each(leading([...sample, ...others], 1, sample.length))('$bug: "$title"', ({ bug, title }) => {
   const { expected, check } = conformanceCases(peers[bug]!).find((each) => each.title === title)!;
   expect(expected).toBe('passes');
   expect(check).toThrow(
@@ -315,6 +316,6 @@ test.each(leading([...sample, ...others], sample.length))('$bug: "$title"', ({ b
   );
 });
 
-test.each(leading(Object.keys(ALLOWED), 1))('%s contradicts nothing', (bug) => {
+nightlyTest.each(leading(Object.keys(ALLOWED), 1, 1))('%s contradicts nothing', (bug) => {
   for (const { check } of conformanceCases(peers[bug]!)) expect(check).not.toThrow();
 });

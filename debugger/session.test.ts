@@ -11,8 +11,9 @@ import type { Line } from './session.ts';
 import { Session } from './session.ts';
 import { drawn, SOME_RUNS } from '../record/testing.ts';
 import { leading, sized } from '../test/tier.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
-const sessions = leading(SOME_RUNS, 3).map(([scenario, seed, peers, most]) => {
+const sessions = leading(SOME_RUNS, 3, 3).map(([scenario, seed, peers, most]) => {
   const { peer, schedule } = drawn(scenario, seed, peers, most);
   return { name: `${scenario} ${seed}`, peer, schedule, session: new Session(peer, schedule) };
 });
@@ -59,7 +60,7 @@ describe.each(sessions)('laws of a session: $name', ({ session, peer, schedule }
           }
         }
       }),
-      { numRuns: sized({ check: 5, ci: 8, nightly: 15 }) },
+      { numRuns: sized({ check: 5, nightly: 15 }) },
     );
   });
 
@@ -138,7 +139,7 @@ function possible(
 }
 
 describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
-  test('a branch leaves its parent as it was, shares its past, and replays from a file', () => {
+  ciTest('a branch leaves its parent as it was, shares its past, and replays from a file', () => {
     const { recording } = session;
     const { hash } = recording.result;
     const hashes = recording.events.map((event) => event.hash);
@@ -168,11 +169,11 @@ describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
         expect(again.result.hash).toBe(result.hash);
         expect(again.result.violation).toEqual(result.violation);
       }),
-      { numRuns: sized({ check: 4, ci: 5, nightly: 40 }) },
+      { numRuns: sized({ check: 4, nightly: 40 }) },
     );
   });
 
-  test('choosing what happens anyway changes nothing but time', () => {
+  ciTest('choosing what happens anyway changes nothing but time', () => {
     session.switchTo(0);
     const { recording } = session;
     fc.assert(
@@ -189,11 +190,11 @@ describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
         expect(branch.decisions.slice(0, 20)).toEqual(recording.decisions.slice(0, 20));
         expect(branch.result.inapplicable).toEqual([]);
       }),
-      { numRuns: sized({ check: 3, ci: 6, nightly: 6 }) },
+      { numRuns: sized({ check: 3, nightly: 6 }) },
     );
   });
 
-  test('whatever is said to be possible can be chosen', () => {
+  ciTest('whatever is said to be possible can be chosen', () => {
     const { recording } = session;
     fc.assert(
       fc.property(fc.nat({ max: recording.length - 1 }), fc.nat(), (at, which) => {
@@ -202,7 +203,7 @@ describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
         const all = session.enabled();
         if (all.length > 0) session.choose(which % all.length);
       }),
-      { numRuns: sized({ check: 4, ci: 6, nightly: 12 }) },
+      { numRuns: sized({ check: 4, nightly: 12 }) },
     );
   });
 });
@@ -319,7 +320,7 @@ const LISTED: readonly (readonly [string, number, number])[] = [
   ['crashes', 2, 5],
 ];
 
-test.each(leading(LISTED, 1))(
+test.each(leading(LISTED, 1, 1))(
   'what happens next is the first that is listed: %s seed %i',
   (name, seed, servers) => {
     const { peer, schedule } = drawn(name, seed, servers);

@@ -391,27 +391,30 @@ describeInBrowser('the explorer', () => {
     expect(await whole.textContent('.side')).not.toContain('Unwatched');
   });
 
-  test.each(['light', 'dark'] as const)('anybody can use it, in the %s theme', async (scheme) => {
-    const page = await open('bug.html', '#at=150&causes=1', scheme);
-    expect(await page.getAttribute('html', 'data-theme')).toBe(scheme);
-    await page.evaluate(axe.source);
-    const check = async (part: string): Promise<void> => {
-      const { violations } = await page.evaluate<AxeResults>(`axe.run('${part}')`);
-      expect(violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html)])).toEqual([]);
-    };
-    await check('html');
-    for (const tab of ['message', 'log', 'invariants', 'causes']) {
-      await openTab(page, tab);
-      await check('.side');
-    }
-    await page.fill('.filter input', 'nothing is like this');
-    await until(page, "document.querySelector('.empty') !== null");
-    await check('.events');
-    await page.fill('.filter input', '');
-    await page.locator('.filter input').blur();
-    await press(page, '?');
-    await check('dialog.help');
-  });
+  test.each(leading(['light', 'dark'] as const, 1, 1))(
+    'anybody can use it, in the %s theme',
+    async (scheme) => {
+      const page = await open('bug.html', '#at=150&causes=1', scheme);
+      expect(await page.getAttribute('html', 'data-theme')).toBe(scheme);
+      await page.evaluate(axe.source);
+      const check = async (part: string): Promise<void> => {
+        const { violations } = await page.evaluate<AxeResults>(`axe.run('${part}')`);
+        expect(violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html)])).toEqual([]);
+      };
+      await check('html');
+      for (const tab of ['message', 'log', 'invariants', 'causes']) {
+        await openTab(page, tab);
+        await check('.side');
+      }
+      await page.fill('.filter input', 'nothing is like this');
+      await until(page, "document.querySelector('.empty') !== null");
+      await check('.events');
+      await page.fill('.filter input', '');
+      await page.locator('.filter input').blur();
+      await press(page, '?');
+      await check('dialog.help');
+    },
+  );
 
   test('the theme can be switched, and stays switched', async () => {
     const page = await open('bug.html');

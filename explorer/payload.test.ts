@@ -16,6 +16,7 @@ import type { ChangeData, LogData, RunData, ServerData } from './data/run-data.t
 import { HOSTILE, hostilePeer, recordingOf } from './testing.ts';
 import { terse } from '../test/peers/terse.ts';
 import { leading, sized } from '../test/tier.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const encodeRun = (...args: Parameters<typeof packRun>): string => zipped(packRun(...args));
 
@@ -101,7 +102,7 @@ test('has the rules that did not watch the run, and why', () => {
   expect(unwatched).toContainEqual({ name: 'Vote Once', why: 'nothing-claimed' });
 });
 
-describe.each(leading(RUNS, 3))('%s, seed %d', (name, seed, maxEvents, peers) => {
+describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers) => {
   const recording = recordingOf(name, seed, {
     ...(maxEvents === undefined ? {} : { maxEvents }),
     ...(peers === undefined ? {} : { peers }),
@@ -180,7 +181,7 @@ describe.each(leading(RUNS, 3))('%s, seed %d', (name, seed, maxEvents, peers) =>
     expect(run.messages.map(({ answer }) => answer)).toEqual(answersIn(recording));
   });
 
-  test('has every server anywhere', () => {
+  ciTest('has every server anywhere', () => {
     for (const position of positionsOf(recording, 150)) {
       for (let node = 1; node <= recording.size; node++) {
         const touch = recording.touchAt(node, position);
@@ -205,7 +206,7 @@ describe.each(leading(RUNS, 3))('%s, seed %d', (name, seed, maxEvents, peers) =>
     expect([...run.nodes]).toEqual(recording.events.map(({ node }) => node));
   });
 
-  test('tells the same changes as the debugger', () => {
+  ciTest('tells the same changes as the debugger', () => {
     let told = 0;
     for (const number of positionsOf(recording, 300).slice(0, -1)) {
       const found = run.changesIn(number);
@@ -239,7 +240,7 @@ describe.each(leading(RUNS, 3))('%s, seed %d', (name, seed, maxEvents, peers) =>
     }
   });
 
-  test('knows what could have had a part in what', () => {
+  ciTest('knows what could have had a part in what', () => {
     const causality = new Causality(recording);
     const some = positionsOf(recording, 40).slice(0, -1);
     for (const early of some) {
@@ -271,7 +272,7 @@ describe('payload', () => {
     expect(encodeRun(recordingOf('portfolio', 6), NOTHING)).not.toBe(first);
   });
 
-  test('leaves hostile texts as they are', () => {
+  ciTest('leaves hostile texts as they are', () => {
     const recording = recordingOf('canary', 2, { peer: hostilePeer, maxEvents: 1_000 });
     const run = runOf(recording);
     expect(run.peer).toBe(`raft ${HOSTILE}`);
@@ -295,7 +296,7 @@ describe('payload', () => {
 
   test('is small', () => {
     const recording = recordingOf('chaos', 1, {
-      maxEvents: sized({ check: 3_000, ci: 9_000, nightly: 9_000 }),
+      maxEvents: sized({ check: 3_000, nightly: 9_000 }),
     });
     const bytes = encodeRun(recording, NOTHING).length;
     expect(bytes / recording.length).toBeLessThan(14);

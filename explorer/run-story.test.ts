@@ -6,15 +6,21 @@ import { shrink } from '../search/shrink/shrink.ts';
 import { eventsOf } from './decision-events.ts';
 import { storyOf } from './run-story.ts';
 import { recordingOf } from './testing.ts';
+import { leading } from '../test/tier.ts';
 
 describe('decisions as events', () => {
-  test.each([
-    ['portfolio', 1, 2_000],
-    ['portfolio', 2, 2_000],
-    ['chaos', 5, 2_000],
-    ['crashes', 6, 3_000],
-    ['canary', 3, 5_000],
-  ])('of %s, seed %d, each decision has its event', (name, seed, maxEvents) => {
+  test.each(
+    leading(
+      [
+        ['portfolio', 1, 2_000],
+        ['portfolio', 2, 2_000],
+        ['chaos', 5, 2_000],
+        ['crashes', 6, 3_000],
+        ['canary', 3, 5_000],
+      ],
+      2,
+    ),
+  )('of %s, seed %d, each decision has its event', (name, seed, maxEvents) => {
     const recording = recordingOf(name, seed, { maxEvents });
     const { decisions, events } = recording;
     const found = eventsOf(recording, decisions);

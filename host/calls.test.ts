@@ -2,8 +2,9 @@ import { expect, test } from '@jest/globals';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { simulate } from '../sim/simulate.ts';
 import { hostRaft } from './host-raft.ts';
+import { leading } from '../test/tier.ts';
 
-test.each(['node', 'quickjs'] as const)(
+test.each(leading(['node', 'quickjs'] as const, 1))(
   'a hosted guest calls others, and hears of calls that fail: %s',
   async (engine) => {
     const entry = new URL('../test/guests/calling-glue.ts', import.meta.url);

@@ -15,8 +15,9 @@ import { writeDown } from '../sim/write-down.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { hostRaft } from './index.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 8, ci: 12, nightly: 5_000 });
+const SEEDS = sized({ check: 3, nightly: 5_000 });
 
 async function hosted(glue: string): Promise<Peer> {
   const entry = new URL(`../test/guests/${glue}.ts`, import.meta.url);
@@ -33,7 +34,7 @@ function runs(peer: Peer, strategy: string): RunResult[] {
 }
 
 describe('a class on timers and promises', () => {
-  test.each(['timed', 'portfolio'])(
+  ciTest.each(['timed', 'portfolio'])(
     'elects, commits and recovers: %s, no alarm',
     async (strategy) => {
       const results = runs(await hosted('glue'), strategy);
@@ -53,7 +54,7 @@ describe('a class on timers and promises', () => {
     expect(runSchedule(peer, writeDown(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  test('goes back in time, and branches', async () => {
+  ciTest('goes back in time, and branches', async () => {
     const peer = await hosted('glue');
     const schedule = drawn('uniform', 3);
     const simulation = simulate({ peer, ...schedule });
@@ -88,12 +89,12 @@ describe('a class on timers and promises', () => {
     expect(simulation.nodes[1]!.view.term).toBeGreaterThan(20);
   });
 
-  test('may show a term before it has stored one', async () => {
+  ciTest('may show a term before it has stored one', async () => {
     const peer = await hosted('standing-glue');
     expect(runSchedule(peer, drawn('timed', 1)).violation).toBeNull();
   });
 
-  test('is found to store nothing, if nobody does it for it', async () => {
+  ciTest('is found to store nothing, if nobody does it for it', async () => {
     const peer = await hosted('forgetful-glue');
     const broken = runs(peer, 'timed').map(({ violation }) => violation?.property);
     expect(broken).toContain('State Machine Safety');

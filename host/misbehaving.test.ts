@@ -6,6 +6,8 @@ import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { runSchedule } from '../sim/run.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { hostRaft } from './host-raft.ts';
+import { leading } from '../test/tier.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const folder = temporaryFolder();
 
@@ -50,13 +52,13 @@ const BOTH: readonly (readonly [name: string, code: string, words: string])[] = 
 ];
 
 describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
-  test.each(BOTH)('%s', async (name, code, words) => {
+  test.each(leading(BOTH, 2))('%s', async (name, code, words) => {
     const told = await outcome(engine, name.replaceAll(' ', '-'), code);
     expect(told).toContain(words);
     if (!name.includes('text')) expect(told).toMatch(/, at .*\.js:3:\d+$/);
   });
 
-  test('asks for the time is told that of the cluster, in one zone', async () => {
+  ciTest('asks for the time is told that of the cluster, in one zone', async () => {
     const date = 'new Date(); const at = d.getTime() + d.getHours() + d.getTimezoneOffset()';
     const code = `const d = ${date}; if (at !== 10 || Date.now() !== 10 || process.hrtime()[1] !== 1e7) throw d;`;
     expect(await outcome(engine, 'clock', code)).toBe('');
@@ -74,7 +76,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
   });
 });
 
-test('QuickJS ends a step that never ends, at the same event each time', async () => {
+ciTest('QuickJS ends a step that never ends, at the same event each time', async () => {
   const told = await outcome('quickjs', 'loops', 'for (;;);');
   expect(told).toContain('still running after millions of operations in one step');
 });

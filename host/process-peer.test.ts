@@ -10,10 +10,11 @@ import { simulate } from '../sim/simulate.ts';
 import { writeDown } from '../sim/write-down.ts';
 import { errorOf } from '../test/error-of.ts';
 import { hasPython } from '../test/python.ts';
-import { sized } from '../test/tier.ts';
+import { leading, sized } from '../test/tier.ts';
 import { processPeer } from './process-peer.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 2, ci: 6, nightly: 2_000 });
+const SEEDS = sized({ check: 2, nightly: 2_000 });
 
 function python(env: Readonly<Record<string, string>> = {}): Peer {
   const directory = new URL('../examples/python/', import.meta.url);
@@ -26,7 +27,7 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 (hasPython ? describe : describe.skip)('a Raft in Python', () => {
-  test.each(['timed', 'portfolio'])('commits and recovers: %s, no alarm', (strategy) => {
+  ciTest.each(['timed', 'portfolio'])('commits and recovers: %s, no alarm', (strategy) => {
     const peer = python();
     let committed = 0;
     for (let low = 1; low <= SEEDS; low++) {
@@ -42,7 +43,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });
 
-  test('does the same again, as decisions, and in other processes', () => {
+  ciTest('does the same again, as decisions, and in other processes', () => {
     const peer = python();
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
@@ -50,7 +51,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(peer, writeDown(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  test('goes back in time, while another run needs its processes', () => {
+  ciTest('goes back in time, while another run needs its processes', () => {
     const peer = python();
     const simulation = simulate({ peer, ...drawn('timed', 1) });
     simulation.runTo(100);
@@ -63,7 +64,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(simulation.hash.digest()).toBe(hash);
   });
 
-  test('is found to vote twice, if it does, in a few events', () => {
+  ciTest('is found to vote twice, if it does, in a few events', () => {
     const peer = python({ MISTAKE: 'votes-twice' });
     const seeds = Array.from({ length: 200 }, (_, i) => i + 1);
     const failing = seeds.find((low) => runSchedule(peer, drawn('portfolio', low)).violation);
@@ -81,24 +82,37 @@ function program(answer: string, patienceS = 10): Peer {
 }
 
 describe('a program is blamed that', () => {
-  test.each([
-    ['exits', 'console.error("out of luck"); process.exit(3)', /exited with code 3 .*out of luck/],
-    ['dies', 'process.kill(process.pid, "SIGKILL")', /ended by SIGKILL instead of answering/],
-    ['closes its output', 'fs.closeSync(1); setInterval(() => 0, 1000)', /instead of answering/],
-    ['talks', 'console.log("hello")', /a line that is not JSON: hello/],
-    ['says too much', 'fs.writeSync(1, "{}\\n{}\\n")', /answered one line with several/],
-    ['answers with a list', 'console.log("[]")', /found a list of 0, expected an object/],
-    [
-      'wants to send nowhere',
-      'console.log(JSON.stringify({ effects: [{ type: "send", dest: "you", body: {} }] }))',
-      /effects\[0\]\.dest: found "you", expected a server's name/,
-    ],
-    [
-      'sets no timer',
-      'console.log(JSON.stringify({ effects: [{ type: "setTimer" }] }))',
-      /setTimer|timer/,
-    ],
-  ])('%s', (_, answer, words) => {
+  test.each(
+    leading(
+      [
+        [
+          'exits',
+          'console.error("out of luck"); process.exit(3)',
+          /exited with code 3 .*out of luck/,
+        ],
+        ['dies', 'process.kill(process.pid, "SIGKILL")', /ended by SIGKILL instead of answering/],
+        [
+          'closes its output',
+          'fs.closeSync(1); setInterval(() => 0, 1000)',
+          /instead of answering/,
+        ],
+        ['talks', 'console.log("hello")', /a line that is not JSON: hello/],
+        ['says too much', 'fs.writeSync(1, "{}\\n{}\\n")', /answered one line with several/],
+        ['answers with a list', 'console.log("[]")', /found a list of 0, expected an object/],
+        [
+          'wants to send nowhere',
+          'console.log(JSON.stringify({ effects: [{ type: "send", dest: "you", body: {} }] }))',
+          /effects\[0\]\.dest: found "you", expected a server's name/,
+        ],
+        [
+          'sets no timer',
+          'console.log(JSON.stringify({ effects: [{ type: "setTimer" }] }))',
+          /setTimer|timer/,
+        ],
+      ],
+      1,
+    ),
+  )('%s', (_, answer, words) => {
     const { violation } = runSchedule(program(answer), drawn('timed', 3));
     expect(violation).toMatchObject({
       property: 'Peer Contract',
@@ -106,7 +120,7 @@ describe('a program is blamed that', () => {
     });
   });
 
-  test('hangs, though whoever waits for it can do nothing', () => {
+  ciTest('hangs, though whoever waits for it can do nothing', () => {
     const hanging = program('if (n > 1) for (;;); console.log("{}")', 1);
     const { violation } = runSchedule(hanging, drawn('timed', 3));
     expect(violation?.message).toMatch(/did not answer in time and was killed/);

@@ -13,8 +13,13 @@ function run(labTest: LabTest, low: number, peer = raft): Promise<LabRun> {
 }
 
 describe.each(['2A', '2B', '2C', '2D'] as const)('%s', (part) => {
-  test.each(LAB_TESTS.filter((each) => each.part === part))('$name', async (labTest) => {
-    for (const low of leading([1, 2, 3], 1)) {
+  test.each(
+    leading(
+      LAB_TESTS.filter((each) => each.part === part),
+      2,
+    ),
+  )('$name', async (labTest) => {
+    for (const low of leading([1, 2, 3], 1, 1)) {
       const { report, violation, limit } = await run(labTest, low);
       expect({ low, failure: report.failure, violation, limit }).toEqual({
         low,

@@ -14,7 +14,7 @@ import {
   judgedByHand,
 } from './testing/histories.ts';
 
-const RUNS = { numRuns: sized({ check: 3_000, ci: 30_000, nightly: 1_000_000 }) };
+const RUNS = { numRuns: sized({ check: 1_000, nightly: 1_000_000 }) };
 
 /** Without the way that avoids a search. */
 const searched: Model<unknown, RegisterInput> = { ...register, judge: () => null };

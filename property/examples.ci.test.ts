@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../test/temporary-folder.ts';
+import { nightlyTest } from '../test/tiered-test.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** Where the runners keep their caches. */
@@ -36,7 +37,7 @@ function run(command: string): Promise<Outcome> {
 }
 
 describe('examples of a peer that is right pass', () => {
-  test.each([
+  nightlyTest.each([
     'npx jest --config examples/jest/jest.config.json raft.test',
     'npx vitest run examples/vitest/raft.test',
     'node --import tsx --test examples/node-test/raft.test.ts',

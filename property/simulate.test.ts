@@ -12,6 +12,8 @@ import { expectSafe, NothingProven, SafetyViolation } from './expect-safe.ts';
 import { schedules } from './schedules/schedules.ts';
 import { simulate } from './simulate.ts';
 import { tell } from './tell.ts';
+import { leading } from '../test/tier.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const CALM = emptySchedule({ peers: { min: 3 } });
 
@@ -36,7 +38,7 @@ function caught(run: () => void): Error {
 }
 
 describe('simulate', () => {
-  test('runs as runSchedule does, and gives plain data that has a story', () => {
+  ciTest('runs as runSchedule does, and gives plain data that has a story', () => {
     const result = simulate(raft, CALM);
     expect({ ...result }).toEqual(runSchedule(raft, CALM));
     expect(structuredClone({ ...result })).toEqual({ ...result });
@@ -75,10 +77,15 @@ describe('expectSafe', () => {
     expectSafe(runSchedule(raft, CALM));
   });
 
-  test.each<[string, () => void]>([
-    ['a result', () => expectSafe(simulate(doubleVote, TWO_CANDIDATES))],
-    ['a peer and a schedule', () => expectSafe(doubleVote, TWO_CANDIDATES)],
-  ])('throws what was violated and how it came about, for %s', (_, run) => {
+  test.each<[string, () => void]>(
+    leading(
+      [
+        ['a result', () => expectSafe(simulate(doubleVote, TWO_CANDIDATES))],
+        ['a peer and a schedule', () => expectSafe(doubleVote, TWO_CANDIDATES)],
+      ],
+      1,
+    ),
+  )('throws what was violated and how it came about, for %s', (_, run) => {
     const error = caught(run) as SafetyViolation;
     expect(error).toBeInstanceOf(SafetyViolation);
     expect(error.name).toBe('SafetyViolation');
@@ -140,14 +147,14 @@ describe('expectSafe', () => {
 describe('a protocol with messages of its own', () => {
   const calmish = schedules({ durationUs: { max: 3_000_000 }, clients: { min: 1, max: 3 } });
 
-  test('is safe under all that is drawn', () => {
+  ciTest('is safe under all that is drawn', () => {
     fc.assert(
       fc.property(calmish, (schedule) => expectSafe(simulate(logShipping, schedule))),
       { numRuns: 40 },
     );
   });
 
-  test('is told in its own words when it is not', () => {
+  ciTest('is told in its own words when it is not', () => {
     const hasty: typeof logShipping = {
       ...logShipping,
       step(config, state, input) {

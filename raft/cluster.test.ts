@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { HandCluster } from './testing/hand-cluster.ts';
 import type { Flying } from './testing/hand-cluster.ts';
+import { leading } from '../test/tier.ts';
 
 /** Selects the messages from and to one peer. */
 function touching(id: number): (flying: Flying) => boolean {
@@ -166,14 +167,17 @@ function heal(cluster: HandCluster, size: number): void {
 }
 
 describe('whatever is lost, doubled, late, crashed or compacted', () => {
-  test.each([2, 3, 5])('%i peers never disagree, and recover when left alone', (size) => {
-    fc.assert(
-      fc.property(fc.array(move, { minLength: 100, maxLength: 400, size: 'max' }), (moves) => {
-        const cluster = new HandCluster(size);
-        for (const item of moves) make(cluster, size, item);
-        heal(cluster, size);
-      }),
-      { numRuns: 30 },
-    );
-  });
+  test.each(leading([2, 3, 5], 1))(
+    '%i peers never disagree, and recover when left alone',
+    (size) => {
+      fc.assert(
+        fc.property(fc.array(move, { minLength: 100, maxLength: 400, size: 'max' }), (moves) => {
+          const cluster = new HandCluster(size);
+          for (const item of moves) make(cluster, size, item);
+          heal(cluster, size);
+        }),
+        { numRuns: 30 },
+      );
+    },
+  );
 });

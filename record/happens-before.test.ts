@@ -9,6 +9,7 @@ import { settle } from './story/settle.ts';
 import { decided, deliver, drawn, timeout, TWO_VOTES } from './story/testing.ts';
 import { withoutUnrelated } from './story/violation-past.ts';
 import { findWitnesses } from './story/witnesses.ts';
+import { leading } from '../test/tier.ts';
 
 const SERVERS = 4;
 
@@ -86,12 +87,17 @@ describe('the causal past', () => {
     expect(messages.find(({ to, from }) => from === 1 && to === 2)!.arrivedIn).toEqual([2, 3]);
   });
 
-  test.each([
-    ['canary', [2]],
-    ['bug-forgotten-vote', [1, 3]],
-    ['bug-early-ack', [2, 3, 4]],
-    ['bug-commit-by-counting', [22]],
-  ])('%s: what lies outside the past of a violation can go', (name, seeds) => {
+  test.each(
+    leading(
+      [
+        ['canary', [2]],
+        ['bug-forgotten-vote', [1, 3]],
+        ['bug-early-ack', [2, 3, 4]],
+        ['bug-commit-by-counting', [22]],
+      ],
+      1,
+    ),
+  )('%s: what lies outside the past of a violation can go', (name, seeds) => {
     const scenario = scenarioNamed(name)!;
     let left = 0;
     for (const seed of seeds) {

@@ -8,16 +8,17 @@ import { CLOCK_BUGS } from './bugs/clocks.ts';
 import { PLANTED_BUGS } from './bugs/index.ts';
 import { scenarioNamed, scenarios } from './index.ts';
 import type { Scenario } from './recipes/scenario.ts';
-import { leading, sized } from '../test/tier.ts';
+import { leading, sized, tierOf } from '../test/tier.ts';
+import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 const BUGS = [...PLANTED_BUGS, ...CLOCK_BUGS];
 
 const RECIPES = [...new Set(PLANTED_BUGS.flatMap(({ recipe }) => recipe ?? []))];
 
 /** For each cluster size. */
-const RUNS = sized({ check: 1, ci: 2, nightly: 30 });
+const RUNS = sized({ check: 1, nightly: 30 });
 
-const RECIPE_RUNS = sized({ check: 1, ci: 2, nightly: 2 });
+const RECIPE_RUNS = sized({ check: 1, nightly: 2 });
 
 function seedOf(number: number): Seed {
   return parseSeed(String(number))!;
@@ -60,12 +61,14 @@ test('drawing is a pure function of seed and size', () => {
   for (const scenario of scenarios) expect(scenario.draw(seed, 3)).toEqual(scenario.draw(seed, 3));
 });
 
-test.each(scenarios.filter(({ planted }) => !planted))(
-  '$name: a correct peer keeps its promises',
-  ({ name }) => {
-    expect([...broken(name, RUNS), ...broken(name, RUNS, 3)]).toEqual([]);
-  },
-);
+test.each(
+  leading(
+    scenarios.filter(({ planted }) => !planted),
+    1,
+  ),
+)('$name: a correct peer keeps its promises', ({ name }) => {
+  expect([...broken(name, RUNS), ...broken(name, RUNS, 3)]).toEqual([]);
+});
 
 test('names of planted bugs say which scenarios are theirs', () => {
   const planted = scenarios.filter((scenario) => scenario.planted).map(({ name }) => name);
@@ -77,11 +80,12 @@ test('names of planted bugs say which scenarios are theirs', () => {
 });
 
 describe('a planted bug is found', () => {
-  test('by the canary', () => {
+  ciTest('by the canary', () => {
     expect(broken('canary', 8)).toContain('Vote Once');
   });
 
-  test.each(leading(BUGS, 10))('$name', ({ name, seeds, breaks }) => {
+  // The other bugs have stored schedules, which tools/bug-pages.test.ts replays in every tier.
+  ciTest.each(tierOf() === 'nightly' ? BUGS : CLOCK_BUGS)('$name', ({ name, seeds, breaks }) => {
     const properties = broken(`bug-${name}`, seeds, 5, breaks);
     expect(properties).toContain(breaks);
     // The violation must be of Raft, not of the peer contract.
@@ -89,7 +93,7 @@ describe('a planted bug is found', () => {
   });
 });
 
-test.each(RECIPES)(
+nightlyTest.each(RECIPES)(
   'runs $where know nothing of the bugs: a correct peer keeps its promises',
   (recipe) => {
     for (const peers of [3, 4, 5])

@@ -1,5 +1,5 @@
 /** LeaseGuard (arXiv 2512.15659) keeps its promise in the runs that find its planted bugs. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { guardedRaft } from '../raft/index.ts';
 import { runSchedule } from '../sim/run.ts';
 import { run } from '../test/command-line.ts';
@@ -7,12 +7,13 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { LONG_LEASES } from './bugs/clocks.ts';
 import { withUnevenLeases } from './recipes/uneven-leases.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
-test.each([
+ciTest.each([
   ['the same', guardedRaft],
   ['different', withUnevenLeases(guardedRaft)],
 ])('no read is stale where servers have %s leases', (_, peer) => {
-  for (let low = 1; low <= sized({ check: 10, ci: 30, nightly: 2_500 }); low++) {
+  for (let low = 1; low <= sized({ check: 3, nightly: 2_500 }); low++) {
     const seed = { high: 0, low };
     const { violation } = runSchedule(peer, {
       scenario: 'early',
@@ -23,17 +24,20 @@ test.each([
   }
 });
 
-test('a report names the size of the scenario, and does not offer to shrink a run that needs a clock', async () => {
-  const args = [
-    '--scenario',
-    'bug-read-in-limbo',
-    '--seeds',
-    '1..1',
-    '--failures',
-    temporaryFolder(),
-  ];
-  const { out } = await run('fuzz', ...args);
-  expect(out).toContain('Scenario bug-read-in-limbo, 3 servers');
-  expect(out).toContain('  Replay  ');
-  expect(out).not.toContain('  Shrink  ');
-});
+ciTest(
+  'a report names the size of the scenario, and does not offer to shrink a run that needs a clock',
+  async () => {
+    const args = [
+      '--scenario',
+      'bug-read-in-limbo',
+      '--seeds',
+      '1..1',
+      '--failures',
+      temporaryFolder(),
+    ];
+    const { out } = await run('fuzz', ...args);
+    expect(out).toContain('Scenario bug-read-in-limbo, 3 servers');
+    expect(out).toContain('  Replay  ');
+    expect(out).not.toContain('  Shrink  ');
+  },
+);

@@ -1,3 +1,4 @@
+// @isolated: it mocks modules.
 /**
  * Data first, words last: translates every sentence and checks that failures are still distinguished, shrunk, explained and
  * drawn as before. Fails if one module parses another one's sentences.
@@ -32,6 +33,7 @@ import { signatureOf } from '../sim/judge/signature.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { leading, sized } from './tier.ts';
+import { ciTest } from './tiered-test.ts';
 
 /** A planted bug, a seed that shows it, and the property that breaks. */
 const FAILURES = [
@@ -108,7 +110,7 @@ function sequenceOf(recording: Recording): readonly string[] {
 }
 
 describe('in another language', () => {
-  test.each(leading(FAILURES, 6))(
+  ciTest.each(leading(FAILURES, 6, 6))(
     '%s, %s seed %i: %s is the same failure',
     (bug, strategy, low, property) => {
       const peer = peerOf(bug);
@@ -131,9 +133,10 @@ describe('in another language', () => {
     expect(abroad(() => describeNote(note))).toBe(foreign(describeNote(note)));
   });
 
-  test.each(
+  ciTest.each(
     leading(
       FAILURES.filter(([, , , property]) => SHRUNK.includes(property)),
+      2,
       2,
     ),
   )(
@@ -168,7 +171,7 @@ describe('in another language', () => {
   test.each(
     FAILURES.filter(([, strategy]) => strategy === 'uniform').slice(
       0,
-      sized({ check: 2, ci: 6, nightly: 6 }),
+      sized({ check: 2, nightly: 6 }),
     ),
   )(
     '%s, %s seed %i: %s is drawn with the same shapes in the same colours',

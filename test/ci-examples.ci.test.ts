@@ -8,6 +8,7 @@ import { runIn } from './command-line.ts';
 import { MAIN, runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { withoutSpeed } from './timeless.ts';
+import { nightlyTest } from './tiered-test.ts';
 
 const read = (name: string): string => readFileSync(join('examples/ci', name), 'utf8');
 
@@ -84,7 +85,7 @@ test.each(['github.yml', 'github-nightly.yml'])('%s passes its linter', async (n
 
 const hasParallel = spawnSync('parallel', ['--version']).status === 0;
 if (hasParallel) {
-  test('parallel.sh comes to what one machine does', async () => {
+  nightlyTest('parallel.sh comes to what one machine does', async () => {
     const folder = temporaryFolder();
     const bin = join(folder, 'bin');
     mkdirSync(bin);

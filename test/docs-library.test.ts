@@ -6,6 +6,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { transform } from 'esbuild';
 import { PACKAGE } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { ciTest } from './tiered-test.ts';
 
 interface Manifest {
   readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
@@ -40,7 +41,7 @@ beforeAll(async () => {
   }
 });
 
-test.each(programs)('$title', ({ name, shown }) => {
+ciTest.each(programs)('$title', ({ name, shown }) => {
   const path = join(PACKAGE, `${name}.js`);
   const env = { PATH: process.env['PATH'], NO_COLOR: '1' };
   expect(execFileSync(process.execPath, [path], { cwd: directory, env, encoding: 'utf8' })).toBe(

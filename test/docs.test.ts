@@ -1,3 +1,4 @@
+// @isolated: it waits for processes, which would hold up a batch.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { AT_MILESTONE, runKilled } from './kill.ts';
 import type { Ended } from './program.ts';
 import { runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { ciTest } from './tiered-test.ts';
 import { tierOf } from './tier.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -46,6 +48,9 @@ const timeless = (text: string): string =>
 /** Commands that need more than being run, each with the test that covers it. */
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^(npx (jest|vitest)|node) .*examples\//, 'property/examples.ci.test.ts'],
+  // A shorter campaign cannot pass --strict, so the scripts run these as they are written.
+  [/ --peers 3\.\.5 --strict$/, '.ci/run'],
+  [/ --scenario chaos .* --strict$/, '.ci/nightly'],
   // These wait for a debugger.
   [
     / replay .* --(inspect-at|break-at-cause|break-at-violation|break-on)\b/,
@@ -83,23 +88,11 @@ const INSTEAD: Readonly<Record<string, { readonly run?: string; readonly code?: 
   [`${CLI}fuzz --peer examples/python/peer.ts --seeds 1..20`]: {
     run: 'fuzz --peer examples/python/peer.ts --seeds 1..4',
   },
-  [`${CLI}fuzz --seeds 1..5000 --peers 3..5 --strict`]: {
-    run: 'fuzz --seeds 1..4 --strict',
-    code: 6,
-  },
-  [`${CLI}fuzz --scenario chaos --seeds 1..2000 --strict`]: {
-    run: 'fuzz --scenario chaos --seeds 1..4 --strict',
-    code: 6,
-  },
   [`${CLI}fuzz --since history --time 10m`]: { run: 'fuzz --since history --time 1s' },
   [`${CLI}fuzz --seeds 1..500 --strategy macros --peers 3..5`]: {
     run: 'fuzz --seeds 1..20 --strategy macros --peers 3..5',
   },
   [`${CLI}replay 7 --scenario canary --strategy macros`]: { code: 1 },
-  [`${CLI}coverage --scenario chaos --seeds 1..1500 --strict`]: {
-    run: 'coverage --scenario chaos --seeds 1..4 --strict',
-    code: 6,
-  },
   [`${CLI}fuzz --seeds 1..20000`]: { run: 'fuzz --seeds 1..2' },
   [`${CLI}lab TestFigure8Unreliable2C --seeds 1..100`]: {
     run: 'lab TestFigure8Unreliable2C --seeds 1..4',
@@ -108,7 +101,7 @@ const INSTEAD: Readonly<Record<string, { readonly run?: string; readonly code?: 
     run: 'lab TestOnePartition3A TestSnapshotRPC3B --peer lab/examples/complete/key-value.ts',
   },
   [`${CLI}lab 3A 3B --peer lab/examples/complete/raft.ts`]: {
-    run: 'lab TestUnreliable3A TestSnapshotRPC3B',
+    run: 'lab TestUnreliable3A TestSnapshotRPC3B --peer lab/examples/complete/raft.ts',
   },
   [`${CLI}lab --seeds 1..1000`]: { run: 'lab 2A --seeds 1..4' },
   [`${CLI}lab TestPersist12C --peer ${EXAMPLE}`]: { code: 1 },
@@ -183,8 +176,17 @@ async function follow(page: string): Promise<readonly (Ended | null)[]> {
   return outcomes;
 }
 
-/** Every tier tests the pages that newcomers read first; CI tests the rest. */
-const followed = tierOf() === 'check' ? ['README.md'] : pages;
+test('the commands in the docs are found', () => {
+  const all = pages.flatMap(commandsOf);
+  expect(all.length).toBeGreaterThan(50);
+  expect(all.filter(({ shown }) => shown !== null).length).toBeGreaterThan(5);
+});
+
+/** CI follows the pages that newcomers read first, and the nightly run all of them. */
+const followed =
+  tierOf() === 'nightly'
+    ? pages
+    : ['README.md', 'docs/getting-started.md', 'docs/your-own-raft.md'];
 
 describe('commands in the docs', () => {
   const documented = followed.flatMap((page) =>
@@ -203,16 +205,12 @@ describe('commands in the docs', () => {
     await Promise.all(Array.from({ length: availableParallelism() }, next));
   }, 600_000);
 
-  test('are found', () => {
-    const all = pages.flatMap(commandsOf);
-    expect(all.length).toBeGreaterThan(50);
-    expect(all.filter(({ shown }) => shown !== null).length).toBeGreaterThan(5);
-  });
-
-  test.each(documented)('%s: %s', (page, command, shown, i) => {
+  ciTest.each(documented)('%s: %s', (page, command, shown, i) => {
     const elsewhere = ELSEWHERE.find(([pattern]) => pattern.test(command));
     if (elsewhere !== undefined) {
-      expect(read(elsewhere[1])).toContain(`'${command}'`);
+      expect(read(elsewhere[1])).toContain(
+        elsewhere[1].startsWith('.ci/') ? `\n${command}\n` : `'${command}'`,
+      );
       return;
     }
     const outcome = outcomes.get(page)![i]!;

@@ -1,18 +1,19 @@
 /** What a Raft with all its extensions has in common with figure 2 of the paper. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { FIGURE_2 } from '../raft/core/extensions.ts';
 import { modernRaft, raft } from '../raft/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { sized } from './tier.ts';
+import { ciTest } from './tiered-test.ts';
 
-const SEEDS = sized({ check: 60, ci: 300, nightly: 20_000 });
+const SEEDS = sized({ check: 60, nightly: 20_000 });
 
 /** Nobody asks it for what figure 2 has not. */
 const unasked = { ...modernRaft, inputs: [] };
 
-test('with all extensions off, and without operators, it takes the same steps', () => {
+ciTest('with all extensions off, and without operators, it takes the same steps', () => {
   for (let low = 1; low <= SEEDS; low++) {
     const seed = { high: 0, low };
     const plain: Schedule = { scenario: 'any', seed, ...portfolio.draw(seed, 3 + (low % 3)) };

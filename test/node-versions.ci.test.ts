@@ -9,16 +9,21 @@ import { parseSeed } from '../sim/chance/choose.ts';
 import { nodeBinary } from './node-binaries.ts';
 import { MAIN, runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { leading } from './tier.ts';
 
 const MAJORS = ['20', '22', '24', '26'];
 
 /** Planted bugs, each with a failing seed. */
-const FAILING = [
-  ['canary', '11'],
-  ['bug-truncates-always', '1'],
-  ['bug-snapshot-past-applied', '2'],
-  ['bug-vote-kept-in-new-term', '3'],
-] as const;
+const FAILING = leading(
+  [
+    ['canary', '11'],
+    ['bug-truncates-always', '1'],
+    ['bug-snapshot-past-applied', '2'],
+    ['bug-vote-kept-in-new-term', '3'],
+  ] as const,
+  1,
+  2,
+);
 
 const directory = temporaryFolder();
 const fileOf = (scenario: string): string => join(directory, `${scenario}.json`);

@@ -4,7 +4,7 @@ import { expect } from '@jest/globals';
 import type { AxeResults } from 'axe-core';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
-import { sized } from './tier.ts';
+import { leading } from './tier.ts';
 
 /** Screens: a telephone, a large window, a small one; each light and dark. The most different ones come first. */
 const ALL = [
@@ -15,7 +15,7 @@ const ALL = [
   [1400, 'light'],
   [1000, 'dark'],
 ] as const;
-export const SCREENS = ALL.slice(0, sized({ check: 2, ci: 2, nightly: ALL.length }));
+export const SCREENS = leading(ALL, 1, 1);
 
 /** Opens the file at `path` and looks at it; `more` may look further. */
 export async function expectReadable(

@@ -24,10 +24,11 @@ export const SAMPLES: readonly Sample[] = [
       ['bug-commit-by-counting', 21, 5],
       ['calm', 8, 3],
     ],
+    2,
     3,
   ),
-  ...leading(walks('portfolio', 24, 5), 5),
-  ...leading(walks('canary@macros', 6, 3), 2),
+  ...leading(walks('portfolio', 24, 5), 3, 5),
+  ...leading(walks('canary@macros', 6, 3), 2, 2),
 ];
 
 /** Seeds of a scenario, with `sizes` different cluster sizes from 3 on. */

@@ -5,6 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import { circles, readSources, sourceOf } from '../tools/imports.ts';
 import { complaints, roomOf, unused } from '../tools/rooms.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { ciTest } from './tiered-test.ts';
 
 const ROOT = resolve('.');
 
@@ -50,7 +51,7 @@ describe('what is complained about', () => {
   });
 });
 
-test('lint fails on a forbidden import', () => {
+ciTest('lint fails on a forbidden import', () => {
   expect(readFileSync('package.json', 'utf8')).toMatch(/"lint": ".*tools\/check-rooms.ts"/);
   const root = temporaryFolder();
   mkdirSync(join(root, 'raft'));

@@ -6,6 +6,6 @@ const seed = process.env['FC_SEED'] ?? '1';
 
 fc.configureGlobal({
   ...(seed === 'random' ? {} : { seed: Number(seed) }),
-  numRuns: Number(process.env['FC_RUNS'] ?? sized({ check: 30, ci: 50, nightly: 1_000 })),
+  numRuns: Number(process.env['FC_RUNS'] ?? sized({ check: 30, nightly: 1_000 })),
   includeErrorInReport: true,
 });

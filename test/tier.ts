@@ -1,8 +1,7 @@
 /**
- * How long a run of the tests may take, on two quiet cores: `check` (before each commit) two and a half minutes with all
- * that goes with it, `ci` (each push) ten, `nightly` as long as it likes. `TIER` names it. Files called `*.ci.test.ts` and
- * `*.nightly.test.ts` begin with the tier of that name, all others with `check`; what every tier claims, the higher ones
- * claim of more runs ({@link sized}).
+ * The three tiers of tests: `check` before a commit, `ci` for each push, and `nightly`. The variable
+ * `TIER` selects one, and each includes the tiers below it. A file named `*.ci.test.ts` or
+ * `*.nightly.test.ts` starts at that tier; for a single test, see tiered-test.ts.
  */
 export type Tier = 'check' | 'ci' | 'nightly';
 
@@ -15,17 +14,32 @@ export function tierOf(name = process.env['TIER'] ?? 'check'): Tier {
   return tier;
 }
 
+interface Sizes {
+  readonly check: number;
+  /** Default: as in `check`. */
+  readonly ci?: number;
+  readonly nightly: number;
+}
+
+/** The share of the nightly samples to run, from 1 to 100. Throws Error for any other value. */
+function percentOf(text = process.env['PERCENT'] ?? '100'): number {
+  if (/^(?:[1-9][0-9]?|100)$/.test(text)) return Number(text);
+  throw new Error(`PERCENT: found ${text}, expected an integer from 1 to 100`);
+}
+
 /** The size of a sample in this run; each must be large enough to fail if the claim is wrong. */
-export function sized(sizes: Readonly<Record<Tier, number>>): number {
-  return sizes[tierOf()];
+export function sized({ check, ci = check, nightly }: Sizes): number {
+  const tier = tierOf();
+  if (tier !== 'nightly') return { check, ci }[tier];
+  return Math.min(nightly, Math.max(ci, Math.ceil((nightly * percentOf()) / 100)));
 }
 
 /**
- * Of several examples of one claim, the first `count` before a commit and all of them in the higher tiers. List the most
- * different examples first, and cheaper ones before more expensive ones.
+ * The first `check` examples before a commit, the first `ci` in CI (default: all), and all at
+ * night. List the most different examples first, and cheap ones before expensive ones.
  */
-export function leading<T>(examples: readonly T[], count: number): readonly T[] {
-  return tierOf() === 'check' ? examples.slice(0, count) : examples;
+export function leading<T>(examples: readonly T[], check: number, ci = Infinity): readonly T[] {
+  return examples.slice(0, sized({ check, ci, nightly: Infinity }));
 }
 
 /** Patterns of test files that only higher tiers run. */

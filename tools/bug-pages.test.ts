@@ -11,6 +11,7 @@ import { printBugIndex } from './bug-index.ts';
 import type { ToldBug } from './bug-page.ts';
 import { BUG_PAGES, printBugPage, ROOT, scheduleFileOf, tellBug } from './bug-page.ts';
 import { linkSources } from './source-links.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const told = new Map<string, ToldBug>();
 
@@ -46,19 +47,19 @@ describe.each(PLANTED_BUGS)('$name', (bug) => {
     expect(runSchedule(correct, file.schedule).violation).toBeNull();
   });
 
-  test('it shows a promise of Raft that breaks, or what the bug is known to break', () => {
+  ciTest('it shows a promise of Raft that breaks, or what the bug is known to break', () => {
     const { violation } = storyOf(bug).story.header;
     expect([violation?.property, violation?.kind]).toContainEqual(
       violation?.kind === 'end-to-end' ? 'end-to-end' : bug.breaks,
     );
   });
 
-  test('its page is as it would be written now', () => {
+  ciTest('its page is as it would be written now', () => {
     expect(fileText(`${bug.name}.md`)).toBe(printBugPage(storyOf(bug)));
   });
 });
 
-test('so is the table of all', () => {
+ciTest('so is the table of all', () => {
   expect(fileText('README.md')).toBe(printBugIndex(PLANTED_BUGS.map(storyOf)));
 });
 

@@ -10,9 +10,10 @@ import { preVoting } from '../test/peers/pre-vote.ts';
 import { terse } from '../test/peers/terse.ts';
 import { sized } from '../test/tier.ts';
 import { Cluster, contractCases } from './index.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 /** Runs for each case; five expose every broken peer below. */
-const RUNS = sized({ check: 5, ci: 8, nightly: 20 });
+const RUNS = sized({ check: 2, nightly: 20 });
 
 type RaftLike = Peer<RaftState, RaftMessage>;
 
@@ -140,7 +141,7 @@ describe('a cluster by hand', () => {
 });
 
 describe('the rules of the contract', () => {
-  test.each<[string, Peer<never, never>]>([
+  ciTest.each<[string, Peer<never, never>]>([
     ['raft', raft as never],
     ['four members', terse as never],
     ['a pre-vote', preVoting as never],
@@ -212,7 +213,7 @@ describe('the rules of the contract', () => {
     expect(contractCases(raft)).toHaveLength(8);
   });
 
-  test('say of a peer that changes in place whether it comes back as it was', () => {
+  ciTest('say of a peer that changes in place whether it comes back as it was', () => {
     const changing = inPlace(raft, { saves: true });
     const forgetful: typeof changing = {
       ...changing,

@@ -18,11 +18,12 @@ import { outcomeOf, runToEnd } from '../../sim/run.ts';
 import { RunningTotals } from '../kinds/fuzz/totals.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const chaos = scenarioNamed('chaos')!;
 const CI_RUNS = 1_500;
 /** Enough runs to expect half of the situations. */
-const RUNS = sized({ check: 42, ci: 90, nightly: 900 });
+const RUNS = sized({ check: 42, nightly: 900 });
 const cells = catalogueOf(completePeer(chaos.peer)).cells;
 
 function run(scenario: Scenario, runs: number, peers = 5): Totals {
@@ -59,24 +60,32 @@ describe('the rates', () => {
 
 describe('the gate', () => {
   let totals = new RunningTotals().totals();
-  test('gives no alarm for runs as they are', () => {
-    totals = run(chaos, RUNS);
-    const gaps = gapsOf(chaos, totals);
-    expect([gaps.cells, gaps.contradicted]).toEqual([[], []]);
-    expect(cells.filter(({ name }) => isExpected(name, RUNS)).length).toBeGreaterThan(30);
-  }, 60_000);
+  ciTest(
+    'gives no alarm for runs as they are',
+    () => {
+      totals = run(chaos, RUNS);
+      const gaps = gapsOf(chaos, totals);
+      expect([gaps.cells, gaps.contradicted]).toEqual([[], []]);
+      expect(cells.filter(({ name }) => isExpected(name, RUNS)).length).toBeGreaterThan(30);
+    },
+    60_000,
+  );
 
-  test('nor for other sizes of cluster', () => {
-    for (const peers of [3, 7])
-      expect(gapsOf(chaos, run(chaos, Math.ceil(RUNS / 3), peers)).cells).toEqual([]);
-  }, 60_000);
+  nightlyTest(
+    'nor for other sizes of cluster',
+    () => {
+      for (const peers of [3, 7])
+        expect(gapsOf(chaos, run(chaos, Math.ceil(RUNS / 3), peers)).cells).toEqual([]);
+    },
+    60_000,
+  );
 
   const holes = [
     ['no snapshots', { snapshots: false }, /InstallSnapshot/],
     ['no crashes', { faults: ['pause', 'partition', 'jump-clock'], adversaries: false }, /crash/],
   ] as const;
 
-  test.each(leading(holes, 1))(
+  ciTest.each(leading(holes, 1, 1))(
     'notices a hole: %s',
     (_name, changes, missing) => {
       const holed: Scenario = {
@@ -128,7 +137,7 @@ describe('a journal', () => {
     state = await halfWay();
   });
 
-  test('keeps the counts', () => {
+  ciTest('keeps the counts', () => {
     const path = cutOff(temporaryFolder(), state);
     expect(Object.keys(state.totals.tally.cells).length).toBeGreaterThan(50);
     expect(openJournal(path).state.totals).toEqual(state.totals);

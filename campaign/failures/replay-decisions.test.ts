@@ -14,6 +14,7 @@ import { AT_ONCE, deliver, timeout } from '../../sim/order/decisions/testing.ts'
 import { errorOf } from '../../test/error-of.ts';
 import { expectationOf, recordRun } from '../files/recorded-run.ts';
 import { compare, replay, requireApplicable } from './replay.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const doubleVote = scenarioNamed('canary')!.peer;
 
@@ -175,7 +176,7 @@ describe('a decision that does not apply', () => {
   });
 });
 
-test('a drawn schedule that comes out differently is still a divergence', () => {
+ciTest('a drawn schedule that comes out differently is still a divergence', () => {
   const seed = { high: 0, low: 2 };
   const schedule = { scenario: 'calm', seed, ...scenarioNamed('calm')!.draw(seed, 3) };
   const run = recordRun(raft, schedule);

@@ -24,6 +24,7 @@ import { expectationOf, firstDifference, recordRun } from '../files/recorded-run
 import { compare, replay } from './replay.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const chaos = scenarioNamed('chaos')!;
 const seed = { high: 0, low: 5 };
@@ -259,7 +260,7 @@ describe('whatever passes the reader can be run', () => {
     );
   };
 
-  test('to a verdict, the same one twice', () => {
+  ciTest('to a verdict, the same one twice', () => {
     const files = config.chain((drawn) =>
       fc.array(fault(drawn.peers), { maxLength: 10 }).map((faults) => ({
         drawn,
@@ -275,7 +276,7 @@ describe('whatever passes the reader can be run', () => {
         expect(['pass', 'violation', 'limit']).toContain(result.verdict);
         expect(result.violation?.kind).not.toBe('contract');
       }),
-      { numRuns: sized({ check: 15, ci: 40, nightly: 800 }) },
+      { numRuns: sized({ check: 6, nightly: 800 }) },
     );
   });
 });

@@ -15,7 +15,7 @@ import { compare, replay } from './replay.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 
-const KILLS = Number(process.env['KILLS'] ?? sized({ check: 1, ci: 2, nightly: 50 }));
+const KILLS = Number(process.env['KILLS'] ?? sized({ check: 1, nightly: 50 }));
 jest.setTimeout(60_000 + KILLS * 60_000);
 
 const { name, peer, draw } = scenarioNamed('bug-stale-snapshot-installed')!;

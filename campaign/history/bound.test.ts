@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Sequence } from '../../sim/chance/choose.ts';
 import { sized } from '../../test/tier.ts';
 import { ERROR, failureBound } from './bound.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 describe('what is known of it', () => {
   test('without a failure it is a little above three in n', () => {
@@ -51,11 +52,11 @@ function wrongOf(
 }
 
 describe('whoever looks after every run is misled in one of twenty histories at most', () => {
-  const histories = sized({ check: 400, ci: 2_000, nightly: 20_000 });
+  const histories = sized({ check: 100, nightly: 20_000 });
   // Three standard errors above what may be.
   const most = ERROR + 3 * Math.sqrt((ERROR * (1 - ERROR)) / histories);
 
-  test.each([0.3, 0.05, 0.01, 0.002])('%d of all runs fail', (share) => {
+  ciTest.each([0.3, 0.05, 0.01, 0.002])('%d of all runs fail', (share) => {
     expect(wrongOf(share, 3_000, histories, failureBound)).toBeLessThan(most);
   });
 

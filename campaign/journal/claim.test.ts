@@ -10,6 +10,8 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { claimJournal } from './claim.ts';
 import { thisProcess } from './process-id.ts';
 import { openJournal } from './resume.ts';
+import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const DEAD = { pid: 2 ** 31, started: '' };
 
@@ -40,17 +42,21 @@ test('a claim whose maker has died gives way, to one process again', () => {
   expect(readdirSync(join(path, '..'))).toEqual([]);
 });
 
-test('whoever opens a journal owns it from then on', async () => {
+ciTest('whoever opens a journal owns it from then on', async () => {
   const journal = cutOff(temporaryFolder(), await halfWay());
   expect(openJournal(journal).corpus).toBe(corpus);
   expect(errorOf(() => openJournal(journal)).message).toContain(`as process ${process.pid}`);
   expect(readdirSync(join(journal, '..'))).toContain(basename(journal));
 });
 
-test('of several at once, one goes on', async () => {
+ciTest('of several at once, one goes on', async () => {
   const directory = temporaryFolder();
   const corpusOfNone = createHash('sha256').digest('hex').slice(0, 16);
-  const asked = { ...request, spec: { ...request.spec, lastSeed: 500n }, maxFailures: 100 };
+  const asked = {
+    ...request,
+    spec: { ...request.spec, lastSeed: BigInt(sized({ check: 60, nightly: 500 })) },
+    maxFailures: 100,
+  };
   const journal = cutOff(directory, await halfWay(), asked);
   edit(journal, ['basis', 'corpus'], corpusOfNone);
   const args = ['fuzz', '--resume', journal, '--regressions', temporaryFolder(), '--jobs', '1'];

@@ -23,13 +23,14 @@ import { thisProcess } from './process-id.ts';
 import type { FuzzState } from '../kinds/fuzz/state.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 let directory: string;
 beforeEach(() => {
   directory = temporaryFolder();
 });
 
-const MUTANTS = sized({ check: 100, ci: 500, nightly: 5_000 });
+const MUTANTS = sized({ check: 100, nightly: 5_000 });
 
 /** The fields that must be equal. */
 function essence({ failures: _failures, elapsedMs: _time, ...rest }: FuzzOutcome): unknown {
@@ -37,14 +38,14 @@ function essence({ failures: _failures, elapsedMs: _time, ...rest }: FuzzOutcome
 }
 
 describe('an interrupted campaign', () => {
-  test('comes to the same end from wherever it goes on, with all its files', async () => {
+  ciTest('comes to the same end from wherever it goes on, with all its files', async () => {
     const states: FuzzState[] = [];
     const whole = await campaign((state) => states.push(state), directory);
     expect(whole.found).toHaveLength(whole.failures.length);
     expect(whole.found.length).toBeGreaterThan(0);
     const files = readdirSync(directory);
     expect(states.length).toBeGreaterThan(2);
-    for (const state of leading([states[1]!, ...states], 1)) {
+    for (const state of leading([states[1]!, ...states], 1, 1)) {
       const path = cutOff(directory, state);
       // Rewrites the file of a failure if it is gone.
       const lost = state.found[0]?.artefact;
@@ -60,7 +61,7 @@ describe('an interrupted campaign', () => {
     }
   });
 
-  test('with the time that it has left', async () => {
+  ciTest('with the time that it has left', async () => {
     const timed = { ...request, timeMs: 40 };
     const states: FuzzState[] = [];
     await campaign((state) => states.push(state), directory, undefined, timed);
@@ -72,7 +73,7 @@ describe('an interrupted campaign', () => {
     expect([rest.endedBy, rest.lastSeed]).toEqual(['time', state.lastSeed]);
   });
 
-  test('when all was found, is over at once', async () => {
+  ciTest('when all was found, is over at once', async () => {
     const asked = { ...request, maxFailures: 1 };
     const states: FuzzState[] = [];
     const whole = await campaign((state) => states.push(state), directory, undefined, asked);
@@ -110,7 +111,7 @@ describe('a journal', () => {
     expect(error.message).toContain(path);
   });
 
-  test('of a campaign that is running is left alone', () => {
+  ciTest('of a campaign that is running is left alone', () => {
     const path = cutOff(directory, state);
     const owner = thisProcess();
     edit(path, ['owner'], owner);
@@ -135,7 +136,7 @@ describe('a journal', () => {
     expect(hint).toContain(two);
   });
 
-  test('however damaged, is read or refused with a reason', () => {
+  ciTest('however damaged, is read or refused with a reason', () => {
     const path = cutOff(directory, state);
     const text = readFileSync(path, 'utf8');
     const pretty = JSON.stringify(JSON.parse(text), null, 1);

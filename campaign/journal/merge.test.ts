@@ -22,6 +22,7 @@ import { Journal } from './journal.ts';
 import type { Merged } from './merge.ts';
 import { findResults, mergeResults } from './merge.ts';
 import { resultName } from './result.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const scenario = scenarioNamed('canary@uniform')!;
 
@@ -103,7 +104,7 @@ beforeAll(async () => {
   whole = essence(await run(asked(), temporaryFolder()));
 });
 
-test('any split, in any order, killed and resumed, is the whole', async () => {
+ciTest('any split, in any order, killed and resumed, is the whole', async () => {
   const parts = fc.integer({ min: 1, max: 32 });
   const kills = fc.array(fc.option(fc.integer({ min: 1, max: 3 })), {
     minLength: 32,
@@ -122,7 +123,7 @@ test('any split, in any order, killed and resumed, is the whole', async () => {
       expect(mergedEssence(merged)).toEqual(whole);
       rmSync(directory, { recursive: true });
     }),
-    { numRuns: sized({ check: 3, ci: 5, nightly: 300 }) },
+    { numRuns: sized({ check: 1, nightly: 300 }) },
   );
 });
 

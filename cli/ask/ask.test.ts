@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const WALKS = ['--scenario', 'portfolio@uniform', '--peers', '3', '--seeds', '1..25'];
 
@@ -21,7 +22,7 @@ test('shows the first match, and the command that steps into it', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('Cut short  1 run')]);
 });
 
-test('a query and its opposite divide the runs', async () => {
+ciTest('a query and its opposite divide the runs', async () => {
   const some = await count('truncate');
   expect(some).toBeGreaterThan(0);
   expect(await count('no truncate')).toBe(25 - some);

@@ -6,6 +6,7 @@ import { completePeer } from '../../sim/guard/complete-peer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { verdictOf } from './verdict.ts';
+import { leading } from '../../test/tier.ts';
 
 function verdict(bug: string, peer: Peer): string {
   const { schedule, violation } = recordingOfBug(bug);
@@ -21,13 +22,15 @@ function verdict(bug: string, peer: Peer): string {
 /** Its mistake is the first decision, and all others depend on it. */
 const AT_ONCE = 'learner-campaigns';
 
-test.each(PLANTED_BUGS.filter(({ name }) => name !== AT_ONCE))(
-  '$name is bad, and the Raft without it good',
-  ({ name, peer }) => {
-    expect(verdict(name, peer)).toMatch(/^bad/);
-    expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
-  },
-);
+test.each(
+  leading(
+    PLANTED_BUGS.filter(({ name }) => name !== AT_ONCE),
+    11,
+  ),
+)('$name is bad, and the Raft without it good', ({ name, peer }) => {
+  expect(verdict(name, peer)).toMatch(/^bad/);
+  expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
+});
 
 test('a fix that leaves nothing of the schedule looks like another protocol', () => {
   expect(verdict(AT_ONCE, modernRaft)).toBe('skip: only 1 of 3 decisions apply');

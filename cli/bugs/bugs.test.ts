@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Outcome } from '../../test/command-line.ts';
 import { run } from '../../test/command-line.ts';
 import type { HuntRequest } from '../../campaign/kinds/hunt/request.ts';
@@ -23,6 +23,7 @@ import { printBugs } from './report.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 jest.setTimeout(120_000);
 
@@ -73,7 +74,7 @@ function readJson(name: string): Written {
 }
 
 describe('raft-sim bugs', () => {
-  test('finds easy bugs (exit code 0), and says the same with workers as without', async () => {
+  ciTest('finds easy bugs (exit code 0), and says the same with workers as without', async () => {
     const args = ['early-vote', 'bug-double-vote', '--strategy', 'uniform', '--repeat', '3'];
     const [one, two] = await Promise.all([
       bugs(...args, '--jobs', '1', '--json', 'one.json'),
@@ -116,7 +117,7 @@ describe('raft-sim bugs', () => {
     expect(code).toBe(6);
   });
 
-  test('ends in order when it is interrupted (exit code 130), with what there is', async () => {
+  ciTest('ends in order when it is interrupted (exit code 130), with what there is', async () => {
     // Many short hunts, so the signal arrives in time.
     const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1000'];
     const outcome = bugs(...args, '--cap', '999', '--jobs', '1', '--json', 'some.json');
@@ -132,7 +133,7 @@ describe('raft-sim bugs', () => {
     expect(code).toBe(130);
   });
 
-  test('writes its tables into the page, as the formatter would', async () => {
+  ciTest('writes its tables into the page, as the formatter would', async () => {
     mkdirSync(join(directory, 'docs'));
     const page = join(directory, 'docs', 'bug-finding.md');
     const text = readFileSync(PAGE, 'utf8');
@@ -151,7 +152,7 @@ describe('raft-sim bugs', () => {
     await promisify(execFile)(FORMATTER, ['--check', page]);
   });
 
-  test('writes them from parts as well', async () => {
+  ciTest('writes them from parts as well', async () => {
     mkdirSync(join(directory, 'docs'));
     const page = join(directory, 'docs', 'bug-finding.md');
     const asked = ['--strategy', 'uniform', '--cap', '1', '--repeat', '1'];
@@ -228,9 +229,12 @@ describe('the tables', () => {
     const isFound = events < 300_000 && id.bug !== 'early-ack';
     return { ...id, caught: isFound ? caught : null, events, runs: 3, limited: 0, seconds: 0.1 };
   });
-  const tables = summarise(request, hunts);
+  let tables: ReturnType<typeof summarise>;
+  beforeAll(() => {
+    tables = summarise(request, hunts);
+  });
 
-  test('mark the least median, then the least mean, and nothing where there is no choice', () => {
+  ciTest('mark the least median, then the least mean, and nothing where there is no choice', () => {
     const cell = (medianEvents: number | null, restrictedMean: number, found = 1): Cell => ({
       ...tables[0]!.bugs[0]!.cells[0]!,
       medianEvents,
@@ -245,7 +249,7 @@ describe('the tables', () => {
     expect(bestOf([cell(10, 10)])).toEqual([false]);
   });
 
-  test('fit on a terminal: with many strategies there are several', () => {
+  ciTest('fit on a terminal: with many strategies there are several', () => {
     const lines: string[] = [];
     const outcome = { request, hunts, isComplete: true, error: null, elapsedMs: 1_000 };
     const end = { work: '2 workers', missing: null };
@@ -260,15 +264,18 @@ describe('the tables', () => {
     expect(stars).toHaveLength(2 * (PLANTED_BUGS.length - 1));
   });
 
-  test('of the page hold each bug, the difficult ones apart, and the command that repeats them', async () => {
-    const text = printTables(request, tables);
-    expect(text).toContain(
-      '`npm run -s raft-sim -- bugs --strategy uniform,one,two,three,four,five,six --oracles both --repeat 4 --cap 300000 --peers 3..5 --series 2 --update`',
-    );
-    expect(text.match(/^\| commit-by-counting /gm)).toHaveLength(2 * (2 + 7));
-    expect(text).toContain('Found by no strategy: early-ack.');
-    expect(text.match(/^\| two .*\[[0-9.]+\]/gm)).toHaveLength(2);
-    writeFileSync(join(directory, 'page.md'), `${text}\n`);
-    await promisify(execFile)(FORMATTER, ['--check', join(directory, 'page.md')]);
-  });
+  ciTest(
+    'of the page hold each bug, the difficult ones apart, and the command that repeats them',
+    async () => {
+      const text = printTables(request, tables);
+      expect(text).toContain(
+        '`npm run -s raft-sim -- bugs --strategy uniform,one,two,three,four,five,six --oracles both --repeat 4 --cap 300000 --peers 3..5 --series 2 --update`',
+      );
+      expect(text.match(/^\| commit-by-counting /gm)).toHaveLength(2 * (2 + 7));
+      expect(text).toContain('Found by no strategy: early-ack.');
+      expect(text.match(/^\| two .*\[[0-9.]+\]/gm)).toHaveLength(2);
+      writeFileSync(join(directory, 'page.md'), `${text}\n`);
+      await promisify(execFile)(FORMATTER, ['--check', join(directory, 'page.md')]);
+    },
+  );
 });

@@ -19,9 +19,10 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
-const RUNS = sized({ check: 4, ci: 12, nightly: 120 });
+const RUNS = sized({ check: 4, nightly: 120 });
 const SEEDS = `1..${RUNS}`;
 
 function keeping(lines: string[]): Terminal {
@@ -76,12 +77,16 @@ describe('raft-sim coverage', () => {
     expect(widest).toBeLessThanOrEqual(100);
   });
 
-  test('prints the same with workers as without', async () => {
-    const args = ['coverage', '--scenario', 'chaos', '--seeds', SEEDS, '--jobs', '2'];
-    const { out } = await runProgramAlone(args, { cwd: directory });
-    expect(out).toContain('situations ');
-    expect(first.out.startsWith(out.trimEnd())).toBe(true);
-  }, 300_000);
+  ciTest(
+    'prints the same with workers as without',
+    async () => {
+      const args = ['coverage', '--scenario', 'chaos', '--seeds', SEEDS, '--jobs', '2'];
+      const { out } = await runProgramAlone(args, { cwd: directory });
+      expect(out).toContain('situations ');
+      expect(first.out.startsWith(out.trimEnd())).toBe(true);
+    },
+    300_000,
+  );
 
   test('writes one file of HTML that runs nothing and loads nothing', () => {
     const page = readFileSync(html, 'utf8');
@@ -110,19 +115,27 @@ describe('raft-sim coverage', () => {
     expect(file.situations.find(({ name }) => name === 'leader-elected')!.count).toBeGreaterThan(0);
   });
 
-  test('with --strict fails on what was not reached (exit code 6)', async () => {
-    const { code, out } = await coverage('--scenario', 'chaos', '--seeds', '1..2', '--strict');
-    expect(code).toBe(6);
-    expect(out).toContain('situations never reached:');
-  }, 300_000);
+  ciTest(
+    'with --strict fails on what was not reached (exit code 6)',
+    async () => {
+      const { code, out } = await coverage('--scenario', 'chaos', '--seeds', '1..2', '--strict');
+      expect(code).toBe(6);
+      expect(out).toContain('situations never reached:');
+    },
+    300_000,
+  );
 
-  test('counts violations and goes on (exit code 1)', async () => {
-    const { code, out } = await coverage('--scenario', 'canary', '--seeds', '1..4');
-    expect(code).toBe(1);
-    expect(out).toContain('4 runs');
-    expect(out).toContain('Vote Once (local), seed 2');
-    expect(existsSync(failures)).toBe(true);
-  }, 300_000);
+  ciTest(
+    'counts violations and goes on (exit code 1)',
+    async () => {
+      const { code, out } = await coverage('--scenario', 'canary', '--seeds', '1..4');
+      expect(code).toBe(1);
+      expect(out).toContain('4 runs');
+      expect(out).toContain('Vote Once (local), seed 2');
+      expect(existsSync(failures)).toBe(true);
+    },
+    300_000,
+  );
 
   test.each([
     [['--seeds', '1..'], 'a range that ends'],

@@ -7,16 +7,17 @@ import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { withoutSpeed } from '../../test/timeless.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
-const POINTS = sized({ check: 15, ci: 80, nightly: 250 });
+const POINTS = sized({ check: 15, nightly: 250 });
 
 function crash(line: string): Promise<Outcome> {
   return run('crash-points', ...line.split(' '), '--failures', directory, '--jobs', '1');
 }
 
 describe('raft-sim crash-points', () => {
-  test('of correct servers says how many there are, and passes', async () => {
+  ciTest('of correct servers says how many there are, and passes', async () => {
     const { code, out } = await crash('1 --scenario calm --peers 3 --decisions 60');
     expect(out).toContain('Crash points of seed 1, scenario calm: 60 decisions, 3 servers');
     expect(out).toMatch(/Points +[0-9]+ ways to crash, [0-9]+ of them different; all tried/);
@@ -25,7 +26,7 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
-  test('shows a failure, whose file replays and shrinks', async () => {
+  ciTest('shows a failure, whose file replays and shrinks', async () => {
     const found = await crash('1 --scenario bug-early-ack --peers 3 --decisions 150 --end-to-end');
     expect(found.code).toBe(1);
     expect(found.out).toMatch(
@@ -44,7 +45,7 @@ describe('raft-sim crash-points', () => {
     expect(twice.code).toBe(1);
   });
 
-  test('a long run is cut, which it says', async () => {
+  ciTest('a long run is cut, which it says', async () => {
     const { code, out } = await crash('1 --scenario chaos --peers 3 --decisions 300 --limit 10');
     expect(out).toMatch(/of them different; --limit leaves 10, spread evenly; 10 tried$/m);
     expect(code).toBe(0);
@@ -57,18 +58,18 @@ describe('raft-sim crash-points', () => {
     expect((await crash(join(directory, 'missing.json'))).code).toBe(3);
   });
 
-  test('prints what its page shows', async () => {
+  ciTest('prints what its page shows', async () => {
     const page = readFileSync(new URL('../../docs/crash-points.md', import.meta.url), 'utf8');
     const shown = [...page.matchAll(/```sh\n.*-- crash-points (.*)\n```[^`]*```text\n([^`]*)```/g)];
     expect(shown).toHaveLength(2);
-    for (const [, line, sample] of leading(shown, 1)) {
+    for (const [, line, sample] of leading(shown, 1, 1)) {
       const { out } = await crash(line!);
       const told = withoutSpeed(out.replaceAll(`${directory}/`, 'failures/'));
       expect(told.trim()).toBe(sample!.trim());
     }
   });
 
-  test('comes to the same with several workers', async () => {
+  ciTest('comes to the same with several workers', async () => {
     const line = `2 --scenario chaos --peers 3 --decisions 200 --limit ${POINTS}`;
     const [one, two] = await Promise.all([
       crash(line),

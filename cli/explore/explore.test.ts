@@ -5,6 +5,7 @@ import { decodeRun } from '../../explorer/decode.ts';
 import type { RunData } from '../../explorer/data/run-data.ts';
 import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 
@@ -110,7 +111,7 @@ describe('raft-sim explore', () => {
     expect(data.commands[0]!.text).toContain(`step ${join(failures, 'x.json')} --at {at}`);
   });
 
-  test('a file that is not what it recorded is refused, as replay does', async () => {
+  ciTest('a file that is not what it recorded is refused, as replay does', async () => {
     const path = join(directory, 'changed.json');
     await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', path);
     const text = readFileSync(path, 'utf8');
@@ -141,7 +142,7 @@ describe('raft-sim explore', () => {
     expect(code).toBe(expected);
   });
 
-  test('does not write over its schedule', async () => {
+  ciTest('does not write over its schedule', async () => {
     const path = join(directory, 'kept.json');
     await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', path);
     const before = readFileSync(path, 'utf8');

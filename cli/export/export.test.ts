@@ -9,6 +9,7 @@ import { readShiviz } from '../../record/exports/testing/shiviz-checks.ts';
 import { run } from '../../test/command-line.ts';
 import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 let directory: string;
 let path: string;
@@ -121,7 +122,7 @@ describe('is refused with a typed error', () => {
   });
 });
 
-test('-o /dev/stdout is the same as none', async () => {
+ciTest('-o /dev/stdout is the same as none', async () => {
   const args = ['export', 'trace', ...CANARY];
   const [plain, named] = await Promise.all([
     runProgramAlone(args),
@@ -139,7 +140,7 @@ test('-o never writes over its schedule, by whatever name', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('another file')]);
 });
 
-test('a reader that goes away is no error', async () => {
+ciTest('a reader that goes away is no error', async () => {
   const child = startProgram(['export', 'trace', '1', '--scenario', 'calm', '--peers', '3']);
   const outcome = ended(child);
   child.stdout.once('data', () => child.stdout.destroy());

@@ -6,6 +6,7 @@ import type { Outcome } from '../../test/command-line.ts';
 import { run } from '../../test/command-line.ts';
 import { edit } from '../../test/journals.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 let folder: string;
 let results: string;
@@ -42,7 +43,7 @@ test('each night has new seeds, with known failures as well', async () => {
   expect(third.out).toMatch(/and \d+ further runs/);
 });
 
-test('other runs have seeds of their own', async () => {
+ciTest('other runs have seeds of their own', async () => {
   await night();
   expect(seedsOf(await night('--peers', '3'))[0]).toBe(1);
   expect(seedsOf(await night('--end-to-end'))[0]).toBe(1);
@@ -55,13 +56,13 @@ describe('a history', () => {
     [, end] = seedsOf(await night());
   });
 
-  test('may have been moved, as artefacts are', async () => {
+  ciTest('may have been moved, as artefacts are', async () => {
     renameSync(results, join(folder, 'moved'));
     cpSync(join(folder, 'moved'), join(results, 'night-1'), { recursive: true });
     expect(seedsOf(await night())[0]).toBe(end + 1);
   });
 
-  test('counts what a killed campaign has done, and lets it lie', async () => {
+  ciTest('counts what a killed campaign has done, and lets it lie', async () => {
     const [file] = journals();
     edit(file!, ['ended'], false);
     edit(file!, ['owner', 'pid'], 2 ** 31);
@@ -79,7 +80,7 @@ describe('a history', () => {
     ]);
   });
 
-  test('begins anew with other code, beside the old results', async () => {
+  ciTest('begins anew with other code, beside the old results', async () => {
     edit(journals()[0]!, ['done', 'lastHash'], '0'.repeat(16));
     const { err } = await night();
     expect(err).toContain('from seed 1 on, as the results are of other code');
@@ -97,7 +98,7 @@ describe('a history', () => {
     expect(seedsOf(outcome)[0]).toBe(end + 1);
   });
 
-  test('has the same first seed for all parts of a campaign, which merge', async () => {
+  ciTest('has the same first seed for all parts of a campaign, which merge', async () => {
     const parts = join(folder, 'parts');
     for (const part of ['1/3', '2/3', '3/3']) {
       expect((await night('--shard', part, '--results', parts)).err).toContain(

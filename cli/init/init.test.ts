@@ -4,6 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
 import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const FILES = [
   '.github/workflows/raft.yml',
@@ -94,7 +95,7 @@ describe('a package.json that is there', () => {
   });
 });
 
-test('wants a kind where nobody can be asked', async () => {
+ciTest('wants a kind where nobody can be asked', async () => {
   const { code, err } = await runProgramAlone(['init']);
   expect([code, err]).toEqual([2, expect.stringContaining('expected one of pure, lab')]);
 });

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect } from '@jest/globals';
 import fc from 'fast-check';
 import type { Outcome } from '../../test/command-line.ts';
 import { run } from '../../test/command-line.ts';
@@ -12,8 +12,7 @@ import { edit } from '../../test/journals.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { withoutSpeed } from '../../test/timeless.ts';
-
-jest.setTimeout(600_000);
+import { ciTest } from '../../test/tiered-test.ts';
 
 interface Campaign {
   readonly command: string;
@@ -110,29 +109,28 @@ async function told(words: string, results: string, written = ''): Promise<Told>
 }
 
 describe.each(Object.entries(CAMPAIGNS))('%s', (_, { command, alone = '', files }) => {
-  let whole: Told;
-  beforeAll(async () => {
-    const results = temporaryFolder();
-    whole = await told(`${command} --results ${results} ${alone}`, results, files);
-  });
-
-  test('in any number of parts, in any order, stopped and started again, is the whole', async () => {
-    await fc.assert(
-      fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
-        const results = temporaryFolder();
-        for (let index = 1; index <= count; index++) {
-          // Results are read in the order of their names.
-          const folder = join(results, String(order[index - 1]));
-          mkdirSync(folder, { recursive: true });
-          const words = `${command} --shard ${index}/${count} --results ${folder}`;
-          const { code, err } = await runStopped(words.split(' '), folder, stops[index - 1]!);
-          expect([0, 1]).toContain(code);
-          expect(err).not.toContain('E_');
-        }
-        expect(await told(`merge ${results}`, results, files)).toEqual(whole);
-        rmSync(results, { recursive: true });
-      }),
-      { numRuns: sized({ check: 1, ci: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
-    );
-  });
+  ciTest(
+    'in any number of parts, in any order, stopped and started again, is the whole',
+    async () => {
+      const unsplit = temporaryFolder();
+      const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);
+      await fc.assert(
+        fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
+          const results = temporaryFolder();
+          for (let index = 1; index <= count; index++) {
+            // Results are read in the order of their names.
+            const folder = join(results, String(order[index - 1]));
+            mkdirSync(folder, { recursive: true });
+            const words = `${command} --shard ${index}/${count} --results ${folder}`;
+            const { code, err } = await runStopped(words.split(' '), folder, stops[index - 1]!);
+            expect([0, 1]).toContain(code);
+            expect(err).not.toContain('E_');
+          }
+          expect(await told(`merge ${results}`, results, files)).toEqual(whole);
+          rmSync(results, { recursive: true });
+        }),
+        { numRuns: sized({ check: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
+      );
+    },
+  );
 });

@@ -1,17 +1,16 @@
 /** What merge says of results that it cannot add up, for every kind of campaign. */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { Outcome } from '../../test/command-line.ts';
 import { run } from '../../test/command-line.ts';
 import { edit } from '../../test/journals.ts';
 import { mutantOf } from '../../test/mutate.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-jest.setTimeout(300_000);
-
-const MUTANTS = sized({ check: 25, ci: 100, nightly: 2_000 });
+const MUTANTS = sized({ check: 25, nightly: 2_000 });
 
 const results = temporaryFolder();
 
@@ -107,7 +106,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(code).toBe(3);
   });
 
-  test('damaged results are read, or refused with a reason', async () => {
+  ciTest('damaged results are read, or refused with a reason', async () => {
     const [path] = copiesOf(kind, [1]);
     const text = JSON.stringify(JSON.parse(readFileSync(path!, 'utf8')), null, 1);
     const codes = new Set<number>();

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const CANARY = ['2', '--scenario', 'canary'];
 const DECIDED = join(import.meta.dirname, '../../test/fixtures/schedule-v2-decisions.json');
@@ -21,22 +22,25 @@ describe('a rule that is left out', () => {
     expect(printed).toContain('not compared with what it recorded, as other rules watched then');
   });
 
-  test('is part of a campaign: of its totals, its failures, and the commands that it prints', async () => {
-    const folder = temporaryFolder();
-    const json = join(folder, 'coverage.json');
-    const rules = ['--without', 'Vote Once', '--failures', folder];
-    const canary = ['--scenario', 'canary', '--seeds', '1..6', ...rules];
-    const { out } = await run('coverage', ...canary, '--json', json);
-    expect(out).toContain('  Unwatched  Vote Once (left out)');
-    expect(out).not.toContain('Vote Once (local)');
-    const { unwatched } = JSON.parse(readFileSync(json, 'utf8')) as Record<string, unknown>;
-    expect(unwatched).toEqual([{ name: 'Vote Once', why: 'left-out' }]);
-    const fuzzed = await run('fuzz', ...canary);
-    expect(fuzzed.out).toContain("--without 'Vote Once'");
-    const failure = readdirSync(folder).find((name) => name !== 'coverage.json')!;
-    const replayed = await run('replay', join(folder, failure), '--without', 'Vote Once');
-    expect(replayed.out).toContain('reproduced: the same events');
-  });
+  ciTest(
+    'is part of a campaign: of its totals, its failures, and the commands that it prints',
+    async () => {
+      const folder = temporaryFolder();
+      const json = join(folder, 'coverage.json');
+      const rules = ['--without', 'Vote Once', '--failures', folder];
+      const canary = ['--scenario', 'canary', '--seeds', '1..6', ...rules];
+      const { out } = await run('coverage', ...canary, '--json', json);
+      expect(out).toContain('  Unwatched  Vote Once (left out)');
+      expect(out).not.toContain('Vote Once (local)');
+      const { unwatched } = JSON.parse(readFileSync(json, 'utf8')) as Record<string, unknown>;
+      expect(unwatched).toEqual([{ name: 'Vote Once', why: 'left-out' }]);
+      const fuzzed = await run('fuzz', ...canary);
+      expect(fuzzed.out).toContain("--without 'Vote Once'");
+      const failure = readdirSync(folder).find((name) => name !== 'coverage.json')!;
+      const replayed = await run('replay', join(folder, failure), '--without', 'Vote Once');
+      expect(replayed.out).toContain('reproduced: the same events');
+    },
+  );
 });
 
 test('with promises only the report counts the other rules', async () => {

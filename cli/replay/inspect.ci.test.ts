@@ -10,6 +10,7 @@ import { run } from '../../test/command-line.ts';
 import type { Debuggee } from '../../test/js-debugger.ts';
 import { JsDebugger, startDebuggee } from '../../test/js-debugger.ts';
 import { MAIN } from '../../test/program.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const CANARY = ['2', '--scenario', 'canary'];
 const DOUBLE_VOTE = ['5', '--scenario', 'bug-double-vote', '--peers', '3'];
@@ -139,22 +140,25 @@ describe('--break-at-violation', () => {
   });
 });
 
-test('from the sources, which are translated as they are loaded, it is the same', async () => {
-  const debuggee = await startDebuggee([...SOURCES, ...CANARY, '--inspect-at', '114'], root);
-  started.push(debuggee);
-  const tool = await JsDebugger.attach(debuggee.url);
-  const frames = (await tool.stop())!;
-  expect(tool.placeOf(frames)).toMatchObject({ file: 'guard/inspectable.ts' });
-  expect(await tool.evaluate(frames, 'event.number')).toBe(114);
-  const inside = (await tool.stepInto())!;
-  expect(tool.placeOf(inside)).toEqual({
-    functionName: 'step',
-    file: 'raft/peer.ts',
-    line: 'const turn = beginTurn(config, rules, state);',
-  });
-  expect(await tool.resume()).toBeNull();
-  expect((await debuggee.ended).code).toBe(1);
-});
+nightlyTest(
+  'from the sources, which are translated as they are loaded, it is the same',
+  async () => {
+    const debuggee = await startDebuggee([...SOURCES, ...CANARY, '--inspect-at', '114'], root);
+    started.push(debuggee);
+    const tool = await JsDebugger.attach(debuggee.url);
+    const frames = (await tool.stop())!;
+    expect(tool.placeOf(frames)).toMatchObject({ file: 'guard/inspectable.ts' });
+    expect(await tool.evaluate(frames, 'event.number')).toBe(114);
+    const inside = (await tool.stepInto())!;
+    expect(tool.placeOf(inside)).toEqual({
+      functionName: 'step',
+      file: 'raft/peer.ts',
+      line: 'const turn = beginTurn(config, rules, state);',
+    });
+    expect(await tool.resume()).toBeNull();
+    expect((await debuggee.ended).code).toBe(1);
+  },
+);
 
 describe('--break-on', () => {
   test('stops before each event that matches, and in a run that passes ends with 0', async () => {

@@ -9,6 +9,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { annotationOf, summaryOf } from './github.ts';
 import { junitOf } from './junit.ts';
 import { Reporters } from './reporters.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const folder = temporaryFolder();
 const path = (name: string): string => join(folder, name);
@@ -47,26 +48,29 @@ const [schema, ...files] = process.argv.slice(1);
 const validator = XsdValidator.fromDoc(XmlDocument.fromString(readFileSync(schema, 'utf8')));
 for (const file of files) validator.validate(XmlDocument.fromString(readFileSync(file, 'utf8')));`;
 
-test.each(['JUnit.xsd', 'jenkins-junit.xsd'])('junit keeps to %s, whatever a peer says', (name) => {
-  const hostile = { ...report.failures[0]!, message: 'a <b> & "c" \u0000\u001B[31m \uD800 ]]>' };
-  const undecided = {
-    ...report,
-    verdict: 'limited',
-    failures: [],
-    problems: ['seed 3: <too long>'],
-  };
-  const others = { hostile: { ...report, failures: [hostile] }, undecided };
-  const files = Object.entries(others).map(([each, data]) => {
-    writeFileSync(path(`${each}.xml`), junitOf(data as CampaignReport, new Date(0)));
-    return path(`${each}.xml`);
-  });
-  const schema = resolve('node_modules/mocha-junit-reporter/test/resources', name);
-  const args = ['--input-type=module', '--eval', VALIDATE, schema, path('r.xml'), ...files];
-  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('');
-  writeFileSync(path('bad.xml'), '<testsuites><testcase/></testsuites>');
-  const bad = [...args, path('bad.xml')];
-  expect(() => execFileSync(process.execPath, bad, { stdio: 'pipe' })).toThrow('testcase');
-});
+ciTest.each(['JUnit.xsd', 'jenkins-junit.xsd'])(
+  'junit keeps to %s, whatever a peer says',
+  (name) => {
+    const hostile = { ...report.failures[0]!, message: 'a <b> & "c" \u0000\u001B[31m \uD800 ]]>' };
+    const undecided = {
+      ...report,
+      verdict: 'limited',
+      failures: [],
+      problems: ['seed 3: <too long>'],
+    };
+    const others = { hostile: { ...report, failures: [hostile] }, undecided };
+    const files = Object.entries(others).map(([each, data]) => {
+      writeFileSync(path(`${each}.xml`), junitOf(data as CampaignReport, new Date(0)));
+      return path(`${each}.xml`);
+    });
+    const schema = resolve('node_modules/mocha-junit-reporter/test/resources', name);
+    const args = ['--input-type=module', '--eval', VALIDATE, schema, path('r.xml'), ...files];
+    expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('');
+    writeFileSync(path('bad.xml'), '<testsuites><testcase/></testsuites>');
+    const bad = [...args, path('bad.xml')];
+    expect(() => execFileSync(process.execPath, bad, { stdio: 'pipe' })).toThrow('testcase');
+  },
+);
 
 test.each(['1', '1..2'])(
   'the lab has a test case for each of its tests: seeds %s',

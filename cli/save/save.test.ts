@@ -26,6 +26,7 @@ import {
 import type { Outcome } from '../../test/command-line.ts';
 import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 let directory: string;
 let corpus: string;
@@ -72,18 +73,21 @@ function save(source: string, name: string, ...more: readonly string[]): Promise
 }
 
 describe('raft-sim save', () => {
-  test('writes a drawn failure down as decisions, with a test, and the result replays', async () => {
-    const { code, out } = await save(write('x.json', drawn('canary', 11)), 'my-bug');
-    expect(code).toBe(0);
-    expect(out).toMatch(
-      /^Saved my-bug: violation of Vote Once \(local\), 5 servers, [0-9,]+ decisions\n/,
-    );
-    expect(out).toContain('shrink FILE first makes it small');
-    expect(readdirSync(corpus).toSorted()).toEqual(['my-bug.json', 'my-bug.test.ts']);
-    const again = await run('replay', join(corpus, 'my-bug.json'));
-    expect(again.out).toContain('reproduced: the same events and verdict');
-    expect(again.code).toBe(1);
-  });
+  ciTest(
+    'writes a drawn failure down as decisions, with a test, and the result replays',
+    async () => {
+      const { code, out } = await save(write('x.json', drawn('canary', 11)), 'my-bug');
+      expect(code).toBe(0);
+      expect(out).toMatch(
+        /^Saved my-bug: violation of Vote Once \(local\), 5 servers, [0-9,]+ decisions\n/,
+      );
+      expect(out).toContain('shrink FILE first makes it small');
+      expect(readdirSync(corpus).toSorted()).toEqual(['my-bug.json', 'my-bug.test.ts']);
+      const again = await run('replay', join(corpus, 'my-bug.json'));
+      expect(again.out).toContain('reproduced: the same events and verdict');
+      expect(again.code).toBe(1);
+    },
+  );
 
   test('writes decisions, which gain what their messages say', async () => {
     const file = parsed(TWO_VOTES);
@@ -143,7 +147,7 @@ describe('raft-sim save', () => {
     expect(readdirSync(corpus)).toEqual(['x.test.ts']);
   });
 
-  test('refuses what does not fail, and what it does not understand', async () => {
+  ciTest('refuses what does not fail, and what it does not understand', async () => {
     const passing = await save(write('calm.json', drawn('calm', 1)), 'x');
     expect([passing.code, passing.err]).toEqual([
       2,

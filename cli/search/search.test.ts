@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 describe('raft-sim search', () => {
   test('says within how many decisions nothing is broken', async () => {
@@ -30,7 +31,7 @@ describe('raft-sim search', () => {
     expect(out).toContain('no property is broken within 3 decisions');
   });
 
-  test('ends in order when it is told to stop', async () => {
+  ciTest('ends in order when it is told to stop', async () => {
     const running = run('search', '--depth', '20');
     setTimeout(() => process.emit('SIGINT', 'SIGINT'), 300);
     const { code, out } = await running;

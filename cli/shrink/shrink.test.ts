@@ -4,6 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Outcome } from '../../test/command-line.ts';
 import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function runLine(line: string): Promise<Outcome> {
   return run(...line.split(' '));
@@ -28,7 +29,7 @@ describe('raft-sim shrink', () => {
     expect(again.out).toContain('reproduced');
   });
 
-  test('of what breaks end to end only, if that is asked for', async () => {
+  ciTest('of what breaks end to end only, if that is asked for', async () => {
     const file = join(directory, 'seed', 'end-to-end.json');
     const line = `shrink 2 --scenario canary --runs 600 --end-to-end --output ${file}`;
     const { code, out } = await runLine(line);
@@ -39,24 +40,28 @@ describe('raft-sim shrink', () => {
     expect(again.out).toContain('reproduced');
   });
 
-  test('takes the file of a failure, and leaves the result beside it', async () => {
-    const failures = join(directory, 'failures');
-    // Stands in for a file written by `fuzz`, whose worker threads do not run under Jest.
-    const source = join(failures, 'vote-once.json');
-    await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', source);
-    const name = readdirSync(failures)[0]!;
-    const { code } = await run('shrink', join(failures, name));
-    expect(code).toBe(0);
-    expect(readdirSync(failures).toSorted()).toEqual(
-      [name, name.replace('.json', '.shrunk.json')].toSorted(),
-    );
-    // Shrinks the result once more; the path stays the same.
-    const small = join(failures, name.replace('.json', '.shrunk.json'));
-    const text = readFileSync(small, 'utf8');
-    expect((await run('shrink', small)).code).toBe(0);
-    expect(readFileSync(small, 'utf8')).toBe(text);
-    expect(readdirSync(failures)).toHaveLength(2);
-  }, 300_000);
+  ciTest(
+    'takes the file of a failure, and leaves the result beside it',
+    async () => {
+      const failures = join(directory, 'failures');
+      // Stands in for a file written by `fuzz`, whose worker threads do not run under Jest.
+      const source = join(failures, 'vote-once.json');
+      await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', source);
+      const name = readdirSync(failures)[0]!;
+      const { code } = await run('shrink', join(failures, name));
+      expect(code).toBe(0);
+      expect(readdirSync(failures).toSorted()).toEqual(
+        [name, name.replace('.json', '.shrunk.json')].toSorted(),
+      );
+      // Shrinks the result once more; the path stays the same.
+      const small = join(failures, name.replace('.json', '.shrunk.json'));
+      const text = readFileSync(small, 'utf8');
+      expect((await run('shrink', small)).code).toBe(0);
+      expect(readFileSync(small, 'utf8')).toBe(text);
+      expect(readdirSync(failures)).toHaveLength(2);
+    },
+    300_000,
+  );
 
   test('says so if the budget was over before the end', async () => {
     const file = join(directory, 'budget.json');
@@ -91,7 +96,7 @@ describe('raft-sim shrink', () => {
     expect(code).toBe(2);
   });
 
-  test('never replaces a smaller result of the same violation', async () => {
+  ciTest('never replaces a smaller result of the same violation', async () => {
     const file = join(directory, 'kept.json');
     const told = ['shrink', '2', '--scenario', 'canary', '--output', file];
     await run(...told);
@@ -123,7 +128,7 @@ describe('raft-sim shrink', () => {
     expect((await run('replay', file)).out).toContain('reproduced');
   });
 
-  test('goes on from an earlier result of the same failure, and from no other', async () => {
+  ciTest('goes on from an earlier result of the same failure, and from no other', async () => {
     const file = join(directory, 'resumed.json');
     const told = ['shrink', '2', '--scenario', 'canary', '--output', file];
     await run(...told, '--runs', '2');

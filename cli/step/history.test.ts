@@ -9,6 +9,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { converse } from './conversation.ts';
 import { historyFile, keepHistory, MOST_LINES, readHistory } from './history.ts';
+import { leading } from '../../test/tier.ts';
 
 test('is where the system keeps such files', () => {
   const home = { HOME: '/home/ann' };
@@ -41,7 +42,7 @@ test('a place where nothing can be written ends no session', () => {
   expect(readHistory(path)).toEqual([]);
 });
 
-test.each([true, false])('is written if a person types: %s', async (isPerson) => {
+test.each(leading([true, false], 1))('is written if a person types: %s', async (isPerson) => {
   const history = join(temporaryFolder(), 'step-history');
   mkdirSync(dirname(history), { recursive: true });
   const { peer, schedule } = drawn('calm', 1, 3);

@@ -9,6 +9,7 @@ import { run } from '../../test/command-line.ts';
 import { stepSession, stepThrough } from '../../test/stepping.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** Executes these stepper commands on a run and returns the output. */
 function stepped(
@@ -103,7 +104,7 @@ describe('looking', () => {
     ]);
   });
 
-  test('servers, logs, messages, pasts', async () => {
+  ciTest('servers, logs, messages, pasts', async () => {
     expect(answer(await stepped(['g 400', 's']))).toHaveLength(5);
     const logs = answer(await stepped(['g 108', 'log 4'])).join('\n');
     expect(logs).toMatch(/n4 \/1 +1 +1 +1 +\(1\) +commit 4/);
@@ -120,7 +121,7 @@ describe('looking', () => {
     );
   });
 
-  test('a configuration is told where not all servers vote', async () => {
+  ciTest('a configuration is told where not all servers vote', async () => {
     const modern = answer(await stepThrough(['modern-chaos', 3, 5], ['g 406', 's'])).join('\n');
     expect(modern).toMatch(/^n4 .*; config n1 n4 -> n3 \(joint\) with learners n1 n5;/m);
     expect(answer(await stepThrough(['calm', 1, 3], ['g 100', 's'])).join()).not.toContain(
@@ -128,7 +129,7 @@ describe('looking', () => {
     );
   });
 
-  test('rules that do not watch are named', async () => {
+  ciTest('rules that do not watch are named', async () => {
     const canary = ['canary', 1, 3] as const;
     expect(answer(await stepThrough(canary, ['i'])).join('\n')).not.toContain('unwatched');
     const rules = { without: ['Vote Once'] };
@@ -226,7 +227,7 @@ describe('what if', () => {
     );
   });
 
-  test('a branch is written to a file that replays', async () => {
+  ciTest('a branch is written to a file that replays', async () => {
     const path = join(temporaryFolder(), 'branch.json');
     const lines = await stepped(['g 1200', 'crash n1', 'part n1,n2 50', `save ${path}`]);
     expect(answer(lines)).toEqual([`written to ${path}`]);
@@ -278,7 +279,7 @@ describe('mistakes', () => {
     expect(code).toBe(ExitCode.Usage);
   });
 
-  test('a run that is not the recorded one is told', async () => {
+  ciTest('a run that is not the recorded one is told', async () => {
     const { schedule } = drawn('calm', 1, 3);
     const recorded = { ...expectationOf(recordRun(raft, schedule)), hash: '0123456789abcdef' };
     const lines = await stepped([], { expect: recorded }, ['calm', 1, 3]);

@@ -6,6 +6,7 @@ import { EntryPool, LogTrack } from './log-track.ts';
 import { Packer } from '../columns/pack.ts';
 import type { LogData } from '../data/run-data.ts';
 import { Unpacker } from '../columns/unpack.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** A log made of these entries. */
 function logOf(snapshotIndex: number, terms: readonly number[]): LogView {
@@ -63,7 +64,7 @@ describe('log track', () => {
     );
   });
 
-  test('a long log that grows costs what is added', () => {
+  ciTest('a long log that grows costs what is added', () => {
     const terms: number[] = [];
     const logs = Array.from({ length: 120 }, (_, i) => {
       for (let k = 0; k < 10; k++) terms.push(1 + Math.floor(i / 20));
@@ -73,19 +74,22 @@ describe('log track', () => {
     expect(reader.keptBy(119)).toBe(1_190);
   });
 
-  test('what changes far before the end is seen, also by a peer that writes nothing of it', () => {
-    const terms = Array.from({ length: 1_000 }, () => 1);
-    const logs = Array.from({ length: 100 }, (_, i) => {
-      // The peer changes its third entry in place and then appends as usual.
-      if (i === 40) terms[2] = 9;
-      terms.push(2);
-      return logOf(0, terms.slice());
-    });
-    const reader = expectSame(logs);
-    expect(reader.keptBy(39)).toBe(1_039);
-    expect(reader.keptBy(40)).toBe(2);
-    expect(reader.keptBy(41)).toBe(1_041);
-  });
+  ciTest(
+    'what changes far before the end is seen, also by a peer that writes nothing of it',
+    () => {
+      const terms = Array.from({ length: 1_000 }, () => 1);
+      const logs = Array.from({ length: 100 }, (_, i) => {
+        // The peer changes its third entry in place and then appends as usual.
+        if (i === 40) terms[2] = 9;
+        terms.push(2);
+        return logOf(0, terms.slice());
+      });
+      const reader = expectSame(logs);
+      expect(reader.keptBy(39)).toBe(1_039);
+      expect(reader.keptBy(40)).toBe(2);
+      expect(reader.keptBy(41)).toBe(1_041);
+    },
+  );
 
   test('a log that is replaced from its first entry on', () => {
     const long = (term: number): LogView =>

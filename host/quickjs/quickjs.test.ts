@@ -1,5 +1,5 @@
 /** The guests of ../host-raft.test.ts in QuickJS: the same runs, and what only an engine of one's own can do. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -7,8 +7,9 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../../test/tier.ts';
 import { hostRaft } from '../index.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 4, ci: 6, nightly: 500 });
+const SEEDS = sized({ check: 2, nightly: 500 });
 
 function hosted(glue: string, engine: 'node' | 'quickjs'): Promise<Peer> {
   const entry = new URL(`../../test/guests/${glue}.ts`, import.meta.url);
@@ -20,7 +21,7 @@ function drawn(strategy: string, low: number, peers: number): Schedule {
   return { scenario: 'hosted', seed, ...strategyNamed(strategy)!.draw(seed, peers) };
 }
 
-test('runs take the same steps as in a realm of Node', async () => {
+ciTest('runs take the same steps as in a realm of Node', async () => {
   const node = await hosted('glue', 'node');
   const quickjs = await hosted('glue', 'quickjs');
   for (let low = 1; low <= SEEDS; low++) {
@@ -29,7 +30,7 @@ test('runs take the same steps as in a realm of Node', async () => {
   }
 });
 
-test("a guest that imports Node's modules takes the same steps too", async () => {
+ciTest("a guest that imports Node's modules takes the same steps too", async () => {
   const node = await hosted('emitting-glue', 'node');
   const quickjs = await hosted('emitting-glue', 'quickjs');
   const schedule = drawn('portfolio', 2, 3);
@@ -39,13 +40,13 @@ test("a guest that imports Node's modules takes the same steps too", async () =>
   expect(runSchedule(quickjs, schedule).hash).toBe(result.hash);
 });
 
-test('more servers than machines take turns', async () => {
+ciTest('more servers than machines take turns', async () => {
   const schedule = drawn('uniform', 2, 9);
   const [node, quickjs] = [await hosted('glue', 'node'), await hosted('glue', 'quickjs')];
   expect(runSchedule(quickjs, schedule).hash).toBe(runSchedule(node, schedule).hash);
 });
 
-test('a copied state goes on as the original did', async () => {
+ciTest('a copied state goes on as the original did', async () => {
   const peer = await hosted('glue', 'quickjs');
   const simulation = simulate({ peer, ...drawn('uniform', 2, 3) });
   simulation.runTo(400);
@@ -58,7 +59,7 @@ test('a copied state goes on as the original did', async () => {
   expect(simulation.hash.digest()).toBe(hash);
 });
 
-test('a step without end is the fault of its server, at the same event each time', async () => {
+ciTest('a step without end is the fault of its server, at the same event each time', async () => {
   const peer = await hosted('spinning-glue', 'quickjs');
   const schedule = drawn('timed', 1, 3);
   const { violation, hash } = runSchedule(peer, schedule);

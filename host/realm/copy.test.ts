@@ -2,6 +2,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { copyOf } from './copy.ts';
+import { sized } from '../../test/tier.ts';
 
 /** What JSON makes of it, or the name of what it throws. */
 function outcome(copy: () => unknown): unknown {
@@ -31,7 +32,7 @@ test('is the round trip through JSON, for anything', () => {
       expect(found).toEqual(outcome(() => roundTrip(value)));
       expect(JSON.stringify(found)).toBe(JSON.stringify(outcome(() => roundTrip(value))));
     }),
-    { numRuns: 2_000 },
+    { numRuns: sized({ check: 150, nightly: 2_000 }) },
   );
 });
 

@@ -13,8 +13,9 @@ import { writeDown } from '../../sim/write-down.ts';
 import { sized } from '../../test/tier.ts';
 import { KIND_NAMES } from './layout/codes.ts';
 import { wasmPeer } from './wasm-peer.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 30, ci: 100, nightly: 10_000 });
+const SEEDS = sized({ check: 6, nightly: 10_000 });
 
 async function load(name: string): Promise<Peer> {
   return wasmPeer({ module: new URL(`../../examples/wasm/${name}.wasm`, import.meta.url) });
@@ -26,7 +27,7 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 describe('a Raft in C', () => {
-  test.each(['timed', 'portfolio'])('commits and recovers: %s, no alarm', async (strategy) => {
+  ciTest.each(['timed', 'portfolio'])('commits and recovers: %s, no alarm', async (strategy) => {
     const peer = await load('raft');
     let committed = 0;
     for (let low = 1; low <= SEEDS; low++) {
@@ -45,7 +46,7 @@ describe('a Raft in C', () => {
     expect(runSchedule(peer, writeDown(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  test('goes back in time, while others run', async () => {
+  ciTest('goes back in time, while others run', async () => {
     const peer = await load('raft');
     const schedules = Array.from({ length: 4 }, (_, i) => drawn('timed', 10 + i));
     const expected = schedules.map((schedule) => runSchedule(peer, schedule).hash);

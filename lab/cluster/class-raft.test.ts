@@ -9,9 +9,10 @@ import type { LabRun } from '../run.ts';
 import { runLabClass } from '../run.ts';
 import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
 import { leading, sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const MANY = sized({ check: 6, ci: 8, nightly: 20 });
-const SEEDS = leading(['1', '2', '3'], 1);
+const MANY = sized({ check: 6, nightly: 20 });
+const SEEDS = leading(['1', '2', '3'], 1, 1);
 
 function run(labTest: LabTest, seed: string, make: MakeRaft = makeFigure2Raft): Promise<LabRun> {
   return runLabClass(labTest, { make, seed: parseSeed(seed)! });
@@ -23,20 +24,22 @@ const agreement = labTestNamed('TestBasicAgree2B')!;
 describe('a peer in the lab’s own style', () => {
   const elections = LAB_TESTS.filter(({ part }) => part === '2A' || part === '2B');
 
-  test.each(elections.map((each) => [each.name, each] as const))(
-    'passes %s',
-    async (_name, each) => {
-      for (const seed of SEEDS) {
-        const { report, violation } = await run(each, seed);
-        expect(report.failure).toBeNull();
-        expect(violation).toBeNull();
-      }
-    },
-  );
+  test.each(
+    leading(
+      elections.map((each) => [each.name, each] as const),
+      4,
+    ),
+  )('passes %s', async (_name, each) => {
+    for (const seed of SEEDS) {
+      const { report, violation } = await run(each, seed);
+      expect(report.failure).toBeNull();
+      expect(violation).toBeNull();
+    }
+  });
 
-  test('takes the same steps each time, and others with another seed', async () => {
+  ciTest('takes the same steps each time, and others with another seed', async () => {
     const unreliable = labTestNamed('TestUnreliableAgree2C')!;
-    for (const each of leading([unreliable, agreement, ...elections], 2)) {
+    for (const each of leading([unreliable, agreement, ...elections], 2, 2)) {
       const first = await run(each, '7');
       const again = await run(each, '7');
       const other = await run(each, '8');
@@ -106,7 +109,7 @@ describe('what such a peer is given', () => {
     expect(applied).toEqual(messages);
   });
 
-  test('a log of thousands can be applied in one instant', async () => {
+  ciTest('a log of thousands can be applied in one instant', async () => {
     const applied = await within(async (_env, applyCh) => {
       for (let commandIndex = 1; commandIndex <= 20_000; commandIndex++) {
         await applyCh.send({ commandValid: true, command: 0, commandIndex, snapshotValid: false });
@@ -117,7 +120,7 @@ describe('what such a peer is given', () => {
 });
 
 describe('a mistake in such a peer is a finding, never an error of the simulator', () => {
-  test.each([
+  ciTest.each([
     ['a second vote', true, 'Vote Once'],
     // Not what the paper calls a vote, so only what comes of it is seen.
     ['two leaders of one term', 1, 'Election Safety'],
@@ -235,7 +238,7 @@ describe('a mistake in such a peer is a finding, never an error of the simulator
     expect(report.failure).toMatch(/called Date\.now; use env\.nowMs instead/);
   });
 
-  test('time that stands still', async () => {
+  ciTest('time that stands still', async () => {
     const restless: MakeRaft = (peers, me, persister, applyCh, env) => {
       env.go(async () => {
         for (;;) await env.sleep(0);

@@ -1,12 +1,13 @@
 /** The lab's third part with a service in its own style: the complete one passes, and each mistake is told. */
 import { expect, test } from '@jest/globals';
-import { sized } from '../../test/tier.ts';
+import { leading, sized } from '../../test/tier.ts';
 import type { LabKeyValue } from '../api/key-value.ts';
 import { runLabClass } from '../run.ts';
 import { KEY_VALUE_TESTS, labTestNamed } from '../suite/index.ts';
 import makeComplete from './complete/key-value.ts';
 import { make } from './complete/raft.ts';
 import * as mistakes from './testing/key-value-mistakes.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const PLANTED: Readonly<Record<string, LabKeyValue>> = { ...mistakes };
 
@@ -27,9 +28,9 @@ async function failureOf(keyValue: LabKeyValue, name: string, low: number): Prom
 }
 
 /** Its Raft writes its whole log with each command, so all of them take minutes. */
-const TESTS = names.slice(0, sized({ check: 3, ci: 5, nightly: names.length }));
+const TESTS = leading(names, 3, 3);
 
-test.each(TESTS)('the complete service passes %s', async (name) => {
+ciTest.each(TESTS)('the complete service passes %s', async (name) => {
   const options = { make: makeComplete, seed: { high: 0, low: 1 } };
   const { report } = await runLabClass(labTestNamed(name)!, options);
   expect(report).toMatchObject({ failure: null, warnings: [] });
@@ -57,9 +58,9 @@ test('each mistake is listed', () => {
   expect(FOUND.map(([name]) => name).toSorted()).toEqual(Object.keys(PLANTED).toSorted());
 });
 
-test.each(FOUND)('%s fails %s: %s', async (mistake, name, found) => {
+ciTest.each(FOUND)('%s fails %s: %s', async (mistake, name, found) => {
   const failures: (string | null)[] = [];
-  for (let low = 1; low <= sized({ check: 3, ci: 5, nightly: 20 }); low++) {
+  for (let low = 1; low <= sized({ check: 3, nightly: 20 }); low++) {
     failures.push(await failureOf(PLANTED[mistake]!, name, low));
     if (failures.at(-1)?.includes(found)) return;
   }

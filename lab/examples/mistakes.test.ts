@@ -116,7 +116,7 @@ async function failureOf(planted: MakeRaft, name: string, low: number): Promise<
   return `${[failure, ...warnings].join('; ')}${isStuck ? `; ${openCallWords(longest)}` : ''}`;
 }
 
-test.each(leading(FOUND, 8))('%s fails %s with seed %d', async (mistake, name, low, words) => {
+test.each(leading(FOUND, 4, 8))('%s fails %s with seed %d', async (mistake, name, low, words) => {
   expect(await failureOf(PLANTED[mistake]!, name, low)).toMatch(words);
 });
 
@@ -124,9 +124,9 @@ test('every mistake is in the table', () => {
   expect(new Set(FOUND.map(([mistake]) => mistake))).toEqual(new Set(Object.keys(PLANTED)));
 });
 
-const SEEDS = sized({ check: 1, ci: 1, nightly: 10 });
+const SEEDS = sized({ check: 1, nightly: 10 });
 
-const TESTS = LAB_TESTS.slice(0, sized({ check: 3, ci: 12, nightly: LAB_TESTS.length }));
+const TESTS = leading(LAB_TESTS, 3, 12);
 
 test.each(TESTS.map((each) => [each.name, each] as const))(
   'without a mistake it passes %s',

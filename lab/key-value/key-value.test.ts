@@ -7,8 +7,9 @@ import { make } from '../examples/complete/raft.ts';
 import makeFigure2 from '../examples/figure-2-raft.ts';
 import { runLab, runLabClass } from '../run.ts';
 import { KEY_VALUE_TESTS, labTestNamed } from '../suite/index.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 1, ci: 1, nightly: 200 });
+const SEEDS = sized({ check: 1, nightly: 200 });
 
 /** Short, and of each kind; the others take ten times as long together. */
 const QUICK = [
@@ -21,7 +22,7 @@ const QUICK = [
 const all = KEY_VALUE_TESTS.map((each) => [each.name, each] as const).toSorted(
   ([a], [b]) => Number(QUICK.includes(b)) - Number(QUICK.includes(a)),
 );
-const TESTS = leading(all, QUICK.length);
+const TESTS = leading(all, QUICK.length, QUICK.length);
 
 test('there are 14 and 9 tests, as in the lab', () => {
   const parts = KEY_VALUE_TESTS.map(({ part }) => part);
@@ -31,7 +32,7 @@ test('there are 14 and 9 tests, as in the lab', () => {
 });
 
 describe('a right Raft passes', () => {
-  test.each(TESTS)('%s', async (_name, each) => {
+  test.each(leading(TESTS, 1))('%s', async (_name, each) => {
     for (let low = 1; low <= SEEDS; low++) {
       const { report } = await runLab(each, { peer: raft, seed: { high: 0, low } });
       expect([low, report.failure, report.warnings]).toEqual([low, null, []]);
@@ -39,7 +40,7 @@ describe('a right Raft passes', () => {
     }
   });
 
-  test.each(['TestOnePartition3A', 'TestUnreliableOneKey3A', 'TestSnapshotRPC3B'])(
+  ciTest.each(['TestOnePartition3A', 'TestUnreliableOneKey3A', 'TestSnapshotRPC3B'])(
     'in the style of the lab: %s',
     async (name) => {
       const { report } = await runLabClass(labTestNamed(name)!, {
@@ -66,20 +67,20 @@ const FOUND: Readonly<Record<string, string>> = {
   TestSnapshotUnreliableRecover3B: 'never-compacts',
 };
 
-test.each(TESTS)('%s finds a planted bug without the invariants', async (name, each) => {
+ciTest.each(TESTS)('%s finds a planted bug without the invariants', async (name, each) => {
   const bug = LAB_BUGS.find((planted) => planted.name === (FOUND[name] ?? 'index-from-zero'))!;
   const peer = bug.lab.peer ?? bug.peer;
   const { report } = await runLab(each, { peer, seed: { high: 0, low: 1 }, invariants: [] });
   expect(report.failure).toMatch(/^expected /);
 });
 
-test('a Raft that stores nothing does not', async () => {
+ciTest('a Raft that stores nothing does not', async () => {
   const options = { make: makeFigure2, seed: { high: 0, low: 1 }, invariants: [] };
   const { report } = await runLabClass(labTestNamed('TestPersistOneClient3A')!, options);
   expect(report.failure).toMatch(/^expected /);
 });
 
-test('a run is the same each time', async () => {
+ciTest('a run is the same each time', async () => {
   const run = (): ReturnType<typeof runLab> =>
     runLab(labTestNamed('TestPersistPartitionUnreliable3A')!, {
       peer: raft,

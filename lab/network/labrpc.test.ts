@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { parseSeed } from '../../sim/chance/choose.ts';
 import type { ClientEnd, LabEnv, LabRaft } from '../api/api.ts';
 import { ClassCluster } from '../cluster/class-cluster.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** The junk server of labrpc's tests, as something to call. */
 class JunkServer implements LabRaft {
@@ -320,7 +321,7 @@ describe('labrpc', () => {
     });
   });
 
-  test('TestBenchmark: four thousand calls in line take no time', async () => {
+  ciTest('TestBenchmark: four thousand calls in line take no time', async () => {
     await onNetwork(2, async ({ call, cluster }) => {
       for (let i = 0; i < 4_000; i++) expect(await call('handler2', 111)).toBe('handler2-111');
       expect(cluster.nowMs()).toBe(0);

@@ -12,6 +12,8 @@ import { ADVERSARIES } from '../../sim/schedule/adversary.ts';
 import { emptySchedule } from './calm.ts';
 import type { ScheduleOptions } from './options.ts';
 import { schedules } from './schedules.ts';
+import { leading, sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const OPTIONS: readonly ScheduleOptions[] = [
   {},
@@ -56,7 +58,7 @@ const sample = (options: ScheduleOptions, numRuns: number): Schedule[] =>
   fc.sample(schedules(options), { numRuns, seed: 7 });
 
 describe('what is drawn', () => {
-  test.each(OPTIONS)('is a valid schedule file and plain data: %j', (options) => {
+  test.each(leading(OPTIONS, 4))('is a valid schedule file and plain data: %j', (options) => {
     fc.assert(fc.property(schedules(options), expectValid));
   });
 
@@ -141,7 +143,7 @@ describe('what it shrinks to', () => {
     }
   });
 
-  test.each(OPTIONS)('is valid and plain at every step: %j', (options) => {
+  ciTest.each(OPTIONS)('is valid and plain at every step: %j', (options) => {
     const seen: Schedule[] = [];
     // Chance decides which values fail, so shrinking takes many paths.
     let random = 1;
@@ -151,7 +153,7 @@ describe('what it shrinks to', () => {
       // Shrinking must not always jump to a world without faults.
       return random % 3 !== 0 || schedule.faults.length < seen.length % 3;
     };
-    for (let seed = 1; seed <= 20; seed++) {
+    for (let seed = 1; seed <= sized({ check: 8, nightly: 20 }); seed++) {
       fc.check(fc.property(schedules(options), isFine), { seed });
     }
     expect(seen.length).toBeGreaterThan(100);

@@ -4,16 +4,17 @@ import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { allInvariants } from '../../sim/judge/invariants/index.ts';
 import { HELD_OUT_MARKS, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
-import { sized } from '../../test/tier.ts';
+import { leading, sized } from '../../test/tier.ts';
 import { Recording } from '../recording.ts';
 import { describeCause, printSides } from './card.ts';
 import { conflictOf } from './conflict.ts';
 import { misstepIn } from './missteps.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const ALL_MARKS = { ...MARKS, ...HELD_OUT_MARKS };
 
 describe('the catalogue', () => {
-  test.each(Object.entries(ALL_MARKS))(
+  test.each(leading(Object.entries(ALL_MARKS), 25))(
     '%s: the marked pair, and the cause',
     (name, [first, second, mistake]) => {
       const { earlier, later, cause } = conflictOf(recordingOfBug(name))!;
@@ -22,15 +23,17 @@ describe('the catalogue', () => {
     },
   );
 
-  test.each(PLANTED_BUGS.filter(({ name }) => !(name in ALL_MARKS)))(
-    '$name: the faults stop, and the run ends stuck',
-    ({ name }) => {
-      const recording = recordingOfBug(name);
-      const { earlier, later, cause } = conflictOf(recording)!;
-      expect(recording.events[cause]!.name).toBe('heal');
-      expect([earlier?.event, later.event]).toEqual([cause, recording.length]);
-    },
-  );
+  test.each(
+    leading(
+      PLANTED_BUGS.filter(({ name }) => !(name in ALL_MARKS)),
+      7,
+    ),
+  )('$name: the faults stop, and the run ends stuck', ({ name }) => {
+    const recording = recordingOfBug(name);
+    const { earlier, later, cause } = conflictOf(recording)!;
+    expect(recording.events[cause]!.name).toBe('heal');
+    expect([earlier?.event, later.event]).toEqual([cause, recording.length]);
+  });
 });
 
 test('every breach of every invariant says what it conflicts with', () => {
@@ -63,10 +66,10 @@ test('a peer that throws as it starts conflicts with nothing', () => {
   expect(conflict).toMatchObject({ earlier: null, misstep: null, cause: 0 });
 });
 
-test.each(['portfolio', 'modern'])(
+ciTest.each(['portfolio', 'modern'])(
   'no step of a correct Raft is taken for a misstep: %s',
   (scenario) => {
-    for (let seed = 1; seed <= sized({ check: 10, ci: 30, nightly: 500 }); seed++) {
+    for (let seed = 1; seed <= sized({ check: 10, nightly: 500 }); seed++) {
       const recording = recordingOf([scenario, seed, 3 + (seed % 3)]);
       expect(conflictOf(recording)).toBeNull();
       expect(recording.events.flatMap(({ number }) => misstepIn(recording, number) ?? [])).toEqual(

@@ -9,6 +9,7 @@ import type { Operation } from './operations.ts';
 import { inLogOrder, operationsOf } from './operations.ts';
 import type { AnyRecording } from './format/options.ts';
 import { printPorcupine } from './porcupine.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 interface Line {
   readonly index: number;
@@ -68,7 +69,7 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
   const recording = recordingOf(sample);
   const operations = operationsOf(recording);
 
-  test('is a history', () => {
+  ciTest('is a history', () => {
     const lines = linesOf(recording);
     expectWellFormed(lines);
     expect(lines.length).toBe(2 * operations.length);
@@ -102,7 +103,7 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
   test('has the shape that the page of Porcupine takes', () => expectPorcupine(recording));
 });
 
-test('reads are operations, whose place in the log is the last entry that they show', () => {
+ciTest('reads are operations, whose place in the log is the last entry that they show', () => {
   const seed = { high: 0, low: 5 };
   const recording = new Recording(operated, {
     scenario: 'reads',

@@ -11,6 +11,7 @@ import { allExports, exportNamed } from './index.ts';
 import { MAIN } from '../../test/program.ts';
 import type { AnyRecording } from './format/options.ts';
 import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** A run whose clients send what takes terminals over, C0 and C1, and turns text around. */
 const hostile = ((): AnyRecording => {
@@ -25,7 +26,7 @@ const hostile = ((): AnyRecording => {
 const NAMES = allExports().map(({ name }) => name);
 
 describe('the same run gives the same bytes in another process, time zone and language', () => {
-  test.each(leading(NAMES, 2))('%s', (name) => {
+  ciTest.each(leading(NAMES, 2, 2))('%s', (name) => {
     const format = exportNamed(name)!;
     const sample = ['canary', 2, 5] as const;
     const recording: AnyRecording = new Recording(

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { recordingOf, SAMPLES } from '../../test/recordings.ts';
 import { printMermaidRun } from './mermaid.ts';
+import { leading } from '../../test/tier.ts';
 
 /** Labels consist only of letters, digits, harmless signs and entities. */
 const LABEL = '(?:[A-Za-z0-9 .,()/+=-]|#\\d+;)*';
@@ -28,12 +29,15 @@ function expectDiagram(text: string): void {
   expect(lines.filter((line) => /: .*\bend\b/i.test(line))).toEqual([]);
 }
 
-test.each(SAMPLES)('%s, seed %i, %i servers: a diagram that Mermaid takes', (...sample) => {
-  const recording = recordingOf(sample);
-  const text = printMermaidRun(recording);
-  expectDiagram(text);
-  expect(text.includes('rect')).toBe(recording.violation !== null);
-});
+test.each(leading(SAMPLES, 7))(
+  '%s, seed %i, %i servers: a diagram that Mermaid takes',
+  (...sample) => {
+    const recording = recordingOf(sample);
+    const text = printMermaidRun(recording);
+    expectDiagram(text);
+    expect(text.includes('rect')).toBe(recording.violation !== null);
+  },
+);
 
 test('every message of a window is drawn where it arrives, and every lost one where it left', () => {
   const recording = recordingOf(['chaos', 2, 5]);

@@ -2,8 +2,10 @@ import { expect, test } from '@jest/globals';
 import { recordingOf, SAMPLES } from '../../test/recordings.ts';
 import { checkItfValue, readItf } from './testing/itf-checks.ts';
 import { printItf, printTla } from './model-states.ts';
+import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-test.each(SAMPLES)('%s, seed %i, %i servers: states in ITF', (...sample) => {
+test.each(leading(SAMPLES, 4))('%s, seed %i, %i servers: states in ITF', (...sample) => {
   const recording = recordingOf(sample);
   const most = { from: Math.max(0, recording.length - 60) };
   const states = readItf(printItf(recording, most));
@@ -18,7 +20,7 @@ test.each(SAMPLES)('%s, seed %i, %i servers: states in ITF', (...sample) => {
   }
 });
 
-test('only the last states unless more are asked for', () => {
+ciTest('only the last states unless more are asked for', () => {
   const recording = recordingOf(['crashes', 3, 5]);
   expect(readItf(printItf(recording)).length).toBe(101);
   expect(readItf(printItf(recording, { from: 0, to: 9 })).length).toBe(11);

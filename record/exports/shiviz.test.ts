@@ -4,8 +4,9 @@ import { Causality } from '../causality.ts';
 import { fatesOf } from '../message-fate.ts';
 import { isBeforeInLog, readShiviz } from './testing/shiviz-checks.ts';
 import { printShiviz } from './shiviz.ts';
+import { leading } from '../../test/tier.ts';
 
-test.each(SAMPLES)('%s, seed %i, %i servers: the log keeps the rules', (...sample) => {
+test.each(leading(SAMPLES, 5))('%s, seed %i, %i servers: the log keeps the rules', (...sample) => {
   const recording = recordingOf(sample);
   const events = readShiviz(printShiviz(recording));
   const own = events.filter(({ host }) => host !== 'net');

@@ -4,6 +4,7 @@ import { errorOf } from '../../test/error-of.ts';
 import { lacks, valueAt } from '../paths.ts';
 import type { PredicateFacts } from './predicate.ts';
 import { EVENT_KINDS, parsePredicate, PREDICATE_HELP } from './predicate.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const KINDS = ['RequestVote', 'AppendEntries', 'Heartbeat'];
 const VOCABULARY = { messageKinds: KINDS, peers: 3 };
@@ -200,7 +201,7 @@ describe('a mistake is told with its place (exit code 2)', () => {
   });
 });
 
-test('whatever is written, it is read or refused, never anything else', () => {
+ciTest('whatever is written, it is read or refused, never anything else', () => {
   const words = [
     'deliver',
     'n1',

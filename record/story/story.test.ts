@@ -19,6 +19,8 @@ import {
   timeout,
   TWO_VOTES,
 } from './testing.ts';
+import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const canary = scenarioNamed('canary')!.peer;
 
@@ -190,7 +192,7 @@ describe('a story', () => {
 });
 
 describe('a long story', () => {
-  test.each(PLANTED)('%s: messages, steps and states fit together', (name, seed) => {
+  test.each(leading(PLANTED, 1))('%s: messages, steps and states fit together', (name, seed) => {
     const { steps, messages, header } = storyOf(name, seed);
     expect(steps).toHaveLength(header.decisions);
     // One expectation for thousands of steps, because each call of `expect` costs time.
@@ -233,7 +235,7 @@ describe('a long story', () => {
     );
   });
 
-  test('of a lost entry refers to the step of its first commit', () => {
+  ciTest('of a lost entry refers to the step of its first commit', () => {
     const { references, steps, header } = storyOf('bug-commit-by-counting', 22);
     const [, index, term] = / without (\d+)\/(\d+) /.exec(header.violation!.message)!.map(Number);
     const { step, text } = references[0]!;

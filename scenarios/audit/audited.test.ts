@@ -11,9 +11,10 @@ import {
 } from '../../raft/index.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { runSchedule } from '../../sim/run.ts';
-import { sized } from '../../test/tier.ts';
+import { leading, sized } from '../../test/tier.ts';
 import { scenarioNamed } from '../index.ts';
 import { AUDIT_RULES, audited } from './audited.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function run(peer: Peer, scenario: string, low: number): RunResult {
   const seed = { high: 0, low };
@@ -91,7 +92,7 @@ test('each rule has a mistake', () => {
   expect([...new Set(MISTAKES.map(([rule]) => rule))]).toEqual(AUDIT_RULES.map(({ name }) => name));
 });
 
-test.each(MISTAKES)('%s finds: %s', (rule, code, mistaken) => {
+test.each(leading(MISTAKES, 1))('%s finds: %s', (rule, code, mistaken) => {
   const peer = audited(mistaken);
   const scenario = peer.needs === undefined ? 'modern' : 'lease-guard';
   const found = new Set<string>();
@@ -102,14 +103,14 @@ test.each(MISTAKES)('%s finds: %s', (rule, code, mistaken) => {
   expect(found).toContain(`${rule}: ${code}`);
 });
 
-test.each<readonly [string, RaftPeer, number]>([
+ciTest.each<readonly [string, RaftPeer, number]>([
   ['portfolio', raft, 10],
   ['modern', modernRaft, 20],
   ['modern-chaos', modernRaft, 2],
   ['lease-guard', guardedRaft, 1],
 ])('in %s it raises no alarm, and changes no run', (scenario, plain, runs) => {
   const peer = audited(plain);
-  for (let low = 1; low <= runs * sized({ check: 1, ci: 1, nightly: 300 }); low++) {
+  for (let low = 1; low <= runs * sized({ check: 1, nightly: 300 }); low++) {
     const { violation, hash } = run(peer, scenario, low);
     expect([low, violation, hash]).toEqual([low, null, run(plain, scenario, low).hash]);
   }

@@ -6,8 +6,9 @@ import { drawPartial } from './draw.ts';
 import { tallyPartially } from './tally.ts';
 import type { Graph } from './graphs.ts';
 import type { PartialOutcome } from './trial.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 5, ci: 20, nightly: 1_000 });
+const SEEDS = sized({ check: 1, nightly: 1_000 });
 
 type How = PartialOutcome['how'];
 
@@ -36,7 +37,7 @@ test('all times that the scenario draws are whole microseconds', () => {
 });
 
 describe.each(Object.entries(EXPECTED))('%s', (graph, expected) => {
-  test.each(OPTIONS.map((options, i) => [options, expected[i]!] as const))(
+  ciTest.each(OPTIONS.map((options, i) => [options, expected[i]!] as const))(
     'with %j: %s',
     (options, how) => {
       const { counts } = tallyPartially(modernRaft, graph as Graph, options, SEEDS);

@@ -22,7 +22,5 @@ function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
 
 test('is linearizable behind sessions that expire', () => {
   const service = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
-  expect(
-    brokenBy({ ...modernRaft, service }, sized({ check: 5, ci: 10, nightly: 500 })),
-  ).toBeNull();
+  expect(brokenBy({ ...modernRaft, service }, sized({ check: 5, nightly: 500 }))).toBeNull();
 });

@@ -6,6 +6,7 @@ import { onConnections } from '../../scenarios/recipes/connections.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { blame } from './blame.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 test('blames the crash that a wrong recovery has been waiting for', () => {
   const recording = withLocalRules(recordingOfBug('wiped-disk'));
@@ -14,13 +15,13 @@ test('blames the crash that a wrong recovery has been waiting for', () => {
   expect(points.at(-1)).toEqual({ position: recording.length, failing: 30 });
 });
 
-test('blames the request after which a cluster never recovers', () => {
+ciTest('blames the request after which a cluster never recovers', () => {
   const recording = recordingOfBug('transfer-without-end');
   const { jump } = blame(recording, { futures: 4, positions: 2 });
   expect(recording.events[jump!.event]!.what).toBe('transfer to n3');
 });
 
-test('narrows a coarse grid down to one event, the same each time', () => {
+ciTest('narrows a coarse grid down to one event, the same each time', () => {
   const recording = recordingOf(['canary', 2, 5]);
   const curve = blame(recording, { positions: 4, futures: 20 });
   const { event } = curve.jump!;
@@ -32,7 +33,7 @@ test('narrows a coarse grid down to one event, the same each time', () => {
   expect(blame(recording, { positions: 4, futures: 20 })).toEqual(curve);
 });
 
-test('walks take over on connections as well', () => {
+ciTest('walks take over on connections as well', () => {
   const { peer } = scenarioNamed('canary')!;
   const runs = [1, 2, 3, 4, 5, 6].map((seed) => scheduleOf(['canary@uniform', seed, 3]));
   const failing = runs

@@ -12,6 +12,7 @@ import { crashBase } from './base.ts';
 import type { CrashPoint } from './crash-point.ts';
 import { crashAt, describeCrashPoint } from './crash-point.ts';
 import { findCrashPoints } from './find.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const persist = (node: number): Decision => ({ do: 'persist', node });
 
@@ -96,7 +97,7 @@ describe('crash points', () => {
     expect(describeCrashPoint({ ...point, position: 0 })).toMatch(/^before the first decision, n2/);
   });
 
-  test('a server between two of its decisions is one place, whatever others do meanwhile', () => {
+  ciTest('a server between two of its decisions is one place, whatever others do meanwhile', () => {
     const scenario = scenarioNamed('chaos')!;
     const base = crashBase(raft, drawn(scenario, 2, 3), 200).schedule;
     const decisions = base.decisions!;

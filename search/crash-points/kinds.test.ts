@@ -1,5 +1,5 @@
 /** Undeclared kinds of message are numbered as they appear in the process. Crash points must not depend on those numbers. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import type { RaftMessage, RaftState } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
@@ -8,6 +8,7 @@ import { drawn } from '../../sim/order/decisions/testing.ts';
 import { crashBase } from './base.ts';
 import { findCrashPoints } from './find.ts';
 import { CrashTrials } from './trials.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const KINDS = ['AppendEntries', 'AppendEntriesReply', 'RequestVote', 'RequestVoteReply'] as const;
 
@@ -28,7 +29,7 @@ function tried(peer: Peer<RaftState, RaftMessage>) {
   return { schedule, points, trials: points.map((point) => trials.try(point)) };
 }
 
-test('crash points, and what follows them, are the same whatever kinds were met first', () => {
+ciTest('crash points, and what follows them, are the same whatever kinds were met first', () => {
   const inOrder = tried(after(KINDS));
   expect(inOrder.trials.flatMap(({ findings }) => findings).length).toBeGreaterThan(0);
   expect(tried(after(KINDS.toReversed()))).toEqual(inOrder);

@@ -15,6 +15,7 @@ import { sampleEvenly } from './sample.ts';
 import type { CrashFinding } from './trials.ts';
 import { CrashTrials } from './trials.ts';
 import { leading, sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 interface Tried {
   readonly base: Schedule;
@@ -73,11 +74,11 @@ describe('correct servers survive every crash', () => {
     ['figure-8', 7, 5, 200],
   ];
 
-  test.each(leading(bases, 4))(
+  ciTest.each(leading(bases, 4, 4))(
     '%s, seed %i, %i servers, %i decisions',
     (name, seed, peers, decisions) => {
       const { points, runs, findings, limits } = tryAll(name, seed, peers, decisions, {
-        limit: sized({ check: 8, ci: 12, nightly: 24 }),
+        limit: sized({ check: 8, nightly: 24 }),
       });
       expect(findings.map(({ violation, point }) => [violation, point])).toEqual([]);
       expect(limits).toBe(0);
@@ -99,7 +100,7 @@ describe('a bug that needs a crash in one place is found, by what Raft promises 
     ['bug-wiped-disk', 3, 'Election Safety'],
   ];
 
-  test.each(leading(bugs, 2))('%s', (name, seed, property) => {
+  ciTest.each(leading(bugs, 2, 2))('%s', (name, seed, property) => {
     const { peer } = scenarioNamed(name)!;
     const { base, points, findings } = tryAll('calm', seed, 3, 100, {
       peer,
@@ -111,7 +112,7 @@ describe('a bug that needs a crash in one place is found, by what Raft promises 
     expect(new Set(fitting.map(({ point }) => point)).size).toBeLessThan(points.length);
   });
 
-  test('a vote that is sent too early: at a few of the many places', () => {
+  ciTest('a vote that is sent too early: at a few of the many places', () => {
     const { peer } = scenarioNamed('bug-early-vote')!;
     const { points, findings } = tryAll('calm', 1, 3, 100, {
       peer,
@@ -127,7 +128,7 @@ describe('a bug that needs a crash in one place is found, by what Raft promises 
 describe('what is found', () => {
   const { peer } = scenarioNamed('bug-early-ack')!;
 
-  test('is a schedule that fails in the same way, all of whose decisions apply', () => {
+  ciTest('is a schedule that fails in the same way, all of whose decisions apply', () => {
     const { findings } = tryAll('calm', 1, 3, 100, { peer, promises: true });
     const kinds = new Set<string>();
     for (const { schedule, violation, continuation } of findings) {
@@ -142,9 +143,9 @@ describe('what is found', () => {
     expect([...kinds]).toContain('restart liveness');
   });
 
-  test('does not depend on which points are tried, or in which order', () => {
+  ciTest('does not depend on which points are tried, or in which order', () => {
     const source = promisesOnly(drawn(scenarioNamed('calm')!, 1, 3));
-    const base = crashBase(peer, source, sized({ check: 25, ci: 40, nightly: 80 })).schedule;
+    const base = crashBase(peer, source, sized({ check: 25, nightly: 80 })).schedule;
     const { points } = findCrashPoints(peer, base);
     const all = new CrashTrials(peer, base);
     const inOrder = points.map((point) => all.try(point));

@@ -18,10 +18,11 @@ import { searchExhaustively } from './search.ts';
 import { scheduleOf } from './path.ts';
 import type { State } from './state.ts';
 import { keyOf } from './state.ts';
-import { sized } from '../../test/tier.ts';
+import { leading, sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** The number of pairs of paths that lead to the same state. */
-const PAIRS = sized({ check: 20, ci: 60, nightly: 600 });
+const PAIRS = sized({ check: 20, nightly: 600 });
 
 const BOUNDS = { depth: 6, maxStates: 100_000, crashes: 1, proposals: 1, timeouts: 2 };
 
@@ -36,13 +37,23 @@ function search(
 }
 
 describe('a correct core', () => {
-  test.each([
-    [2, { depth: 8 }, {}, [1, 2, 7, 15, 27, 48, 97, 204, 417]],
-    [3, {}, {}, [1, 2, 7, 25, 70, 187, 541]],
-    [2, { depth: 6, duplicates: true, snapshots: true }, {}, [1, 2, 7, 18, 42, 102, 272]],
-    [2, { depth: 6, promptAtOnce: false }, { slow: true, noop: false }, [1, 2, 8, 21, 37, 48, 66]],
-    [2, {}, { connected: true }, [1, 3, 14, 42, 105, 188, 302]],
-  ])('of %d servers breaks nothing: %j %j', (peers, options, world, levels) => {
+  test.each(
+    leading(
+      [
+        [2, { depth: 8 }, {}, [1, 2, 7, 15, 27, 48, 97, 204, 417]],
+        [3, {}, {}, [1, 2, 7, 25, 70, 187, 541]],
+        [2, { depth: 6, duplicates: true, snapshots: true }, {}, [1, 2, 7, 18, 42, 102, 272]],
+        [
+          2,
+          { depth: 6, promptAtOnce: false },
+          { slow: true, noop: false },
+          [1, 2, 8, 21, 37, 48, 66],
+        ],
+        [2, {}, { connected: true }, [1, 3, 14, 42, 105, 188, 302]],
+      ],
+      1,
+    ),
+  )('of %d servers breaks nothing: %j %j', (peers, options, world, levels) => {
     const result = search(raft, peers, options, world);
     expect({ verdict: result.verdict, levels: result.levels }).toEqual({
       verdict: 'exhausted',
@@ -69,7 +80,7 @@ describe('double votes', () => {
     expect(runSchedule(doubleVote, schedule!).violation).toEqual(violation);
   });
 
-  test('lead to two leaders no sooner than the shrinker says', () => {
+  ciTest('lead to two leaders no sooner than the shrinker says', () => {
     const invariants = endToEndInvariants;
     const found = [2, 3].map((peers) => search(doubleVote, peers, { invariants }));
     expect(found.map(({ violation }) => violation?.property)).toEqual([
@@ -92,12 +103,12 @@ describe('double votes', () => {
   });
 });
 
-test('the same search comes to the same', () => {
+ciTest('the same search comes to the same', () => {
   expect(search(doubleVote, 3)).toEqual(search(doubleVote, 3));
   expect(search(raft, 3)).toEqual(search(raft, 3));
 });
 
-test('servers that nothing has happened to may stand for one another', () => {
+ciTest('servers that nothing has happened to may stand for one another', () => {
   for (const options of [{}, { invariants: endToEndInvariants }]) {
     const all = search(doubleVote, 3, { ...options, interchangeable: false });
     const some = search(doubleVote, 3, options);
@@ -127,7 +138,7 @@ test('a peer whose states cannot be compared is refused', () => {
 describe('states that are taken for one', () => {
   const options: SearchOptions = { ...BOUNDS, depth: 9, crashes: 2, proposals: 2, timeouts: 4 };
 
-  test.each([
+  ciTest.each([
     ['two leaders', { slow: true }, 'end-to-end', 0],
     ['two votes', {}, undefined, PAIRS / 3],
     ['two votes', { slow: true }, undefined, PAIRS / 12],
@@ -158,7 +169,7 @@ describe('states that are taken for one', () => {
   });
 });
 
-test('states that differ only in what is remembered of their past are told apart', () => {
+ciTest('states that differ only in what is remembered of their past are told apart', () => {
   const options: SearchOptions = { ...BOUNDS, crashes: 2, timeouts: 4, depth: 9 };
   const { peer } = scenarioNamed('bug-wiped-disk')!;
   const engine = new Engine(peer, { ...plainConfig(2), checks: 'end-to-end' }, options);

@@ -7,6 +7,7 @@ import { withRules } from '../../sim/schedule/rule-choice.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { shrink } from './shrink.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 function drawn(scenario: string, digits: string): Schedule {
   const seed = parseSeed(digits)!;
@@ -28,7 +29,7 @@ describe('shrinking a cluster that never recovers', () => {
     expect(runSchedule(peer, back).violation).toBeNull();
   });
 
-  test('a failure that nobody need be lost for ends without', () => {
+  nightlyTest('a failure that nobody need be lost for ends without', () => {
     const { peer } = scenarioNamed('bug-scan-stops-at-old-entry')!;
     const schedule = drawn('bug-scan-stops-at-old-entry', '3');
     const losing = { ...schedule, config: withLost(schedule.config, [1]) };
@@ -37,7 +38,7 @@ describe('shrinking a cluster that never recovers', () => {
     expect(best.schedule.config).not.toHaveProperty('lostForGood');
   });
 
-  test('a leader that stops at an old entry is shrunk to how that entry came about', () => {
+  nightlyTest('a leader that stops at an old entry is shrunk to how that entry came about', () => {
     const { peer } = scenarioNamed('bug-scan-stops-at-old-entry')!;
     const { best, eventsGiven } = shrink(peer, drawn('bug-scan-stops-at-old-entry', '3'), 300)!;
     expect(eventsGiven).toBeGreaterThan(5_000);
@@ -45,7 +46,7 @@ describe('shrinking a cluster that never recovers', () => {
     expect(best.decisions.length).toBeLessThan(20);
   });
 
-  test('never becomes the story of a Raft that cannot be alone', () => {
+  nightlyTest('never becomes the story of a Raft that cannot be alone', () => {
     const { peer } = scenarioNamed('bug-scan-stops-at-old-entry')!;
     // It waits for a second server, as many do: with one nothing ever commits, whatever happens.
     const sociable: typeof peer = {

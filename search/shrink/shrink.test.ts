@@ -9,6 +9,7 @@ import { signatureOf } from '../../sim/judge/signature.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { shrink, shrinking } from './shrink.ts';
 import { leading } from '../../test/tier.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 function scheduleOf(scenario: string, seed: string, peers = 5): Schedule {
   const value = parseSeed(seed)!;
@@ -40,11 +41,11 @@ const FAILING = [
   ['bug-forgotten-vote', '3', 14],
 ] as const;
 
-const SHRUNK = leading(FAILING, 2);
+const SHRUNK = leading(FAILING, 2, 2);
 const SEEDS = SHRUNK.map(([scenario, seed]): [string, string] => [scenario, seed]);
 
 describe('shrinking', () => {
-  test.each(SHRUNK)(
+  ciTest.each(SHRUNK)(
     '%s, seed %s: at most %i decisions, and still the same failure',
     (scenario, seed, most) => {
       const { peer } = scenarioNamed(scenario)!;
@@ -73,7 +74,7 @@ describe('shrinking', () => {
     });
   });
 
-  test('figure 8 is what is left of thousands of events', () => {
+  nightlyTest('figure 8 is what is left of thousands of events', () => {
     const { best, eventsGiven } = shrunk('bug-commit-by-counting', '21', 2_500);
     expect(eventsGiven).toBeGreaterThan(5_000);
     expect(best.violation.property).toBe('Leader Completeness');
@@ -81,11 +82,11 @@ describe('shrinking', () => {
     expect(best.decisions.length).toBeLessThan(30);
   });
 
-  test('the same schedule is shrunk to the same one', () => {
+  ciTest('the same schedule is shrunk to the same one', () => {
     expect(shrinkAnew('bug-early-ack', '3', 500)).toEqual(shrinkAnew('bug-early-ack', '3', 500));
   });
 
-  test('servers and commands are named in the order in which they appear', () => {
+  ciTest('servers and commands are named in the order in which they appear', () => {
     const { decisions } = shrunk('bug-commit-by-counting', '21', 2_500).best;
     expect(decisions[0]).toEqual({ do: 'timeout', node: 1, timer: 'election' });
     const commands = decisions.flatMap((each) => (each.do === 'propose' ? [each.command] : []));
@@ -96,7 +97,7 @@ describe('shrinking', () => {
     expect(shrink(raft, scheduleOf('chaos', '1'), 10)).toBeNull();
   });
 
-  test.each(leading([1, 25, 2, 200], 2))(
+  test.each(leading([1, 25, 2, 200], 1, 2))(
     'a budget of %i runs is kept, and what there is then fails',
     (budget) => {
       const { runs, isMinimal, best } = shrunk('bug-commit-by-counting', '22', budget);
@@ -107,29 +108,32 @@ describe('shrinking', () => {
     },
   );
 
-  test('every step on the way is a schedule that fails, fits into a file and is no longer than the one before', () => {
-    const { peer } = scenarioNamed('bug-forgotten-vote')!;
-    const seen = new Set<Schedule>();
-    let length = Infinity;
-    for (const { best } of shrinking(peer, scheduleOf('bug-forgotten-vote', '5'), 1_000)) {
-      expect(best.decisions.length).toBeLessThanOrEqual(length);
-      length = best.decisions.length;
-      seen.add(best.schedule);
-    }
-    expect(seen.size).toBeGreaterThan(3);
-    for (const schedule of seen) {
-      expect(runSchedule(peer, schedule).verdict).toBe('violation');
-      const file = {
-        engine: { name: 'raft-sim', version: '0.0.0', semantics: 1 },
-        peer: { name: peer.name },
-        schedule,
-        expect: null,
-      };
-      expect(parseScheduleFile(printScheduleFile(file), 'x').schedule).toEqual(schedule);
-    }
-  });
+  ciTest(
+    'every step on the way is a schedule that fails, fits into a file and is no longer than the one before',
+    () => {
+      const { peer } = scenarioNamed('bug-forgotten-vote')!;
+      const seen = new Set<Schedule>();
+      let length = Infinity;
+      for (const { best } of shrinking(peer, scheduleOf('bug-forgotten-vote', '5'), 1_000)) {
+        expect(best.decisions.length).toBeLessThanOrEqual(length);
+        length = best.decisions.length;
+        seen.add(best.schedule);
+      }
+      expect(seen.size).toBeGreaterThan(3);
+      for (const schedule of seen) {
+        expect(runSchedule(peer, schedule).verdict).toBe('violation');
+        const file = {
+          engine: { name: 'raft-sim', version: '0.0.0', semantics: 1 },
+          peer: { name: peer.name },
+          schedule,
+          expect: null,
+        };
+        expect(parseScheduleFile(printScheduleFile(file), 'x').schedule).toEqual(schedule);
+      }
+    },
+  );
 
-  test('what is shrunk may be shrunk again', () => {
+  ciTest('what is shrunk may be shrunk again', () => {
     const { peer } = scenarioNamed('canary')!;
     const { best } = shrunk('canary', '11');
     const again = shrink(peer, best.schedule, 1_000)!;

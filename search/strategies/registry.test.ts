@@ -1,3 +1,4 @@
+// @isolated: it registers strategies, invariants and exports.
 import { describe, expect, test } from '@jest/globals';
 import {
   allInvariants,

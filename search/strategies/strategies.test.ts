@@ -14,6 +14,7 @@ import type { Strategy } from './strategy.ts';
 import { timed } from './timed.ts';
 import { MOVE_KINDS, uniform } from './uniform.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 function runs(strategy: Strategy, count: number, peers = 3): RunResult[] {
   return Array.from({ length: count }, (_, low) => {
@@ -26,9 +27,9 @@ function kindOf({ walk }: Drawn): string {
   return walk?.walker.kind ?? 'timed';
 }
 
-const DRAWS = sized({ check: 3_000, ci: 20_000, nightly: 200_000 });
+const DRAWS = sized({ check: 3_000, nightly: 200_000 });
 
-test('the portfolio shares out events as it says', () => {
+nightlyTest('the portfolio shares out events as it says', () => {
   const drawn = new Map<string, number>();
   for (let low = 0; low < DRAWS; low++) {
     const kind = kindOf(portfolio.draw({ high: 5, low }, 5));
@@ -47,9 +48,9 @@ test('the portfolio shares out events as it says', () => {
 });
 
 describe('macros', () => {
-  const count = sized({ check: 80, ci: 150, nightly: 1_500 });
-  const walked = runs(macros, count);
-  const base = runs(uniform, count);
+  const count = sized({ check: 80, nightly: 1_500 });
+  let walked: readonly RunResult[] | undefined;
+  let base: readonly RunResult[] | undefined;
 
   function perEvent(results: readonly RunResult[], name: SituationName): number {
     const events = results.reduce((sum, result) => sum + result.events, 0);
@@ -65,7 +66,9 @@ describe('macros', () => {
     'vote-refused-given',
   ];
 
-  test.each(meant)('bring about %s more often than chance does', (name) => {
+  ciTest.each(meant)('bring about %s more often than chance does', (name) => {
+    walked ??= runs(macros, count);
+    base ??= runs(uniform, count);
     expect(perEvent(walked, name)).toBeGreaterThan(perEvent(base, name));
   });
 
@@ -96,7 +99,7 @@ describe('priorities of links', () => {
     }
   });
 
-  test('keep the order of each link, unless messages have their own', () => {
+  ciTest('keep the order of each link, unless messages have their own', () => {
     const orderly: Strategy = {
       ...links,
       draw: (seed, peers) => withPriorities(links.draw(seed, peers), false),

@@ -9,9 +9,14 @@ import { runSchedule } from '../run.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { raft } from '../../raft/index.ts';
 import { ownerOf } from '../node/clients.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 // Clients were once answered for commands that nobody had applied; the lowest seeds were 53 and 115.
-const SEEDS = sized({ check: 116, ci: 116, nightly: 5_000 });
+const SEEDS = new Set([
+  53,
+  115,
+  ...Array.from({ length: sized({ check: 1, nightly: 5_000 }) }, (_, i) => i + 1),
+]);
 
 /** Replies with the command itself. */
 const echo: StateMachine<null> = {
@@ -27,7 +32,7 @@ test.each([
   (_, once) => {
     const peer = answeringLate(10, once);
     let answers = 0;
-    for (let low = 1; low <= SEEDS; low++) {
+    for (const low of SEEDS) {
       const seed = { high: 0, low };
       const schedule = { scenario: 'late', seed, ...drawSwarm(seed, 3, EVERYTHING) };
       const { violation } = runSchedule(peer, schedule, {
@@ -42,7 +47,7 @@ test.each([
       });
       expect([low, violation?.message]).toEqual([low, undefined]);
     }
-    expect(answers).toBeGreaterThan(SEEDS);
+    expect(answers).toBeGreaterThan(SEEDS.size);
   },
 );
 
@@ -58,10 +63,8 @@ function brokenBy(late: number, runs: number): Set<string | undefined> {
   return broken;
 }
 
-test('a server may answer 200 steps late; one that never answers is found in every run', () => {
-  expect(brokenBy(200, sized({ check: 30, ci: 100, nightly: 5_000 }))).toEqual(
-    new Set([undefined]),
-  );
+ciTest('a server may answer 200 steps late; one that never answers is found in every run', () => {
+  expect(brokenBy(200, sized({ check: 8, nightly: 5_000 }))).toEqual(new Set([undefined]));
   expect(brokenBy(Infinity, 10)).toEqual(
     new Set(['_ has applied what request _ asked for, and never answered it']),
   );
@@ -76,7 +79,7 @@ test('a client that asks again for what was applied meanwhile is answered', () =
   expect(committed - answered).toBeLessThan(5);
 });
 
-test('a client that leaves asks for nothing again, and another takes its place', () => {
+ciTest('a client that leaves asks for nothing again, and another takes its place', () => {
   const faults = [1, 2, 3].map((node) => ({
     kind: 'pause' as const,
     node,

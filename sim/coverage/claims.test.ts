@@ -8,16 +8,22 @@ import { completePeer } from '../guard/complete-peer.ts';
 import { runSchedule } from '../run.ts';
 import { catalogueOf } from './catalogue.ts';
 import { countCells } from './matrix.ts';
+import { leading } from '../../test/tier.ts';
 
 const { claims: _ours, ...silent } = raft;
 
 const forVotes = (message: RaftMessage, from: number, to: number): Claims | null =>
   message.type.startsWith('RequestVote') ? raft.claims(message, from, to) : null;
 
-test.each<readonly [string, Peer<RaftState, RaftMessage>, string]>([
-  ['nothing claimed', silent, 'leader Heartbeat behind'],
-  ['claims of votes only', { ...raft, claims: forVotes }, 'leader RequestVote newer behind'],
-])('%s', (_name, peer, reached) => {
+test.each<readonly [string, Peer<RaftState, RaftMessage>, string]>(
+  leading(
+    [
+      ['nothing claimed', silent, 'leader Heartbeat behind'],
+      ['claims of votes only', { ...raft, claims: forVotes }, 'leader RequestVote newer behind'],
+    ],
+    1,
+  ),
+)('%s', (_name, peer, reached) => {
   const counts: Record<string, number> = {};
   for (let low = 1; low <= 6; low++) {
     const seed = { high: 0, low };

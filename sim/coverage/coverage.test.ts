@@ -19,6 +19,7 @@ import { completePeer } from '../../sim/guard/complete-peer.ts';
 import { catalogueOf, LOG_RELATIONS, OTHER_EVENTS } from './catalogue.ts';
 import { compareLogs } from './compare-logs.ts';
 import { countCells, matrixOf } from './matrix.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const catalogue = catalogueOf(completePeer(raft));
 
@@ -151,10 +152,10 @@ function recount(low: number): {
 }
 
 describe('counting', () => {
-  test('agrees with what whole logs say, for messages and timers', () => {
+  ciTest('agrees with what whole logs say, for messages and timers', () => {
     // Seeds with more than a handful of conflicts.
     let conflicts = 0;
-    for (const low of leading([1, 3, 14], 1)) {
+    for (const low of leading([1, 3, 14], 1, 1)) {
       const { told, counted } = recount(low);
       const counts = Object.entries(counted.cells).filter(([name]) => name.split(' ').length > 2);
       expect(Object.fromEntries(counts)).toEqual(told);
@@ -206,34 +207,42 @@ describe('counting', () => {
     expect(simulation.tally.report()).toEqual(late);
   });
 
-  test('reaches most of the catalogue, and nothing that cannot be', () => {
-    const RUNS = sized({ check: 50, ci: 90, nightly: 90 });
-    const reports: TallyReport[] = [];
-    for (let low = 1; low <= RUNS; low++) {
-      const simulation = simulated(500 + low, 3 + 2 * (low % 3));
-      simulation.run();
-      reports.push(simulation.tally.report());
-    }
-    const sum = reports.reduce(addReports);
-    const { reached, possible, contradicted } = countCells(catalogue, sum.cells);
-    expect(contradicted).toEqual([]);
-    expect(reached / possible).toBeGreaterThan(0.6);
-    const missed = situationsOf(raft).filter((name) => sum.situations[name] === 0);
-    expect(missed.filter((name) => name !== 'snapshot-keeps-suffix')).toEqual([]);
-  }, 60_000);
+  nightlyTest(
+    'reaches most of the catalogue, and nothing that cannot be',
+    () => {
+      const RUNS = sized({ check: 50, nightly: 90 });
+      const reports: TallyReport[] = [];
+      for (let low = 1; low <= RUNS; low++) {
+        const simulation = simulated(500 + low, 3 + 2 * (low % 3));
+        simulation.run();
+        reports.push(simulation.tally.report());
+      }
+      const sum = reports.reduce(addReports);
+      const { reached, possible, contradicted } = countCells(catalogue, sum.cells);
+      expect(contradicted).toEqual([]);
+      expect(reached / possible).toBeGreaterThan(0.6);
+      const missed = situationsOf(raft).filter((name) => sum.situations[name] === 0);
+      expect(missed.filter((name) => name !== 'snapshot-keeps-suffix')).toEqual([]);
+    },
+    60_000,
+  );
 
-  test('reaches what a changing cluster gets into besides', () => {
-    const besides = SITUATION_NAMES.filter((name) => !situationsOf(raft).includes(name));
-    const missed = new Set(besides);
-    for (let low = 1; low <= 300 && missed.size > 0; low++) {
-      const seed = { high: 0, low };
-      const drawn = suited(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING));
-      const { tally } = runSchedule(modernRaft, { scenario: 'test', seed, ...drawn });
-      for (const name of besides) if (tally.situations[name] > 0) missed.delete(name);
-    }
-    expect(besides.length).toBeGreaterThan(0);
-    expect([...missed]).toEqual([]);
-  }, 60_000);
+  ciTest(
+    'reaches what a changing cluster gets into besides',
+    () => {
+      const besides = SITUATION_NAMES.filter((name) => !situationsOf(raft).includes(name));
+      const missed = new Set(besides);
+      for (let low = 1; low <= 300 && missed.size > 0; low++) {
+        const seed = { high: 0, low };
+        const drawn = suited(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING));
+        const { tally } = runSchedule(modernRaft, { scenario: 'test', seed, ...drawn });
+        for (const name of besides) if (tally.situations[name] > 0) missed.delete(name);
+      }
+      expect(besides.length).toBeGreaterThan(0);
+      expect([...missed]).toEqual([]);
+    },
+    60_000,
+  );
 
   test('tells when a cell is reached that is declared impossible', () => {
     const impossible = catalogue.cells.find(({ status }) => status === 'impossible')!;

@@ -10,7 +10,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { inPlace } from '../../test/peers/in-place.ts';
 import { leasing } from '../../test/peers/leasing.ts';
 import { lonelyWalk } from '../../test/peers/lonely-walker.ts';
-import { sized } from '../../test/tier.ts';
+import { leading, sized } from '../../test/tier.ts';
 import { draw, streamKey } from '../chance/choose.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { RpcNetwork } from '../network/rpc-network.ts';
@@ -165,7 +165,7 @@ const throwing: typeof raft = {
   },
 };
 
-const MORE = sized({ check: 0.25, ci: 2, nightly: 20 });
+const MORE = sized({ check: 0.25, nightly: 20 });
 
 const KINDS: readonly (readonly [kind: string, runs: number, make: Make])[] = [
   ['chaos', 12 * MORE, scheduled((low) => [raft, chaos(low)])],
@@ -184,7 +184,7 @@ const KINDS: readonly (readonly [kind: string, runs: number, make: Make])[] = [
 ];
 
 describe('restore brings everything back', () => {
-  test.each(KINDS)('in %s', (_, runs, makeFor) => {
+  test.each(leading(KINDS, 1))('in %s', (_, runs, makeFor) => {
     for (let low = 1; low <= runs; low++) {
       const make = makeFor(low);
       const word = draw(streamKey({ high: 0, low }, 'position'), 0) >>> 0;

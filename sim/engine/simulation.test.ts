@@ -13,6 +13,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { allRules } from '../judge/invariants/rules.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const seed = (low: number): { high: number; low: number } => ({ high: 0, low });
 
@@ -61,7 +62,7 @@ describe('determinism', () => {
 });
 
 describe('checkpoints', () => {
-  test('run on, go back, run on again: the same run', () => {
+  ciTest('run on, go back, run on again: the same run', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 400 }),
@@ -89,14 +90,14 @@ describe('checkpoints', () => {
           expect(fresh.checker.save()).toEqual(simulation.checker.save());
         },
       ),
-      { numRuns: sized({ check: 10, ci: 20, nightly: 400 }) },
+      { numRuns: sized({ check: 10, nightly: 400 }) },
     );
   });
 });
 
 describe('another protocol behind the same seam', () => {
-  test('log shipping runs, commits and is judged safe under chaos', () => {
-    for (let n = 1; n <= sized({ check: 5, ci: 10, nightly: 200 }); n++) {
+  ciTest('log shipping runs, commits and is judged safe under chaos', () => {
+    for (let n = 1; n <= sized({ check: 5, nightly: 200 }); n++) {
       const { config, faults, ...rest } = chaos(n);
       // Its leader never changes, so it must come back.
       const result = runSchedule(logShipping, {
@@ -296,8 +297,8 @@ describe('the contract', () => {
     expect(violation?.message).toContain('threw TypeError: x is not a function');
   });
 
-  test('freezing changes nothing for a pure peer', () => {
-    for (let n = 1; n <= 5; n++) {
+  ciTest('freezing changes nothing for a pure peer', () => {
+    for (let n = 1; n <= sized({ check: 2, nightly: 5 }); n++) {
       expect(runSchedule(raft, chaos(n), { strict: true })).toEqual(runSchedule(raft, chaos(n)));
     }
   });
@@ -310,7 +311,7 @@ describe('the contract', () => {
 });
 
 describe('limits', () => {
-  test('stop messages that breed messages, long before memory runs out', () => {
+  ciTest('stop messages that breed messages, long before memory runs out', () => {
     // Each one that arrives is answered by two.
     const breeding: typeof raft = {
       ...raft,

@@ -8,6 +8,7 @@ import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import type { Observer } from '../world/observer.ts';
 import type { RunOptions } from '../run.ts';
 import { runSchedule } from '../run.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 interface Seen {
   /** How often each command was applied; a client repeats a command until it is answered. */
@@ -25,7 +26,7 @@ const counting: StateMachine<Seen, readonly [number, number]> = {
   },
 };
 
-const SEEDS = sized({ check: 4, ci: 15, nightly: 2_000 });
+const SEEDS = sized({ check: 2, nightly: 2_000 });
 
 function run(low: number, peer: typeof raft, options: RunOptions<never>) {
   const seed = { high: 0, low };
@@ -33,7 +34,7 @@ function run(low: number, peer: typeof raft, options: RunOptions<never>) {
   return runSchedule(peer, { scenario: 'service', seed, ...drawn }, options as never);
 }
 
-test.each([
+ciTest.each([
   ['at once', raft],
   ['late', lateAnswers as unknown as typeof raft],
 ])('a peer that answers %s: every answer has its reply, and replicas agree', (_, peer) => {

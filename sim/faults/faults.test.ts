@@ -16,6 +16,7 @@ import type { Fault, Link } from '../schedule/fault.ts';
 import { describeFault, describeNote } from '../../record/words/notes.ts';
 import { drawPartition } from './partition-shapes.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const SEED = { high: 0, low: 3 };
 
@@ -350,7 +351,7 @@ describe('partition shapes', () => {
   const has = (links: readonly Link[], from: number, to: number): boolean =>
     links.some(([a, b]) => a === from && b === to);
 
-  test('every shape is drawn; links join two different servers, each once', () => {
+  ciTest('every shape is drawn; links join two different servers, each once', () => {
     const shapes = new Set<string>();
     for (let low = 1; low <= 300; low++) {
       const peers = 1 + (low % 7);

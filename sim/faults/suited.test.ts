@@ -9,8 +9,9 @@ import { simulate } from '../simulate.ts';
 import type { Observer } from '../world/observer.ts';
 import { suited } from './suited.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = Array.from({ length: sized({ check: 20, ci: 80, nightly: 2_000 }) }, (_, i) => ({
+const SEEDS = Array.from({ length: sized({ check: 10, nightly: 2_000 }) }, (_, i) => ({
   high: 0,
   low: i + 1,
 }));
@@ -39,7 +40,7 @@ describe('a peer whose cluster can change', () => {
     expect(Math.min(...sizes)).toBeLessThan(Math.max(...sizes));
   });
 
-  test('does change it, and nothing breaks', () => {
+  ciTest('does change it, and nothing breaks', () => {
     const results = chaos.map((drawn, i) =>
       runSchedule(modernRaft, { scenario: 'test', seed: SEEDS[i]!, ...drawn }),
     );

@@ -5,6 +5,7 @@ import type { RaftMessage, RaftState } from '../../raft/index.ts';
 import { terse } from '../../test/peers/terse.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { runSchedule } from '../run.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** A new object each time, as in a new process. */
 function renaming(): Peer<RaftState, RaftMessage> {
@@ -21,7 +22,7 @@ function run(peer: Peer<RaftState, RaftMessage>, low: number) {
   return [low, hash, violation?.code];
 }
 
-test('a verdict does not depend on the undeclared kinds of earlier runs', () => {
+ciTest('a verdict does not depend on the undeclared kinds of earlier runs', () => {
   const used = renaming();
   const seeds = Array.from({ length: 12 }, (_, i) => i + 1);
   const results = seeds.map((low) => run(used, low));

@@ -6,19 +6,25 @@ import { parseSeed } from '../chance/choose.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { Gate } from './inspectable.ts';
 import { inspectable } from './inspectable.ts';
+import { leading } from '../../test/tier.ts';
 
 const SHOWN = { event: {}, before: {} };
 const open: Gate = () => null;
 const shut: Gate = () => SHOWN;
 
 describe('an inspectable peer behaves as the peer does', () => {
-  test.each([
-    ['portfolio', '7', 5],
-    ['crashes', '3', 3],
-    ['chaos@macros', '5', 3],
-    ['canary', '2', 5],
-    ['bug-double-vote', '5', 3],
-  ])('%s, seed %s', (name, digits, peers) => {
+  test.each(
+    leading(
+      [
+        ['portfolio', '7', 5],
+        ['crashes', '3', 3],
+        ['chaos@macros', '5', 3],
+        ['canary', '2', 5],
+        ['bug-double-vote', '5', 3],
+      ],
+      1,
+    ),
+  )('%s, seed %s', (name, digits, peers) => {
     const { peer, draw } = scenarioNamed(name)!;
     const seed = parseSeed(digits)!;
     const schedule: Schedule = { scenario: name, seed, ...draw(seed, peers) };

@@ -12,8 +12,9 @@ import { runSchedule } from '../run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { mixedVersions } from './mixed-versions.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 40, ci: 80, nightly: 10_000 });
+const SEEDS = sized({ check: 40, nightly: 10_000 });
 
 function drawn(low: number): Schedule {
   const seed = { high: 0, low };
@@ -27,7 +28,7 @@ const patient = createRaftPeer({ resendsSnapshot: (heartbeats) => heartbeats >= 
 describe('a rolling upgrade', () => {
   const upgrade = mixedVersions([raft, patient], (_, start) => (start > 1 ? 1 : 0));
 
-  test('to a compatible version breaks nothing', () => {
+  ciTest('to a compatible version breaks nothing', () => {
     for (let low = 1; low <= SEEDS; low++) {
       expect([low, runSchedule(upgrade, drawn(low)).violation?.message]).toEqual([low, undefined]);
     }
@@ -40,14 +41,17 @@ describe('a rolling upgrade', () => {
     expect(new Set(versions)).toEqual(new Set([0, 1]));
   });
 
-  test('to one whose messages the old one does not know is found out, at a server with the old one', () => {
-    const hasty = mixedVersions([raft, preVoting], (_, start) => (start > 1 ? 1 : 0));
-    const codes = Array.from(
-      { length: SEEDS },
-      (_, i) => runSchedule(hasty, drawn(i + 1)).violation?.code,
-    );
-    expect(codes).toContain('threw');
-  });
+  ciTest(
+    'to one whose messages the old one does not know is found out, at a server with the old one',
+    () => {
+      const hasty = mixedVersions([raft, preVoting], (_, start) => (start > 1 ? 1 : 0));
+      const codes = Array.from(
+        { length: SEEDS },
+        (_, i) => runSchedule(hasty, drawn(i + 1)).violation?.code,
+      );
+      expect(codes).toContain('threw');
+    },
+  );
 
   test('gives each version what it needs, whichever is the newest', () => {
     const back = (_: number, start: number) => (start > 1 ? 1 : 0);
@@ -60,7 +64,7 @@ describe('a rolling upgrade', () => {
     }
   });
 
-  test('asks an old version for nothing that it does not handle', () => {
+  ciTest('asks an old version for nothing that it does not handle', () => {
     const back = (_: number, start: number) => (start > 1 ? 1 : 0);
     // The message of a transfer would be another matter: an old version does not know it.
     const reading = { ...operated, inputs: ['read'] } as const;
@@ -74,7 +78,7 @@ describe('a rolling upgrade', () => {
     expect(reads.some((count) => count > 0)).toBe(true);
   });
 
-  test('of which one changes its states in place goes back and forth like any other', () => {
+  ciTest('of which one changes its states in place goes back and forth like any other', () => {
     const back = (_: number, start: number) => (start > 1 ? 1 : 0);
     const values = mixedVersions([raft, patient], back);
     for (const saves of [true, false]) {

@@ -9,6 +9,7 @@ import { runSchedule } from '../run.ts';
 import { parseScheduleFile, printScheduleFile } from '../schedule/file/schedule-file.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { drawOptions } from '../faults/suited.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function drawn(low: number, options?: OptionValues): Schedule {
   const seed = { high: 0, low };
@@ -27,9 +28,9 @@ describe('options of a peer', () => {
     expect(run(1, { patience: 2 }).hash).not.toBe(hash);
   });
 
-  test('are drawn from what may be tried, each by itself: no alarm with any', () => {
+  ciTest('are drawn from what may be tried, each by itself: no alarm with any', () => {
     const seen = new Set<string>();
-    for (let low = 1; low <= sized({ check: 20, ci: 100, nightly: 3_000 }); low++) {
+    for (let low = 1; low <= sized({ check: 20, nightly: 3_000 }); low++) {
       const options = drawOptions(tuned, { high: 0, low });
       seen.add(JSON.stringify(options));
       expect([low, run(low, options).violation?.message]).toEqual([low, undefined]);

@@ -15,8 +15,9 @@ import type { Drawn } from '../schedule/schedule.ts';
 import type { Seed } from '../chance/choose.ts';
 import { History } from './history.ts';
 import { linearizability } from './invariants/promises/linearizability.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 10, ci: 40, nightly: 5_000 });
+const SEEDS = sized({ check: 4, nightly: 5_000 });
 
 function run(peer: Peer, low: number, draw: (seed: Seed, peers: number) => Drawn) {
   const seed = { high: 0, low };
@@ -44,7 +45,7 @@ describe.each([
   ['the same with reads', withClients(modernRaft)],
   ['a bank', { ...raft, service: accounts }],
 ])('%s', (_, peer) => {
-  test.each([
+  ciTest.each([
     ['chaos', chaos],
     ['walks', (seed: Seed, peers: number) => portfolio.draw(seed, peers)],
   ])('clients could have talked to one server: %s', (_name, draw) => {
@@ -58,7 +59,7 @@ describe.each([
   });
 });
 
-test.each([
+ciTest.each([
   ['that do a repeated request again', repeatedRequest],
   ['whose followers answer reads', { ...readAtFollower, service: keyValue }],
 ])('servers %s are found out by their answers alone', (_, peer) => {

@@ -14,8 +14,9 @@ import { runSchedule } from '../run.ts';
 import { simulate } from '../simulate.ts';
 import type { Happening, Observer } from '../world/observer.ts';
 import { withDecisions } from '../write-down.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 25, ci: 80, nightly: 5_000 });
+const SEEDS = sized({ check: 10, nightly: 5_000 });
 
 function drawn(strategy: string, low: number): Schedule {
   const seed = { high: 2, low };
@@ -61,7 +62,7 @@ class Bookkeeper implements Observer {
   }
 }
 
-test.each(['timed', 'portfolio'])(
+ciTest.each(['timed', 'portfolio'])(
   'what arrives is the next that was sent, or its sender knows of the gap: %s',
   (strategy) => {
     let arrived = 0;
@@ -156,7 +157,7 @@ describe('a break', () => {
   });
 });
 
-test('a run goes on from a checkpoint as it went before', () => {
+ciTest('a run goes on from a checkpoint as it went before', () => {
   for (let low = 1; low <= 5; low++) {
     const schedule = drawn('timed', low);
     const simulation = simulate({ peer: told, ...schedule });

@@ -24,12 +24,13 @@ import { enabled } from './enabled.ts';
 import { eventOf } from './event-of.ts';
 import type { Order } from '../world/order.ts';
 import { refusal } from './refusal.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 type AnyPeer = Peer;
 type World = Simulation<unknown, PeerMessage>;
 
 /** Positions examined in all runs of a kind and in one run, and choices carried out at one position. */
-const POSITIONS_OF_A_KIND = sized({ check: 40, ci: 200, nightly: 7_000 });
+const POSITIONS_OF_A_KIND = sized({ check: 12, nightly: 7_000 });
 const POSITIONS = 45;
 const MEMBERS = 4;
 
@@ -231,20 +232,23 @@ function carryOut(run: Run, choice: Choice): number {
 }
 
 describe('what happens next is enabled, and all that is enabled can happen', () => {
-  test.each(leading(RUNS, RUNS.length - BY_CLOCK.length))('in runs of %s', (_name, schedule) => {
-    const draw = new Sequence({ high: 0, low: 13 }, 'positions');
-    let looked = 0;
-    let carried = 0;
-    for (let low = 0; looked < POSITIONS_OF_A_KIND; low++) {
-      const [here, there] = examine(raft, schedule(low, draw.pick([3, 5])), draw);
-      looked += here;
-      carried += there;
-    }
-    expect(carried).toBeGreaterThan(2 * looked);
-  });
+  ciTest.each(leading(RUNS, RUNS.length - BY_CLOCK.length, RUNS.length - BY_CLOCK.length))(
+    'in runs of %s',
+    (_name, schedule) => {
+      const draw = new Sequence({ high: 0, low: 13 }, 'positions');
+      let looked = 0;
+      let carried = 0;
+      for (let low = 0; looked < POSITIONS_OF_A_KIND; low++) {
+        const [here, there] = examine(raft, schedule(low, draw.pick([3, 5])), draw);
+        looked += here;
+        carried += there;
+      }
+      expect(carried).toBeGreaterThan(2 * looked);
+    },
+  );
 });
 
-test('disks that refuse writes are no exception', () => {
+ciTest('disks that refuse writes are no exception', () => {
   const draw = new Sequence({ high: 0, low: 13 }, 'positions');
   const peer = retrying as AnyPeer;
   const looked = [1, 2, 3, 4].map((low) => {

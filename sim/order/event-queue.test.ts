@@ -49,7 +49,7 @@ test('pops by time, then tie-break, then insertion, like a sorted list', () => {
       }
       expect(queue.pop()).toBeNull();
     }),
-    { numRuns: sized({ check: 50, ci: 300, nightly: 3_000 }) },
+    { numRuns: sized({ check: 50, nightly: 3_000 }) },
   );
 });
 

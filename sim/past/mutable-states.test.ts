@@ -28,8 +28,9 @@ import { runSchedule } from '../run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { writeDown } from '../write-down.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 2, ci: 4, nightly: 3_000 });
+const SEEDS = sized({ check: 2, nightly: 3_000 });
 const BOUNDS = { depth: 5, maxStates: 100_000, crashes: 1, proposals: 1, timeouts: 2 };
 
 const KINDS = [
@@ -63,7 +64,7 @@ function seen(recording: Recording, node: number, position: number): unknown {
 describe.each(KINDS)('states that change in place, %s', (_, saves) => {
   const changing = inPlace(raft, { saves }) as unknown as Peer;
 
-  test.each<[string, Peer<never, never>]>([
+  ciTest.each<[string, Peer<never, never>]>([
     ['raft', raft as never],
     ['log shipping', logShipping as never],
     ['a peer that draws random numbers', dicing as never],
@@ -87,7 +88,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     }
   });
 
-  test('come back with a checkpoint, any number of times', () => {
+  ciTest('come back with a checkpoint, any number of times', () => {
     for (let low = 1; low <= SEEDS; low++) {
       const schedule = drawn(low % 2 === 0 ? 'timed' : 'portfolio', low);
       const straight = runSchedule(changing, schedule).hash;
@@ -104,7 +105,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     }
   });
 
-  test('are told as they were, forwards and backwards', () => {
+  ciTest('are told as they were, forwards and backwards', () => {
     const { config, ...rest } = drawn('timed', 4);
     const schedule = {
       ...rest,
@@ -130,7 +131,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     }
   });
 
-  test('are on the page as they were', () => {
+  ciTest('are on the page as they were', () => {
     const schedule = drawn('portfolio', 5);
     const [mine, theirs] = [new Recording(changing, schedule), new Recording(raft, schedule)].map(
       (recording) => {
@@ -146,7 +147,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     expect(mine).toEqual(theirs);
   });
 
-  test('are searched by the debugger, and branch', () => {
+  ciTest('are searched by the debugger, and branch', () => {
     const schedule = drawn('portfolio', 3);
     const [mine, theirs] = [new Session(changing, schedule), new Session(raft, schedule)];
     for (const session of [mine, theirs]) session.seek(session.recording.length - 10);
@@ -161,7 +162,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     expect(branches[0]).toEqual(branches[1]);
   });
 
-  test('survive the same crashes', () => {
+  ciTest('survive the same crashes', () => {
     const { peer } = scenarioNamed('bug-early-ack')!;
     const [mine, theirs] = [inPlace(peer, { saves }), peer].map((each) => {
       const base = crashBase(each, drawn('timed', 1), 60).schedule;
@@ -175,7 +176,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
 });
 
 describe('an exhaustive search', () => {
-  test('finds the same states of a peer that saves them', () => {
+  ciTest('finds the same states of a peer that saves them', () => {
     const changing = inPlace(raft, { saves: true });
     expect(searchExhaustively(changing, plainConfig(3), BOUNDS)).toEqual(
       searchExhaustively(raft, plainConfig(3), BOUNDS),

@@ -5,6 +5,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { Client } from '@modelcontextprotocol/client';
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { nodeBinary } from '../node-binaries.ts';
 import { tierOf } from '../tier.ts';
 import type { User } from './installed.ts';
@@ -153,4 +155,23 @@ describe.each([
     const [code, out] = run(`${command} ${words}${option}`);
     expect([code, out]).toEqual([exit, expect.stringMatching(says)]);
   });
+});
+
+test('stepping through code skips the simulator, although the package has no source files', async () => {
+  const client = new Client({ name: 'test', version: '1' });
+  const args = ['node_modules/raft-sim/dist/cli/main.js', 'mcp'];
+  await client.connect(
+    new StdioClientTransport({ command: process.execPath, args, cwd: user.folder }),
+  );
+  try {
+    await client.callTool({
+      name: 'open',
+      arguments: { run: resolve('docs/bugs/double-vote.json') },
+    });
+    const answer = JSON.stringify(await client.callTool({ name: 'code', arguments: {} }));
+    expect(answer).toContain('handler: onRequestVote ');
+    expect(answer).not.toMatch(/enterStep|deepFreeze/);
+  } finally {
+    await client.close();
+  }
 });

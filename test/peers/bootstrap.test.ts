@@ -14,8 +14,9 @@ import { mostLost, withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../tier.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 40, ci: 120, nightly: 40_000 });
+const SEEDS = sized({ check: 12, nightly: 40_000 });
 
 /** Three of five servers vote; n4 learns, n5 is outside. */
 const THREE: Bootstrap = { voters: [1, 2, 3], learners: [4] };
@@ -38,7 +39,7 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 describe.each(['timed', 'macros', 'links', 'uniform'])('strategy %s', (name) => {
-  test('raises no alarm, and nobody without a vote ever leads', () => {
+  ciTest('raises no alarm, and nobody without a vote ever leads', () => {
     const leaders = new Set<number>();
     for (let low = 1; low <= SEEDS; low++) {
       const simulation = simulate({ peer: raft, ...drawn(name, low) });
@@ -55,7 +56,7 @@ test('every crash point is survived', () => {
   expect(violation).toBeNull();
   const trials = new CrashTrials(raft, schedule);
   const { points } = findCrashPoints(raft, schedule);
-  const tried = points.slice(0, sized({ check: 10, ci: 40, nightly: 400 }));
+  const tried = points.slice(0, sized({ check: 10, nightly: 400 }));
   expect(tried.flatMap((point) => trials.try(point).findings)).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 /** A peer that draws random numbers is as repeatable as any other, and removing an event changes no other event's draws. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import type { Observer } from '../../sim/world/observer.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -9,6 +9,7 @@ import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
 import type { DicingState } from './dicing.ts';
 import { dicing } from './dicing.ts';
+import { ciTest } from '../tiered-test.ts';
 
 function drawnFrom(low: number, strategy: string): Schedule {
   const seed = { high: 0, low };
@@ -31,8 +32,8 @@ function draws(schedule: Schedule): ReadonlyMap<string, readonly number[]> {
   return found;
 }
 
-test('runs repeat', () => {
-  for (let low = 1; low <= sized({ check: 10, ci: 60, nightly: 2_000 }); low++) {
+ciTest('runs repeat', () => {
+  for (let low = 1; low <= sized({ check: 10, nightly: 2_000 }); low++) {
     const schedule = drawnFrom(low, low % 2 === 0 ? 'timed' : 'portfolio');
     const { hash, violation } = runSchedule(dicing, schedule);
     expect(violation).toBeNull();
@@ -40,7 +41,7 @@ test('runs repeat', () => {
   }
 });
 
-test('to leave one event out changes no draw of another', () => {
+ciTest('to leave one event out changes no draw of another', () => {
   const whole = writeDown(dicing, drawnFrom(3, 'portfolio')).schedule;
   const decisions = whole.decisions!.slice(0, 150);
   const all = draws({ ...whole, decisions });
@@ -53,6 +54,6 @@ test('to leave one event out changes no draw of another', () => {
       for (const [name, words] of shared)
         expect([name, ...words]).toEqual([name, ...all.get(name)!]);
     }),
-    { numRuns: sized({ check: 30, ci: 50, nightly: 1_000 }) },
+    { numRuns: sized({ check: 30, nightly: 1_000 }) },
   );
 });

@@ -12,8 +12,9 @@ import { runSchedule } from '../../sim/run.ts';
 import { Cluster } from '../../workbench/cluster.ts';
 import { sized } from '../tier.ts';
 import { inBlobs } from './in-blobs.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 10, ci: 60, nightly: 10_000 });
+const SEEDS = sized({ check: 4, nightly: 10_000 });
 
 const MID_WRITE = { name: 'crash-mid-write', chancePpm: 10_000, forUs: 300_000 } as const;
 
@@ -32,7 +33,7 @@ function broken(results: readonly RunResult[]): (string | undefined)[] {
   return results.flatMap(({ violation }) => violation?.code ?? []);
 }
 
-test('raises no alarm, liveness included', () => {
+ciTest('raises no alarm, liveness included', () => {
   const results = [...runs(inBlobs, 'timed'), ...runs(inBlobs, 'macros')];
   expect(broken(results)).toEqual([]);
   const torn = results.reduce((sum, { tally }) => sum + tally.faults['write-torn'].applied, 0);

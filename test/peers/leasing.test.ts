@@ -23,6 +23,7 @@ import { sized } from '../tier.ts';
 import { leasing } from './leasing.ts';
 import { lending, usedInTurn } from './lending.ts';
 import { lonelyWalk } from './lonely-walker.ts';
+import { ciTest } from '../tiered-test.ts';
 
 /** The same peer without the meaning of its timer: the world may let a lease fire late. */
 const careless = { ...leasing, name: 'careless', timer: () => null };
@@ -78,10 +79,10 @@ function beforeLeases(peer: typeof leasing, schedule: Schedule): number {
   return count;
 }
 
-const SEEDS = sized({ check: 8, ci: 16, nightly: 5_000 });
+const SEEDS = sized({ check: 8, nightly: 5_000 });
 
 describe('no answer is stale', () => {
-  test('by the clock, also after pauses', () => {
+  ciTest('by the clock, also after pauses', () => {
     const count = (peer: typeof leasing): number => {
       const seeds = Array.from({ length: SEEDS }, (_, i) => i + 1);
       return seeds.reduce((sum, low) => sum + beforeLeases(peer, byTheClock(low)), 0);
@@ -113,7 +114,7 @@ describe('no answer is stale', () => {
     expect(runSchedule(forgetful, { ...schedule, config }).verdict).toBe('pass');
   });
 
-  test('in decisions: those that forget the lease are refused', () => {
+  ciTest('in decisions: those that forget the lease are refused', () => {
     const low = firstAlarm(careless, lonelyWalk, SEEDS)!;
     const { best } = shrink(careless, lonelyWalk(low), 400)!;
     expect(runSchedule(careless, best.schedule).violation?.property).toBe('Fresh Reads');
@@ -122,11 +123,11 @@ describe('no answer is stale', () => {
     expect(inapplicable.map(({ reason }) => reason.code)).toContain('lease-over');
   });
 
-  test('when servers crash anywhere', () => {
+  ciTest('when servers crash anywhere', () => {
     const { schedule } = crashBase(leasing, lonelyWalk(3), 400);
     const points = sampleEvenly(
       findCrashPoints(leasing, schedule).points,
-      sized({ check: 8, ci: 12, nightly: 1_000 }),
+      sized({ check: 8, nightly: 1_000 }),
     );
     const trials = new CrashTrials(leasing, schedule);
     expect(points.flatMap((point) => trials.try(point).findings)).toEqual([]);
@@ -149,8 +150,8 @@ test('a cluster driven by hand says what comes first, and settles it', () => {
   cluster.propose(1, 'x');
 });
 
-test('a walk and its decisions are the same run', () => {
-  for (let low = 1; low <= sized({ check: 4, ci: 8, nightly: 400 }); low++) {
+ciTest('a walk and its decisions are the same run', () => {
+  for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
     const { schedule } = writeDown(leasing, lonelyWalk(low));
     const { hash, inapplicable } = runSchedule(leasing, schedule);
     expect([low, hash, inapplicable]).toEqual([
@@ -161,16 +162,19 @@ test('a walk and its decisions are the same run', () => {
   }
 });
 
-test('runs by the clock are the same as decisions, whether their clocks keep to their bounds or not', () => {
-  for (let low = 1; low <= sized({ check: 4, ci: 8, nightly: 400 }); low++) {
-    const seed = { high: 0, low };
-    const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
-    for (const schedule of [byTheClock(low), wild]) {
-      const { schedule: told } = writeDown(leasing, schedule);
-      expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
+ciTest(
+  'runs by the clock are the same as decisions, whether their clocks keep to their bounds or not',
+  () => {
+    for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
+      const seed = { high: 0, low };
+      const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
+      for (const schedule of [byTheClock(low), wild]) {
+        const { schedule: told } = writeDown(leasing, schedule);
+        expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
+      }
     }
-  }
-});
+  },
+);
 
 describe('every order of events', () => {
   const bounds = { depth: 20, maxStates: 10_000, crashes: 0, proposals: 2, timeouts: 0 };

@@ -12,8 +12,9 @@ import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { sized } from '../tier.ts';
 import { logStreaming } from './log-streaming.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 30, ci: 100, nightly: 20_000 });
+const SEEDS = sized({ check: 12, nightly: 20_000 });
 
 const STRATEGIES = ['timed', 'uniform', 'links', 'macros'] as const;
 
@@ -41,7 +42,7 @@ function broken(peer: Peer, of: (schedule: Schedule) => Schedule): readonly [str
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what it does not declare never comes
 const deaf = { ...logStreaming, name: 'deaf', inputs: [] } as unknown as Peer;
 
-test.each(STRATEGIES)('on connections it keeps all promises and recovers: %s', (strategy) => {
+ciTest.each(STRATEGIES)('on connections it keeps all promises and recovers: %s', (strategy) => {
   let told = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const run: RunResult = runSchedule(logStreaming, connected(drawn(strategy, low)));
@@ -53,13 +54,13 @@ test.each(STRATEGIES)('on connections it keeps all promises and recovers: %s', (
 });
 
 describe('it gets stuck', () => {
-  test('if it is not told what failed', () => {
+  ciTest('if it is not told what failed', () => {
     const [properties, count] = broken(deaf, connected);
     expect(properties).toEqual(['Liveness After Heal']);
     expect(count).toBeGreaterThan(20);
   });
 
-  test('on a network of datagrams', () => {
+  ciTest('on a network of datagrams', () => {
     const [properties, count] = broken(logStreaming, (schedule) => schedule);
     expect(properties).toEqual(['Liveness After Heal']);
     expect(count).toBeGreaterThan(20);
@@ -73,7 +74,7 @@ describe('it gets stuck', () => {
   });
 });
 
-test('every order of decisions up to a depth keeps its promises', () => {
+ciTest('every order of decisions up to a depth keeps its promises', () => {
   const config = plainConfig(2, { connected: true });
   const bounds = { depth: 10, maxStates: 10_000, crashes: 1, proposals: 1, timeouts: 1 };
   const { verdict, states } = searchExhaustively(logStreaming, config, bounds);

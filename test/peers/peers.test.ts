@@ -1,5 +1,5 @@
 /** Runs of other peers, which declare more or less of themselves than ours, raise no false alarm. */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
@@ -13,9 +13,10 @@ import { lateAnswers } from './late-answers.ts';
 import { hasty, operated } from './operated.ts';
 import { preVoting } from './pre-vote.ts';
 import { terse } from './terse.ts';
+import { ciTest } from '../tiered-test.ts';
 
 /** For each of two strategies: by the clock, and as a walk. */
-const SEEDS = sized({ check: 20, ci: 60, nightly: 20_000 });
+const SEEDS = sized({ check: 20, nightly: 20_000 });
 
 /** Runs `peer` under all faults and returns the coverage; fails at the first alarm. */
 function survey(peer: Peer): TallyReport {
@@ -40,25 +41,29 @@ function reached({ situations }: TallyReport, atLeast = 1): SituationName[] {
   return SITUATION_NAMES.filter((name) => situations[name] >= atLeast);
 }
 
-const ours = survey(raft);
+let surveyed: TallyReport | undefined;
+const ours = () => (surveyed ??= survey(raft));
 
 describe('a peer with the four required members', () => {
-  const found = survey(terse);
+  let report: TallyReport | undefined;
+  const surveyTerse = () => (report ??= survey(terse));
 
-  test('is run and judged, by what it shows and writes', () => {
+  ciTest('is run and judged, by what it shows and writes', () => {
+    const found = surveyTerse();
     for (const name of ['leader-elected', 'suffix-truncated', 'older-term-committed'] as const) {
-      expect(found.situations[name]).toBeGreaterThan(ours.situations[name] / 2);
+      expect(found.situations[name]).toBeGreaterThan(ours().situations[name] / 2);
     }
   });
 
-  test('says nothing of its messages, and what follows from them is not counted', () => {
+  ciTest('says nothing of its messages, and what follows from them is not counted', () => {
+    const found = surveyTerse();
     expect(found.situations['vote-refused-log']).toBe(0);
     expect(Object.keys(found.cells)).toContain('follower message equal');
   });
 });
 
 describe('a peer that answers proposals three steps later', () => {
-  test('serves its clients, and recovers', () => {
+  ciTest('serves its clients, and recovers', () => {
     const found = survey(lateAnswers);
     expect(found.situations['older-term-committed']).toBeGreaterThan(0);
     expect(found.situations['proposal-to-stale-leader']).toBeGreaterThan(0);
@@ -66,13 +71,13 @@ describe('a peer that answers proposals three steps later', () => {
 });
 
 describe('a peer that serves reads and hands its leadership over', () => {
-  test('shows clients nothing that is out of date', () => {
+  ciTest('shows clients nothing that is out of date', () => {
     const { cells } = survey(operated);
     expect(cells['leader read']).toBeGreaterThan(SEEDS);
     expect(cells['leader transfer']).toBeGreaterThan(0);
   });
 
-  test.each(['timed', 'portfolio', 'uniform'])(
+  ciTest.each(['timed', 'portfolio', 'uniform'])(
     'is found out if it does, in runs drawn by the strategy %s',
     (name) => {
       const codes = Array.from({ length: 40 }, (_, i) => {
@@ -84,7 +89,7 @@ describe('a peer that serves reads and hands its leadership over', () => {
     },
   );
 
-  test('is found out by an exhaustive search, in the fewest decisions', () => {
+  ciTest('is found out by an exhaustive search, in the fewest decisions', () => {
     const bounds = { depth: 14, maxStates: 100_000, crashes: 0, proposals: 2, timeouts: 3 };
     const { violation } = searchExhaustively(hasty, plainConfig(2, { noop: false }), bounds);
     expect(violation?.property).toBe('Fresh Reads');
@@ -92,9 +97,9 @@ describe('a peer that serves reads and hands its leadership over', () => {
 });
 
 describe('a Raft with a pre-vote, whose term is one that nobody is in', () => {
-  test('reaches the same situations as ours', () => {
+  ciTest('reaches the same situations as ours', () => {
     const found = reached(survey(preVoting));
     // Situations that ours reached only a few times may be missing by chance, and a pre-vote makes elections rarer.
-    expect(reached(ours, SEEDS).filter((name) => !found.includes(name))).toEqual([]);
+    expect(reached(ours(), SEEDS).filter((name) => !found.includes(name))).toEqual([]);
   });
 });

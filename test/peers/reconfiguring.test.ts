@@ -1,5 +1,6 @@
+// @isolated: it mocks the quorum module.
 /** The judge takes voters from the configurations that servers have written, whatever the peers count. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { countingHeads } from './counting-heads.ts';
 import { Recording } from '../../record/recording.ts';
 import { uniform } from '../../search/strategies/uniform.ts';
@@ -11,8 +12,9 @@ import type { Bootstrap } from '../../sim/schedule/config.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { sized } from '../tier.ts';
 import { reconfiguring } from './reconfiguring.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 12, ci: 30, nightly: 10_000 });
+const SEEDS = sized({ check: 4, nightly: 10_000 });
 
 /** Its leader never changes, so it must come back. Its clocks run true, because it has no elections. */
 function run(low: number, bootstrapOf: (size: number) => Bootstrap | undefined): RunResult {
@@ -30,7 +32,7 @@ function allBut(last: number): number[] {
 
 const everybodyVotes = (): undefined => undefined;
 
-test.each<[string, (size: number) => Bootstrap | undefined]>([
+ciTest.each<[string, (size: number) => Bootstrap | undefined]>([
   ['a voter becomes a learner', everybodyVotes],
   ['a learner becomes a voter', (last) => ({ voters: allBut(last), learners: [last] })],
   ['a server from outside becomes a voter', (last) => ({ voters: allBut(last), learners: [] })],
@@ -41,7 +43,7 @@ test.each<[string, (size: number) => Bootstrap | undefined]>([
   }
 });
 
-test('an operator changes it in walks: no alarm', () => {
+ciTest('an operator changes it in walks: no alarm', () => {
   let changes = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const seed = { high: 0, low };
@@ -57,7 +59,7 @@ test('an operator changes it in walks: no alarm', () => {
   expect(changes).toBeGreaterThan(SEEDS / 4);
 });
 
-test('a quorum module that counts learners is found out by runs', () => {
+ciTest('a quorum module that counts learners is found out by runs', () => {
   const broken = countingHeads(() =>
     Array.from({ length: 30 }, (_, i) => run(i + 1, everybodyVotes).violation?.property),
   );

@@ -24,8 +24,9 @@ import { simulate } from '../../sim/simulate.ts';
 import { writeDown } from '../../sim/write-down.ts';
 import { sized } from '../tier.ts';
 import { ignoring, retrying } from './refused-writes.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 15, ci: 80, nightly: 10_000 });
+const SEEDS = sized({ check: 15, nightly: 10_000 });
 
 /** Peers of which nobody needs to know the states. */
 const [careful, careless] = [retrying as Peer, ignoring as Peer];
@@ -45,7 +46,7 @@ function refusedIn(results: readonly RunResult[]): number {
 }
 
 describe.each(['timed', 'uniform'])('in runs of %s', (strategy) => {
-  test('a peer that writes again raises no alarm, liveness included', () => {
+  ciTest('a peer that writes again raises no alarm, liveness included', () => {
     const results = runs(careful, strategy);
     expect(results.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
     expect(refusedIn(results)).toBeGreaterThan(SEEDS / 2);
@@ -57,7 +58,7 @@ describe.each(['timed', 'uniform'])('in runs of %s', (strategy) => {
   });
 });
 
-test('a run written down as decisions takes the same steps', () => {
+ciTest('a run written down as decisions takes the same steps', () => {
   let refused = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const walk = drawn(careful, 'uniform', low);

@@ -14,6 +14,7 @@ import { sized } from '../tier.ts';
 import { inPlace } from './in-place.ts';
 import type { TimingState } from './timing.ts';
 import { timing } from './timing.ts';
+import { ciTest } from '../tiered-test.ts';
 
 function drawn(low: number, uncertaintyUs: number | undefined): Schedule {
   const seed = { high: 0, low };
@@ -44,7 +45,7 @@ function placesOf(schedule: Schedule, widthUs: number): number[] {
   return places;
 }
 
-test.each([undefined, 200, 2_000_000])('an uncertainty of %p', (uncertaintyUs) => {
+ciTest.each([undefined, 200, 2_000_000])('an uncertainty of %p', (uncertaintyUs) => {
   const widthUs = uncertaintyUs ?? 10_000;
   const places = placesOf(drawn(3, uncertaintyUs), widthUs);
   expect(places.length).toBeGreaterThan(500);
@@ -55,8 +56,8 @@ test.each([undefined, 200, 2_000_000])('an uncertainty of %p', (uncertaintyUs) =
   expect(Math.max(...places)).toBeLessThanOrEqual(1);
 });
 
-test('runs repeat', () => {
-  for (let low = 1; low <= sized({ check: 3, ci: 50, nightly: 1_000 }); low++) {
+ciTest('runs repeat', () => {
+  for (let low = 1; low <= sized({ check: 3, nightly: 1_000 }); low++) {
     const { hash, violation } = runSchedule(timing, drawn(low, undefined));
     expect([low, violation]).toEqual([low, null]);
     expect(runSchedule(timing, drawn(low, undefined)).hash).toBe(hash);

@@ -7,6 +7,7 @@ import { searchCrashPoints } from './crash-points.ts';
 import { readSchedule } from '../../files/read-schedule.ts';
 import { compare, replay } from '../../failures/replay.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const failuresDirectory = temporaryFolder();
 
@@ -34,7 +35,7 @@ function search(
 }
 
 describe('a search of crash points', () => {
-  test('finds nothing wrong with correct servers', async () => {
+  ciTest('finds nothing wrong with correct servers', async () => {
     const result = await search('crashes', 1);
     expect(result).toMatchObject({ failures: [], furtherFailures: 0, limited: 0, error: null });
     expect(result.endedBy).toBe('done');
@@ -62,7 +63,7 @@ describe('a search of crash points', () => {
     expect(readdirSync(failuresDirectory)).toHaveLength(seen.length);
   });
 
-  test('stops at the number of failures asked for, and at the limit', async () => {
+  ciTest('stops at the number of failures asked for, and at the limit', async () => {
     const first = await search('bug-wiped-disk', 1, { maxFailures: 1 });
     expect(first.failures).toHaveLength(1);
     expect(first.endedBy).toBe('failures');

@@ -19,6 +19,7 @@ import { runFuzz } from './fuzz.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import type { FuzzSpec } from './runs.ts';
 import { fuzzRuns, runCount, runnerOf } from './runs.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 /** A scenario whose runs take three simulated seconds. */
 function short(name: string, peer?: Peer): Scenario {
@@ -122,16 +123,19 @@ describe('the seeds of a campaign', () => {
 });
 
 describe('a campaign', () => {
-  test('comes to the same with any number of workers, in whatever order they answer', async () => {
-    const request = { scenario: short('chaos'), spec: spec(1n, 22n) };
-    const outcomes: FuzzOutcome[] = [];
-    for (const jobs of [1, 2, 5]) outcomes.push(await campaign({ ...request, jobs }));
-    const plain = outcomes.map((outcome) => ({ ...outcome, elapsedMs: 0 }));
-    expect(plain[0]!.totals.runs).toBe(22);
-    expect(plain[0]!.totals.repeats).toBeGreaterThan(0);
-    expect(plain[1]).toEqual(plain[0]);
-    expect(plain[2]).toEqual(plain[0]);
-  });
+  ciTest(
+    'comes to the same with any number of workers, in whatever order they answer',
+    async () => {
+      const request = { scenario: short('chaos'), spec: spec(1n, 22n) };
+      const outcomes: FuzzOutcome[] = [];
+      for (const jobs of [1, 2, 5]) outcomes.push(await campaign({ ...request, jobs }));
+      const plain = outcomes.map((outcome) => ({ ...outcome, elapsedMs: 0 }));
+      expect(plain[0]!.totals.runs).toBe(22);
+      expect(plain[0]!.totals.repeats).toBeGreaterThan(0);
+      expect(plain[1]).toEqual(plain[0]);
+      expect(plain[2]).toEqual(plain[0]);
+    },
+  );
 
   test('ends after its first failure, and covers what came before without a gap', async () => {
     const scenario = short('bug-double-vote');
@@ -159,7 +163,7 @@ describe('a campaign', () => {
     });
   });
 
-  test('says whether a local finding leads to an end-to-end one in the same run', async () => {
+  ciTest('says whether a local finding leads to an end-to-end one in the same run', async () => {
     const outcome = await campaign({
       scenario: short('bug-double-vote'),
       spec: spec(1n, 60n),
@@ -181,7 +185,7 @@ describe('a campaign', () => {
     expect(outcome.failures.length + outcome.furtherFailures).toBe(outcome.totals.violations);
   });
 
-  test('begins nothing new once its time is up', async () => {
+  ciTest('begins nothing new once its time is up', async () => {
     const outcome = await campaign({
       scenario: short('calm'),
       spec: spec(1n, 1_000_000n),

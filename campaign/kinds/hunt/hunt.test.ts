@@ -15,6 +15,7 @@ import type { HuntRequest } from './request.ts';
 import { huntAt, huntCount, huntSeed, MAX_REPEAT, MAX_SERIES } from './request.ts';
 import { DIFFICULT, isHeldOut } from './split.ts';
 import { registeredBug } from './hunt.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 /** Chaos, for a second and a half. */
 const brief: Strategy = {
@@ -46,7 +47,7 @@ function runOf(seed: bigint, peers: number, bug: Prey = doubleVote): RunResult {
 }
 
 describe('a hunt', () => {
-  test('costs the events of its runs up to the violation', () => {
+  ciTest('costs the events of its runs up to the violation', () => {
     for (const repetition of [0, 1, 2]) {
       const result = hunt(doubleVote, brief, conditions, { oracles: 'all', repetition });
       let events = 0;
@@ -86,7 +87,7 @@ describe('a hunt', () => {
     expect(short).toEqual({ ...enough, caught: null, events: events - 1 });
   });
 
-  test('never catches a correct peer', () => {
+  ciTest('never catches a correct peer', () => {
     const result = hunt(
       { ...doubleVote, peer: raft },
       brief,

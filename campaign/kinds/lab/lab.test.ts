@@ -5,6 +5,7 @@ import { labTestNamed } from '../../../lab/suite/index.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { createRaftPeer, raft } from '../../../raft/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 import type { Chunk } from '../../engine/chunk.ts';
 import { chunkAt, workersFor, kindOfRuns } from '../../engine/chunk.ts';
@@ -96,18 +97,27 @@ describe('the runs of a campaign', () => {
 });
 
 describe('a campaign of the lab', () => {
-  test('comes to the same with any number of workers, in whatever order they answer', async () => {
-    const outcomes: LabOutcome[] = [];
-    for (const jobs of [1, 2, 5]) outcomes.push(await campaign({ spec: spec(1n, 9n), jobs }));
-    const [first] = outcomes;
-    expect(first).toMatchObject({ runs: 27, failed: 0, limited: 0, endedBy: 'done', error: null });
-    // The first seed is repeated twice: unchanged and frozen.
-    expect(first!.repeats).toBeGreaterThanOrEqual(6);
-    expect(first!.tests.map(({ test: name, runs }) => [name, runs])).toEqual(
-      QUICK.map((name) => [name, 9]),
-    );
-    for (const outcome of outcomes) expect(outcome).toEqual(first);
-  });
+  ciTest(
+    'comes to the same with any number of workers, in whatever order they answer',
+    async () => {
+      const outcomes: LabOutcome[] = [];
+      for (const jobs of [1, 2, 5]) outcomes.push(await campaign({ spec: spec(1n, 9n), jobs }));
+      const [first] = outcomes;
+      expect(first).toMatchObject({
+        runs: 27,
+        failed: 0,
+        limited: 0,
+        endedBy: 'done',
+        error: null,
+      });
+      // The first seed is repeated twice: unchanged and frozen.
+      expect(first!.repeats).toBeGreaterThanOrEqual(6);
+      expect(first!.tests.map(({ test: name, runs }) => [name, runs])).toEqual(
+        QUICK.map((name) => [name, 9]),
+      );
+      for (const outcome of outcomes) expect(outcome).toEqual(first);
+    },
+  );
 
   test('ends after its first failure, which is the same for any number of workers', async () => {
     const request = { subject: doubleVote, spec: spec(1n, 200n, ['TestReElection2A']) };
@@ -179,7 +189,7 @@ describe('a campaign of the lab', () => {
     expect(endedBy).toBe('error');
   });
 
-  test('keeps runs that reach a limit apart from failures', async () => {
+  ciTest('keeps runs that reach a limit apart from failures', async () => {
     const zeno = meddling((config, state, input) => {
       const { state: next, effects } = (raft as Peer).step(config, state, input);
       return {
@@ -224,25 +234,32 @@ describe('a failure of the lab', () => {
     run: await subject.run(labTestNamed(name)!, { seed: { high: 0, low: 1 } }),
   });
 
-  test('is told with the last events before it, and written as a schedule that replays', async () => {
-    const directory = join(temporaryFolder(), 'new', 'directory');
-    const doubleVotes = await finding(doubleVote, 'TestFigure8Unreliable2C');
-    for (const [subject, found] of [
-      [mute, await finding(mute, 'TestPersist12C')],
-      [doubleVote, doubleVotes],
-    ] as const) {
-      const { lines, artefact, isSchedule, run } = await investigateLab(subject, found, directory);
-      expect(lines.length).toBeGreaterThanOrEqual(12);
-      expect(isSchedule).toBe(true);
-      expect(artefact).toBe(join(directory, `${found.test}-1-${run.hash}.json`));
-      const file = parseScheduleFile(readFileSync(artefact!, 'utf8'), artefact!);
-      const again = runSchedule(subject.peer!, file.schedule);
-      expect(again.violation?.property).toBe(run.violation?.property);
-      expect(again.hash).toBe(file.expect!.hash);
-      expect(again.inapplicable).toEqual([]);
-    }
-    expect(doubleVotes.run.violation?.property).toBe('Vote Once');
-  });
+  ciTest(
+    'is told with the last events before it, and written as a schedule that replays',
+    async () => {
+      const directory = join(temporaryFolder(), 'new', 'directory');
+      const doubleVotes = await finding(doubleVote, 'TestFigure8Unreliable2C');
+      for (const [subject, found] of [
+        [mute, await finding(mute, 'TestPersist12C')],
+        [doubleVote, doubleVotes],
+      ] as const) {
+        const { lines, artefact, isSchedule, run } = await investigateLab(
+          subject,
+          found,
+          directory,
+        );
+        expect(lines.length).toBeGreaterThanOrEqual(12);
+        expect(isSchedule).toBe(true);
+        expect(artefact).toBe(join(directory, `${found.test}-1-${run.hash}.json`));
+        const file = parseScheduleFile(readFileSync(artefact!, 'utf8'), artefact!);
+        const again = runSchedule(subject.peer!, file.schedule);
+        expect(again.violation?.property).toBe(run.violation?.property);
+        expect(again.hash).toBe(file.expect!.hash);
+        expect(again.inapplicable).toEqual([]);
+      }
+      expect(doubleVotes.run.violation?.property).toBe('Vote Once');
+    },
+  );
 
   test('of servers in the lab’s own style is written as its test and seed', async () => {
     const directory = temporaryFolder();

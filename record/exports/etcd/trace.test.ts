@@ -7,6 +7,7 @@ import { sized } from '../../../test/tier.ts';
 import { Recording } from '../../recording.ts';
 import { readEtcdTrace } from '../testing/etcd-checks.ts';
 import { printEtcdTrace } from './trace.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const SECOND = 1_000_000;
 
@@ -47,8 +48,8 @@ test('an election and a command, line by line', () => {
   ]);
 });
 
-test('whatever is lost or crashes, each message is received once, and after its Ready', () => {
-  for (let seed = 1; seed <= sized({ check: 10, ci: 100, nightly: 1_000 }); seed++) {
+ciTest('whatever is lost or crashes, each message is received once, and after its Ready', () => {
+  for (let seed = 1; seed <= sized({ check: 10, nightly: 1_000 }); seed++) {
     const faults = [crash(1 + (seed % 3), SECOND), crash(1 + ((seed + 1) % 3), 2 * SECOND)];
     const lines = readEtcdTrace(traced(seed, faults, 50_000));
     expect(lines.filter(({ name }) => name === 'InitState').length).toBe(5);

@@ -2,21 +2,25 @@ import { describe, expect, test } from '@jest/globals';
 import { recordingOf, SAMPLES } from '../../../test/recordings.ts';
 import { readPerfetto } from '../testing/perfetto-checks.ts';
 import { printPerfetto } from './perfetto.ts';
+import { leading } from '../../../test/tier.ts';
 
 describe.each(['logical', 'virtual'] as const)('%s time', (time) => {
-  test.each(SAMPLES)('%s, seed %i, %i servers: nothing that Perfetto would reject', (...sample) => {
-    const recording = recordingOf(sample);
-    const { arrows, entries } = readPerfetto(printPerfetto(recording, { time }));
-    const arrivals = recording.messages.reduce((sum, each) => sum + each.arrivals.length, 0);
-    expect(arrows).toBe(arrivals);
-    expect(entries.filter(({ cat, ph }) => ph === 'X' && cat !== 'role').length).toBe(
-      recording.length,
-    );
-    expect(entries.filter(({ ph }) => ph === 'b').length).toBe(recording.messages.length);
-    expect(entries.filter(({ ph }) => ph === 'i').length).toBe(
-      recording.violation === null ? 0 : 1,
-    );
-  });
+  test.each(leading(SAMPLES, 3))(
+    '%s, seed %i, %i servers: nothing that Perfetto would reject',
+    (...sample) => {
+      const recording = recordingOf(sample);
+      const { arrows, entries } = readPerfetto(printPerfetto(recording, { time }));
+      const arrivals = recording.messages.reduce((sum, each) => sum + each.arrivals.length, 0);
+      expect(arrows).toBe(arrivals);
+      expect(entries.filter(({ cat, ph }) => ph === 'X' && cat !== 'role').length).toBe(
+        recording.length,
+      );
+      expect(entries.filter(({ ph }) => ph === 'b').length).toBe(recording.messages.length);
+      expect(entries.filter(({ ph }) => ph === 'i').length).toBe(
+        recording.violation === null ? 0 : 1,
+      );
+    },
+  );
 });
 
 test('roles follow one another without a gap', () => {

@@ -15,9 +15,10 @@ import { decidedRecordingOf, recordingOf, SAMPLES } from '../../../test/recordin
 import { leading, sized } from '../../../test/tier.ts';
 import { traceOf } from './of.ts';
 import { compareTrace, scheduleOfTrace, verifyTrace } from './verify.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const VERSION = { version: '0.1.0' };
-const DAMAGES = sized({ check: 80, ci: 400, nightly: 4_000 });
+const DAMAGES = sized({ check: 80, nightly: 4_000 });
 
 function textOf(recording: AnyRecording): string {
   return printTrace(traceOf(recording, VERSION));
@@ -46,7 +47,7 @@ function forged(text: string): string {
 const SMALL = recordingOf(['canary', 2, 5]);
 const TEXT = textOf(SMALL);
 
-test.each(SAMPLES)('%s, seed %i, %i servers: reads as it was written', (...sample) => {
+test.each(leading(SAMPLES, 1))('%s, seed %i, %i servers: reads as it was written', (...sample) => {
   const trace = traceOf(recordingOf(sample), VERSION);
   const text = printTrace(trace);
   const read = parseTrace(text, 'run.jsonl');
@@ -80,7 +81,7 @@ describe('a run from the header takes the same steps', () => {
     ['canary@macros', 2, 4],
   ];
 
-  test.each(leading(samples, 2))('%s, seed %i, %i servers', (name, seed, peers) => {
+  ciTest.each(leading(samples, 2, 2))('%s, seed %i, %i servers', (name, seed, peers) => {
     const text = textOf(recordingOf([name, seed, peers]));
     const trace = parseTrace(text, 'run.jsonl');
     const scenario = scenarioNamed(trace.header.schedule.scenario)!;
@@ -117,11 +118,11 @@ test('a window begins with a keyframe and ends where it is told to', () => {
   expect(compareTrace(read, SMALL)).toBeNull();
 });
 
-test('a file that was cut off anywhere opens as far as it goes', () => {
+ciTest('a file that was cut off anywhere opens as far as it goes', () => {
   const whole = parseTrace(TEXT, 'run.jsonl');
   const header = TEXT.indexOf('\n');
   let fullest = 0;
-  for (let at = header; at < TEXT.length; at += sized({ check: 4_999, ci: 997, nightly: 97 })) {
+  for (let at = header; at < TEXT.length; at += sized({ check: 4_999, nightly: 97 })) {
     const { events, end } = parseTrace(TEXT.slice(0, at), 'run.jsonl');
     expect(end).toBeNull();
     expect(events.length).toBeGreaterThanOrEqual(fullest);
@@ -135,7 +136,7 @@ test('a file that was cut off anywhere opens as far as it goes', () => {
 describe('what was changed is found', () => {
   const lines = TEXT.trimEnd().split('\n');
 
-  test('any character of any line, with the number of the line', () => {
+  ciTest('any character of any line, with the number of the line', () => {
     for (let number = 2; number <= lines.length; number += 7) {
       const line = lines[number - 1]!;
       const at = (number * 31) % line.length;
@@ -185,7 +186,7 @@ describe('what was changed is found', () => {
   });
 });
 
-test('whatever is done to a trace, reading it ends in a typed error or well', () => {
+ciTest('whatever is done to a trace, reading it ends in a typed error or well', () => {
   const window = printTrace(traceOf(SMALL, { from: 120, to: 180, ...VERSION }));
   const lines = window.trimEnd().split('\n');
   const outcomes = new Map<string, number>();

@@ -10,6 +10,7 @@ import type { Story } from '../story.ts';
 import { tellStory } from '../story.ts';
 import { crash, decided, drawn, restart, saying, timeout, TWO_VOTES } from '../testing.ts';
 import { anyText } from '../../../test/any-text.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const canary = scenarioNamed('canary')!.peer;
 
@@ -155,7 +156,7 @@ describe('a story on paper', () => {
     expect([...parts].toSorted()).toEqual(['broken', 'faint', 'lost', 'reference']);
   });
 
-  test('a long story fits, as text and as a diagram that says what it leaves out', () => {
+  ciTest('a long story fits, as text and as a diagram that says what it leaves out', () => {
     const scenario = scenarioNamed('canary')!;
     const story = tellStory(scenario.peer, drawn(scenario, 11));
     const lines = printStory(story);

@@ -1,12 +1,13 @@
 /** Walks with a plan get as far with a Raft that asks before it raises its term as with one that does not. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import type { Peer } from '../../../contract/index.ts';
 import { modernRaft } from '../../../raft/index.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { sized } from '../../../test/tier.ts';
 import { macros } from '../macros.ts';
+import { nightlyTest } from '../../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 100, ci: 200, nightly: 5_000 });
+const SEEDS = sized({ check: 100, nightly: 5_000 });
 
 function elections(preVote: boolean): number {
   let sum = 0;
@@ -20,6 +21,6 @@ function elections(preVote: boolean): number {
   return sum;
 }
 
-test('pre-votes cost a walk less than two thirds of its elections', () => {
+nightlyTest('pre-votes cost a walk less than two thirds of its elections', () => {
   expect(elections(true)).toBeGreaterThan(elections(false) / 3);
 });

@@ -10,6 +10,7 @@ import type { SimulationConfig } from '../../schedule/config.ts';
 import { CALM_CONFIG } from '../../schedule/config.ts';
 import { simulate } from '../../simulate.ts';
 import { judgeLiveness, progressOf } from './liveness.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const SECOND = 1_000_000;
 const SHORT = { ...CALM_CONFIG, peers: 3, durationUs: 7 * SECOND, healAtUs: SECOND };
@@ -60,9 +61,9 @@ describe('is no failure of the protocol', () => {
   });
 
   // If the rule assumed quick clients and services, some of the first sixty runs would raise an alarm.
-  test('any other time that the configuration may hold', () => {
+  ciTest('any other time that the configuration may hold', () => {
     const alarms: string[] = [];
-    for (let low = 1; low <= sized({ check: 60, ci: 200, nightly: 20_000 }); low++) {
+    for (let low = 1; low <= sized({ check: 20, nightly: 20_000 }); low++) {
       const seed = { high: 7, low };
       const draw = new Sequence(seed, 'legal');
       const { config, faults } = drawSwarm(seed, draw.int(1, 7), EVERYTHING);

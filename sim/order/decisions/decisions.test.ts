@@ -12,6 +12,7 @@ import { describeDecision, ordinal } from '../../../record/words/decisions.ts';
 import { AT_ONCE, deliver, drawn, timeout } from './testing.ts';
 import { withDecisions, writeDown } from '../../write-down.ts';
 import { leading, sized } from '../../../test/tier.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 function decided(decisions: readonly Decision[], config = AT_ONCE, heals = false): Schedule {
   const empty = { scenario: 'calm', seed: { high: 0, low: 1 }, config, faults: [] };
@@ -36,9 +37,9 @@ describe('a run is written down as decisions', () => {
     'bug-commit-by-counting',
   ];
 
-  test.each(leading(names, 4))('%s: they take the same steps', (name) => {
+  test.each(leading(names, 1, 4))('%s: they take the same steps', (name) => {
     const scenario = scenarioNamed(name)!;
-    for (let seed = 1; seed <= sized({ check: 1, ci: 6, nightly: 60 }); seed++) {
+    for (let seed = 1; seed <= sized({ check: 1, nightly: 60 }); seed++) {
       const { schedule, violation } = writeDown(scenario.peer, drawn(scenario, seed));
       const simulation = simulate({ peer: scenario.peer, ...schedule });
       simulation.run();
@@ -72,7 +73,7 @@ describe('a run is written down as decisions', () => {
     expect(runSchedule(raft, again)).toEqual({ ...runSchedule(raft, atOnce), inapplicable: [] });
   });
 
-  test('each server stands where it stood', () => {
+  ciTest('each server stands where it stood', () => {
     const scenario = scenarioNamed('crashes')!;
     const schedule = { ...drawn(scenario, 4), faults: drawn(scenario, 4).faults };
     const config = { ...schedule.config, healAtUs: schedule.config.durationUs };
@@ -172,7 +173,7 @@ describe('decisions', () => {
     expect(result.committed).toBeGreaterThan(0);
   });
 
-  test('a checkpoint goes back to before a decision, and to before the heal phase', () => {
+  ciTest('a checkpoint goes back to before a decision, and to before the heal phase', () => {
     const scenario = scenarioNamed('chaos')!;
     const { schedule } = writeDown(raft, drawn(scenario, 3));
     const whole = runSchedule(raft, schedule);

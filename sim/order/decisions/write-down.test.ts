@@ -9,6 +9,7 @@ import { shrink } from '../../../search/shrink/shrink.ts';
 import { signatureOf } from '../../judge/signature.ts';
 import { writeDown } from '../../write-down.ts';
 import { onConnections } from '../../../scenarios/recipes/connections.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 function drawn(name: string, seed: number, peers = 3): Schedule {
   const value = parseSeed(String(seed))!;
@@ -29,7 +30,7 @@ function throwingAt(type: Input['type']): Peer {
 }
 
 describe('what a peer throws', () => {
-  test.each(['timer', 'message', 'persisted', 'propose', 'applied'] as const)(
+  ciTest.each(['timer', 'message', 'persisted', 'propose', 'applied'] as const)(
     'at an input of kind %s is written down, and shrunk',
     (type) => {
       const peer = throwingAt(type);
@@ -43,7 +44,7 @@ describe('what a peer throws', () => {
   );
 });
 
-test('what breaks in the heal phase behind decisions is written down as decisions', () => {
+ciTest('what breaks in the heal phase behind decisions is written down as decisions', () => {
   const { peer } = scenarioNamed('canary')!;
   let broken = 0;
   for (let seed = 2; seed <= 20; seed++) {

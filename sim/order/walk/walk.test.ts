@@ -18,12 +18,13 @@ import { simulate } from '../../simulate.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { sized } from '../../../test/tier.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const WALKS = allStrategies().filter(({ name }) => !['portfolio', 'timed'].includes(name));
 
 const seeds = fc.record({ high: fc.integer(), low: fc.integer() });
 
-const RUNS = sized({ check: 15, ci: 30, nightly: 600 });
+const RUNS = sized({ check: 15, nightly: 600 });
 
 function drawn(strategy: Strategy, seed: Schedule['seed'], peers: number): Schedule {
   return { scenario: 'portfolio', seed, ...strategy.draw(seed, peers) };
@@ -36,7 +37,7 @@ function withoutHeal(schedule: Schedule): Schedule {
 }
 
 describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
-  test('is the same each time, and no cluster of the correct peer fails in it', () => {
+  ciTest('is the same each time, and no cluster of the correct peer fails in it', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 1, max: 7 }), (seed, peers) => {
         const schedule = drawn(strategy, seed, peers);
@@ -48,7 +49,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     );
   });
 
-  test('is told by decisions to the same hash, whatever the peer', () => {
+  ciTest('is told by decisions to the same hash, whatever the peer', () => {
     const peers: Peer[] = [raft, ...PLANTED_BUGS.map(({ peer }) => peer)];
     fc.assert(
       fc.property(seeds, fc.constantFrom(...peers), (seed, peer) => {
@@ -62,7 +63,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     );
   });
 
-  test('is told by decisions to the same hash on connections, which break now and then', () => {
+  ciTest('is told by decisions to the same hash on connections, which break now and then', () => {
     let breaks = 0;
     fc.assert(
       fc.property(seeds, fc.constantFrom<Peer>(raft, told, logStreaming), (seed, peer) => {
@@ -79,7 +80,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     expect(breaks).toBeGreaterThan(RUNS);
   });
 
-  test('goes on from any checkpoint as it went before', () => {
+  ciTest('goes on from any checkpoint as it went before', () => {
     fc.assert(
       fc.property(seeds, fc.nat(300), (seed, position) => {
         const schedule = drawn(strategy, seed, 3);

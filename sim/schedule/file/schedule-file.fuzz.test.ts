@@ -13,8 +13,9 @@ import type { Schedule } from '../schedule.ts';
 import type { ScheduleFile } from './schedule-file.ts';
 import { parseScheduleFile, printScheduleFile } from './schedule-file.ts';
 import { sized } from '../../../test/tier.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
-const MUTANTS = Number(process.env['MUTANTS'] ?? sized({ check: 300, ci: 2_000, nightly: 20_000 }));
+const MUTANTS = Number(process.env['MUTANTS'] ?? sized({ check: 300, nightly: 20_000 }));
 /** Anything slower counts as a hang. */
 const PATIENCE_MS = 2_000;
 const MAX_EVENTS = 2_000;
@@ -62,7 +63,7 @@ describe('damaged schedule files', () => {
     expect(files.map(examine)).toEqual(files.map(() => 'run'));
   });
 
-  test(`are refused with a reason, or can be kept and run (${MUTANTS} of them)`, () => {
+  ciTest(`are refused with a reason, or can be kept and run (${MUTANTS} of them)`, () => {
     const counts = { refused: 0, run: 0 };
     let slowestMs = 0;
     // Processor time, not wall time, so that a busy machine is no hang.

@@ -595,7 +595,7 @@ describe('a file that somebody has damaged', () => {
         }
         expect(outcome(damaged)).toMatch(/^(read|E_[A-Z_]+)$/);
       }),
-      { numRuns: sized({ check: 50, ci: 500, nightly: 5_000 }) },
+      { numRuns: sized({ check: 50, nightly: 5_000 }) },
     );
   });
 
@@ -605,7 +605,7 @@ describe('a file that somebody has damaged', () => {
       fc.property(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 3 }), (path, value) => {
         expect(outcome(withField(path, value))).toMatch(/^(read|E_[A-Z_]+)$/);
       }),
-      { numRuns: sized({ check: 50, ci: 500, nightly: 5_000 }) },
+      { numRuns: sized({ check: 50, nightly: 5_000 }) },
     );
   });
 

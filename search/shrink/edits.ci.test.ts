@@ -37,7 +37,7 @@ interface Shrunk {
 }
 
 /** The schedule as a file keeps it: names only, without the causes of messages. */
-const shrunken = leading(FAILING, 3).map(([bug, digits]): Shrunk => {
+const shrunken = leading(FAILING, 3, 3).map(([bug, digits]): Shrunk => {
   const { name, peer, draw } = scenarioNamed(`bug-${bug}`)!;
   const seed = parseSeed(digits)!;
   const { best } = shrink(peer, { scenario: name, seed, ...draw(seed, 5) }, 600)!;
