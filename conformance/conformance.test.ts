@@ -20,7 +20,6 @@ import { terse } from '../test/peers/terse.ts';
 import { timing } from '../test/peers/timing.ts';
 import { told } from '../test/peers/told.ts';
 import { tuned } from '../test/peers/tuned.ts';
-import { leading } from '../test/tier.ts';
 import type { ConformanceOptions, ConformanceOutcome } from './index.ts';
 import { conformanceCases, checkConformance, printConformance, testConformance } from './index.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';
@@ -118,15 +117,12 @@ const CORRECT: readonly (readonly [string, Peer, number, ConformanceOptions['dev
   ],
 ];
 
-ciTest.each(leading(CORRECT, 1, 1))(
-  'a Raft with %s passes',
-  (_, peer, atLeast, deviations = {}) => {
-    const lines = checkConformance(peer, { deviations });
-    expect(lines.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
-    expect(count(lines, 'passes')).toBeGreaterThanOrEqual(atLeast);
-    expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
-  },
-);
+nightlyTest.each(CORRECT)('a Raft with %s passes', (_, peer, atLeast, deviations = {}) => {
+  const lines = checkConformance(peer, { deviations });
+  expect(lines.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
+  expect(count(lines, 'passes')).toBeGreaterThanOrEqual(atLeast);
+  expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
+});
 
 ciTest('a module in WebAssembly conforms, but for what it has not', async () => {
   const peer = await wasmPeer({ module: resolve('examples/wasm/raft.wasm') });

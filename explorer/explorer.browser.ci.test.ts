@@ -12,6 +12,7 @@ import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { terse } from '../test/peers/terse.ts';
 import { expectReadable } from '../test/readable-page.ts';
+import { tierOf } from '../test/tier.ts';
 
 const COMMANDS = [{ label: 'Step', text: 'raft-sim debug 2 --at {at}' }];
 
@@ -86,6 +87,8 @@ async function openTab(page: Page, tab: string): Promise<void> {
 function numberOf(page: Page, expression: string): Promise<number> {
   return page.evaluate<number>(expression);
 }
+
+const THEMES: ('light' | 'dark')[] = tierOf() === 'nightly' ? ['light', 'dark'] : ['light'];
 
 describeInBrowser('the explorer', () => {
   beforeAll(async () => {
@@ -391,30 +394,27 @@ describeInBrowser('the explorer', () => {
     expect(await whole.textContent('.side')).not.toContain('Unwatched');
   });
 
-  test.each(leading(['light', 'dark'] as const, 1, 1))(
-    'anybody can use it, in the %s theme',
-    async (scheme) => {
-      const page = await open('bug.html', '#at=150&causes=1', scheme);
-      expect(await page.getAttribute('html', 'data-theme')).toBe(scheme);
-      await page.evaluate(axe.source);
-      const check = async (part: string): Promise<void> => {
-        const { violations } = await page.evaluate<AxeResults>(`axe.run('${part}')`);
-        expect(violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html)])).toEqual([]);
-      };
-      await check('html');
-      for (const tab of ['message', 'log', 'invariants', 'causes']) {
-        await openTab(page, tab);
-        await check('.side');
-      }
-      await page.fill('.filter input', 'nothing is like this');
-      await until(page, "document.querySelector('.empty') !== null");
-      await check('.events');
-      await page.fill('.filter input', '');
-      await page.locator('.filter input').blur();
-      await press(page, '?');
-      await check('dialog.help');
-    },
-  );
+  test.each(THEMES)('anybody can use it, in the %s theme', async (scheme) => {
+    const page = await open('bug.html', '#at=150&causes=1', scheme);
+    expect(await page.getAttribute('html', 'data-theme')).toBe(scheme);
+    await page.evaluate(axe.source);
+    const check = async (part: string): Promise<void> => {
+      const { violations } = await page.evaluate<AxeResults>(`axe.run('${part}')`);
+      expect(violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html)])).toEqual([]);
+    };
+    await check('html');
+    for (const tab of ['message', 'log', 'invariants', 'causes']) {
+      await openTab(page, tab);
+      await check('.side');
+    }
+    await page.fill('.filter input', 'nothing is like this');
+    await until(page, "document.querySelector('.empty') !== null");
+    await check('.events');
+    await page.fill('.filter input', '');
+    await page.locator('.filter input').blur();
+    await press(page, '?');
+    await check('dialog.help');
+  });
 
   test('the theme can be switched, and stays switched', async () => {
     const page = await open('bug.html');

@@ -183,10 +183,7 @@ test('the commands in the docs are found', () => {
 });
 
 /** CI follows the pages that newcomers read first, and the nightly run all of them. */
-const followed =
-  tierOf() === 'nightly'
-    ? pages
-    : ['README.md', 'docs/getting-started.md', 'docs/your-own-raft.md'];
+const followed = tierOf() === 'nightly' ? pages : ['README.md', 'docs/getting-started.md'];
 
 describe('commands in the docs', () => {
   const documented = followed.flatMap((page) =>

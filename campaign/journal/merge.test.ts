@@ -22,7 +22,7 @@ import { Journal } from './journal.ts';
 import type { Merged } from './merge.ts';
 import { findResults, mergeResults } from './merge.ts';
 import { resultName } from './result.ts';
-import { ciTest } from '../../test/tiered-test.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
 
 const scenario = scenarioNamed('canary@uniform')!;
 
@@ -104,7 +104,7 @@ beforeAll(async () => {
   whole = essence(await run(asked(), temporaryFolder()));
 });
 
-ciTest('any split, in any order, killed and resumed, is the whole', async () => {
+nightlyTest('any split, in any order, killed and resumed, is the whole', async () => {
   const parts = fc.integer({ min: 1, max: 32 });
   const kills = fc.array(fc.option(fc.integer({ min: 1, max: 3 })), {
     minLength: 32,

@@ -86,7 +86,7 @@ describe('shrinking', () => {
     expect(shrinkAnew('bug-early-ack', '3', 500)).toEqual(shrinkAnew('bug-early-ack', '3', 500));
   });
 
-  ciTest('servers and commands are named in the order in which they appear', () => {
+  nightlyTest('servers and commands are named in the order in which they appear', () => {
     const { decisions } = shrunk('bug-commit-by-counting', '21', 2_500).best;
     expect(decisions[0]).toEqual({ do: 'timeout', node: 1, timer: 'election' });
     const commands = decisions.flatMap((each) => (each.do === 'propose' ? [each.command] : []));

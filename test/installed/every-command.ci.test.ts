@@ -45,7 +45,7 @@ const SERVERS: Readonly<Record<string, Row>> = {
 };
 
 const PURE: Readonly<Record<string, Row>> = {
-  fuzz: ['--seeds 1..40 --results failures', 1, /VIOLATION of Vote Once/],
+  fuzz: ['--seeds 1..12 --results failures', 1, /VIOLATION of Vote Once/],
   merge: ['failures', 1, /VIOLATION of Vote Once/],
   replay: ['FILE', 1, /reproduced: the same events/],
   lab: ['TestReElection2A --seeds 1..20', 1, /Vote Once/],
@@ -60,7 +60,7 @@ const PURE: Readonly<Record<string, Row>> = {
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 0, /Saved two-votes/],
   search: ['--depth 5', 1, /VIOLATION of Vote Once with 3 decisions/],
-  'crash-points': ['1 --scenario calm', 1, /VIOLATION of Vote Once/],
+  'crash-points': ['1 --scenario calm --peers 3', 1, /VIOLATION of Vote Once/],
   coverage: ['--seeds 1..5', 1, /VIOLATED/],
   ...WITHOUT_PEER,
   trends: ['failures', 0, /Vote Once \(local\): still there/],

@@ -7,9 +7,9 @@ import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import { nodeBinary } from '../node-binaries.ts';
 import { hasPython } from '../python.ts';
-import { tierOf } from '../tier.ts';
 import type { User } from './installed.ts';
 import { newUser } from './installed.ts';
+import { nightlyTest } from '../tiered-test.ts';
 
 jest.setTimeout(600_000);
 
@@ -24,9 +24,6 @@ const HOSTS = [
     ? [{ host: 'program', peer: 'python/peer.ts#votesTwice', property: 'Vote Once' }]
     : []),
 ];
-
-/** Those whose failures are looked at as well. The code is the same for all, so the others are for the nightly run. */
-const FOLLOWED = tierOf() === 'nightly' ? HOSTS : HOSTS.slice(0, 1);
 
 let user: User;
 
@@ -77,7 +74,7 @@ test('a page takes a WebAssembly peer along', () => {
   ]);
 });
 
-test.each(FOLLOWED)('$host: its failure is one on every Node, and opens', (subject) => {
+nightlyTest.each(HOSTS)('$host: its failure is one on every Node, and opens', (subject) => {
   const { host, peer, property } = subject;
   const folder = join(user.folder, host);
   const file = join('failures', readdirSync(join(folder, 'failures'))[0]!);
