@@ -333,7 +333,7 @@ test.each(leading(LISTED, 1, 1))(
   },
 );
 
-test('the faults can be stopped at any moment', () => {
+ciTest('the faults can be stopped at any moment', () => {
   const { peer, schedule } = drawn('chaos', 3, 5);
   const session = new Session(peer, schedule);
   session.seek(30);

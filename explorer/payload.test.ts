@@ -294,7 +294,7 @@ describe('payload', () => {
     expect(run.messages[0]!.says).toMatch(/^x{1000}\.\.\. \(100000 characters in all\)$/);
   });
 
-  test('is small', () => {
+  ciTest('is small', () => {
     const recording = recordingOf('chaos', 1, {
       maxEvents: sized({ check: 3_000, nightly: 9_000 }),
     });

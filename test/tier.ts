@@ -38,7 +38,11 @@ export function sized({ check, ci = check, nightly }: Sizes): number {
  * The first `check` examples before a commit, the first `ci` in CI (default: all), and all at
  * night. List the most different examples first, and cheap ones before expensive ones.
  */
-export function leading<T>(examples: readonly T[], check: number, ci = Infinity): readonly T[] {
+export function leading<const T>(
+  examples: readonly T[],
+  check: number,
+  ci = Infinity,
+): readonly T[] {
   return examples.slice(0, sized({ check, ci, nightly: Infinity }));
 }
 

@@ -104,7 +104,7 @@ describe('a replay', () => {
     expect(errorOf(() => replay(moody, schedule, 'seed 5')).code).toBe('E_NONDETERMINISM');
   });
 
-  test('with a trace is the same run', () => {
+  ciTest('with a trace is the same run', () => {
     let lines = 0;
     const run = replay(raft, schedule, 'x', (_number, more) => (lines += more.length));
     expect(run.result.hash).toBe(fileOf().expect!.hash);

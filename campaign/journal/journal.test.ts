@@ -194,7 +194,7 @@ describe('a journal', () => {
     expect(errors).toEqual(['E_WRITE']);
   });
 
-  test('is resumed without what its process left half written', () => {
+  ciTest('is resumed without what its process left half written', () => {
     const path = cutOff(directory, state);
     const temporary = (pid: number, name = 'vote-once-0123456789abcdef.json'): string =>
       join(directory, `.${name}.${pid}.tmp`);

@@ -29,7 +29,7 @@ ciTest('a query and its opposite divide the runs', async () => {
   expect(some).toBeLessThan(25);
 });
 
-test('says that walks have no clock', async () => {
+ciTest('says that walks have no clock', async () => {
   expect((await run('ask', 'campaign within 1s', ...WALKS)).out).toMatch(
     /0 of 25 runs.*\n +No clock +25 walks/,
   );

@@ -78,7 +78,7 @@ describe('raft-sim explore', () => {
     expect(readdirSync(place)).toEqual(['two.html']);
   });
 
-  test('a run of a schedule file, under a name of its own', async () => {
+  ciTest('a run of a schedule file, under a name of its own', async () => {
     const place = temporaryFolder();
     const failures = join(place, 'failures');
     await run(

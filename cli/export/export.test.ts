@@ -69,7 +69,7 @@ test('rules that do not watch are named, in the metadata of formats that have so
   expect(perfetto).toMatchObject({ otherData: { unwatched: 'Vote Once (left out)' } });
 });
 
-test('what is left out of a long run is told, not on stdout', async () => {
+ciTest('what is left out of a long run is told, not on stdout', async () => {
   const { err, out } = await run('export', 'shiviz', '1', '--scenario', 'calm', '--peers', '3');
   expect(err).toMatch(
     /^Only events [\d,]+ to ([\d,]+) of ([\d,]+); --from and --to tell others\.$/,

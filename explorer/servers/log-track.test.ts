@@ -100,7 +100,7 @@ describe('log track', () => {
     expectSame([long(1), long(2), logOf(0, []), long(3), logOf(2_999, [3, 4])]);
   });
 
-  test('a log that has no entry where it says so, or an end beyond all reason', () => {
+  ciTest('a log that has no entry where it says so, or an end beyond all reason', () => {
     const hollow = { ...logOf(0, [1, 1]), lastIndex: 4 };
     const reader = readBack([hollow]);
     const shown = reader.log(0).entries;

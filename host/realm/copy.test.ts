@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { copyOf } from './copy.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** What JSON makes of it, or the name of what it throws. */
 function outcome(copy: () => unknown): unknown {
@@ -15,7 +16,7 @@ function outcome(copy: () => unknown): unknown {
 
 const roundTrip = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-test('is the round trip through JSON, for anything', () => {
+ciTest('is the round trip through JSON, for anything', () => {
   const anything = fc.anything({
     withBigInt: true,
     withDate: true,

@@ -5,6 +5,7 @@ import { fatesOf } from '../message-fate.ts';
 import { isBeforeInLog, readShiviz } from './testing/shiviz-checks.ts';
 import { printShiviz } from './shiviz.ts';
 import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 test.each(leading(SAMPLES, 5))('%s, seed %i, %i servers: the log keeps the rules', (...sample) => {
   const recording = recordingOf(sample);
@@ -39,7 +40,7 @@ describe('what happened before what is what the simulator says', () => {
   });
 });
 
-test('nothing comes after what the network dropped but what it drops later', () => {
+ciTest('nothing comes after what the network dropped but what it drops later', () => {
   const log = readShiviz(printShiviz(recordingOf(['chaos', 2, 5])));
   expect(log.some(({ host }) => host === 'net')).toBe(true);
   for (const { host, clock } of log) if (host !== 'net') expect(clock.has('net')).toBe(false);

@@ -9,6 +9,7 @@ import type { LabBug } from './index.ts';
 import { CATALOGUE, LAB_BUGS } from './index.ts';
 import { sendingWithHeartbeats } from './planting/planting.ts';
 import { leading, sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** One run, judged by the harness alone. */
 function judgedByLab(name: string, low: number, peer: Peer): Promise<LabRun> {
@@ -77,7 +78,7 @@ test.each(leading(judged, 2, 15))(
   },
 );
 
-test('waiting for a heartbeat is no bug by itself', async () => {
+ciTest('waiting for a heartbeat is no bug by itself', async () => {
   for (let low = 1; low <= sized({ check: 1, nightly: 50 }); low++) {
     const { report } = await judgedByLab('TestFigure82C', low, sendingWithHeartbeats(raft));
     expect(report.failure).toBeNull();

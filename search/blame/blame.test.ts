@@ -8,7 +8,7 @@ import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { blame } from './blame.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-test('blames the crash that a wrong recovery has been waiting for', () => {
+ciTest('blames the crash that a wrong recovery has been waiting for', () => {
   const recording = withLocalRules(recordingOfBug('wiped-disk'));
   const { jump, points } = blame(recording, { horizon: 30, futures: 30 });
   expect(recording.events[jump!.event]!.name).toBe('crash');

@@ -62,17 +62,20 @@ describe('shrinking', () => {
     },
   );
 
-  test.each(SEEDS)('%s, seed %s: leaving any decision out loses the failure', (scenario, seed) => {
-    const { peer } = scenarioNamed(scenario)!;
-    const { best } = shrunk(scenario, seed);
-    const { schedule, decisions } = best;
-    const signature = signatureOf(best.violation);
-    decisions.forEach((_, at) => {
-      const without = { ...schedule, decisions: decisions.filter((__, i) => i !== at) };
-      const { violation } = runSchedule(peer, without);
-      expect(violation === null ? null : signatureOf(violation)).not.toBe(signature);
-    });
-  });
+  ciTest.each(SEEDS)(
+    '%s, seed %s: leaving any decision out loses the failure',
+    (scenario, seed) => {
+      const { peer } = scenarioNamed(scenario)!;
+      const { best } = shrunk(scenario, seed);
+      const { schedule, decisions } = best;
+      const signature = signatureOf(best.violation);
+      decisions.forEach((_, at) => {
+        const without = { ...schedule, decisions: decisions.filter((__, i) => i !== at) };
+        const { violation } = runSchedule(peer, without);
+        expect(violation === null ? null : signatureOf(violation)).not.toBe(signature);
+      });
+    },
+  );
 
   nightlyTest('figure 8 is what is left of thousands of events', () => {
     const { best, eventsGiven } = shrunk('bug-commit-by-counting', '21', 2_500);

@@ -1,5 +1,5 @@
 /** Coverage of Rafts whose messages tell less than ours. What is not known contradicts nothing that is declared. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import type { Claims, Peer } from '../../contract/index.ts';
 import type { RaftMessage, RaftState } from '../../raft/index.ts';
 import { raft } from '../../raft/index.ts';
@@ -9,13 +9,14 @@ import { runSchedule } from '../run.ts';
 import { catalogueOf } from './catalogue.ts';
 import { countCells } from './matrix.ts';
 import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const { claims: _ours, ...silent } = raft;
 
 const forVotes = (message: RaftMessage, from: number, to: number): Claims | null =>
   message.type.startsWith('RequestVote') ? raft.claims(message, from, to) : null;
 
-test.each<readonly [string, Peer<RaftState, RaftMessage>, string]>(
+ciTest.each<readonly [string, Peer<RaftState, RaftMessage>, string]>(
   leading(
     [
       ['nothing claimed', silent, 'leader Heartbeat behind'],

@@ -195,7 +195,7 @@ describe('an exhaustive search', () => {
 describe('a peer that cannot be repeated', () => {
   const driven = { ...inPlace(raft, { saves: false }), states: 'unrepeatable' } as unknown as Peer;
 
-  test('runs forwards', () => {
+  ciTest('runs forwards', () => {
     const schedule = drawn('timed', 1);
     expect(runSchedule(driven, schedule).hash).toBe(runSchedule(raft, schedule).hash);
   });

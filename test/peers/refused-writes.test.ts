@@ -95,7 +95,7 @@ test('nor does a cluster with a version that does not handle it', () => {
   expect(mixedVersions([careful, careful], () => 0).inputs).toEqual(['writeFailed']);
 });
 
-test('shrinking keeps the refused write, without which nothing would have broken', () => {
+ciTest('shrinking keeps the refused write, without which nothing would have broken', () => {
   const failing = Array.from({ length: SEEDS }, (_, i) => drawn(careless, 'uniform', i + 1)).find(
     (schedule) => runSchedule(careless, schedule).violation !== null,
   );

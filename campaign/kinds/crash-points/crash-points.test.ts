@@ -73,7 +73,7 @@ describe('a search of crash points', () => {
     expect(cut.different).toBeGreaterThan(7);
   });
 
-  test('what the run breaks by itself is no finding', async () => {
+  ciTest('what the run breaks by itself is no finding', async () => {
     const schedule = drawn(scenarioNamed('canary')!, 2, 5);
     const changes = { schedule, maxDecisions: undefined, limit: 10 };
     const result = await search('canary', 2, changes);

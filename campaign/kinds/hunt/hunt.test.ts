@@ -108,7 +108,7 @@ describe('a hunt', () => {
     expect(result.events).toBeGreaterThan(hunt(doubleVote, brief, conditions, first).events);
   });
 
-  test('knows nothing of recipes, but keeps to the size that a bug calls for', () => {
+  ciTest('knows nothing of recipes, but keeps to the size that a bug calls for', () => {
     const sized = PLANTED_BUGS.filter(({ peers }) => peers !== undefined);
     expect(sized.length).toBeGreaterThan(0);
     for (const bug of sized) {

@@ -132,7 +132,7 @@ describe('a campaign of the lab', () => {
     expect(outcomes[1]).toEqual(outcomes[0]);
   });
 
-  test('tells failures of the same kind once', async () => {
+  ciTest('tells failures of the same kind once', async () => {
     const { failures, furtherFailures, failed, endedBy } = await campaign({
       subject: doubleVote,
       spec: spec(1n, 60n, ['TestReElection2A']),

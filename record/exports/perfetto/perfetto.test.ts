@@ -3,6 +3,7 @@ import { recordingOf, SAMPLES } from '../../../test/recordings.ts';
 import { readPerfetto } from '../testing/perfetto-checks.ts';
 import { printPerfetto } from './perfetto.ts';
 import { leading } from '../../../test/tier.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 describe.each(['logical', 'virtual'] as const)('%s time', (time) => {
   test.each(leading(SAMPLES, 3))(
@@ -23,7 +24,7 @@ describe.each(['logical', 'virtual'] as const)('%s time', (time) => {
   );
 });
 
-test('roles follow one another without a gap', () => {
+ciTest('roles follow one another without a gap', () => {
   const recording = recordingOf(['crashes', 3, 5]);
   const { entries } = readPerfetto(printPerfetto(recording));
   const ends: number[] = [];
@@ -57,7 +58,7 @@ test('counters tell what servers show', () => {
   }
 });
 
-test('by the virtual clock events stand where they happened', () => {
+ciTest('by the virtual clock events stand where they happened', () => {
   const recording = recordingOf(['chaos', 2, 5]);
   const { entries } = readPerfetto(printPerfetto(recording, { time: 'virtual' }));
   for (const { ph, cat, ts, args } of entries) {

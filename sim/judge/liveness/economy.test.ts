@@ -12,6 +12,7 @@ import type { SimulationConfig } from '../../schedule/config.ts';
 import { CALM_CONFIG } from '../../schedule/config.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 function calm(changes: Partial<SimulationConfig> = {}): Schedule {
   const config = {
@@ -76,7 +77,7 @@ test('a run that goes back counts nothing twice', () => {
   }
 });
 
-test('waste that needs no fault shrinks to nothing', () => {
+ciTest('waste that needs no fault shrinks to nothing', () => {
   expect(shrink(hastyHeartbeats, calm(), 40)?.best.decisions).toEqual([]);
 });
 

@@ -55,7 +55,7 @@ describe('a run is written down as decisions', () => {
     expect(writeDown(scenario.peer, first).schedule).toEqual(first);
   });
 
-  test('whether disks and services take time or not', () => {
+  ciTest('whether disks and services take time or not', () => {
     const chaos = drawn(scenarioNamed('crashes')!, 2);
     const { disk, service } = chaos.config;
     const config = {

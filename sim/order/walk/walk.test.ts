@@ -98,7 +98,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     );
   });
 
-  test('needs nothing of a peer but its contract', () => {
+  ciTest('needs nothing of a peer but its contract', () => {
     for (let low = 0; low < 20; low++) {
       // This protocol never changes its leader, so it could not recover without it.
       const schedule = withoutHeal(drawn(strategy, { high: 0, low }, 3));

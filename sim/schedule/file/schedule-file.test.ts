@@ -14,6 +14,7 @@ import type { Expectation, ScheduleFile } from './schedule-file.ts';
 import { parseScheduleFile, printScheduleFile } from './schedule-file.ts';
 import { sized } from '../../../test/tier.ts';
 import { anyText } from '../../../test/any-text.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const HASH = '0123456789abcdef';
 
@@ -553,7 +554,7 @@ describe('a bad schedule file is refused with a typed error that says where and 
     expect(hint).toContain('version 12');
   });
 
-  test('more than a million faults are not even looked at', () => {
+  ciTest('more than a million faults are not even looked at', () => {
     const list = Array.from({ length: 1_000_001 }, () => 0).join(',');
     const error = errorOf(text.replace('"faults": [', `"faults": [${list},`));
     expect([error.code, error.path]).toEqual(['E_TOO_LARGE', 'faults']);

@@ -1,6 +1,5 @@
-// @isolated: it mocks the quorum module.
 /** The judge takes voters from the configurations that servers have written, whatever the peers count. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { countingHeads } from './counting-heads.ts';
 import { Recording } from '../../record/recording.ts';
 import { uniform } from '../../search/strategies/uniform.ts';
@@ -12,7 +11,6 @@ import type { Bootstrap } from '../../sim/schedule/config.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { sized } from '../tier.ts';
 import { reconfiguring } from './reconfiguring.ts';
-import { ciTest } from '../tiered-test.ts';
 
 const SEEDS = sized({ check: 4, nightly: 10_000 });
 
@@ -32,7 +30,7 @@ function allBut(last: number): number[] {
 
 const everybodyVotes = (): undefined => undefined;
 
-ciTest.each<[string, (size: number) => Bootstrap | undefined]>([
+test.each<[string, (size: number) => Bootstrap | undefined]>([
   ['a voter becomes a learner', everybodyVotes],
   ['a learner becomes a voter', (last) => ({ voters: allBut(last), learners: [last] })],
   ['a server from outside becomes a voter', (last) => ({ voters: allBut(last), learners: [] })],
@@ -43,7 +41,7 @@ ciTest.each<[string, (size: number) => Bootstrap | undefined]>([
   }
 });
 
-ciTest('an operator changes it in walks: no alarm', () => {
+test('an operator changes it in walks: no alarm', () => {
   let changes = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const seed = { high: 0, low };
@@ -59,7 +57,7 @@ ciTest('an operator changes it in walks: no alarm', () => {
   expect(changes).toBeGreaterThan(SEEDS / 4);
 });
 
-ciTest('a quorum module that counts learners is found out by runs', () => {
+test('a quorum module that counts learners is found out by runs', () => {
   const broken = countingHeads(() =>
     Array.from({ length: 30 }, (_, i) => run(i + 1, everybodyVotes).violation?.property),
   );

@@ -8,7 +8,6 @@ import { runProgram } from '../program.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest } from '../../test/tiered-test.ts';
 
 let state: FuzzState;
 beforeAll(async () => {
@@ -41,7 +40,7 @@ async function resume(...args: string[]): Promise<Outcome> {
 }
 
 describe('a campaign cannot be resumed as another one (exit code 2)', () => {
-  ciTest.each([
+  test.each([
     ['--scenario', 'chaos', '"canary"'],
     ['--peers', '3..5', '"3..4"'],
     ['--peers', '5', '"3..4"'],

@@ -8,7 +8,6 @@ import { unpackRun } from './decode.ts';
 import { packRun } from './payload.ts';
 import { recordingOf } from './testing.ts';
 import { leading } from '../test/tier.ts';
-import { ciTest } from '../test/tiered-test.ts';
 
 const EMPHASIS: Emphasis = {
   event: 900,
@@ -41,7 +40,7 @@ describe.each(leading(RUNS, 2, 2))('%s %d with %d servers', (name, seed, peers) 
   const scene = sceneOfSeed(name, seed, peers);
   const { run, rows } = scene;
 
-  ciTest('every message of a window is drawn or counted, and no other', () => {
+  test('every message of a window is drawn or counted, and no other', () => {
     for (let top = 0; top < rows.height; top += 3_777) {
       const shapes = diagramShapes(scene, { top, width: 700, height: 500 }, EMPHASIS);
       const drawn = new Set(shapes.flatMap((each) => (each.kind === 'line' ? [each.message] : [])));

@@ -1,4 +1,3 @@
-// @isolated: it mocks modules.
 /**
  * Data first, words last: translates every sentence and checks that failures are still distinguished, shrunk, explained and
  * drawn as before. Fails if one module parses another one's sentences.
@@ -33,7 +32,6 @@ import { signatureOf } from '../sim/judge/signature.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { leading, sized } from './tier.ts';
-import { ciTest } from './tiered-test.ts';
 
 /** A planted bug, a seed that shows it, and the property that breaks. */
 const FAILURES = [
@@ -110,7 +108,7 @@ function sequenceOf(recording: Recording): readonly string[] {
 }
 
 describe('in another language', () => {
-  ciTest.each(leading(FAILURES, 6, 6))(
+  test.each(leading(FAILURES, 6, 6))(
     '%s, %s seed %i: %s is the same failure',
     (bug, strategy, low, property) => {
       const peer = peerOf(bug);
@@ -133,7 +131,7 @@ describe('in another language', () => {
     expect(abroad(() => describeNote(note))).toBe(foreign(describeNote(note)));
   });
 
-  ciTest.each(
+  test.each(
     leading(
       FAILURES.filter(([, , , property]) => SHRUNK.includes(property)),
       2,
