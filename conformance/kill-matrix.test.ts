@@ -304,11 +304,17 @@ test('each fact and each scenario catches somebody', () => {
   expect(idle.map(({ title }) => title)).toEqual([]);
 });
 
-/** Every tenth before a commit, which is some of each kind. */
-const sample = pairs.filter((_, i) => i % 10 === 0);
+const facts = new Set(
+  conformanceCases(planted['double-vote']!).flatMap(({ tier, title }) =>
+    tier === 'facts' ? [title] : [],
+  ),
+);
+
+/** CI runs all facts, which take a few steps each, and a tenth of the scenarios. */
+const sample = pairs.filter(({ title }, i) => facts.has(title) || i % 10 === 0);
 const others = pairs.filter((pair) => !sample.includes(pair));
 
-test.each(leading([...sample, ...others], 1, sample.length))('$bug: "$title"', ({ bug, title }) => {
+test.each(leading([...sample, ...others], 4, sample.length))('$bug: "$title"', ({ bug, title }) => {
   const { expected, check } = conformanceCases(peers[bug]!).find((each) => each.title === title)!;
   expect(expected).toBe('passes');
   expect(check).toThrow(
@@ -316,6 +322,6 @@ test.each(leading([...sample, ...others], 1, sample.length))('$bug: "$title"', (
   );
 });
 
-nightlyTest.each(leading(Object.keys(ALLOWED), 1, 1))('%s contradicts nothing', (bug) => {
+nightlyTest.each(Object.keys(ALLOWED))('%s contradicts nothing', (bug) => {
   for (const { check } of conformanceCases(peers[bug]!)) expect(check).not.toThrow();
 });

@@ -112,3 +112,10 @@ describe('before the work', () => {
     },
   );
 });
+
+test("a write removes a dead process's temporary file, and keeps that of a live one", () => {
+  const [live, dead] = [process.ppid, 2 ** 30].map((pid) => `.run.json.${pid}.tmp`);
+  for (const name of [live!, dead!]) writeFileSync(join(directory, name), 'half');
+  writeArtefactTo(join(directory, 'run.json'), '{}');
+  expect(readdirSync(directory).toSorted()).toEqual([live, 'run.json']);
+});

@@ -12,7 +12,7 @@ const totals = {
   bytes: spread,
 } as LabTestTotals;
 
-function lines(width: number): string[] {
+function lines(width: number, tests = [totals]): string[] {
   const out: string[] = [];
   const terminal = {
     out: (line: string) => void out.push(line),
@@ -21,7 +21,7 @@ function lines(width: number): string[] {
     style: (_: string, text: string) => text,
     styleErr: (_: string, text: string) => text,
   };
-  printTable(terminal, [totals], width);
+  printTable(terminal, tests, width);
   return out;
 }
 
@@ -30,4 +30,10 @@ test.each([80, 139, Infinity])('the table of tests fits into %d columns', (width
   expect(Math.max(...table.map((line) => line.length))).toBeLessThanOrEqual(width);
   expect(table.at(-1)).toContain('20,000');
   expect(table.at(-1)!.includes('3,000,000')).toBe(width > 80);
+});
+
+test('the columns line up after the longest name', () => {
+  const long = { ...totals, test: 'TestSnapshotUnreliableRecoverConcurrentPartition3B' };
+  const [first, second] = lines(Infinity, [totals, long]).slice(-2);
+  expect(second!.indexOf('20,000')).toBe(first!.indexOf('20,000'));
 });

@@ -134,6 +134,19 @@ describe('the contract', () => {
   type Step = (typeof raft)['step'];
   const broken = (wrap: (step: Step) => Step): Peer => ({ ...raft, step: wrap(raft.step) });
 
+  test('names the entries that a peer forgets without a write', () => {
+    let empty: Parameters<Step>[1]['log'] | undefined;
+    const forgetful = broken((step) => (config, state, input) => {
+      empty ??= state.log;
+      if (state.commitIndex < 3) return step(config, state, input);
+      return { state: Object.assign({}, state, { log: empty }), effects: [] };
+    });
+    expect(runSchedule(forgetful, calm()).violation).toMatchObject({
+      property: 'Effect Consistency',
+      message: expect.stringContaining('dropped entries 1 to '),
+    });
+  });
+
   test.each<[string, (step: Step) => Step, RegExp]>([
     [
       'reads the clock',
