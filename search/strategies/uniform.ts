@@ -50,6 +50,9 @@ export interface UniformPlan extends WalkerPlan {
   readonly inOrderPpm: number;
 }
 
+/** With more timers than this, half the choices go by meaning, or elections would become rare. */
+const FEW_TIMERS = 8;
+
 /** A walk ends after this many impossible moves in a row. */
 const TRIES = 10_000;
 
@@ -178,9 +181,11 @@ export class UniformWalker implements Walker {
     const { timers, view, up } = moves.node(id);
     if (!up || timers.names.length === 0) return null;
     const slot = this.dice.below(timers.names.length);
-    if (timers.isPrompt(slot) !== (kind === PROMPT)) return null;
-    if (kind !== PROMPT && (view.role === 'leader') !== (kind === HEARTBEAT)) return null;
-    return moves.timeout(id, slot);
+    const prompt = kind === PROMPT;
+    if (!prompt && (view.role === 'leader') !== (kind === HEARTBEAT)) return null;
+    if (timers.names.length > FEW_TIMERS && this.dice.below(2) === 0)
+      return moves.runOut(id, prompt);
+    return timers.isPrompt(slot) === prompt ? moves.timeout(id, slot) : null;
   }
 
   clone(): UniformWalker {

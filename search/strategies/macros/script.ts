@@ -12,7 +12,7 @@ import { ballot } from './elections.ts';
 import { isAskedFirst, preVote } from './pre-votes.ts';
 
 export type Step =
-  /** A timer other than a prompt one runs out. */
+  /** The heartbeat timer of a leader fires, or the election timer of another server. */
   | { readonly do: 'timeout'; readonly at: PeerId }
   | { readonly do: 'propose'; readonly at: PeerId }
   /** A client offers this command, for the first time or again. */

@@ -24,6 +24,7 @@ import { ANY_INCARNATION, disconnectEvent, EventKind, rescheduled } from '../../
 import type { Node } from '../../node/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Takeover } from './takeover.ts';
+import { below, draw, streamKey } from '../../chance/choose.ts';
 
 /** So many of the messages that arrived last can arrive again. */
 const REMEMBERED = 64;
@@ -151,13 +152,34 @@ export class Moves<S, M extends PeerMessage> {
     return rescheduled(event, this.nextUs());
   }
 
-  /** A timer runs out that is due in the instant in which it was set (`prompt`), or any other. */
+  /**
+   * Fires the timer that drives the protocol at a server: its flush timer if `prompt` (set with no
+   * delay), else its heartbeat timer if it leads and its election timer if it does not.
+   *
+   * If no running timer declares that meaning, those without a meaning come first. The choice among
+   * equal candidates is uniform, so neither the names nor the order of timers hide one from a walk.
+   */
   runOut(id: PeerId, prompt: boolean): SimEvent | null {
-    const { timers } = this.node(id);
+    const { timers, view } = this.node(id);
+    const wanted = prompt ? 'flush' : view.role === 'leader' ? 'heartbeat' : 'election';
+    let chosen = -1;
+    let bestRank = 0;
+    let ties = 0;
     for (let slot = 0; slot < timers.names.length; slot++) {
-      if (timers.isRunning(slot) && timers.isPrompt(slot) === prompt) return this.timeout(id, slot);
+      if (!timers.isRunning(slot) || timers.isPrompt(slot) !== prompt) continue;
+      const meaning = timers.meanings[slot];
+      const rank = meaning === wanted ? 3 : meaning === null ? 2 : 1;
+      if (rank < bestRank) continue;
+      ties = rank > bestRank ? 1 : ties + 1;
+      bestRank = rank;
+      if (ties === 1 || this.drawsTimer(slot, ties)) chosen = slot;
     }
-    return null;
+    return chosen < 0 ? null : this.timeout(id, chosen);
+  }
+
+  /** True once in `oneIn`. It has its own stream, so that the walker's draws do not shift. */
+  private drawsTimer(slot: number, oneIn: number): boolean {
+    return below(draw(streamKey(this.world.seed, 'walk-timer', slot), this.ticks), oneIn) === 0;
   }
 
   /** The oldest unfinished write is durable. */
