@@ -9,7 +9,8 @@ const { workerData: { port, shared } } = require('node:worker_threads');
 const { spawn } = require('node:child_process');
 
 const TICK_MS = 250;
-const MOST_STDERR = 8000;
+const STDERR_HEAD = 4000;
+const STDERR_TAIL = 60000;
 const programs = new Map();
 
 // Whatever becomes of this process, kill -9 included, the end of its input tells this shell to kill what is left.
@@ -46,7 +47,9 @@ function start({ command: [file, ...args], cwd, env, stdin, stdout }) {
   programs.set(pid, program);
   bequeath();
   child.stderr.setEncoding('utf8').on('data', (text) => {
-    program.stderr = (program.stderr + text).slice(-MOST_STDERR);
+    const all = program.stderr + text;
+    const isLong = all.length > STDERR_HEAD + STDERR_TAIL;
+    program.stderr = isLong ? all.slice(0, STDERR_HEAD) + all.slice(-STDERR_TAIL) : all;
   });
   child.on('exit', () => kill(pid));
   child.on('close', (code, signal) => {

@@ -48,6 +48,13 @@ export class Misshapen extends Error {
   }
 }
 
+const WRITES: ReadonlySet<unknown> = new Set([
+  'saveHardState',
+  'appendEntries',
+  'saveSnapshot',
+  'saveBlob',
+]);
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The first line of a server. */
@@ -89,7 +96,7 @@ export function readAnswer(line: string, writes: number): Answer {
 }
 
 function isWrite({ type }: Fields): boolean {
-  return type === 'saveHardState' || type === 'appendEntries' || type === 'saveSnapshot';
+  return WRITES.has(type);
 }
 
 /** Only names, and the numbers of writes, differ from the effects of the contract; the world judges the rest. */

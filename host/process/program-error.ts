@@ -19,7 +19,11 @@ export type Instead =
 
 /** How much of a line, and of its last words, a report shows. */
 const MOST_CHARACTERS = 200;
+const FIRST_LINES = 3;
 const LAST_LINES = 5;
+
+/** How Go, Java and Rust begin a crash report. They print the reason before the stack. */
+const CRASH = /^(?:panic:|fatal error:|Exception in thread |thread '.*' .*panicked at)/;
 
 export class ProgramError extends PlacedError {
   override readonly name = 'ProgramError';
@@ -27,8 +31,9 @@ export class ProgramError extends PlacedError {
   /** `line` is the one that it was to answer, `end` how it ended. */
   constructor(line: string, instead: Instead, end: End) {
     const said = linesOf(end.stderr);
-    const stderr = said.length === 0 ? '' : `; stderr: ${said.slice(-LAST_LINES).join(' | ')}`;
-    super(describe(instead, end, said.at(-1)), `the line ${short(line)}${stderr}`);
+    const stderr = said.length === 0 ? '' : `; stderr: ${excerpt(said).join(' | ')}`;
+    const reason = said.find((each) => CRASH.test(each)) ?? said.at(-1);
+    super(describe(instead, end, reason), `the line ${short(line)}${stderr}`);
   }
 }
 
@@ -54,6 +59,15 @@ function ended({ isLate, code, signal }: End, half: string, lastWords: string | 
   const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
   const words = lastWords === undefined ? '' : `; its last words: ${lastWords}`;
   return `${how} instead of answering${start}${words}`;
+}
+
+/** The first lines of the crash report, or of all output if there is none, and the last lines. */
+function excerpt(lines: readonly string[]): readonly string[] {
+  const crash = lines.findIndex((line) => CRASH.test(line));
+  const shown =
+    crash < 0 ? lines : lines.slice(Math.min(crash, Math.max(0, lines.length - LAST_LINES)));
+  if (shown.length <= FIRST_LINES + LAST_LINES) return shown;
+  return [...shown.slice(0, FIRST_LINES), '...', ...shown.slice(-LAST_LINES)];
 }
 
 function linesOf(text: string): readonly string[] {
