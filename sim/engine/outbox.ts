@@ -22,7 +22,7 @@ import type { Step } from '../node/step.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { Blame } from '../judge/contract.ts';
-import { enterStep, leaveStep, reenterStep } from '../guard/purity-guard.ts';
+import { enterStep, leaveStep, reenterStep, stepUnderWay } from '../guard/purity-guard.ts';
 import { isCount } from '../guard/shapes.ts';
 import type { Observer } from '../world/observer.ts';
 import type { WholeWorld } from './whole-world.ts';
@@ -64,9 +64,12 @@ export class Outbox<S, M extends PeerMessage> {
    * if any.
    */
   sendNow(node: Node<S, M>, to: PeerId, message: M, handled: Envelope<M> | null): void {
+    const outer = stepUnderWay();
     enterStep(node.id, 'send');
     this.transmit(node, to, answeredBy(handled, to), message, node.view);
-    leaveStep();
+    // A handler that makes a call is still in its step afterwards.
+    if (outer === null) leaveStep();
+    else enterStep(outer.peer, outer.input);
   }
 
   /** The writes up to `token` are durable: releases the messages that waited for them, in order. */
