@@ -52,7 +52,9 @@ function choose<S, M extends PeerMessage>(
   if (nodes[leader]!.durable.isOpaque) return null;
   // A voter leaves: one that is lost, if there is any. The only one gets company.
   const leaving = others.find((id) => !nodes[id]!.up) ?? others.at(-1);
-  if (leaving !== undefined) return { kind, voters: voters.filter((id) => id !== leaving) };
+  if (leaving !== undefined && voters.length > 1) {
+    return { kind, voters: voters.filter((id) => id !== leaving) };
+  }
   const free = nodes.find(({ id, up }) => up && !voters.includes(id) && !learners.includes(id));
   return free === undefined
     ? null
@@ -82,7 +84,12 @@ export function isDone<S, M extends PeerMessage>(
   if (leader === NONE) return false;
   const node = world.nodes[leader]!;
   const { voters, outgoing } = node.configurationAt(node.view.commitIndex);
-  return outgoing.length === 0 && String(voters) === String(request.voters);
+  const asked = request.voters;
+  return (
+    outgoing.length === 0 &&
+    voters.length === asked.length &&
+    voters.every((id) => asked.includes(id))
+  );
 }
 
 /** What to say if it is not done by now. */

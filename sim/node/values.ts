@@ -9,10 +9,6 @@ const TEXT_LIMIT = 200;
 /** Deeper down, nothing is told or compared. */
 export const DEPTH_LIMIT = 8;
 
-/** Term, kind, and what it holds: whatever has more is something else. */
-const ENTRY_FIELDS = 3;
-const ENTRY_KINDS: readonly unknown[] = ['noop', 'config'];
-
 /** What a log has besides its entries. */
 export const LOG_FIELDS = ['snapshotIndex', 'snapshotTerm', 'lastIndex', 'lastTerm'] as const;
 
@@ -27,9 +23,20 @@ export function isLog(value: unknown): value is LogView {
   );
 }
 
+/** Whether it has exactly the fields of a log entry. A peer's own entries may only look similar. */
 export function isEntry(value: object): value is LogEntry {
-  const isOne = 'command' in value || ('kind' in value && ENTRY_KINDS.includes(value.kind));
-  return 'term' in value && isOne && Object.keys(value).length <= ENTRY_FIELDS;
+  const { term, kind, configuration } = value as Readonly<Record<string, unknown>>;
+  if (typeof term !== 'number') return false;
+  const hasOnly = (content: string): boolean =>
+    Object.keys(value).every((key) => key === 'term' || key === 'kind' || key === content);
+  if (kind === 'config') return isConfiguration(configuration) && hasOnly('configuration');
+  if (kind === 'noop') return hasOnly('command');
+  return (kind === undefined || kind === 'command') && 'command' in value && hasOnly('command');
+}
+
+function isConfiguration(value: unknown): boolean {
+  const { voters, outgoing, learners } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  return Array.isArray(voters) && Array.isArray(outgoing) && Array.isArray(learners);
 }
 
 /** What an object is made of, in its own order; functions are left out. Sets are told by their members. */
