@@ -30,8 +30,10 @@ export interface RunOutcome {
   /** `limit`: the run was cut short and says nothing about the property. */
   readonly verdict: 'pass' | 'violation' | 'limit';
   readonly violation: Violation | null;
-  /** The first property that broke because clocks left their stated bounds, and not by a mistake of the peer. */
+  /** The first excused violation: a lease on a clock outside its bounds explains it. */
   readonly expected: Violation | null;
+  /** The number of excused violations. Absent if there are none. */
+  readonly excused?: number;
   readonly limit: LimitReached | null;
   /** 64-bit trace hash of the run, 16 hexadecimal digits: equal hashes, equal runs. */
   readonly hash: string;
@@ -103,10 +105,12 @@ export function summarise<S, M extends PeerMessage>(simulation: Simulation<S, M>
 /** How a simulation stands. */
 export function outcomeOf<S, M extends PeerMessage>(simulation: Simulation<S, M>): RunOutcome {
   const { violation, limit } = simulation;
+  const { expected, excused } = simulation.checker;
   return {
     verdict: violation !== null ? 'violation' : limit !== null ? 'limit' : 'pass',
     violation,
-    expected: simulation.checker.expected,
+    expected,
+    ...(excused === 0 ? {} : { excused }),
     limit,
     hash: simulation.hash.digest(),
     events: simulation.position,

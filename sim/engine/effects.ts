@@ -96,7 +96,7 @@ export class Effects<S, M extends PeerMessage> {
         case 'applySnapshot':
           checkEffect(effect, i);
           this.world.tally.reached(SNAPSHOT_INSTALLED);
-          this.world.checker.snapshot(step, effect.snapshot, stateDigestIn(effect.snapshot));
+          this.world.checker.snapshot(step, effect.snapshot, stateDigestIn(effect.snapshot), false);
           step.installed = true;
           services.hand(node, effect);
           break;
@@ -145,6 +145,8 @@ export class Effects<S, M extends PeerMessage> {
   private append(step: StepOf<S, M>, after: number, entries: readonly LogEntry[]): void {
     const { node } = step;
     const { memory } = node;
+    // An earlier write of this step may be a delayed one, whose entries the peer has since replaced.
+    if (step.write !== null) memory.compare(step.before.log);
     const { lastIndex, sharedIndex } = memory;
     for (const entry of entries) {
       if (entry.kind === 'config') checkConfiguration(entry.configuration, this.world.size);

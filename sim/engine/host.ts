@@ -98,6 +98,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     enterStep(node.id, 'init');
     this.effects.perform(step);
     leaveStep();
+    this.world.checker.started(step);
     this.world.observer?.onStep?.(step);
   }
 

@@ -12,6 +12,7 @@ import type {
   PeerId,
   PeerMessage,
   PeerRequest,
+  RequestId,
 } from '../../contract/index.ts';
 import { countInput, countOther, PROPOSE } from '../coverage/count.ts';
 import type { Blame } from '../judge/contract.ts';
@@ -57,43 +58,67 @@ export class Requests<S, M extends PeerMessage> {
   }
 
   /** Asks a node that is up for anything else. Returns what it answers in that step, or null. */
-  ask(
-    node: Node<S, M>,
-    request: PeerRequest,
-    shown = this.world.ledger.answeredIndex,
-  ): ProposalOutcome | null {
+  ask(node: Node<S, M>, request: PeerRequest, shown?: number): ProposalOutcome | null {
     const { observer, tally } = this.world;
     observer?.onRequest?.(node.id, request);
     countInput(tally, node, request.type);
     if (request.type === 'read') {
       node.open.push({ id: request.id, sinceStep: node.steps, asks: 'state' });
       this.world.ledger.history?.begin(request.id);
-      node.reads = [...node.reads, { id: request.id, shown, from: Infinity }];
+      this.openRead(node, request.id, shown ?? this.world.ledger.beginRead(request.id));
     } else if (request.type === 'reconfigure') {
       node.open.push({ id: request.id, sinceStep: node.steps, asks: 'entry' });
     }
     return this.peers.step(node, request).answer;
   }
 
+  private openRead(node: Node<S, M>, id: RequestId, shown: number): void {
+    // The peer may answer all attempts with one effect, so an attempt that is still open counts.
+    const since = Math.min(shown, node.reads.find((read) => read.id === id)?.shown ?? shown);
+    node.reads = [...node.reads, { id, shown: since, from: Infinity, leaseTerm: Infinity }];
+    this.noteLeases(node);
+  }
+
+  /** `holder` has set a lease timer, which may allow its own waiting reads and its followers'. */
+  leaseSet(holder: Node<S, M>): void {
+    for (const node of this.world.nodes) {
+      if (node === holder || node.view.leader === holder.id) this.noteLeases(node);
+    }
+  }
+
+  /** Marks the reads that wait at `node` if it or its leader has a lease that cannot be trusted. */
+  private noteLeases(node: Node<S, M>): void {
+    if (node.reads.length === 0 || !this.world.checker.leasesAreUnsafe()) return;
+    const term = Math.min(leaseTermOf(node), leaseTermOf(this.world.nodes[node.view.leader]));
+    node.reads = node.reads.map((read) =>
+      read.from === Infinity && term < read.leaseTerm! ? { ...read, leaseTerm: term } : read,
+    );
+  }
+
   /** A peer answers a request, from this step or an earlier one. */
   answered(step: Step<M, Node<S, M>>, answer: Answer): void {
     const { node, input } = step;
     const { id, type } = answer;
-    const request = node.open.findLast((each) => each.id === id);
+    // A read and a proposal may be open under one id. The type of the answer says which is meant.
+    const named = node.open.filter((each) => each.id === id);
+    const asks = type === 'readReady' ? 'state' : type === 'requestDropped' ? null : 'entry';
+    const request = named.findLast((each) => each.asks === asks) ?? named.at(-1);
     if (request === undefined) {
       this.blame(node.id, { code: 'answered-unasked', facts: { request: id } });
       return;
     }
-    node.open = afterAnswer(node.open, request);
+    const isAmbiguous = asks === null && named.some((each) => each.asks !== request.asks);
+    node.open = afterAnswer(node.open, request, isAmbiguous);
     if (type === 'requestDropped') {
       node.reads = node.reads.filter((read) => read.id !== id);
-    } else if (request.asks !== (type === 'readReady' ? 'state' : 'entry')) {
+    } else if (request.asks !== asks) {
       const facts = { request: id, answer: type };
       this.blame(node.id, { code: 'answered-something-else', facts });
       return;
     }
     if (type === 'readReady') {
       const from = answer.index;
+      this.noteLeases(node);
       node.reads = node.reads.map((read) => (read.id === id ? { ...read, from } : read));
       this.serve(node);
       return;
@@ -132,18 +157,18 @@ export class Requests<S, M extends PeerMessage> {
     node.reads = node.reads.filter(({ from }) => from > appliedIndex);
     const { state } = node.service;
     for (const read of ready) {
-      const { history } = ledger;
       const reply = replicated?.read(state, read.id);
-      // Before it counts as shown itself.
-      if (history !== null) {
-        history.read(read.id, reply, appliedIndex, read.shown);
-        checker.answered(node, history);
-      }
-      checker.read(node, read, appliedIndex);
+      ledger.endRead(read.id);
+      checker.read(node, read, appliedIndex, reply);
       observer?.onRead?.(node.id, read.id, appliedIndex, reply);
       workload.read(node.id, read.id, state);
     }
   }
+}
+
+/** The term of a server that has a running lease timer; Infinity for any other. */
+function leaseTermOf<S, M extends PeerMessage>(node: Node<S, M> | undefined): number {
+  return node?.timers.running('lease') === undefined ? Infinity : node.view.term;
 }
 
 function outcomeOf(

@@ -124,7 +124,7 @@ export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
     const { invariants, unwatched } = rulesFor(config, complete);
     const chosen = options.invariants && upgradeInvariants(options.invariants);
-    this.checker = new Checker(this, chosen ?? invariants, unwatched, () => this.clocksBetray());
+    this.checker = new Checker(this, chosen ?? invariants, unwatched, () => this.leasesAreUnsafe());
     this.host = new Host(this, code, supplies);
     this.workload = new Workload(this);
     this.injector = new FaultInjector(this, options.faults);
@@ -151,7 +151,7 @@ export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
   }
 
   /** Whether peers hold leases although clocks leave their bounds. */
-  private clocksBetray(): boolean {
+  private leasesAreUnsafe(): boolean {
     const hasLeases = this.nodes.some(({ timers }) => timers.meanings.includes('lease'));
     return hasLeases && clocksStray(this.config, this.injector.faults);
   }

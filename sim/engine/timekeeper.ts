@@ -76,6 +76,7 @@ export class Timekeeper<S, M extends PeerMessage> {
       deadlineUs = aligned;
     }
     if (timers.set(slot, deadlineUs)) this.queue(node, slot, deadlineUs);
+    if (this.compares === false && timers.isLease(slot)) world.host.requests.leaseSet(node);
   }
 
   /** A timer has run out, and its peer is about to hear of it. */

@@ -16,6 +16,7 @@ import type { History } from './history.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
 import type { Read } from '../node/requests.ts';
 import type { Handed } from '../node/service.ts';
+import { type Violation, violationOf } from './violation.ts';
 
 export class Checker extends Findings {
   /** A peer asks to write `entries` behind `after`; call it before `node.memory` follows. */
@@ -40,9 +41,18 @@ export class Checker extends Findings {
    * A peer asks to store a snapshot, or hands one to its service (which may be one it does not store). Call this before
    * `node.memory` is updated. `stateDigest` is undefined if the snapshot is opaque.
    */
-  snapshot({ node, before }: Step, snapshot: Snapshot, stateDigest: number | undefined): void {
+  snapshot(
+    { node, before }: Step,
+    snapshot: Snapshot,
+    stateDigest: number | undefined,
+    isStored = true,
+  ): void {
     for (const hook of this.hooks.onSnapshot) {
-      this.note(hook.at, node.id, hook.run(this.world, node, snapshot, stateDigest, before));
+      this.note(
+        hook.at,
+        node.id,
+        hook.run(this.world, node, snapshot, stateDigest, before, isStored),
+      );
     }
   }
 
@@ -112,18 +122,51 @@ export class Checker extends Findings {
     ledger.history?.apply(index, entry.command);
   }
 
-  /** A client reads the state of a replica that has applied everything up to `index`. */
-  read(node: NodeFacts, read: Read, index: number): void {
-    for (const hook of this.hooks.onRead) {
-      this.note(hook.at, node.id, hook.run(this.world, node, read, index));
+  /**
+   * A client reads `reply` from a replica that has applied everything up to `index`.
+   *
+   * A lease on a clock outside its bounds explains one thing: that a deposed leader allowed a stale
+   * read. Such a read is excused for its age only. Its value and all other answers are checked.
+   */
+  read(node: NodeFacts, read: Read, index: number, reply?: unknown): void {
+    const { ledger } = this.world;
+    const { history } = ledger;
+    const isExcusable =
+      index < read.shown && (read.leaseTerm ?? Infinity) < ledger.newestLeaderTerm;
+    let excused: Violation | null = null;
+    if (history !== null) {
+      const allowStale = history.read(read.id, reply, index, read.shown);
+      if (isExcusable) {
+        excused = this.firstAnswerViolation(node, history);
+        allowStale();
+      }
+      this.answered(node, history);
     }
-    this.world.ledger.recordAnswer(index);
+    for (const { at, run } of this.hooks.onRead) {
+      const finding = run(this.world, node, read, index);
+      const invariant = this.invariants[at]!;
+      const isExcused = finding !== null && isExcusable && invariant.trustsClocks === true;
+      if (isExcused) excused ??= violationOf(invariant, node.id, finding);
+      this.noteStrictly(at, node.id, isExcused ? null : finding);
+    }
+    if (excused !== null && this.violation === null) this.excuse(excused);
+    ledger.recordAnswer(index);
   }
 
-  /** A client has been told by `node` what its command came to, or what it reads: `history` has it. */
+  /** What the invariants that trust clocks find in `history`, without counting or reporting it. */
+  private firstAnswerViolation(node: NodeFacts, history: History): Violation | null {
+    for (const { at, run } of this.hooks.onAnswer) {
+      const invariant = this.invariants[at]!;
+      const finding = invariant.trustsClocks === true ? run(this.world, node, history) : null;
+      if (finding !== null) return violationOf(invariant, node.id, finding);
+    }
+    return null;
+  }
+
+  /** `node` has answered a client, and `history` includes the answer. */
   answered(node: NodeFacts, history: History): void {
     for (const hook of this.hooks.onAnswer) {
-      this.note(hook.at, node.id, hook.run(this.world, node, history));
+      this.noteStrictly(hook.at, node.id, hook.run(this.world, node, history));
     }
   }
 
@@ -132,6 +175,16 @@ export class Checker extends Findings {
     for (const hook of this.hooks.onRestart) {
       this.note(hook.at, node.id, hook.run(this.world, node, after));
     }
+  }
+
+  /**
+   * The effects of a start have been carried out. A server may start as leader, and may know of
+   * commits that it never showed, such as from a stored commit index.
+   */
+  started({ node, after }: Step): void {
+    if (after.role === 'leader') this.elected(node, after.term);
+    const { snapshotIndex } = node.memory;
+    if (after.commitIndex > snapshotIndex) this.advanceCommit(node, snapshotIndex, after.term);
   }
 
   /** Forgets everything below the lowest snapshot on any disk: no peer can be asked about it again. */
@@ -148,20 +201,26 @@ export class Checker extends Findings {
     booked: boolean,
   ): void {
     if (after.role === 'leader') {
-      if (reelected) {
-        for (const hook of this.hooks.onElected) {
-          this.note(hook.at, node.id, hook.run(this.world, node));
-        }
-        this.world.ledger.recordElected(after.term, node.id);
-      }
+      if (reelected) this.elected(node, after.term);
       if (booked || reelected) this.compareMatch(node, reelected ? null : before.progress, after);
     }
-    if (after.commitIndex > before.commitIndex) this.advanceCommit(node, before, after);
+    if (after.commitIndex > before.commitIndex) {
+      // A leader that commits and steps down in one step committed in the term that it led.
+      const resigned = before.role === 'leader' && after.role !== 'leader';
+      this.advanceCommit(node, before.commitIndex, resigned ? before.term : after.term);
+    }
     const { onStep } = this.hooks;
     for (let i = 0; i < onStep.length; i++) {
       const { at, run } = onStep[i]!;
       this.note(at, node.id, run(this.world, node, before, after));
     }
+  }
+
+  private elected(node: NodeFacts, term: number): void {
+    for (const hook of this.hooks.onElected) {
+      this.note(hook.at, node.id, hook.run(this.world, node));
+    }
+    this.world.ledger.recordElected(term, node.id);
   }
 
   private compareMatch(node: NodeFacts, old: PeerView['progress'], after: PeerView): void {
@@ -179,15 +238,13 @@ export class Checker extends Findings {
     }
   }
 
-  private advanceCommit(node: NodeFacts, before: PeerView, after: PeerView): void {
+  /** The commit index of `node` rose from `known` to that of its view, in `term`. */
+  private advanceCommit(node: NodeFacts, known: number, term: number): void {
     const { ledger } = this.world;
-    const to = after.commitIndex;
+    const to = node.view.commitIndex;
     const first = to > ledger.committedIndex;
-    // A leader that commits and steps down in one step committed in the term that it led.
-    const resigned = before.role === 'leader' && after.role !== 'leader';
-    const term = resigned ? before.term : after.term;
     // A snapshot replaces its entries; Snapshot Truth has already checked it.
-    const from = Math.max(before.commitIndex, node.memory.snapshotIndex);
+    const from = Math.max(known, node.memory.snapshotIndex);
     for (let index = from + 1; index <= to; index++) {
       const entry = heldEntry(node, index);
       // The index lies beyond the end of the log: Commit Within Log reports it.

@@ -12,14 +12,17 @@ import { violationOf } from './violation.ts';
 export interface FindingsImage {
   readonly violation: Violation | null;
   readonly expected: Violation | null;
+  readonly excused: number;
   readonly evaluations: readonly number[];
 }
 
 export class Findings {
   /** The first violation of the run; the simulation stops at it. Liveness and contract checks report here as well. */
   violation: Violation | null = null;
-  /** The first one for which clocks are to blame that left their bounds, and not the peer; the simulation goes on. */
+  /** The first excused violation: clocks outside their bounds explain it, so the run continues. */
   expected: Violation | null = null;
+  /** The number of excused violations. */
+  excused = 0;
   /**
    * How often each invariant was evaluated, by its place in `invariants`. One is evaluated only when its subject changes.
    */
@@ -29,17 +32,17 @@ export class Findings {
   readonly unwatched: readonly Unwatched[];
   protected readonly world: InvariantContext;
   protected readonly hooks: HooksByName;
-  private readonly clocksBetray: () => boolean;
+  /** Whether peers have set lease timers in a run whose clocks leave their bounds. */
+  readonly leasesAreUnsafe: () => boolean;
 
-  /** `clocksBetray` tells whether peers trust clocks that they cannot rely on in this run. */
   constructor(
     world: InvariantContext,
     invariants: readonly Invariant[],
     unwatched: readonly Unwatched[] = [],
-    clocksBetray: () => boolean = () => false,
+    leasesAreUnsafe: () => boolean = () => false,
   ) {
     this.world = world;
-    this.clocksBetray = clocksBetray;
+    this.leasesAreUnsafe = leasesAreUnsafe;
     this.invariants = invariants;
     this.unwatched = unwatched;
     this.hooks = hooksOf(invariants);
@@ -54,26 +57,36 @@ export class Findings {
 
   /** The checker's own state between two events. The ledger has its own `clone`. */
   save(): FindingsImage {
-    const { violation, expected } = this;
-    return { violation, expected, evaluations: [...this.evaluations] };
+    const { violation, expected, excused } = this;
+    return { violation, expected, excused, evaluations: [...this.evaluations] };
   }
 
   /** Restores what `save` returned. */
   load(image: FindingsImage): void {
     this.violation = image.violation;
     this.expected = image.expected;
+    this.excused = image.excused;
     this.evaluations.set(image.evaluations);
   }
 
-  /** Counts one evaluation and keeps the first finding of the run. */
+  /** Counts one evaluation and keeps the first finding of the run, unless clocks excuse it. */
   protected note(at: number, peer: PeerId, finding: Finding | null): void {
     this.evaluations[at]!++;
     if (finding === null) return;
     const invariant = this.invariants[at]!;
-    if (invariant.trustsClocks === true && this.clocksBetray()) {
-      this.expected ??= violationOf(invariant, peer, finding);
-    } else {
-      this.violation ??= violationOf(invariant, peer, finding);
-    }
+    const violation = violationOf(invariant, peer, finding);
+    if (invariant.trustsClocks === true && this.leasesAreUnsafe()) this.excuse(violation);
+    else this.violation ??= violation;
+  }
+
+  /** Like {@link note}, but never excuses the finding. */
+  protected noteStrictly(at: number, peer: PeerId, finding: Finding | null): void {
+    this.evaluations[at]!++;
+    if (finding !== null) this.violation ??= violationOf(this.invariants[at]!, peer, finding);
+  }
+
+  protected excuse(violation: Violation): void {
+    this.expected ??= violation;
+    this.excused++;
   }
 }

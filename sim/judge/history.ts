@@ -19,10 +19,13 @@ const MOST = 20_000;
 /** A command of a client, or the name of a read. */
 export type Asked = number | RequestId;
 
+const NOTHING_TO_ALLOW = (): void => {};
+
 class Entry {
   readonly asked: Asked;
   readonly input: unknown;
-  readonly began: number;
+  /** Negative for a read that is allowed to be stale, which may take effect at any earlier time. */
+  began: number;
   /** What it comes to in the order of the log; undefined: it has had no effect so far. */
   expected: unknown = undefined;
   output: unknown = undefined;
@@ -92,20 +95,30 @@ export class History {
     this.end(entry, output, entry.expected);
   }
 
-  /** A client reads a replica that has applied everything up to `index`. When it began, others had seen so much `shown`. */
-  read(id: RequestId, output: unknown, index: number, shown: number): void {
-    let entry = this.newest.get(id);
-    if (entry === undefined) return;
-    const { service, states } = this;
-    const isKnown = index < states.length && (index >= shown || states[index] === states[shown]);
-    const expected = isKnown ? service.apply(states[index], entry.input)[1] : undefined;
-    if (entry.output !== undefined) {
-      if (sameCommand(entry.output, output)) return;
-      // Whoever asks again reads again, and may see more.
-      entry = new Entry(id, entry.input, entry.began);
-      this.add(entry);
-    }
-    this.end(entry, output, expected);
+  /**
+   * A client reads a replica that has applied everything up to `index`. When the read began, clients
+   * had seen the effect of index `shown`. Returns a function that allows this read to be stale; call
+   * it before recording anything else.
+   */
+  read(id: RequestId, output: unknown, index: number, shown: number): () => void {
+    const first = this.newest.get(id);
+    if (first === undefined) return NOTHING_TO_ALLOW;
+    if (first.output !== undefined && sameCommand(first.output, output)) return NOTHING_TO_ALLOW;
+    const { service, states, isAsLogged } = this;
+    const logged = index < states.length ? service.apply(states[index], first.input)[1] : undefined;
+    const isFresh = index >= shown || states[index] === states[shown];
+    // A client that asks again reads again, and may see more.
+    const entry = first.output === undefined ? first : new Entry(id, first.input, first.began);
+    if (entry !== first) this.add(entry);
+    this.end(entry, output, isFresh ? logged : undefined);
+    return () => {
+      if (sameCommand(logged, output)) {
+        // The log explains the value, so the read constrains nothing else.
+        this.isAsLogged = isAsLogged;
+        entry.output = undefined;
+        entry.ended = Infinity;
+      } else entry.began = -entry.ended;
+    };
   }
 
   private add(entry: Entry): void {
@@ -121,7 +134,8 @@ export class History {
 
   /** In the order of their beginnings. Each process does one thing, and is called by its command or read. */
   get operations(): readonly Operation[] {
-    return this.entries.map(({ asked, input, output, began, ended }) => ({
+    const entries = this.entries.toSorted((a, b) => a.began - b.began);
+    return entries.map(({ asked, input, output, began, ended }) => ({
       process: typeof asked === 'number' ? describeCommand(asked) : asked,
       input,
       output,

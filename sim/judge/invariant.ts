@@ -109,7 +109,7 @@ export interface Hooks<F extends Finding> {
   ) => F | null;
   /**
    * A peer stores a snapshot, its own or a leader's, or hands one to its service. `before` is the view before the step.
-   * `stateDigest` is the digest of the service state in the snapshot, undefined if opaque.
+   * `stateDigest` is the digest of the service state in the snapshot, undefined if opaque. `isStored` is false for one that is only handed over.
    */
   readonly onSnapshot?: (
     world: InvariantContext,
@@ -117,6 +117,7 @@ export interface Hooks<F extends Finding> {
     snapshot: Snapshot,
     stateDigest: number | undefined,
     before: PeerView,
+    isStored?: boolean,
   ) => F | null;
   /** A client reads the state that `node` has reached by applying `index`. */
   readonly onRead?: (

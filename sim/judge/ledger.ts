@@ -7,6 +7,7 @@ import type { LogEntry, PeerId } from '../../contract/peer.ts';
 import { NONE } from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { History } from './history.ts';
+import type { RequestId } from '../../contract/index.ts';
 
 /** The term of an entry that was compacted away, and that nobody knows any more. */
 export const UNKNOWN_TERM = -1;
@@ -101,6 +102,8 @@ export class Ledger {
   committedIndex = 0;
   /** The highest index of which a client has seen the effect: it was told that its command is applied, or it has read. */
   answeredIndex = 0;
+  /** For each read that no server has served yet, `answeredIndex` at its first attempt. */
+  private openReads = new Map<RequestId, number>();
   /** By peer id; slot 0 unused. */
   revealed: Revealed[];
   /** What clients were told, if the cluster does something for them. */
@@ -175,6 +178,18 @@ export class Ledger {
     if (term > this.newestLeaderTerm) this.newestLeaderTerm = term;
   }
 
+  /** Returns the index that read `id` must show. A retry is the same read, begun at its first attempt. */
+  beginRead(id: RequestId): number {
+    const shown = this.openReads.get(id) ?? this.answeredIndex;
+    this.openReads.set(id, shown);
+    return shown;
+  }
+
+  /** Read `id` has been served, so the next request with this id is a new read. */
+  endRead(id: RequestId): void {
+    this.openReads.delete(id);
+  }
+
   /** Clients have seen the effect of everything up to `index`. */
   recordAnswer(index: number): void {
     if (index > this.answeredIndex) this.answeredIndex = index;
@@ -219,6 +234,7 @@ export class Ledger {
     copy.newestLeaderTerm = this.newestLeaderTerm;
     copy.committedIndex = this.committedIndex;
     copy.answeredIndex = this.answeredIndex;
+    copy.openReads = new Map(this.openReads);
     copy.revealed = this.revealed.map((revealed) => revealed.clone());
     return copy;
   }

@@ -41,8 +41,9 @@ export interface Property {
   /** The rule reads the log in the view, beyond what is applied; some peers do not show that. */
   readonly readsLog?: true;
   /**
-   * Peers with leases keep it only as long as clocks keep to their stated bounds. In a run whose clocks do not, it is expected
-   * to break: that is told, and the run goes on.
+   * Peers with leases keep it only while clocks stay within their bounds. In a run whose clocks do
+   * not, a violation is excused: it is counted, and the run continues. In `onRead` and `onAnswer`
+   * that applies only to a stale read that a deposed leader's lease could have allowed.
    */
   readonly trustsClocks?: true;
 }

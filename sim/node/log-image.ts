@@ -24,6 +24,8 @@ export class LogImage {
   private newest: Change | null = null;
   /** See {@link sharedIndex}. */
   private shared = Infinity;
+  /** Whether the disk has refused a write since the last append. */
+  private isRefused = false;
 
   /** The newest configuration, in effect since it was appended; null: the log holds none. */
   get configuration(): Configuration | null {
@@ -51,16 +53,16 @@ export class LogImage {
   }
 
   /**
-   * Up to here the log is the one that the peer has in mind. It ends earlier only between a write that the disk refused and
-   * the next one: the disk may hold entries that the peer has cut.
+   * Up to here, the written log equals the one that the peer shows. It is below `lastIndex` while
+   * the peer has replaced entries without writing that: it delays writes, or its disk refused one.
    */
   get sharedIndex(): number {
     return Math.min(this.lastIndex, this.shared);
   }
 
-  /** Whether the peer has written all that it has in mind: no disk has refused that since. */
+  /** False from a write that the disk refused until the next append. */
   get isWritten(): boolean {
-    return this.shared === Infinity;
+    return !this.isRefused;
   }
 
   get lastTerm(): number {
@@ -87,6 +89,7 @@ export class LogImage {
     const keep = after - this.snapshotIndex;
     if (!(keep >= 0 && keep <= this.entries.length)) return false;
     this.shared = Infinity;
+    this.isRefused = false;
     if (keep < this.entries.length) this.entries.length = keep;
     this.newest = this.changeAt(after);
     for (let i = 0; i < count; i++) {
@@ -116,15 +119,27 @@ export class LogImage {
   takeBackTo(stored: LogImage, shown: LogView): void {
     this.copyFrom(stored);
     this.shared = this.lastIndex;
+    this.isRefused = true;
     this.compare(shown);
   }
 
-  /** The peer has `shown` in mind. It may cut its log while it waits to write again, and then that counts. */
+  /**
+   * Lowers {@link sharedIndex} to where this log and `shown` agree. Without a refused write, only
+   * a replaced entry counts: Raft never shortens a log without appending in its place.
+   */
   compare(shown: LogView): void {
-    if (this.shared === Infinity) return;
-    let index = this.sharedIndex;
-    while (index > this.snapshotIndex && shown.entryAt(index)?.term !== this.termAt(index)) index--;
-    this.shared = index;
+    const { isRefused, lastIndex, snapshotIndex } = this;
+    if (!isRefused && shown.lastIndex === lastIndex && shown.lastTerm === this.lastTerm) return;
+    const start = Math.max(snapshotIndex, shown.snapshotIndex);
+    if (start > snapshotIndex && this.termAt(start) !== shown.snapshotTerm) {
+      // A snapshot that is not written yet replaces the whole log.
+      this.shared = snapshotIndex;
+      return;
+    }
+    const end = isRefused ? this.sharedIndex : Math.min(this.sharedIndex, shown.lastIndex);
+    let index = end;
+    while (index > start && shown.entryAt(index)?.term !== this.termAt(index)) index--;
+    if (isRefused || index < end) this.shared = index;
   }
 
   copyFrom(other: LogImage): void {
@@ -133,6 +148,7 @@ export class LogImage {
     this.entries = other.entries.slice();
     this.newest = other.newest;
     this.shared = other.shared;
+    this.isRefused = other.isRefused;
   }
 
   clone(): LogImage {

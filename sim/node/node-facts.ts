@@ -10,7 +10,7 @@ export interface NodeFacts {
   readonly view: PeerView;
   /** The log the peer believes to have written, rebuilt from its effects. */
   readonly memory: LogImage;
-  /** The configuration in effect here: the newest in `memory`, else the cluster's first. */
+  /** The configuration in effect here: the newest in its log, written or not, else the cluster's first. */
   readonly configuration: Configuration;
   /** The same, as of a place in its log. */
   configurationAt(index: number): Configuration;

@@ -90,11 +90,23 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   }
 
   get configuration(): Configuration {
-    return this.memory.configuration ?? this.config.bootstrap;
+    return this.configurationAt(Infinity);
   }
 
   configurationAt(index: number): Configuration {
-    return this.memory.configurationAt(index) ?? this.config.bootstrap;
+    const { memory, view } = this;
+    const { sharedIndex } = memory;
+    const { log } = view;
+    if (index > sharedIndex && log.lastIndex > sharedIndex && this.up && !this.disk.isOpaque) {
+      // A configuration takes effect when it is appended, even if the peer delays the write.
+      for (let at = Math.min(index, log.lastIndex); at > sharedIndex; at--) {
+        const entry = log.entryAt(at);
+        // An unwritten snapshot covers this index, and only the peer knows its configuration.
+        if (entry === undefined && view.configuration !== undefined) return view.configuration;
+        if (entry?.kind === 'config') return entry.configuration;
+      }
+    }
+    return memory.configurationAt(Math.min(index, sharedIndex)) ?? this.config.bootstrap;
   }
 
   get durable(): Disk {

@@ -20,6 +20,11 @@ export interface Read {
   readonly shown: number;
   /** The service must have applied everything up to this index; Infinity: the peer has yet to say. */
   readonly from: number;
+  /**
+   * The oldest term in which a lease that could have allowed the read was running while the read
+   * waited for the peer; Infinity if there was none. Tracked only if clocks leave their bounds.
+   */
+  readonly leaseTerm?: number;
 }
 
 /** An entry that a server accepted from a client, and whose application is the answer. */
@@ -30,9 +35,13 @@ export interface Accepted {
   readonly command: Command;
 }
 
-/** What is open when the server has answered `request`, one of `open`. */
-export function afterAnswer(open: readonly OpenRequest[], answered: OpenRequest): OpenRequest[] {
+/** What is open after an answer to `answered`. If it may have been for another, none is closed. */
+export function afterAnswer(
+  open: readonly OpenRequest[],
+  answered: OpenRequest,
+  isAmbiguous = false,
+): OpenRequest[] {
   const { id } = answered;
-  const rest = open.toSpliced(open.lastIndexOf(answered), 1);
+  const rest = isAmbiguous ? open : open.toSpliced(open.lastIndexOf(answered), 1);
   return rest.map((request) => (request.id === id ? { ...request, sinceStep: Infinity } : request));
 }

@@ -42,9 +42,11 @@ export interface Host<S, M extends PeerMessage> {
     propose(node: Node<S, M>, command: Command): ProposalOutcome | null;
     /**
      * Asks a node that is up for anything else; the same. When the client first asked, possibly another node, clients had
-     * `shown` the effect of everything up to that index; left out: it asks for the first time.
+     * `shown` the effect of everything up to that index; left out: as much as at the first attempt with this id.
      */
     ask(node: Node<S, M>, request: PeerRequest, shown?: number): ProposalOutcome | null;
+    /** `holder` has set a lease timer in a run whose clocks leave their bounds. */
+    leaseSet(holder: Node<S, M>): void;
     /** The service of a node has applied `entry` at `index`. */
     applied(node: Node<S, M>, index: number, entry: LogEntry): void;
     /** Clients read the state of a node's service, if it has come as far as they have to wait for. */

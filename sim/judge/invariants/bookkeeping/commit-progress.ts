@@ -34,6 +34,8 @@ export const commitProgress = invariant({
     if (progress === null || before.progress === null || progress === before.progress) return null;
     // Who counts has changed. What that makes of older entries, the leader may leave until it commits the change.
     if (memory.changedAt(memory.lastIndex) > commitIndex) return null;
+    // Entries that it has yet to write may hold such a change.
+    if (after.log.lastIndex > memory.sharedIndex) return null;
     const voters = electorateOf(configuration);
     // Most of the time less than half are ahead, and there is nothing to look for.
     let ahead = 0;

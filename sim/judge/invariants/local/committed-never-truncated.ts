@@ -48,7 +48,9 @@ export const committedNeverTruncated = invariant({
     after >= commitIndex || after >= memory.sharedIndex
       ? null
       : { code: 'cut-committed', facts: { server: id, after, commitIndex } },
-  onSnapshot: (_world, { id, memory }, { index, term }, _digest, { commitIndex }) => {
+  onSnapshot: (_world, { id, memory }, { index, term }, _digest, { commitIndex }, isStored) => {
+    // A service that lags may be handed a snapshot after a newer one was stored.
+    if (isStored === false && index < memory.snapshotIndex) return null;
     // Entries after the snapshot stay if the log agrees with it (Raft §7, figure 13); otherwise they are dropped.
     if (Math.min(commitIndex, memory.sharedIndex) <= index || memory.termAt(index) === term)
       return null;

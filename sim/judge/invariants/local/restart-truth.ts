@@ -119,7 +119,9 @@ function forgotten({ id: server, durable }: NodeFacts, view: PeerView, revealed:
 
 function unlikeDisk({ id: server, durable }: NodeFacts, { term, votedFor, log }: PeerView) {
   if (durable.isOpaque) return null;
-  if (term !== durable.term || votedFor !== durable.votedFor) {
+  // A server may stand for election as it starts. That write is among the effects of the start.
+  const hasCampaigned = term === durable.term + 1 && votedFor === server;
+  if (!hasCampaigned && (term !== durable.term || votedFor !== durable.votedFor)) {
     const stored = { storedTerm: durable.term, storedVote: durable.votedFor };
     const facts = { server, term, votedFor, ...stored };
     return { code: 'disk-holds-other-term-or-vote', facts } as const;
