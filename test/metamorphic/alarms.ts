@@ -1,0 +1,37 @@
+/** Runs the correct Rafts under wrappers, and collects every verdict other than a pass. */
+import { modernRaft, raft } from '../../raft/index.ts';
+import { withClients } from '../../scenarios/subject.ts';
+import { onConnections } from '../../scenarios/recipes/connections.ts';
+import { portfolio } from '../../search/strategies/portfolio.ts';
+import { Sequence } from '../../sim/chance/choose.ts';
+import { suited } from '../../sim/faults/suited.ts';
+import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
+import { outcomeOf, runToEnd } from '../../sim/run.ts';
+import { wrapped } from './wrappers.ts';
+
+const RAFTS = [withClients(raft), withClients(modernRaft)];
+
+/** A timed run takes as long as about twenty walks. */
+const TIMED_PPM = 15_000;
+
+/** The alarms in `count` seeds from `first` on, one line each. Odd seeds run the modern Raft. */
+export function alarmsUnder(names: readonly string[], first: number, count: number): string[] {
+  const peers = RAFTS.map((peer) => wrapped(peer, ...names));
+  const alarms: string[] = [];
+  for (let low = first; low < first + count; low++) {
+    const seed = { high: 0, low };
+    const peer = peers[low % 2]!;
+    const draw = new Sequence(seed, 'metamorphic');
+    const size = draw.pick([1, 2, 3, 3, 3, 4, 5, 5]);
+    const plain = draw.chance(TIMED_PPM)
+      ? drawSwarm(seed, size, EVERYTHING)
+      : portfolio.draw(seed, size);
+    const drawn = suited(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
+    const { violation, limit } = outcomeOf(
+      runToEnd(peer, { scenario: 'metamorphic', seed, ...drawn }),
+    );
+    if (violation !== null) alarms.push(`seed ${low}: ${violation.property}: ${violation.message}`);
+    else if (limit !== null) alarms.push(`seed ${low}: ${limit.message}`);
+  }
+  return alarms;
+}

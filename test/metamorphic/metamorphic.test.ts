@@ -1,0 +1,22 @@
+/** The nightly tier runs 100,000 seeds: half under single wrappers, half under random pairs. */
+import { expect, test } from '@jest/globals';
+import { Sequence } from '../../sim/chance/choose.ts';
+import { sized } from '../tier.ts';
+import { alarmsUnder } from './alarms.ts';
+import { WRAPPERS } from './wrappers.ts';
+
+const NAMES = WRAPPERS.map(({ name }) => name);
+
+test.each(NAMES)('the correct Rafts raise no alarm with %s', (name) => {
+  const seeds = sized({ check: 4, ci: 40, nightly: 2_500 });
+  expect(alarmsUnder([name], 1 + 2_500 * NAMES.indexOf(name), seeds)).toEqual([]);
+});
+
+const PAIRS = Array.from({ length: sized({ check: 4, ci: 20, nightly: 200 }) }, (_, low) => {
+  const [one, other] = new Sequence({ high: 0, low }, 'wrappers').shuffle(NAMES);
+  return [one!, other!, 100_001 + 250 * low] as const;
+});
+
+test.each(PAIRS)('the correct Rafts raise no alarm with %s and %s', (one, other, first) => {
+  expect(alarmsUnder([one, other], first, sized({ check: 4, ci: 20, nightly: 250 }))).toEqual([]);
+});
