@@ -6,6 +6,7 @@ import { readForAnyPeer, readSchedule } from './files/read-schedule.ts';
 import type { Config } from './subjects/config.ts';
 import { peerOfConfig } from './subjects/under-test.ts';
 import { readRegression, runRegression } from './corpus/regressions.ts';
+import { argumentsOf, isObject } from '../lib/arguments.ts';
 
 export interface RegressionReplay extends RunResult {
   /** In words: `pass`, or what broke and how. */
@@ -20,6 +21,13 @@ export interface RegressionReplay extends RunResult {
  * Throws RaftSimError if the file is bad, or if the run comes out differently the second time.
  */
 export function replayRegression(file: URL | string, tested?: Peer | Config): RegressionReplay {
+  argumentsOf('replayRegression').that(
+    'file',
+    file,
+    typeof file === 'string' || (isObject(file) && 'href' in file),
+    'a path or a URL',
+  );
+  if (tested !== undefined) argumentsOf('replayRegression').object('tested', tested);
   const path = typeof file === 'string' ? file : fileURLToPath(file);
   const peer = tested === undefined || isPeer(tested) ? tested : peerOfConfig(tested);
   const regression = readRegression(path, peer === undefined ? readSchedule : readForAnyPeer);

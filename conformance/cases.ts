@@ -7,6 +7,7 @@ import { FACTS } from './facts/index.ts';
 import type { Feature } from './driven/features.ts';
 import { whatIsMissing } from './driven/features.ts';
 import { play, SCENARIOS } from './scenarios/index.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /**
  * What a case is about. `contract`: the rules between any peer and the simulator. `facts`: what a Raft does in one situation.
@@ -60,6 +61,10 @@ export function conformanceCases<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   { deviations = {}, lacks = [] }: ConformanceOptions = {},
 ): readonly ConformanceCase[] {
+  argumentsOf('conformanceCases')
+    .object('peer', peer)
+    .object('deviations', deviations)
+    .list('lacks', lacks);
   // What it is made of does not matter here.
   const any = peer as Peer;
   const cases = claimsOf(any).map((claim) => {
@@ -99,6 +104,7 @@ export function testConformance<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   options: ConformanceOptions = {},
 ): void {
+  argumentsOf('testConformance').function('register', register);
   for (const { name, expected, check } of conformanceCases(peer, options)) {
     if (expected === 'missing') register.skip(name, check);
     else register(name, check);

@@ -3,6 +3,7 @@ import type { Peer, PeerMessage } from '../contract/index.ts';
 import { printable } from '../lib/errors.ts';
 import type { ConformanceCase, ConformanceOptions } from './cases.ts';
 import { conformanceCases } from './cases.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 export interface ConformanceOutcome extends Pick<ConformanceCase, 'title' | 'tier' | 'source'> {
   readonly outcome: 'passes' | 'deviates' | 'missing' | 'fails';
@@ -38,6 +39,7 @@ function outcomeOf(each: ConformanceCase): Pick<ConformanceOutcome, 'outcome' | 
 
 /** The outcomes as text: a line for each case, with the reason if it does not pass, and the totals. */
 export function printConformance(outcomes: readonly ConformanceOutcome[]): string {
+  argumentsOf('printConformance').list('outcomes', outcomes);
   const width = Math.max(0, ...outcomes.map(({ source }) => source.length));
   const rows = outcomes.map(({ outcome, source, title, why }) => {
     const reason = why === '' ? '' : ` (${why})`;

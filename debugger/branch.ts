@@ -18,6 +18,7 @@ import type { Recording } from '../record/recording.ts';
 import { countBelow } from '../lib/ascending.ts';
 import type { RunMessage } from '../record/recorder/run-message.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** How a branch diverges from its parent. */
 export type WhatIf =
@@ -48,6 +49,7 @@ export type Turn = WhatIf | SingleChoice;
 
 /** In words: `m7 is dropped`. */
 export function describeWhatIf(turn: WhatIf | SingleChoice): string {
+  argumentsOf('describeWhatIf').object('whatIf', turn);
   switch (turn.kind) {
     case 'choose':
       return 'another event is chosen';
@@ -92,6 +94,10 @@ export function branchOff<S, M extends PeerMessage>(
   position: number,
   whatIf: WhatIf | SingleChoice,
 ): BranchedSchedule {
+  argumentsOf('branchOff')
+    .recording('recording', recording)
+    .number('position', position)
+    .object('whatIf', whatIf);
   const turn = upgradeTurn<WhatIf>(whatIf);
   const { schedule, decisions, violation, peer } = recording;
   const taken = recording.decidedAt(position);

@@ -10,6 +10,7 @@ import { hasChange } from '../record/changes.ts';
 import type { Timeline } from '../record/predicates/query.ts';
 import type { Path } from '../record/paths.ts';
 import type { RunEvent } from '../record/recorder/run-event.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** The number of newest log entries that are shown. */
 const ENTRIES_SHOWN = 8;
@@ -19,6 +20,7 @@ export function factsOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
 ): PredicateFacts {
+  argumentsOf('factsOf').recording('recording', recording).number('number', number);
   return new EventFacts(recording, recording.events[number]!);
 }
 
@@ -120,9 +122,8 @@ function logLook(log: PeerView['log']): LogLook {
 }
 
 /** The words that predicates about this run may use. */
-export function vocabularyOf<S, M extends PeerMessage>({
-  peer,
-  size,
-}: Recording<S, M>): Vocabulary {
+export function vocabularyOf<S, M extends PeerMessage>(recording: Recording<S, M>): Vocabulary {
+  argumentsOf('vocabularyOf').recording('recording', recording);
+  const { peer, size } = recording;
   return { messageKinds: peer.messageKinds, peers: size };
 }

@@ -9,7 +9,7 @@ import type { Peer, PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Inapplicable } from '../sim/world/reason.ts';
 import { describeReason } from '../record/words/reasons.ts';
 import { RaftSimError } from '../lib/errors.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
+import type { ScheduleLike } from '../sim/schedule/schedule.ts';
 import type { WhatIf } from './branch.ts';
 import { branchOff, describeWhatIf, happensAtOnce } from './branch.ts';
 import { Causality } from '../record/causality.ts';
@@ -27,6 +27,7 @@ import { changesRole, changesTerm } from './turning-points.ts';
 import type { ValueOrigin } from './why.ts';
 import { originOf } from './why.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** 1: to the next; -1: to the previous. */
 export type Direction = 1 | -1;
@@ -58,7 +59,8 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
   private at = 0;
 
   /** Records the run of `schedule`, unless that has been done. Throws only on errors of the simulator itself. */
-  constructor(peer: Peer<S, M>, schedule: Schedule, recording = new Recording(peer, schedule)) {
+  constructor(peer: Peer<S, M>, schedule: ScheduleLike, recording = new Recording(peer, schedule)) {
+    argumentsOf('Session').recording('recording', recording);
     this.all.push({ number: 0, recording, origin: null });
   }
 

@@ -11,6 +11,7 @@ import { storyOf } from './run-story.ts';
 import type { PageCode } from './code/engine-script.ts';
 import { engineScript } from './code/engine-script.ts';
 import { zipped } from './columns/zip.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** Longer runs would take more memory than there is: some 5 kB an event while the page is made. */
 export const MOST_EVENTS = 1_000_000;
@@ -31,6 +32,7 @@ export async function runPage<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
 ): Promise<string> {
+  argumentsOf('runPage').recording('recording', recording);
   const payload = zipped(
     packRun(recording, { story: storyOf(recording, story), commands, opensAt }),
   );

@@ -22,6 +22,7 @@ import type { Realm, Realms } from './realm/realm.ts';
 import type { Answer, Ask, Taken } from './realm/texts.ts';
 import type { Stubs } from './stand-ins.ts';
 import type { Json, Shown } from './realm/runtime.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 export interface HostOptions {
   /** The glue module, whose default export is a {@link Boot}: `new URL('./glue.ts', import.meta.url)`, or a path. */
@@ -65,6 +66,7 @@ type Result = StepResult<Hosted, HostedMessage>;
  * export default await hostRaft({ entry: new URL('./glue.ts', import.meta.url) });
  */
 export async function hostRaft(options: HostOptions): Promise<Peer<Hosted, HostedMessage>> {
+  argumentsOf('hostRaft').object('options', options);
   const { entry, stubs = {}, engine = 'node' } = options;
   const path = entry instanceof URL ? fileURLToPath(entry) : entry;
   const name = options.name ?? basename(path).replace(/\.[^.]*$/, '');

@@ -8,6 +8,7 @@ import type { Effect, Peer, PeerMessage } from '../contract/index.ts';
 import { inputLine, startLine } from './process/lines.ts';
 import { Programs } from './process/programs.ts';
 import { Server } from './process/server.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** What a peer in JavaScript may say of itself and its messages, for more rules, better coverage and clearer reports. */
 type Traits<M extends PeerMessage> = Pick<
@@ -41,6 +42,7 @@ export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Tra
  * export default processPeer({ command: ['python3', 'raft.py'] });
  */
 export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): Peer<Server, M> {
+  argumentsOf('processPeer').object('options', options).list('command', options.command);
   const {
     command,
     directory = '.',

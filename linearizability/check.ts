@@ -1,6 +1,7 @@
 /** Whether a history is linearizable: the verdict, part by part. */
 import type { Model, Operation } from './model/operation.ts';
 import { Search } from './search/search.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** Operations of one part of the object, in the order of their beginnings. */
 export interface Part {
@@ -48,6 +49,10 @@ export function check<S, I, O>(
   history: readonly Operation<I, O>[],
   limits: Limits = LIMITS,
 ): Verdict {
+  argumentsOf('check')
+    .object('model', model, 'apply')
+    .list('history', history)
+    .object('limits', limits);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it only ever gets the inputs of its own history
   const plain = model as Model;
   let steps = 0;

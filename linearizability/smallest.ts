@@ -6,12 +6,15 @@ import type { Limits, Part } from './check.ts';
 import { check } from './check.ts';
 import type { Model, Operation } from './model/operation.ts';
 import { textOf } from './model/operation.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** For each attempt: one that takes longer is taken for a failed one. */
 const EFFORT: Limits = { steps: 1_000_000, places: 1_000_000 };
 
 /** The smallest part found that is not linearizable, by the beginnings of its operations. `part` is not. */
-export function smallest(model: Model, { operations }: Part): readonly Operation[] {
+export function smallest(model: Model, part: Part): readonly Operation[] {
+  argumentsOf('smallest').object('model', model, 'apply').object('part', part, 'operations');
+  const { operations } = part;
   const isIllegal = (some: readonly Operation[]): boolean =>
     check(model, some, EFFORT).verdict === 'not-linearizable';
   const withoutSilent = (some: readonly Operation[]): readonly Operation[] => {

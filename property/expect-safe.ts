@@ -4,7 +4,7 @@ import { describeValue, printable } from '../lib/errors.ts';
 import type { Violation } from '../sim/judge/violation.ts';
 import type { RunResult } from '../sim/run.ts';
 import type { LimitReached } from '../sim/engine/run-limits.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
+import type { Schedule, ScheduleLike } from '../sim/schedule/schedule.ts';
 import { describeUnwatched } from '../record/words/rules.ts';
 import { describeSchedule } from './describe-schedule.ts';
 import type { SimulateOptions } from './simulate.ts';
@@ -58,12 +58,12 @@ function hide(error: Error, fields: Readonly<Record<string, unknown>>): void {
 export function expectSafe(result: RunResult): void;
 export function expectSafe<S, M extends PeerMessage>(
   peer: Peer<S, M>,
-  schedule: Schedule,
+  schedule: ScheduleLike,
   options?: SimulateOptions,
 ): void;
 export function expectSafe<S, M extends PeerMessage>(
   subject: RunResult | Peer<S, M>,
-  schedule?: Schedule,
+  schedule?: ScheduleLike,
   options: SimulateOptions = {},
 ): void {
   const result =

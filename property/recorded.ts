@@ -6,8 +6,10 @@ import { readTextFile } from '../campaign/files/read-text.ts';
 import { fileOfRun, recordRun } from '../campaign/files/recorded-run.ts';
 import type { Peer } from '../contract/peer.ts';
 import { RaftSimError } from '../lib/errors.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
+import type { Schedule, ScheduleLike } from '../sim/schedule/schedule.ts';
 import { parseScheduleFile, printScheduleFile } from '../sim/schedule/file/schedule-file.ts';
+import { argumentsOf } from '../lib/arguments.ts';
+import { scheduleOf } from '../sim/schedule/arguments.ts';
 
 /**
  * Reads schedule files: those given, or all `.json` files of a directory in order of their names (not of those below it).
@@ -18,6 +20,12 @@ import { parseScheduleFile, printScheduleFile } from '../sim/schedule/file/sched
  * and for a directory without any, which would test nothing in silence.
  */
 export function schedulesFrom(source: string | readonly string[]): Schedule[] {
+  argumentsOf('schedulesFrom').that(
+    'source',
+    source,
+    [source].flat().every((each) => typeof each === 'string'),
+    'a path or a list of paths',
+  );
   const paths = typeof source === 'string' ? filesIn(source) : source;
   return paths.map(
     (path) => parseScheduleFile(readTextFile(path, 'a schedule file'), path).schedule,
@@ -48,7 +56,9 @@ function isFile(path: string): boolean {
  * Writes `schedule` to `path` as a schedule file, with what came of its run, and makes the directory if need be. Runs it
  * once. Throws RaftSimError E_WRITE if the file cannot be written.
  */
-export function recordSchedule(path: string, peer: Peer, schedule: Schedule): void {
+export function recordSchedule(path: string, peer: Peer, givenSchedule: ScheduleLike): void {
+  argumentsOf('recordSchedule').text('path', path);
+  const schedule = scheduleOf(givenSchedule, 'recordSchedule');
   const text = printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
   writeArtefactTo(path, text, 'recordSchedule');
 }

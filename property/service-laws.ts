@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import type { ClientRequest, Replica, Service } from '../contract/index.ts';
 import { withSessions } from '../sim/clients/sessions.ts';
 import { sameCommand, spell, structuralDigest } from '../sim/node/commands.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** A client asks for something new, or repeats its last request. Before that, a server may go on from a snapshot. */
 export interface ServiceTurn {
@@ -25,6 +26,7 @@ export class ServiceLawBroken extends Error {
  * test('the bank survives snapshots', () => fc.assert(serviceLaws(bank)));
  */
 export function serviceLaws(service: Service): fc.IProperty<[ServiceTurn[]]> {
+  argumentsOf('serviceLaws').object('service', service, 'apply', 'request');
   const replica: Replica = service.replica ?? withSessions(service);
   const turn = fc.record({
     client: fc.integer({ min: 1, max: 3 }),

@@ -4,9 +4,11 @@ import type { RunResult } from '../sim/run.ts';
 import { runToEnd, summarise } from '../sim/run.ts';
 import type { RuleChoice } from '../sim/schedule/config.ts';
 import { withRules } from '../sim/schedule/rule-choice.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
+import type { Schedule, ScheduleLike } from '../sim/schedule/schedule.ts';
 import type { TellOptions } from './tell.ts';
 import { tell } from './tell.ts';
+import { argumentsOf } from '../lib/arguments.ts';
+import { scheduleOf } from '../sim/schedule/arguments.ts';
 
 /**
  * `checks`, `without` and `with` choose the rules that watch, on top of what the schedule says (see `RuleChoice`). `strict` freezes whatever crosses the seam between peer and world, so that a peer that changes a state or a message in
@@ -26,9 +28,11 @@ export interface SimulatedRun extends RunResult {
 /** Runs `schedule` with `peer` to its end, or to the first violation. Deterministic; throws only on errors of the simulator. */
 export function simulate<S, M extends PeerMessage>(
   peer: Peer<S, M>,
-  given: Schedule,
+  givenSchedule: ScheduleLike,
   options: SimulateOptions = {},
 ): SimulatedRun {
+  argumentsOf('simulate').object('options', options);
+  const given = scheduleOf(givenSchedule, 'simulate');
   const { invariants, strict } = options;
   const config = withRules(given.config, options);
   const schedule = config === given.config ? given : { ...given, config };

@@ -53,6 +53,7 @@ import { onPropose } from './replication/proposals.ts';
 import { onInstallSnapshot, onSnapshotTaken } from './replication/snapshot.ts';
 import { onSendFailed } from './replication/unreachable.ts';
 import { withFirstMembers } from '../deprecated/contract/built-in.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** How it keeps its books. */
 const RULES = ['Next Beyond Match', 'Commit Progress', 'Log As Written', 'Economy After Heal'];
@@ -75,6 +76,7 @@ export type ModernRaftPeer = Peer<RaftState, RaftMessage, Operation> & Described
  * Its `init` throws a `PeerConfigError` on a configuration out of range.
  */
 export function createRaftPeer(replaced: Partial<Rules> = {}): RaftPeer {
+  argumentsOf('createRaftPeer').object('replaced', replaced);
   // Where versions are mixed, it is told the options of the other one as well.
   const peer = peerWith({ extensionsOf: () => FIGURE_2, ...replaced });
   return withFirstMembers({ ...peer, name: 'raft', kinds });
@@ -88,6 +90,7 @@ export function createRaftPeer(replaced: Partial<Rules> = {}): RaftPeer {
  * runSchedule(modernRaft, { scenario: 'mine', seed: { high: 0, low: 1 }, config, faults: [] });
  */
 export function createModernRaftPeer(replaced: Partial<Rules> = {}): ModernRaftPeer {
+  argumentsOf('createModernRaftPeer').object('replaced', replaced);
   return {
     ...peerWith(replaced),
     name: 'modern-raft',
@@ -105,6 +108,7 @@ export function createModernRaftPeer(replaced: Partial<Rules> = {}): ModernRaftP
  * runSchedule(guardedRaft, { scenario: 'mine', seed: { high: 0, low: 1 }, config: CALM_CONFIG, faults: [] });
  */
 export function createGuardedRaftPeer(replaced: Partial<Rules> = {}): ModernRaftPeer {
+  argumentsOf('createGuardedRaftPeer').object('replaced', replaced);
   return {
     ...createModernRaftPeer(replaced),
     name: 'guarded-raft',

@@ -5,6 +5,7 @@
  */
 import type { PeerId } from '../contract/peer.ts';
 import { Clocks } from './happens-before.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** What is read of a recording. */
 export interface CausalRun {
@@ -18,6 +19,7 @@ export class Causality extends Clocks {
   private readonly causes: readonly number[];
 
   constructor(run: CausalRun) {
+    argumentsOf('Causality').object('run', run, 'events');
     const causes = run.events.map((_, event) => causeOf(run, event));
     super(
       run.events.map(({ node }) => node),

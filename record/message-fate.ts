@@ -2,6 +2,7 @@
 import type { PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 import type { RunMessage } from './recorder/run-message.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /**
  * `lost`: by chance, or with the connection that carried it; `cut`: by a partition; `held-back`: by an adversary, which never let it go; `discarded`: it arrived
@@ -19,6 +20,7 @@ export interface MessageFate {
 
 /** By message. */
 export function fatesOf<S, M extends PeerMessage>(recording: Recording<S, M>): MessageFate[] {
+  argumentsOf('fatesOf').recording('recording', recording);
   const overtaken = overtakenIn(recording);
   const breaks = lastBreaksIn(recording);
   return recording.messages.map((message) => ({

@@ -12,7 +12,7 @@ import { Memento } from '../sim/past/remembered-peer.ts';
 import type { RunResult } from '../sim/run.ts';
 import { summarise } from '../sim/run.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import type { Schedule } from '../sim/schedule/schedule.ts';
+import type { Schedule, ScheduleLike } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
 import type { Simulation } from '../sim/engine/simulation.ts';
 import { Portraits } from './portraits.ts';
@@ -24,6 +24,7 @@ import { Keeper } from './recorder/keeper.ts';
 import type { RunEvent, Touch } from './recorder/run-event.ts';
 import type { RunMessage } from './recorder/run-message.ts';
 import { TimeTravel } from './recorder/time-travel.ts';
+import { scheduleOf } from '../sim/schedule/arguments.ts';
 
 export interface RecordingOptions<S = unknown, M extends PeerMessage = PeerMessage> {
   /** Whether to freeze everything that crosses the seam, so that no peer can change the past. Default: true. */
@@ -59,9 +60,10 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   /** Runs `schedule` to its end and keeps all of it. Deterministic; throws only on errors of the simulator itself. */
   constructor(
     given: Peer<S, M>,
-    schedule: Schedule,
+    givenSchedule: ScheduleLike,
     { strict = true, run }: RecordingOptions<S, M> = {},
   ) {
+    const schedule = scheduleOf(givenSchedule, 'Recording');
     const peer = completePeer(given);
     const { keeper, result, travel } = run ?? keptRun(peer, schedule, strict);
     this.peer = peer;

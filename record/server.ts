@@ -11,6 +11,7 @@ import type { Path } from './paths.ts';
 import { lacks, SURROUNDINGS, valueAt } from './paths.ts';
 import type { Recording } from './recording.ts';
 import type { Touch } from './recorder/run-event.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** What a peer shows of itself. */
 export const VIEW_FIELDS = [
@@ -61,6 +62,10 @@ export function serverAt<S, M extends PeerMessage>(
   node: PeerId,
   position: number,
 ): Server {
+  argumentsOf('serverAt')
+    .recording('recording', recording)
+    .number('node', node)
+    .number('position', position);
   const server = glimpseAt(recording, node, position);
   const { disk } = server;
   if (disk === undefined) return server;
@@ -96,6 +101,10 @@ export function placeAt<S, M extends PeerMessage>(
   position: number,
   path: Path,
 ): unknown {
+  argumentsOf('placeAt')
+    .recording('recording', recording)
+    .number('node', node)
+    .number('position', position);
   const [first, ...rest] = path;
   if (first === undefined) return glimpseAt(recording, node, position);
   if (first === 'state' && rest.length === 0) {

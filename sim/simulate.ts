@@ -6,6 +6,7 @@ import { WalkOrder } from './order/walk/walk-order.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import type { MakeOrder, SimulationOptions } from './engine/simulation-options.ts';
 import { Simulation } from './engine/simulation.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 export interface SimulateOptions<S, M extends PeerMessage>
   extends
@@ -30,6 +31,7 @@ export interface SimulateOptions<S, M extends PeerMessage>
 export function simulate<S, M extends PeerMessage>(
   options: SimulateOptions<S, M>,
 ): Simulation<S, M> {
+  argumentsOf('simulate').object('options', options);
   const order = orderOf(options);
   return new Simulation<S, M>({ ...options, decisions: undefined, walk: undefined, order });
 }

@@ -5,12 +5,13 @@ import type { SimulationConfig } from './schedule/config.ts';
 import type { Violation } from './judge/violation.ts';
 import { clocksStray } from './schedule/clocks.ts';
 import { withLost } from './schedule/lost-for-good.ts';
-import type { Schedule } from './schedule/schedule.ts';
+import type { Schedule, ScheduleLike } from './schedule/schedule.ts';
 import { simulate } from './simulate.ts';
 import type { Decision } from './schedule/decision.ts';
 import { completePeer } from './guard/complete-peer.ts';
 import { DecisionRecorder } from './order/decisions/decision-recorder.ts';
 import { STEP_US } from './world/order.ts';
+import { scheduleOf } from './schedule/arguments.ts';
 
 export interface WrittenDown {
   /** The same run as decisions. */
@@ -30,8 +31,9 @@ export interface WrittenDown {
  */
 export function writeDown<S, M extends PeerMessage>(
   peer: Peer<S, M>,
-  schedule: Schedule,
+  givenSchedule: ScheduleLike,
 ): WrittenDown {
+  const schedule = scheduleOf(givenSchedule, 'writeDown');
   const recorder = new DecisionRecorder<M>(completePeer(peer));
   const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });
   recorder.attach(simulation);

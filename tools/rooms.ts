@@ -14,7 +14,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   linearizability: ['contract', 'lib'],
 
   // The simulator. It knows of Raft what the contract says.
-  'sim/chance': ['contract'],
+  'sim/chance': ['contract', 'lib'],
   'sim/guard': ['contract', 'lib', 'sim/chance', 'sim/node', 'deprecated/contract'],
   'sim/past': ['contract', 'lib', 'sim/chance', 'sim/guard', 'sim/node'],
   'sim/schedule': ['contract', 'lib', 'sim/chance'],
@@ -27,8 +27,8 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'sim/schedule',
   ],
   'sim/node': ['contract', 'sim/chance', 'sim/schedule'],
-  'sim/coverage': ['contract', 'sim/judge', 'sim/node', 'sim/schedule'],
-  'sim/judge': ['contract', 'linearizability', 'sim/node', 'sim/schedule'],
+  'sim/coverage': ['contract', 'lib', 'sim/judge', 'sim/node', 'sim/schedule'],
+  'sim/judge': ['contract', 'lib', 'linearizability', 'sim/node', 'sim/schedule'],
   'sim/judge/invariants': [
     'contract',
     'lib',
@@ -37,7 +37,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'sim/node',
     'sim/schedule',
   ],
-  'sim/network': ['contract', 'sim/chance', 'sim/coverage', 'sim/node', 'sim/schedule'],
+  'sim/network': ['contract', 'lib', 'sim/chance', 'sim/coverage', 'sim/node', 'sim/schedule'],
   // What clients, faults and orders may ask of the world, and of one another by way of it.
   'sim/world': [
     'contract',
@@ -61,6 +61,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   'sim/order': ['contract', 'sim/node', 'sim/schedule', 'sim/world'],
   'sim/faults': [
     'contract',
+    'lib',
     'sim/chance',
     'sim/coverage',
     'sim/judge',
@@ -91,6 +92,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   // Orders that a simulation is given, by whoever starts it.
   'sim/order/decisions': [
     'contract',
+    'lib',
     'sim/coverage',
     'sim/node',
     'sim/order',
@@ -109,6 +111,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   // A run from its beginning to its end, and the door.
   sim: [
     'contract',
+    'lib',
     'sim/chance',
     'sim/clients',
     'sim/coverage',
@@ -131,7 +134,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   debugger: ['contract', 'lib', 'sim/*', 'record', 'deprecated/debugger'],
 
   // Whose code runs.
-  lab: ['contract', 'linearizability', 'sim/*', 'record', 'deprecated/sim'],
+  lab: ['contract', 'lib', 'linearizability', 'sim/*', 'record', 'deprecated/sim'],
   scenarios: [
     'contract',
     'lib',
@@ -195,8 +198,8 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   // Adapters for programs written against earlier releases, one folder for each layer.
   'deprecated/contract': ['contract', 'lib'],
   'deprecated/invariants': ['sim/judge', 'sim/node'],
-  'deprecated/sim': ['contract', 'sim/*', 'record', 'deprecated/contract'],
-  'deprecated/debugger': ['contract', 'sim/schedule', 'record'],
+  'deprecated/sim': ['contract', 'lib', 'sim/*', 'record', 'deprecated/contract'],
+  'deprecated/debugger': ['contract', 'lib', 'sim/schedule', 'record'],
   'deprecated/scenarios': ['raft', 'sim/chance', 'scenarios'],
   // What a user of the package gets.
   '.': ['raft', 'sim/*', 'record', 'search', 'scenarios', 'campaign', 'deprecated/sim'],

@@ -28,6 +28,7 @@ import type { Intervention } from '../sim/world/interventions.ts';
 import { withDecisions } from '../sim/write-down.ts';
 import type { ClusterOptions, Selects, Travelling } from './options.ts';
 import { configOf } from './options.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 /** An exchange of messages that has not ended after this many rounds never will. */
 const MAX_ROUNDS = 1_000;
@@ -52,6 +53,7 @@ export class Cluster<S, M extends PeerMessage> {
   private readonly told: Decision[] = [];
 
   constructor(peer: Peer<S, M>, options: ClusterOptions = {}) {
+    argumentsOf('Cluster').object('options', options);
     this.peer = peer;
     this.simulation = new Simulation<S, M>({
       peer,

@@ -11,6 +11,7 @@ import type { RunResult } from '../sim/run.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 export interface ContractCase {
   /** What the peer does if it keeps the rule, worded as a test name. */
@@ -59,6 +60,7 @@ export function contractCases<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   { runs = 20 }: ContractOptions = {},
 ): readonly ContractCase[] {
+  argumentsOf('contractCases').object('peer', peer).integer('runs', runs, 1);
   let results: readonly RunResult[] | null = null;
   const run = (low: number): RunResult =>
     runSchedule(peer, scheduleOf(peer, low), { strict: true });

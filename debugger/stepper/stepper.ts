@@ -12,6 +12,7 @@ import { commandNamed, fieldIn, fitted } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
 import { printConflict } from './printing.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** After a longer move, only this many of the last events are printed. */
 const MOVE_SHOWN = 12;
@@ -24,6 +25,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
   ended = false;
 
   constructor(session: Session<S, M>, io: StepperIo<S, M>) {
+    argumentsOf('Stepper').object('session', session, 'recording').object('io', io, 'out');
     this.session = session;
     this.io = io;
   }

@@ -11,6 +11,7 @@ import type { Server } from '../../record/server.ts';
 import { describeStretch } from '../../record/words/notes.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { PeerMessage } from '../../contract/index.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** @deprecated Use `Stretch`. */
 export interface FaultStretch extends Omit<Stretch, 'fault'> {
@@ -36,6 +37,7 @@ export function changesBetween(before: unknown, after: unknown, path = ''): Chan
 
 /** @deprecated Use `placeAt` to read a path of a server. */
 export function valueAt(value: unknown, path: readonly string[]): unknown {
+  argumentsOf('valueAt').list('path', path);
   return valueAtPath(value, path);
 }
 
@@ -43,6 +45,7 @@ export function valueAt(value: unknown, path: readonly string[]): unknown {
 export function faultsOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
 ): (Stretch & FaultStretch)[] {
+  argumentsOf('faultsOf').recording('recording', recording);
   return faults(recording).map(withText);
 }
 
@@ -50,6 +53,7 @@ export function faultsOf<S, M extends PeerMessage>(
 export function downtimesOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
 ): (Stretch & FaultStretch)[] {
+  argumentsOf('downtimesOf').recording('recording', recording);
   return downtimes(recording).map(withText);
 }
 

@@ -10,6 +10,7 @@ import { loadedModules } from './loaded-modules.ts';
 import type { WasmOptions } from './module-peer.ts';
 import { peerOfModule } from './module-peer.ts';
 import type { Server } from './servers.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { WasmOptions };
 
@@ -22,6 +23,7 @@ export type { WasmOptions };
  * export default await wasmPeer({ module: new URL('./raft.wasm', import.meta.url) });
  */
 export async function wasmPeer(options: WasmOptions): Promise<Peer<Server, WasmMessage>> {
+  argumentsOf('wasmPeer').object('options', options);
   const { module } = options;
   const path = module instanceof URL ? fileURLToPath(module) : module;
   const source = basename(path);

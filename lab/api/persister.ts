@@ -2,6 +2,7 @@
  * The lab's stable storage: two byte strings, Raft state and snapshot. Writing takes no time and cannot fail; reads and
  * writes copy. (Go: `Persister`.)
  */
+import { argumentsOf } from '../../lib/arguments.ts';
 
 const NOTHING = new Uint8Array();
 
@@ -14,6 +15,7 @@ export class Persister {
   private readonly onStore: OnStore | null;
 
   constructor(onStore: OnStore | null = null) {
+    if (onStore !== null) argumentsOf('Persister').function('onStore', onStore);
     this.onStore = onStore;
   }
 

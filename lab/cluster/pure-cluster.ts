@@ -6,6 +6,7 @@ import type { ClusterOptions } from './simulated-cluster.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 import { messageBytes, stateBytes } from '../network/size.ts';
 import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface PureClusterOptions<S, M extends PeerMessage> extends ClusterOptions<M> {
   readonly peer: Peer<S, M>;
@@ -13,6 +14,7 @@ export interface PureClusterOptions<S, M extends PeerMessage> extends ClusterOpt
 
 export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M> {
   constructor(options: PureClusterOptions<S, M>) {
+    argumentsOf('PureCluster').object('options', options, 'peer');
     const { peer } = options;
     const calls = { isReply: repliesOf(peer), bytesOf: messageBytes };
     super(peer, calls, undefined, options);

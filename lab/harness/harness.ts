@@ -5,6 +5,7 @@
 import type { LabCluster } from '../api/cluster.ts';
 import { Agreement } from './agreement.ts';
 import { Services } from './applier.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** What the world of a test is like at its start. */
 export interface HarnessOptions {
@@ -14,7 +15,9 @@ export interface HarnessOptions {
 }
 
 export class Harness extends Agreement {
-  constructor(cluster: LabCluster, { reliable, snapshots }: HarnessOptions) {
+  constructor(cluster: LabCluster, options: HarnessOptions) {
+    argumentsOf('Harness').object('cluster', cluster, 'size').object('options', options);
+    const { reliable, snapshots } = options;
     // The network first: servers talk as soon as they start.
     cluster.setReliable(reliable);
     cluster.setLongDelays(true);

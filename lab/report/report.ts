@@ -5,6 +5,7 @@ import { Harness } from '../harness/harness.ts';
 import { KeyValueHarness } from '../key-value/harness.ts';
 import type { LabFigures, LabFrame } from '../harness/frame.ts';
 import type { LabTest } from './lab-test.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** How a test went. The figures of one that failed count up to the failure. */
 export interface LabReport extends LabFigures {
@@ -20,6 +21,7 @@ export interface LabReport extends LabFigures {
 
 /** Runs `test`. The cluster must be fresh, with as many servers as the test asks for. */
 export async function runLabTest(test: LabTest, cluster: LabCluster): Promise<LabReport> {
+  argumentsOf('runLabTest').object('test', test, 'name', 'servers').object('cluster', cluster);
   const [h, run] = prepare(test, cluster);
   h.begin();
   const failure =
@@ -59,6 +61,7 @@ async function failureOf(run: () => Promise<void> | void): Promise<LabFailure | 
 
 /** The line that comes before a test: `Test (2A): initial election ...`. */
 export function formatLabHeading(test: LabTest): string {
+  argumentsOf('formatLabHeading').object('test', test, 'title');
   return `Test (${test.part}): ${test.title} ...`;
 }
 
@@ -67,6 +70,7 @@ export function formatLabHeading(test: LabTest): string {
  * bytes and commands. A failure takes a second line.
  */
 export function formatLabReport(report: LabReport): string {
+  argumentsOf('formatLabReport').object('report', report, 'passed');
   const { passed, failure, seconds, peers, rpcs, bytes, commands } = report;
   const figures = [
     seconds.toFixed(1).padStart(4),

@@ -6,6 +6,7 @@ import { keyValueSnapshots } from './key-value-snapshots.ts';
 import { log } from './log.ts';
 import { persistence } from './persistence.ts';
 import { snapshots } from './snapshots.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** Those of a Raft. */
 export const LAB_TESTS: readonly RaftTest[] = [...elections, ...log, ...persistence, ...snapshots];
@@ -17,5 +18,6 @@ export const ALL_LAB_TESTS: readonly LabTest[] = [...LAB_TESTS, ...KEY_VALUE_TES
 
 /** The test of this name, `TestInitialElection2A`. */
 export function labTestNamed(name: string): LabTest | undefined {
+  argumentsOf('labTestNamed').text('name', name);
   return ALL_LAB_TESTS.find((test) => test.name === name);
 }

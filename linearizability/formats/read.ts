@@ -5,6 +5,7 @@ import type { Operation } from '../model/operation.ts';
 import type { RegisterInput } from '../model/register.ts';
 import type { HistoryEvent } from './events.ts';
 import { misfit, operationsOf } from './events.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'] as const;
 
@@ -18,6 +19,7 @@ const OUTSIDE = 'nemesis';
  * readHistory('{"process":1,"type":"invoke","f":"write","value":3}\n{"process":1,"type":"ok","f":"write","value":3}', 'mine');
  */
 export function readHistory(text: string, source: string): readonly Operation<RegisterInput>[] {
+  argumentsOf('readHistory').text('text', text);
   const lines = linesOf(text);
   const parse = text.trimStart().startsWith('{"') ? parseJson : parseEdn;
   const events = lines.flatMap(([line, number]) => {

@@ -6,6 +6,7 @@ import type { Resolved, ScheduleOptions } from './options.ts';
 import { calmRaft, resolveOptions } from './options.ts';
 import type { Conditions, Parts } from './parts.ts';
 import { assemble } from './parts.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** Long enough for 20 of the longest election timeouts that are drawn, which is what liveness is judged by. */
 const HEAL_US = 10_000_000;
@@ -56,5 +57,6 @@ export function calmParts(options: Resolved): Parts {
  * start for schedules written by hand. Throws RangeError like it.
  */
 export function emptySchedule(options: ScheduleOptions = {}): Schedule {
+  argumentsOf('emptySchedule').object('options', options);
   return assemble(calmParts(resolveOptions(options)));
 }

@@ -7,6 +7,7 @@ import { resolveOptions } from './options.ts';
 import { assemble, takeApart } from './parts.ts';
 import { simplifiedParts } from './simplified.ts';
 import { drawThenSimplify } from './simpler.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
  * Draws schedules: plain data, each valid as a schedule file. They shrink towards the empty one: see
@@ -19,6 +20,7 @@ import { drawThenSimplify } from './simpler.ts';
  * draws (a fault names a server, which there must be): see simpler.ts.
  */
 export function schedules(options: ScheduleOptions = {}): fc.Arbitrary<Schedule> {
+  argumentsOf('schedules').object('options', options);
   const resolved = resolveOptions(options);
   return drawThenSimplify(drawnParts(resolved), simplifiedParts(resolved)).map(assemble, (value) =>
     takeApart(value as Schedule),

@@ -1,6 +1,7 @@
 /** Checks what a peer is told at start. Nothing else in raft/ looks at the plausibility of a configuration. */
 import type { PeerConfig } from '../../contract/peer.ts';
 import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** Votes are kept in a 32-bit mask, hence the bound. */
 export const MAX_PEER_ID = 31;
@@ -27,6 +28,7 @@ export class PeerConfigError extends RangeError {
  * @throws {PeerConfigError} naming the first field that is out of range.
  */
 export function checkConfig(config: PeerConfig): void {
+  argumentsOf('checkConfig').object('config', config);
   const { peers, id, electionTimeoutMinUs, noopOnElection } = config;
   if (
     peers.length === 0 ||

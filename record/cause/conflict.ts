@@ -10,6 +10,7 @@ import type { Misstep } from './missteps.ts';
 import { misstepIn } from './missteps.ts';
 import type { Side } from './references.ts';
 import { eventsOf } from './references.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { Misstep, Side };
 
@@ -39,6 +40,7 @@ const known = new WeakMap<Recording, Conflict>();
  * // n4 voted for n4 in term 3 | n4 voted for n1 in term 3 | cause === later.event
  */
 export function conflictOf(recording: Recording): Conflict | null {
+  argumentsOf('conflictOf').recording('recording', recording);
   const { violation } = recording;
   if (violation === null) return null;
   const conflict = known.get(recording) ?? explain(recording, violation);

@@ -13,6 +13,7 @@ import type { RunEvent } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import { shownBy } from '../server.ts';
 import { eventBehind, twinOf } from './twin.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** An event of each run; -1: the other has no counterpart. */
 export interface Row {
@@ -37,6 +38,7 @@ export interface Alignment {
  * const { rows, first } = align(session.lines[0].recording, session.recording);
  */
 export function align(a: Recording, b: Recording, areAlike = haveSameOutcome): Alignment {
+  argumentsOf('align').recording('a', a).recording('b', b);
   if ((a.schedule.decisions ?? b.schedule.decisions) === undefined) return match(a, b, areAlike);
   const [left, right] = [twinOf(a), twinOf(b)];
   const { rows, first } = match(left, right, areAlike);
@@ -88,6 +90,7 @@ export function differencesOf(
   y: number,
   most = 20,
 ): readonly Difference[] {
+  argumentsOf('differencesOf').recording('a', a).recording('b', b);
   return diff(outcomeOf(a, x), outcomeOf(b, y), { most }).leaves;
 }
 

@@ -9,6 +9,7 @@ import { perfetto } from './perfetto/perfetto.ts';
 import { porcupine } from './porcupine.ts';
 import { shiviz } from './shiviz.ts';
 import { trace } from './trace/format.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { AnyRecording, ExportFormat, ExportOptions, ExportTime } from './format/options.ts';
 
@@ -22,6 +23,7 @@ const formats = new Registry<ExportFormat>('export format');
  * registerExport({ name: 'count', description: 'how many events', extension: 'txt', print: ({ length }) => `${length}\n` });
  */
 export function registerExport(format: ExportFormat): void {
+  argumentsOf('registerExport').object('format', format, 'print').text('name', format.name);
   formats.add(format.name, format);
 }
 
@@ -36,5 +38,6 @@ export function allExports(): readonly ExportFormat[] {
 
 /** The format of this name; undefined if there is none. */
 export function exportNamed(name: string): ExportFormat | undefined {
+  argumentsOf('exportNamed').text('name', name);
   return formats.get(name);
 }

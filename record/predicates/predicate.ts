@@ -17,6 +17,7 @@ import { failure, misspelt, named, tokensOf } from './tokens.ts';
 import type { Operand } from './values.ts';
 import { comparable, isFulfilled, ORDERS, valueOf } from './values.ts';
 import { EVENT_KINDS, OUTCOMES } from './words.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
 export { EVENT_KINDS, PREDICATE_HELP } from './words.ts';
@@ -49,6 +50,7 @@ type Test = (facts: PredicateFacts) => boolean;
  * first mistake and what was expected there.
  */
 export function parsePredicate(text: string, vocabulary: Vocabulary, source: string): Predicate {
+  argumentsOf('parsePredicate').text('text', text).object('vocabulary', vocabulary);
   return new PredicateParser({ name: source, text }, vocabulary).predicate();
 }
 

@@ -15,6 +15,7 @@ import { describeDiscarded, describeNote, DISK_ERROR_WORDS } from './notes.ts';
 import type { EventName, RunEvent } from '../recorder/run-event.ts';
 import { waitingIn } from '../recorder/run-event.ts';
 import type { RunMessage, Speaker } from '../recorder/run-message.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface EventWords {
   /** `n2 <- n1`, `n3`, `world`. */
@@ -30,6 +31,7 @@ export function wordsOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
 ): EventWords {
+  argumentsOf('wordsOf').recording('recording', recording).number('number', number);
   const event = eventAt(recording, number);
   return {
     who: whoOf(event),
@@ -55,6 +57,7 @@ export function sentenceOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
 ): string {
+  argumentsOf('sentenceOf').recording('recording', recording).number('number', number);
   const { who, what, outcome } = wordsOf(recording, number);
   const { timeUs } = recording.events[number]!;
   const head = `#${number} ${formatMicros(timeUs)} ${who} ${what}`;

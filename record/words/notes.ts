@@ -5,9 +5,11 @@ import type { Fault, Link } from '../../sim/schedule/fault.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
 import type { Note } from '../../sim/world/note.ts';
 import type { Stretch } from '../faults-in-time.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** `fault: crash n3 for 120 ms`, `n2 is lost for good`. */
 export function describeNote(note: Note): string {
+  argumentsOf('describeNote').object('note', note, 'kind');
   switch (note.kind) {
     case 'fault-begins':
       return `fault: ${describeFault(note.fault)}`;
@@ -48,6 +50,7 @@ export function describeStretch({ node, fault }: Pick<Stretch, 'node' | 'fault'>
 
 /** One phrase for traces: `crash n3 for 120 ms`. */
 export function describeFault(fault: Fault): string {
+  argumentsOf('describeFault').object('fault', fault, 'kind');
   const span = `for ${Math.round(fault.forUs / 1000)} ms`;
   switch (fault.kind) {
     case 'crash':

@@ -8,6 +8,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { Recording } from '../../record/recording.ts';
 import { takingTime, withDecisions } from '../../sim/write-down.ts';
 import { Futures } from './futures.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface BlameOptions {
   /** Evenly spaced points to begin with, at least 2. Default: 40. */
@@ -47,6 +48,7 @@ const BEFORE_HEAL = 2;
  * const { jump } = blame(new Recording(peer, schedule)); // { event: 8, before: 3, after: 41 }
  */
 export function blame(recording: Recording, options: BlameOptions = {}): Blame {
+  argumentsOf('blame').recording('recording', recording).object('options', options);
   const run = onDecisions(recording);
   const { property, kind } = run.violation!;
   const {

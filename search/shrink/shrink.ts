@@ -8,12 +8,14 @@ import type { Seed } from '../../sim/chance/choose.ts';
 import { writeDown } from '../../sim/write-down.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { mix32 } from '../../sim/chance/mix.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
+import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
 import type { Offers } from './pass.ts';
 import { BEGINNING, FINISHING, PASSES } from './passes.ts';
 import { research } from './research.ts';
 import type { Failing } from './trial.ts';
 import { Trials } from './trial.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { scheduleOf } from '../../sim/schedule/arguments.ts';
 
 export interface ShrinkProgress {
   /** What was given, as decisions, and its number of events. */
@@ -43,10 +45,12 @@ export interface ShrinkResult {
  */
 export function shrink<S, M extends PeerMessage>(
   peer: Peer<S, M>,
-  schedule: Schedule,
+  givenSchedule: ScheduleLike,
   maxRuns: number,
 ): ShrinkResult | null {
-  const steps = shrinking(peer, schedule, maxRuns);
+  argumentsOf('shrink').number('maxRuns', maxRuns);
+  const schedule = scheduleOf(givenSchedule, 'shrink');
+  const steps = shrinkSteps(peer, schedule, maxRuns);
   for (;;) {
     const { done, value } = steps.next();
     if (done === true) return value;
@@ -54,7 +58,16 @@ export function shrink<S, M extends PeerMessage>(
 }
 
 /** The same, run by run: whoever drives it may stop at any time, and the progress yielded last holds the best so far. */
-export function* shrinking<S, M extends PeerMessage>(
+export function shrinking<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: ScheduleLike,
+  maxRuns: number,
+): Generator<ShrinkProgress, ShrinkResult | null> {
+  argumentsOf('shrinking').number('maxRuns', maxRuns);
+  return shrinkSteps(peer, scheduleOf(schedule, 'shrinking'), maxRuns);
+}
+
+function* shrinkSteps<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
   maxRuns: number,

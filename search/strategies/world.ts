@@ -1,7 +1,6 @@
 /** The worlds that walks take place in, drawn alike for every walker, so that strategies can be compared. */
 import type { Us } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence, seedOf, type SeedLike } from '../../sim/chance/choose.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { drawLost } from '../../sim/faults/swarm.ts';
@@ -9,6 +8,7 @@ import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 import { STEP_US } from '../../sim/world/order.ts';
 import type { WalkerPlan, WalkPlan } from '../../sim/schedule/walk-plan.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** The events that a walker chooses in one run; fewer if a heal phase follows. */
 export const WALK_EVENTS = 300;
@@ -38,7 +38,9 @@ export interface WalkWorld {
 }
 
 /** What the peers are told, whether disks and services take steps of their own, and whether a heal phase follows. */
-export function drawWorld(seed: Seed, peers: number): WalkWorld {
+export function drawWorld(givenSeed: SeedLike, peers: number): WalkWorld {
+  const seed = seedOf(givenSeed, 'drawWorld');
+  argumentsOf('drawWorld').integer('peers', peers, 1);
   const draw = new Sequence(seed, 'walk-world');
   const heals = draw.int(1, HEALS_ONE_IN) === 1;
   const events = heals ? draw.int(SHORTEST_WALK, WALK_EVENTS) : WALK_EVENTS;
@@ -77,7 +79,9 @@ export function drawWorld(seed: Seed, peers: number): WalkWorld {
 }
 
 /** A run in which a walker walks through this world. */
-export function walkOf({ config, plan }: WalkWorld, walker: WalkerPlan): Drawn {
+export function walkOf(world: WalkWorld, walker: WalkerPlan): Drawn {
+  argumentsOf('walkOf').object('world', world, 'config', 'plan').object('walker', walker, 'kind');
+  const { config, plan } = world;
   const { events, writesAtOnce, appliesAtOnce } = plan;
   return { config, faults: [], walk: { events, writesAtOnce, appliesAtOnce, walker } };
 }

@@ -9,12 +9,17 @@
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
 import { finalise32, hashName, mix32 } from './mix.ts';
+import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** A 64-bit seed as two 32-bit words. */
 export interface Seed {
   readonly high: number;
   readonly low: number;
 }
+
+/** A seed in any accepted form: an integer from 0 to 2^64-1, its decimal text, or a {@link Seed}. */
+export type SeedLike = Seed | number | bigint | string;
 
 const U64 = 1n << 64n;
 
@@ -26,8 +31,36 @@ export function parseSeed(text: string): Seed | undefined {
   return { high: Number(value >> 32n) | 0, low: Number(value & 0xffffffffn) | 0 };
 }
 
+/**
+ * Converts any form of a seed. A number must be a safe integer. Throws RaftSimError E_USAGE for
+ * anything else; `source` names the caller.
+ */
+export function seedOf(value: SeedLike, source = 'raft-sim'): Seed {
+  if (isSeed(value)) return value;
+  const isInteger = typeof value === 'bigint' || Number.isSafeInteger(value);
+  const seed = isInteger || typeof value === 'string' ? parseSeed(String(value)) : undefined;
+  if (seed !== undefined) return seed;
+  throw new RaftSimError('E_USAGE', {
+    source,
+    path: 'seed',
+    found: typeof value === 'bigint' ? `${value}n` : describeValue(value),
+    expected: 'an integer from 0 to 2^64-1: a safe number, a bigint or a decimal string',
+  });
+}
+
+function isSeed(value: unknown): value is Seed {
+  if (typeof value !== 'object' || value === null) return false;
+  const { high, low } = value as Seed;
+  return isWord(high) && isWord(low);
+}
+
+function isWord(value: unknown): boolean {
+  return typeof value === 'number' && ((value | 0) === value || value >>> 0 === value);
+}
+
 /** The decimal form that {@link parseSeed} reads. */
-export function formatSeed(seed: Seed): string {
+export function formatSeed(value: SeedLike): string {
+  const seed = seedOf(value, 'formatSeed');
   return ((BigInt(seed.high >>> 0) << 32n) | BigInt(seed.low >>> 0)).toString();
 }
 
@@ -40,7 +73,9 @@ export function streamKey(seed: Seed, name: string, a = 0, b = 0, c = 0): Stream
 }
 
 /** Where the keys of the streams `name` begin: for those who need many, and mix the integers that tell them apart in. */
-export function streamsNamed(seed: Seed, name: string): number {
+export function streamsNamed(value: Seed, name: string): number {
+  // All randomness passes here, so no caller can turn a plain number into seed 0.
+  const seed = seedOf(value);
   return mix32(mix32(hashName(name), seed.low), seed.high);
 }
 
@@ -81,9 +116,10 @@ export function happens(word: number, limit: number): boolean {
 export class Sequence {
   private readonly generator;
 
-  constructor(seed: Seed, name: string) {
+  constructor(seed: SeedLike, name: string) {
+    argumentsOf('Sequence').text('name', name);
     // Four mixed words as state: a generator fed with a small seed would correlate neighbouring seeds.
-    let word = streamKey(seed, name);
+    let word = streamKey(seedOf(seed, 'Sequence'), name);
     const state = Array.from({ length: 4 }, () => (word = another(word)));
     this.generator = xoroshiro128plusFromState(state);
   }

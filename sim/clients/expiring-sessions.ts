@@ -6,6 +6,7 @@
 import type { Replica, Service } from '../../contract/index.ts';
 import type { WithSessions } from './sessions.ts';
 import { withSessions } from './sessions.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface WithExpiry extends WithSessions {
   /** Counts the requests. */
@@ -25,8 +26,13 @@ const UNKNOWN = { askedAt: 0, expired: 0 };
  */
 export function withExpiringSessions<S, I, O>(
   service: Service<S, I, O>,
-  { idleRequests }: { readonly idleRequests: number },
+  options: { readonly idleRequests: number },
 ): Replica<WithExpiry, I, O> {
+  argumentsOf('withExpiringSessions')
+    .object('service', service, 'apply')
+    .object('options', options)
+    .number('idleRequests', options.idleRequests);
+  const { idleRequests } = options;
   const lasting = withSessions(service) as Replica<WithSessions, I, O>;
   return {
     initial: { ...lasting.initial, now: 0, clients: [] },

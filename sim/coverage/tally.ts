@@ -7,6 +7,7 @@ import { SITUATION_NAMES } from './situation-names.ts';
 import type { SituationName } from './situation-names.ts';
 import type { FaultKind } from '../schedule/fault.ts';
 import type { AdversaryName } from '../schedule/adversary.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export { situation, SITUATION_NAMES, SITUATIONS, situationsOf } from './situation-names.ts';
 export type { SituationName } from './situation-names.ts';
@@ -140,6 +141,7 @@ export class Tally {
 
 /** The sum of two reports, for campaigns whose runs come back from workers. */
 export function addReports(a: TallyReport, b: TallyReport): TallyReport {
+  argumentsOf('addReports').object('a', a, 'faults').object('b', b, 'faults');
   return {
     faults: Object.fromEntries(
       FAULT_NAMES.map((name) => [

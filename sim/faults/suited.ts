@@ -4,13 +4,14 @@
  */
 import type { OptionalInput, OptionSpecs, OptionValues } from '../../contract/index.ts';
 import type { Seed } from '../chance/choose.ts';
-import { Sequence } from '../chance/choose.ts';
+import { Sequence, seedOf, type SeedLike } from '../chance/choose.ts';
 import type { AdversaryConfig } from '../schedule/adversary.ts';
 import type { Bootstrap, SimulationConfig } from '../schedule/config.ts';
 import type { FaultKind } from '../schedule/fault.ts';
 import { lostProblem, withLost } from '../schedule/lost-for-good.ts';
 import type { Drawn } from '../schedule/schedule.ts';
 import { drawMembers, drawTimeline } from './swarm.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** What a peer says of itself. */
 interface Abilities {
@@ -36,7 +37,9 @@ const KINDS: readonly (readonly [OptionalInput, FaultKind])[] = [
  * const drawn = suited(mine, seed, drawSwarm(seed, 5, EVERYTHING));
  * runSchedule(mine, { scenario: 'mine', seed, ...drawn });
  */
-export function suited(peer: Abilities, seed: Seed, drawn: Drawn): Drawn {
+export function suited(peer: Abilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
+  const seed = seedOf(givenSeed, 'suited');
+  argumentsOf('suited').object('peer', peer).object('drawn', drawn, 'config');
   const { inputs = [], options } = peer;
   if (inputs.length === 0 && options === undefined) return drawn;
   const config = suitedConfig(peer, seed, drawn.config);
@@ -96,9 +99,12 @@ function drawBootstrap(seed: Seed, peers: number): Bootstrap | null {
  * const config = { ...CALM_CONFIG, options: drawOptions(mine, seed) };
  */
 export function drawOptions(
-  { options = {} }: { readonly options?: OptionSpecs },
-  seed: Seed,
+  peer: { readonly options?: OptionSpecs },
+  givenSeed: SeedLike,
 ): OptionValues {
+  argumentsOf('drawOptions').object('peer', peer);
+  const { options = {} } = peer;
+  const seed = seedOf(givenSeed, 'drawOptions');
   return Object.fromEntries(
     Object.entries(options).map(([option, { default: plain, tries = [plain] }]) => [
       option,

@@ -8,12 +8,13 @@ import type { PeerId, Us } from '../../contract/peer.ts';
 import { DISK_ERRORS } from '../../contract/peer.ts';
 import type { AdversaryConfig } from '../schedule/adversary.ts';
 import type { Seed } from '../chance/choose.ts';
-import { Sequence } from '../chance/choose.ts';
+import { Sequence, seedOf, type SeedLike } from '../chance/choose.ts';
 import type { Bootstrap, SimulationConfig } from '../schedule/config.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { mostLost, withLost } from '../schedule/lost-for-good.ts';
 import type { Fault, FaultKind } from '../schedule/fault.ts';
 import { drawPartition } from './partition-shapes.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** Which faults a scenario allows; each may still be off in a given run. */
 export interface SwarmOptions {
@@ -39,10 +40,12 @@ const MS = 1000;
 
 /** Draws configuration and fault timeline of a run with `peers` servers. */
 export function drawSwarm(
-  seed: Seed,
+  givenSeed: SeedLike,
   peers: number,
   options: SwarmOptions,
 ): { readonly config: SimulationConfig; readonly faults: readonly Fault[] } {
+  const seed = seedOf(givenSeed, 'drawSwarm');
+  argumentsOf('drawSwarm').integer('peers', peers, 1).object('options', options, 'faults');
   const config = drawConfig(new Sequence(seed, 'swarm'), peers, options);
   const lost = options.faults.includes('crash') ? drawLost(seed, peers) : [];
   return { config: withLost(config, lost), faults: drawTimeline(seed, config, options) };

@@ -21,6 +21,7 @@ import { NONE, OPTIONAL_INPUTS, STATES } from '../../contract/index.ts';
 import type { CompletePeer } from './complete-peer.ts';
 import { completePeer } from './complete-peer.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /** A server's state, and the index of its version in the list. */
 export interface VersionedState {
@@ -44,6 +45,7 @@ export function mixedVersions<M extends PeerMessage>(
   versions: readonly Peer<unknown, M>[],
   versionOf: VersionOf,
 ): CompletePeer<VersionedState, M> {
+  argumentsOf('mixedVersions').list('versions', versions).function('versionOf', versionOf);
   const complete = versions.map((each) => completePeer(each));
   const newest = complete.at(-1);
   if (newest === undefined) throw new RangeError('mixedVersions: expected at least one version');

@@ -3,6 +3,7 @@
  * them reads these. The sentence for people is made once, when the run ends, and no code reads it.
  */
 import type { PeerId } from '../../contract/peer.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
  * Plain data by name: servers, terms, indices, entries. Two findings with the same code are the same failure even if numbers
@@ -116,5 +117,6 @@ export type FindingOf<B extends Breaches> = {
 
 /** Declares the facts of a breach: `breach<{ server: PeerId; term: number }>({ words: ... })`. */
 export function breach<F extends Facts>(given: Breach<F>): Breach<F> {
+  argumentsOf('breach').object('breach', given).function('words', Reflect.get(given, 'words'));
   return given;
 }

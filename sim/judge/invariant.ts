@@ -12,6 +12,7 @@ import type { NodeFacts } from '../node/node-facts.ts';
 import type { Read } from '../node/requests.ts';
 import type { Handed } from '../node/service.ts';
 import type { Property } from './violation.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface InvariantContext {
   readonly ledger: Ledger;
@@ -162,5 +163,40 @@ export function invariant<B extends Breaches>(
     readonly breaches: B;
   } & Hooks<FindingOf<B>>,
 ): Invariant {
+  checkInvariant(given, 'invariant');
   return given;
+}
+
+const HOOK_NAMES: Readonly<Record<keyof Hooks<Finding>, true>> = {
+  onStep: true,
+  onElected: true,
+  onAppend: true,
+  onLeaderWrite: true,
+  onCommit: true,
+  onFirstCommit: true,
+  onHandOver: true,
+  onApply: true,
+  onVote: true,
+  onSend: true,
+  onMatch: true,
+  onSnapshot: true,
+  onRead: true,
+  onAnswer: true,
+  onRestart: true,
+};
+
+/** Throws RaftSimError E_USAGE unless `given` is an invariant. A misspelt hook would never run. */
+export function checkInvariant(given: object, source: string): void {
+  const check = argumentsOf(source).object('invariant', given);
+  const { name, kind } = given as Invariant;
+  check.text('name', name);
+  check.that('kind', kind, kind === 'end-to-end' || kind === 'local', "'end-to-end' or 'local'");
+  const hooks = Object.keys(HOOK_NAMES);
+  for (const [key, value] of Object.entries(given)) {
+    if (value === undefined) continue;
+    if (hooks.includes(key)) check.function(key, value);
+    else if (/^on[A-Z]/.test(key) && !hooks.some((hook) => hook in given)) {
+      check.that(key, value, false, `a hook with one of these names: ${hooks.join(', ')}`);
+    }
+  }
 }

@@ -1,12 +1,15 @@
 /** Decides whether two failures are the same one. */
 import type { Violation } from './violation.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
  * Failures with the same signature count as one: the same property, broken in the same way (`code`), with the same facts
  * except for numbers, entries and votes. Shrinking must keep the signature, or it would slip from one bug to another. All
  * states of a cluster that does not recover are the same failure.
  */
-export function signatureOf({ property, kind, code, facts }: Violation): string {
+export function signatureOf(violation: Violation): string {
+  argumentsOf('signatureOf').object('violation', violation, 'property', 'facts');
+  const { property, kind, code, facts } = violation;
   if (kind === 'liveness') return property;
   const told = Object.keys(facts)
     .sort()

@@ -23,6 +23,7 @@ import { Network } from './network.ts';
 import type { Kinds } from './streams.ts';
 import type { Tally } from '../coverage/tally.ts';
 import { faultNamed } from '../coverage/tally.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 const MESSAGE_CUT = faultNamed('message-cut');
 const MESSAGE_LOST = faultNamed('message-lost');
@@ -55,6 +56,7 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
   private registered: Int32Array;
 
   constructor(options: RpcNetworkOptions<M>) {
+    argumentsOf('RpcNetwork').object('options', options, 'servers', 'kinds', 'seed');
     super(CALM_CONFIG.network, options.servers, kindsOf(options.kinds), options.seed);
     this.options = options;
     this.registered = new Int32Array(options.servers + 1);

@@ -2,7 +2,7 @@
  * A schedule: everything that decides a run, as plain data. Schedule in, run out, the same on any machine. Fuzzing draws
  * schedules, replay runs them, files carry them (see schedule-file.ts).
  */
-import type { Seed } from '../chance/choose.ts';
+import type { Seed, SeedLike } from '../chance/choose.ts';
 import type { SimulationConfig } from './config.ts';
 import type { Decision } from './decision.ts';
 import type { Fault } from './fault.ts';
@@ -26,4 +26,9 @@ export interface Schedule extends Drawn {
    * only, if there is one.
    */
   readonly decisions?: readonly Decision[] | undefined;
+}
+
+/** A schedule whose seed may have any accepted form. */
+export interface ScheduleLike extends Omit<Schedule, 'seed'> {
+  readonly seed: SeedLike;
 }

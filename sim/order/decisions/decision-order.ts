@@ -19,6 +19,7 @@ import { eventOf } from '../event-of.ts';
 import { STEP_US } from '../../world/order.ts';
 import type { Inapplicable, Reason } from '../../world/reason.ts';
 import { refusal } from '../refusal.ts';
+import { argumentsOf } from '../../../lib/arguments.ts';
 
 export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
   /** The decisions carried out so far, by the names that they have in this run. */
@@ -173,8 +174,10 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
 }
 
 /** How far a run on decisions has got; null for any other run. */
-export function decisionsOf<S, M extends PeerMessage>({
-  queue,
-}: World<S, M>): DecisionOrder<S, M> | null {
+export function decisionsOf<S, M extends PeerMessage>(
+  world: World<S, M>,
+): DecisionOrder<S, M> | null {
+  argumentsOf('decisionsOf').object('simulation', world, 'queue');
+  const { queue } = world;
   return queue instanceof DecisionOrder ? queue : null;
 }

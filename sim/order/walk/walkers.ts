@@ -3,6 +3,7 @@ import { Registry } from '../../../lib/registry.ts';
 import type { WalkerPlan } from '../../schedule/walk-plan.ts';
 import type { Dice } from './dice.ts';
 import type { Walker } from './walker.ts';
+import { argumentsOf } from '../../../lib/arguments.ts';
 
 /** Makes the walker of one walk in a cluster of `size` servers. All chance that it uses comes from `dice`. */
 export type MakeWalker<P extends WalkerPlan = WalkerPlan> = (
@@ -21,6 +22,7 @@ const walkers = new Registry<MakeWalker<never>>('walker');
  * runSchedule(raft, { scenario, seed, config, faults: [], walk: { ..., walker: { kind: 'first-come' } } });
  */
 export function registerWalker<P extends WalkerPlan>(kind: P['kind'], make: MakeWalker<P>): void {
+  argumentsOf('registerWalker').text('kind', kind).function('make', make);
   walkers.add(kind, make);
 }
 

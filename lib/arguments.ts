@@ -1,0 +1,73 @@
+/**
+ * Run-time checks for the arguments of public functions. JavaScript, tsx and swc do not check types,
+ * and a wrong argument must not turn into a run that tests nothing and passes.
+ *
+ * Every check throws RaftSimError E_USAGE, naming the function and the argument.
+ */
+import { describeValue, RaftSimError } from './errors.ts';
+
+/** Checks the arguments of one function. Each method returns `this`, so that checks can be chained. */
+export class Arguments {
+  private readonly source: string;
+
+  constructor(source: string) {
+    this.source = source;
+  }
+
+  /** Throws unless `isValid`. `expected` completes the sentence "expected ...". */
+  that(path: string, value: unknown, isValid: boolean, expected: string): this {
+    if (isValid) return this;
+    const { source } = this;
+    throw new RaftSimError('E_USAGE', { source, path, found: describeValue(value), expected });
+  }
+
+  /** An object that has all of `members`. */
+  object(path: string, value: unknown, ...members: readonly string[]): this {
+    this.that(path, value, isObject(value), 'an object');
+    for (const name of members) {
+      if (Reflect.get(value as object, name) !== undefined) continue;
+      this.that(`${path}.${name}`, undefined, false, 'a value');
+    }
+    return this;
+  }
+
+  list(path: string, value: unknown): this {
+    return this.that(path, value, Array.isArray(value), 'a list');
+  }
+
+  text(path: string, value: unknown): this {
+    return this.that(path, value, typeof value === 'string', 'a string');
+  }
+
+  function(path: string, value: unknown): this {
+    return this.that(path, value, typeof value === 'function', 'a function');
+  }
+
+  /** An integer from `min` to `max`, both included. */
+  integer(path: string, value: unknown, min: number, max = Infinity): this {
+    if (Number.isInteger(value) && (value as number) >= min && (value as number) <= max)
+      return this;
+    const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`;
+    return this.that(path, value, false, `an integer ${range}`);
+  }
+
+  /** A number of at least `min`. Infinity is allowed, as for a budget. */
+  number(path: string, value: unknown, min = 0): this {
+    if (typeof value === 'number' && value >= min) return this;
+    return this.that(path, value, false, `a number of at least ${min}`);
+  }
+
+  /** A recorded run. */
+  recording(path: string, value: unknown): this {
+    const isValid = isObject(value) && 'events' in value && 'peer' in value;
+    return this.that(path, value, isValid, 'a Recording');
+  }
+}
+
+export function argumentsOf(source: string): Arguments {
+  return new Arguments(source);
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
