@@ -10,9 +10,10 @@ function kindOf(peer: AnyPeer, message: PeerMessage): string {
   return peer.kind?.(message) ?? message.type;
 }
 
+const bodyOf = (message: PeerMessage): PeerMessage => (message as Frame).body;
+
 /** Wraps every message in a frame of one type. Its kinds have other names, in reverse order. */
 export function withRenamedKinds(peer: AnyPeer): AnyPeer {
-  const bodyOf = (message: PeerMessage): PeerMessage => (message as Frame).body;
   const kinds = Object.entries(peer.kinds!).map(
     ([name, meaning]) => [`Msg${name}`, meaning] as const,
   );
@@ -37,9 +38,10 @@ export function withRenamedKinds(peer: AnyPeer): AnyPeer {
 
 const GOSSIP: PeerMessage = { type: 'Gossip' };
 
-/** At each election or heartbeat timeout, also sends the next server a message that it ignores. */
+const isGossip = ({ type }: PeerMessage): boolean => type === GOSSIP.type;
+
+/** At each election or heartbeat timeout, also sends every server a message that it ignores. */
 export function withExtraKind(peer: AnyPeer): AnyPeer {
-  const isGossip = ({ type }: PeerMessage): boolean => type === GOSSIP.type;
   return layered(peer, {
     initial: {},
     members: {
@@ -56,8 +58,9 @@ export function withExtraKind(peer: AnyPeer): AnyPeer {
       const meaning = input.type === 'timer' ? meaningOf(peer, input.timer) : null;
       if (meaning !== 'election' && meaning !== 'heartbeat') return;
       const { id, peers } = turn.config;
-      const to = peers[id % peers.length]!;
-      if (to !== id) turn.effects.push({ type: 'send', to, message: GOSSIP, requires: 0 });
+      for (const to of peers) {
+        if (to !== id) turn.effects.push({ type: 'send', to, message: GOSSIP, requires: 0 });
+      }
     },
   });
 }

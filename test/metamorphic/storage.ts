@@ -60,13 +60,30 @@ export function withDelayedWrites(peer: AnyPeer): AnyPeer {
   });
 }
 
-/** Every message waits for all earlier writes, whether it depends on them or not. */
-export function withWritesBeforeSends(peer: AnyPeer): AnyPeer {
+/** Leaves room for the entries of one append between two tokens of the inner peer. */
+const TOKEN_STRIDE = 1_024;
+
+/** Writes each entry with an effect of its own. */
+export function withOneWritePerEntry(peer: AnyPeer): AnyPeer {
   return layered(peer, {
-    initial: { issued: 0 },
-    onEffect({ own, effects }, effect) {
-      if (isWrite(effect)) own.issued = effect.token;
-      effects.push(effect.type === 'send' ? { ...effect, requires: own.issued } : effect);
+    initial: {},
+    onInput: (turn, input) =>
+      turn.step(
+        input.type === 'persisted' ? { ...input, token: input.token / TOKEN_STRIDE } : input,
+      ),
+    onEffect({ effects }, effect) {
+      if (effect.type === 'send') {
+        return void effects.push({ ...effect, requires: effect.requires * TOKEN_STRIDE });
+      }
+      if (!isWrite(effect)) return void effects.push(effect);
+      const token = effect.token * TOKEN_STRIDE;
+      if (effect.type !== 'appendEntries' || effect.entries.length === 0) {
+        return void effects.push({ ...effect, token });
+      }
+      const first = token - effect.entries.length + 1;
+      effect.entries.forEach((entry, i) => {
+        effects.push({ ...effect, token: first + i, after: effect.after + i, entries: [entry] });
+      });
     },
   });
 }
@@ -80,14 +97,15 @@ interface Retries {
   isFailing: boolean;
 }
 
+const tokenOf = (effect: Effect): number =>
+  isWrite(effect) ? effect.token : effect.type === 'send' ? effect.requires : 0;
+const shifted = (effect: Effect, shift: number): Effect =>
+  effect.type === 'send'
+    ? { ...effect, requires: effect.requires + shift }
+    : ({ ...effect, token: tokenOf(effect) + shift } as Effect);
+
 /** After a disk error it holds all writes back for a while, and then issues them again. */
 export function withWriteRetries(peer: AnyPeer): AnyPeer {
-  const tokenOf = (effect: Effect): number =>
-    isWrite(effect) ? effect.token : effect.type === 'send' ? effect.requires : 0;
-  const shifted = (effect: Effect, shift: number): Effect =>
-    effect.type === 'send'
-      ? { ...effect, requires: effect.requires + shift }
-      : ({ ...effect, token: tokenOf(effect) + shift } as Effect);
   return layered<Retries>(peer, {
     initial: { pending: [], durable: 0, shift: 0, isFailing: false },
     members: {

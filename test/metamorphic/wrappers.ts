@@ -15,7 +15,7 @@ import {
   withDelayedWrites,
   withStoredCommit,
   withWriteRetries,
-  withWritesBeforeSends,
+  withOneWritePerEntry,
 } from './storage.ts';
 import {
   withCampaignAtStart,
@@ -47,7 +47,7 @@ function withoutProgress(peer: AnyPeer): AnyPeer {
 export const WRAPPERS: readonly Wrapper[] = [
   { name: 'stored commit index', hides: false, wrap: withStoredCommit },
   { name: 'campaign at start', hides: false, wrap: withCampaignAtStart },
-  { name: 'writes before sends', hides: false, wrap: withWritesBeforeSends },
+  { name: 'one write per entry', hides: false, wrap: withOneWritePerEntry },
   { name: 'one apply in flight', hides: false, wrap: withOneApplyInFlight },
   { name: 'late answers', hides: false, wrap: withLateAnswers },
   { name: 'batched writes', hides: false, wrap: withBatchedWrites },

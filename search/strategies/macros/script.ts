@@ -197,7 +197,10 @@ export class Script {
     const { length } = moves.onLink(from, to);
     if (length === 0) return null;
     const place = this.dice.happens(this.stale) ? this.dice.below(length) : length - 1;
-    return moves.deliver(from, to, place);
+    const event = moves.deliver(from, to, place);
+    // The macro is after a message of the protocol, which this one must not displace.
+    if (event !== null && mayBeAuxiliary(moves, event)) this.steps.push({ do: 'carry', from, to });
+    return event;
   }
 
   private late<S, M extends PeerMessage>(moves: Moves<S, M>, at: PeerId): SimEvent | null {
@@ -231,4 +234,19 @@ export class Script {
   copyInto(copy: Script): void {
     copy.steps = this.steps.slice();
   }
+}
+
+/**
+ * Whether a message may be no part of Raft, such as gossip. The contract has no meanings for the
+ * one kind that a transfer needs and the two of a forwarded read, so only further kinds count.
+ */
+function mayBeAuxiliary<S, M extends PeerMessage>(
+  { world }: Moves<S, M>,
+  event: SimEvent,
+): boolean {
+  const { meanings, inputs } = world.peer;
+  if (meanings[event.envelope!.kind] !== null) return false;
+  const expected = (inputs.includes('transfer') ? 1 : 0) + (inputs.includes('read') ? 2 : 0);
+  const meaningless = meanings.filter((meaning) => meaning === null).length;
+  return meaningless > expected && meaningless < meanings.length;
 }
