@@ -131,3 +131,30 @@ test('a command that does not start is a mistake of whoever wrote it', () => {
   const error = errorOf(() => processPeer({ command: ['no-such-program'] }));
   expect(error).toMatchObject({ code: 'E_USAGE', found: expect.stringContaining('ENOENT') });
 });
+
+describe('a shell script', () => {
+  function run(script: string) {
+    const peer = { ...processPeer({ command: ['sh', '-c', script] }), storage: 'log' as const };
+    const config = { ...CALM_CONFIG, peers: 1, durationUs: 5_000 };
+    return runSchedule(peer, {
+      scenario: 'program',
+      seed: { high: 0, low: 1 },
+      config,
+      faults: [],
+    });
+  }
+
+  test('need not number its writes of blobs', () => {
+    const save = '{"effects":[{"type":"saveBlob","key":"commit","data":1}]}';
+    const { violation, events } = run(`read l; echo '${save}'; while read l; do echo '{}'; done`);
+    expect([violation, events]).toEqual([null, 1]);
+  });
+
+  test('is quoted from its panic on, between long logs and a long stack', () => {
+    const stderr = "seq -f 'log %g' 3000; echo 'panic: THE REASON'; seq -f 'frame %g' 3000";
+    const { violation } = run(`read l; { ${stderr}; } >&2; exit 2`);
+    expect(violation?.message).toMatch(
+      /last words: panic: THE REASON.*REASON \| frame 1 \| .* frame 3000/,
+    );
+  });
+});

@@ -20,6 +20,7 @@ import { describeRpc, rpcKinds } from './network/rpc-message.ts';
 import { ClassKeeper } from './recording/class-keeper.ts';
 import type { LabRun } from './run.ts';
 import { runOn } from './run.ts';
+import { outsideResults } from './rules/outside.ts';
 
 export interface RecordedLab {
   readonly run: LabRun;
@@ -27,25 +28,45 @@ export interface RecordedLab {
   readonly recording: Recording;
 }
 
+interface Recorded {
+  readonly seed: Seed;
+  /** The names of checks to disable. */
+  readonly without?: readonly string[];
+}
+
 /** Runs `test` with a pure peer and keeps all of it. Deterministic. Throws as `runLab` does. */
 export function recordLab<S, M extends PeerMessage>(
   test: LabTest,
-  { peer, seed }: { readonly peer: Peer<S, M>; readonly seed: Seed },
+  { peer, seed, without }: Recorded & { readonly peer: Peer<S, M> },
 ): Promise<RecordedLab> {
   const observer = new Keeper<S, M>(completePeer(peer));
-  const cluster = new PureCluster({ peer, seed, servers: test.servers, observer, strict: true });
+  const cluster = new PureCluster({
+    peer,
+    seed,
+    without,
+    servers: test.servers,
+    observer,
+    strict: true,
+  });
   return record(test, seed, cluster, observer);
 }
 
 /** The same with a peer in the lab's own style; as deterministic as the peer. Throws as `runLabClass` does. */
 export function recordLabClass(
   test: LabTest,
-  { make, seed }: { readonly make: MakeRaft; readonly seed: Seed },
+  { make, seed, without }: Recorded & { readonly make: MakeRaft },
 ): Promise<RecordedLab> {
   const speaker = { messageKinds: Object.keys(rpcKinds), describe: describeRpc };
   const observer = new ClassKeeper(speaker, make.decodeState);
   const { servers } = test;
-  const cluster = new ClassCluster({ make, seed, servers, observer, onAct: observer.onAct });
+  const cluster = new ClassCluster({
+    make,
+    seed,
+    without,
+    servers,
+    observer,
+    onAct: observer.onAct,
+  });
   return record(test, seed, cluster, observer);
 }
 
@@ -67,6 +88,9 @@ async function record<S, M extends PeerMessage>(
     verdict: violation === null ? summary.verdict : 'violation',
     violation,
     unwatched: run.unwatched,
+    ...(cluster instanceof ClassCluster && {
+      checks: outsideResults(cluster.checkCounts(), simulation.config.without ?? []),
+    }),
   };
   const recording = new Recording(simulation.peer, schedule, {
     run: { keeper, result, travel: null },

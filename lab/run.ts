@@ -14,6 +14,8 @@ import type { LabReport } from './report/report.ts';
 import { runLabTest } from './report/report.ts';
 import type { SimulatedCluster } from './cluster/simulated-cluster.ts';
 import { thrownAt } from '../sim/guard/thrown.ts';
+import type { CheckCounts } from '../sim/judge/invariants/catalogue.ts';
+import { argumentsOf } from '../lib/arguments.ts';
 
 export interface LabRun {
   readonly report: LabReport;
@@ -24,6 +26,8 @@ export interface LabRun {
   readonly thrownAt?: string;
   /** The rules that did not watch, and why. */
   readonly unwatched: readonly Unwatched[];
+  /** How often each check was evaluated. */
+  readonly checkCounts?: CheckCounts;
   /** Handlers of peers in the lab's own style that had not returned when the run ended. */
   readonly openCalls: readonly OpenCall[];
   /** 64-bit trace hash: equal hashes, equal runs. */
@@ -42,6 +46,7 @@ export function runLab<S, M extends PeerMessage>(
   test: LabTest,
   options: Omit<PureClusterOptions<S, M>, 'servers'> & Watched,
 ): Promise<LabRun> {
+  argumentsOf('runLab').object('test', test, 'name', 'servers').object('options', options);
   return runOn(test, new PureCluster({ ...options, servers: test.servers }), options);
 }
 
@@ -53,6 +58,7 @@ export function runLabClass(
   test: LabTest,
   options: Omit<ClassClusterOptions, 'servers'> & Watched,
 ): Promise<LabRun> {
+  argumentsOf('runLabClass').object('test', test, 'name', 'servers').object('options', options);
   return runOn(test, new ClassCluster({ ...options, servers: test.servers }), options);
 }
 
@@ -83,6 +89,7 @@ export async function runOn<S, M extends PeerMessage>(
     limit,
     thrownAt: thrownAt(simulation.thrown),
     unwatched: cluster.unwatched(),
+    checkCounts: cluster.checkCounts(),
     openCalls: cluster.openCalls(),
     hash: simulation.hash.digest(),
     events: simulation.position,

@@ -4,7 +4,9 @@ import type { ErrorCode } from './errors.ts';
 
 export class Registry<T> {
   private readonly sort: string;
-  private readonly items = new Map<string, T>();
+  private readonly registered = new Map<string, T>();
+  /** The registered items, then those of the project in use. */
+  private items = new Map<string, T>();
 
   /** `sort` says what is registered, for messages: `strategy`. */
   constructor(sort: string) {
@@ -22,7 +24,26 @@ export class Registry<T> {
 
   /** Throws RaftSimError E_USAGE if the name belongs to another one. */
   add(name: string, item: T): void {
-    const known = this.items.get(name);
+    this.requireFree(this.items, name, item);
+    this.registered.set(name, item);
+    this.items.set(name, item);
+  }
+
+  /**
+   * Replaces the items that the previous project added with `added`. Throws RaftSimError E_USAGE,
+   * and changes nothing, if a name is taken.
+   */
+  useProject(added: readonly (T & { readonly name: string })[]): void {
+    const items = new Map(this.registered);
+    for (const item of added) {
+      this.requireFree(items, item.name, item);
+      items.set(item.name, item);
+    }
+    this.items = items;
+  }
+
+  private requireFree(items: ReadonlyMap<string, T>, name: string, item: T): void {
+    const known = items.get(name);
     if (known !== undefined && known !== item) {
       throw new RaftSimError('E_USAGE', {
         source: `the ${this.sort} ${describeValue(name)}`,
@@ -30,7 +51,6 @@ export class Registry<T> {
         expected: 'a name that is not taken',
       });
     }
-    this.items.set(name, item);
   }
 
   /** The one of this name; undefined if there is none. */

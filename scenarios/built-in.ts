@@ -43,6 +43,7 @@ function swarm(name: string, description: string, options: SwarmOptions, planted
     planted: planted !== undefined,
     faults: faultNames(options),
     thorough: options === EVERYTHING,
+    ...(options !== EVERYTHING && options.snapshots && { features: ['snapshots'] }),
     draw: (seed, peers) => {
       const drawn = drawSwarm(seed, peers, options);
       return options === EVERYTHING ? suited(planted ?? peerUnderTest(), seed, drawn) : drawn;

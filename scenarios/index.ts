@@ -1,15 +1,19 @@
 /** The registry of scenarios: files and the command line name them, nothing else does. */
-import { describeValue, RaftSimError } from '../lib/errors.ts';
 import { suited } from '../sim/faults/suited.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
 import type { Strategy } from '../search/strategies/strategy.ts';
 import { faultsOnConnections, onConnections } from './recipes/connections.ts';
 import { BUILT_IN } from './built-in.ts';
 import type { Scenario } from './recipes/scenario.ts';
+import { Registry } from '../lib/registry.ts';
+import { argumentsOf } from '../lib/arguments.ts';
+import { ownRaft, peerUnderTest } from './subject.ts';
+import { modernPeer } from './modern.ts';
 
 export let scenarios: readonly Scenario[] = BUILT_IN;
 
-const byName = new Map(scenarios.map((each) => [each.name, each]));
+const registry = new Registry<Scenario>('scenario');
+for (const each of BUILT_IN) registry.add(each.name, each);
 
 /**
  * From now on `scenario` is found by its name. Throws RaftSimError E_USAGE if the name is taken.
@@ -18,17 +22,33 @@ const byName = new Map(scenarios.map((each) => [each.name, each]));
  * registerScenario({ ...scenarioNamed('chaos')!, name: 'five', draw: (seed) => drawSwarm(seed, 5, EVERYTHING) });
  */
 export function registerScenario(scenario: Scenario): void {
-  const known = byName.get(scenario.name);
-  if (known === scenario) return;
-  if (known !== undefined) {
-    throw new RaftSimError('E_USAGE', {
-      source: `the scenario ${describeValue(scenario.name)}`,
-      found: 'another scenario of this name',
-      expected: 'a name that is not taken',
-    });
-  }
-  byName.set(scenario.name, scenario);
-  scenarios = [...scenarios, scenario];
+  checkScenario(scenario, 'registerScenario');
+  registry.add(scenario.name, scenario);
+  scenarios = registry.all;
+}
+
+/** Replaces the scenarios of the previous project. See project.ts. */
+export function useProjectScenarios(added: readonly Scenario[]): void {
+  for (const each of added) checkScenario(each, 'scenarios');
+  registry.useProject(added);
+  scenarios = registry.all;
+}
+
+function checkScenario(scenario: Scenario, source: string): void {
+  argumentsOf(source).object('scenario', scenario, 'peer', 'draw').text('name', scenario.name);
+}
+
+/**
+ * A copy of a built-in scenario holds the built-in Raft if it was made before the user's peer was
+ * loaded, as in a configuration file. It must run the user's peer, like the original.
+ */
+function withPeerUnderTest(name: string): Scenario | undefined {
+  const scenario = registry.get(name);
+  const peer = peerUnderTest();
+  if (scenario === undefined || peer === ownRaft) return scenario;
+  return scenario.peer === ownRaft || scenario.peer === modernPeer
+    ? { ...scenario, peer }
+    : scenario;
 }
 
 /** Between the name of a scenario and that of the strategy that draws its runs. */
@@ -39,9 +59,11 @@ const DRAWN_BY = '@';
  * the strategy `macros`: the same peer in other situations.
  */
 export function scenarioNamed(name: string): Scenario | undefined {
+  argumentsOf('scenarioNamed').text('name', name);
   const [base = '', by, more] = name.split(DRAWN_BY);
-  const scenario = byName.get(base);
-  if (scenario === undefined || by === undefined || more !== undefined) return byName.get(name);
+  const scenario = withPeerUnderTest(base);
+  if (scenario === undefined || by === undefined || more !== undefined)
+    return withPeerUnderTest(name);
   const strategy = strategyNamed(by);
   return strategy === undefined ? undefined : drawnBy(scenario, strategy);
 }

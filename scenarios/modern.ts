@@ -17,7 +17,7 @@ import { withUnevenLeases } from './recipes/uneven-leases.ts';
 import { drawUsurpers } from './recipes/usurpers.ts';
 import { ownRaft, peerUnderTest, withClients } from './subject.ts';
 
-const modernPeer = withClients(modernRaft);
+export const modernPeer = withClients(modernRaft);
 
 /** What people run today has more to get wrong than the paper's Raft. A user's own peer is what it is. */
 function modernSubject(): Peer {
@@ -25,7 +25,9 @@ function modernSubject(): Peer {
   return peer === ownRaft ? modernPeer : peer;
 }
 
-function modern(own: Pick<Scenario, 'name' | 'description' | 'faults' | 'draw'>): Scenario {
+function modern(
+  own: Pick<Scenario, 'name' | 'description' | 'faults' | 'features' | 'draw'>,
+): Scenario {
   return {
     ...own,
     get peer() {
@@ -36,8 +38,11 @@ function modern(own: Pick<Scenario, 'name' | 'description' | 'faults' | 'draw'>)
   };
 }
 
+const FEATURES = ['read', 'transfer', 'reconfigure'] as const;
+
 export const modernPortfolio = modern({
   name: 'modern',
+  features: FEATURES,
   description: 'the portfolio for a Raft with pre-votes, transfers and changes of membership',
   faults: portfolio.faults,
   draw: (seed, peers) => suited(modernSubject(), seed, portfolio.draw(seed, peers)),
@@ -45,6 +50,7 @@ export const modernPortfolio = modern({
 
 export const modernChaos = modern({
   name: 'modern-chaos',
+  features: FEATURES,
   description: 'everything for the same Raft, and operators who change the cluster',
   faults: [...faultNames(EVERYTHING), ...OPERATIONS, 'disconnect'],
   draw: (seed, peers) => suited(modernSubject(), seed, drawChaos(seed, peers)),

@@ -2,7 +2,7 @@
 export { ADVERSARIES } from './schedule/adversary.ts';
 export type { AdversaryConfig, AdversaryName } from './schedule/adversary.ts';
 export { formatSeed, parseSeed, Sequence } from './chance/choose.ts';
-export type { Seed } from './chance/choose.ts';
+export type { Seed, SeedLike } from './chance/choose.ts';
 export { withExpiringSessions } from './clients/expiring-sessions.ts';
 export type { WithExpiry } from './clients/expiring-sessions.ts';
 export { commandOf, describeCommand } from './node/clients.ts';
@@ -34,6 +34,8 @@ export {
   localInvariants,
   registerInvariant,
 } from './judge/invariants/index.ts';
+export { allChecks } from './judge/invariants/catalogue.ts';
+export type { Check, CheckResult } from './judge/invariants/catalogue.ts';
 export { allRules, rulesFor } from './judge/invariants/rules.ts';
 export type { RuleSet } from './judge/invariants/rules.ts';
 export type { Unwatched } from './judge/unwatched.ts';
@@ -62,7 +64,7 @@ export type { MakeWalker } from './order/walk/walkers.ts';
 export { runSchedule } from './run.ts';
 export type { RunOptions, RunResult } from './run.ts';
 export type { Decision } from './schedule/decision.ts';
-export type { Drawn, Schedule } from './schedule/schedule.ts';
+export type { Drawn, Schedule, ScheduleLike } from './schedule/schedule.ts';
 export type { WalkerPlan, WalkPlan } from './schedule/walk-plan.ts';
 export { signatureOf } from './judge/signature.ts';
 export { simulate } from './simulate.ts';

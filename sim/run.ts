@@ -13,6 +13,11 @@ import { simulate } from './simulate.ts';
 import type { Simulation } from './engine/simulation.ts';
 import { decisionsOf } from './order/decisions/decision-order.ts';
 import type { TallyReport } from './coverage/tally.ts';
+import { type CheckCounts, type CheckResult, checkResults } from './judge/invariants/catalogue.ts';
+import { effectConsistency, peerContract } from './judge/contract.ts';
+import { AUDIT_CHECKS } from './judge/external-checks.ts';
+import { livenessAfterHeal } from './judge/liveness/breaches.ts';
+import { economyAfterHeal } from './judge/liveness/economy.ts';
 
 export interface RunOptions<M extends PeerMessage> {
   /** The invariants to check; unless told otherwise those that the configuration chooses. */
@@ -58,6 +63,8 @@ export interface RunResult extends RunOutcome {
   readonly evaluations: Readonly<Record<string, number>>;
   /** The rules that did not watch, and why. */
   readonly unwatched: readonly Unwatched[];
+  /** What became of every check. Absent if the run was read from a file and not executed. */
+  readonly checks?: readonly CheckResult[];
 }
 
 /** Runs `schedule` with `peer` to its end. Deterministic; throws only on errors of the simulator itself. */
@@ -91,15 +98,42 @@ export function runToEnd<S, M extends PeerMessage>(
 
 /** The result of a simulation as far as it has come. */
 export function summarise<S, M extends PeerMessage>(simulation: Simulation<S, M>): RunResult {
-  const { checker, tally } = simulation;
+  const { checker, config, peer, tally } = simulation;
+  const unwatched = unwatchedBy(checker, peer);
   return {
     ...outcomeOf(simulation),
     tally: tally.report(),
     evaluations: Object.fromEntries(
-      checker.invariants.map((invariant, i) => [invariant.name, checker.evaluations[i]!]),
+      checker.invariants.map((invariant, i) => [invariant.name, checker.timesEvaluated(i)]),
     ),
-    unwatched: unwatchedBy(checker, simulation.peer),
+    unwatched,
+    checks: checkResults(peer, checkCountsOf(simulation), unwatched, config.without),
   };
+}
+
+/** How often each enabled check has been evaluated so far. The contract is checked in every step. */
+export function checkCountsOf<S, M extends PeerMessage>(simulation: Simulation<S, M>): CheckCounts {
+  const { checker, config, liveness, nodes, peer, recovery } = simulation;
+  const evaluations: Record<string, number> = {};
+  checker.invariants.forEach(({ name }, i) => (evaluations[name] = checker.timesEvaluated(i)));
+  const count = (name: string, times: number): void => {
+    const isDisabled = config.without?.includes(name) ?? false;
+    if (isDisabled || checker.unwatched.some((each) => each.name === name)) return;
+    evaluations[name] = times;
+  };
+  const steps = nodes.reduce((sum, node) => sum + node.incarnation + node.steps, 0);
+  count(
+    livenessAfterHeal.name,
+    liveness === null || liveness.verdict === 'legitimately stuck' ? 0 : 1,
+  );
+  count(economyAfterHeal.name, recovery.isMetered ? 1 : 0);
+  count(peerContract.name, steps);
+  count(effectConsistency.name, steps);
+  if (peer.isAudited === true) for (const name of Object.keys(AUDIT_CHECKS)) count(name, steps);
+  const lacks = (['progress', 'configuration'] as const).filter(
+    (each) => checker.shows[each] === false,
+  );
+  return { evaluations, lacks };
 }
 
 /** How a simulation stands. */

@@ -2,7 +2,7 @@
  * What a campaign should have tested and has not: faults that never took effect, situations and cells never reached,
  * invariants never evaluated. A green campaign with such gaps is not as green as it looks.
  */
-import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import type { Scenario, Feature } from '../../scenarios/recipes/scenario.ts';
 import { ownRaft } from '../../scenarios/subject.ts';
 import { catalogueOf } from '../../sim/coverage/catalogue.ts';
 import { completePeer } from '../../sim/guard/complete-peer.ts';
@@ -16,6 +16,11 @@ import { COVERAGE_RATES, RATE_RUNS } from './rates.ts';
 import { NO_REGRESSIONS } from '../corpus/round.ts';
 import type { RegressionTotals } from '../corpus/round.ts';
 import type { Totals } from '../kinds/fuzz/totals.ts';
+import {
+  type CheckCounts,
+  type CheckResult,
+  checkResults,
+} from '../../sim/judge/invariants/catalogue.ts';
 
 export interface Gaps {
   /** Faults that the scenario provides for and that never took effect. */
@@ -27,6 +32,10 @@ export interface Gaps {
   readonly contradicted: readonly string[];
   /** By name. */
   readonly invariants: readonly string[];
+  /** Features of the scenario that cannot be exercised on this peer. */
+  readonly features: readonly Feature[];
+  /** The number of runs in which some answers to clients were not checked. */
+  readonly undecided: number;
   /** Whether the scenario carries a planted bug that was not found. */
   readonly plantedBugMissed: boolean;
   /** Schedules of the corpus that should show the planted bug and do not. */
@@ -57,12 +66,27 @@ export function rulesOf(scenario: Scenario): RuleSet {
   return rulesFor(scenario.draw({ high: 0, low: 1 }, 3).config, completePeer(scenario.peer));
 }
 
+/** What became of every check in the runs of a scenario. */
+export function checksOf(scenario: Scenario, counts: CheckCounts): readonly CheckResult[] {
+  const { without } = scenario.draw({ high: 0, low: 1 }, 3).config;
+  return checkResults(completePeer(scenario.peer), counts, rulesOf(scenario).unwatched, without);
+}
+
+function missingFeatures({ features = [], peer }: Scenario, { tally }: Totals): readonly Feature[] {
+  const { inputs } = completePeer(peer);
+  return features.filter((feature) =>
+    feature === 'snapshots'
+      ? tally.situations['snapshot-installed'] === 0
+      : !inputs.includes(feature),
+  );
+}
+
 export function gapsOf(
   scenario: Scenario,
   totals: Totals,
   { blind }: RegressionTotals = NO_REGRESSIONS,
 ): Gaps {
-  const { tally, evaluations, runs } = totals;
+  const { tally, runs, undecided } = totals;
   const { thorough, planted, peer } = scenario;
   const { invariants } = rulesOf(scenario);
   const catalogue = catalogueOf(completePeer(peer));
@@ -89,7 +113,14 @@ export function gapsOf(
             .filter((name) => (tally.cells[name] ?? 0) === 0 && isExpected(name, runs))
         : [],
     contradicted: planted ? [] : countCells(catalogue, tally.cells).contradicted,
-    invariants: expected.map(({ name }) => name).filter((name) => (evaluations[name] ?? 0) === 0),
+    invariants: checksOf(scenario, totals)
+      .filter(
+        ({ name, status }) =>
+          status === 'never triggered' && expected.some((each) => each.name === name),
+      )
+      .map(({ name }) => name),
+    features: missingFeatures(scenario, totals),
+    undecided,
     plantedBugMissed: planted && totals.violations === 0,
     blindRegressions: blind,
   };
@@ -99,6 +130,6 @@ function judgesOnlySnapshots(rule: Invariant): boolean {
   return Object.keys(rule).every((name) => !name.startsWith('on') || name === 'onSnapshot');
 }
 
-export function hasGaps({ plantedBugMissed, ...names }: Gaps): boolean {
-  return plantedBugMissed || Object.values(names).some((list) => list.length > 0);
+export function hasGaps({ plantedBugMissed, undecided, ...names }: Gaps): boolean {
+  return plantedBugMissed || undecided > 0 || Object.values(names).some((list) => list.length > 0);
 }

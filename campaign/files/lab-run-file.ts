@@ -16,11 +16,13 @@ import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule
 import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
 
 export const LAB_RUN_FORMAT = 'raft-sim/lab-run';
-export const LAB_RUN_VERSION = 1;
+export const LAB_RUN_VERSION = 2;
 
 export interface LabRunFile extends Pick<ScheduleFile, 'engine' | 'peer'> {
   readonly test: LabTest;
   readonly seed: Seed;
+  /** The names of the disabled checks. Version 1 has none. */
+  readonly without?: readonly string[] | undefined;
   /** Without checkpoints. If only the test was dissatisfied, its name is the property that broke. */
   readonly expect: Expectation;
 }
@@ -34,6 +36,7 @@ const schema = z.strictObject({
   peer: shape.peer,
   test: text(100),
   seed: shape.seed,
+  without: z.array(text(200)).optional(),
   expect: shape.expect.unwrap().omit({ checkpoints: true }),
 });
 
@@ -67,6 +70,7 @@ export function parseLabRunFile(input: string, source: string): LabRunFile {
     peer: data.peer,
     test,
     seed: parseSeed(data.seed)!,
+    ...(data.without && { without: data.without }),
     expect: outcome,
   };
 }
@@ -81,6 +85,7 @@ export function printLabRunFile(file: LabRunFile): string {
     peer: file.peer,
     test: file.test.name,
     seed: formatSeed(file.seed),
+    without: file.without?.length === 0 ? undefined : file.without,
     expect: outcome,
   };
   return `${jsonText(fields, 2)}\n`;

@@ -20,28 +20,33 @@ export interface Continuation {
   readonly behind: PastResult | null;
   /** Whether there are results of the same runs, but of other code. */
   readonly isOtherCode: boolean;
+  /** Results that cannot be read, and why. */
+  readonly unread: readonly RaftSimError[];
 }
 
 /**
  * The first seed from that of `spec` on that lies behind all that the same code has done. Throws RaftSimError E_USAGE while
  * another process adds to the same history.
  */
-export function continuationOf(
-  scenario: Scenario,
-  spec: FuzzSpec,
-  { results }: History,
-): Continuation {
+export function continuationOf(scenario: Scenario, spec: FuzzSpec, history: History): Continuation {
+  const { results } = history;
+  const unread = [...history.unread];
   const alike = results
     .filter((result) => isAlike(result, scenario, spec) && nextOf(result) <= MAX_SEED)
     .toSorted((a, b) => (nextOf(a) > nextOf(b) ? -1 : 1));
   // Without a digest of its sources, and with options of a configuration file, only runs tell what code it was.
-  const behind = alike.find((result) => isSameCode(result)) ?? null;
+  const behind = alike.find((result) => isSameCode(result, unread)) ?? null;
   if (behind !== null && !behind.ended && isAlive(behind.owner)) throw running(behind);
   const next = behind === null ? 0n : nextOf(behind);
   return {
     firstSeed: next > spec.firstSeed ? next : spec.firstSeed,
     behind,
-    isOtherCode: behind === null && results.some(({ runs }) => isAsked(runs, spec)),
+    isOtherCode:
+      behind === null &&
+      results.some(
+        ({ path, runs }) => isAsked(runs, spec) && !unread.some(({ source }) => source === path),
+      ),
+    unread,
   };
 }
 
@@ -75,14 +80,15 @@ function nextOf({ request, lastSeed, totals }: PastResult): bigint {
   return isEndless ? request.firstSeed + BigInt(totals.runs) : lastSeed + 1n;
 }
 
-/** Whether the first and the last run still come out the same. */
-function isSameCode({ path }: PastResult): boolean {
+/** Whether the first and the last run still come out the same. Adds to `unread` if it cannot tell. */
+function isSameCode({ path }: PastResult, unread: RaftSimError[]): boolean {
   try {
     checkFuzz(parseJournal(readTextFile(path, 'the result of a campaign'), path, fuzzPart), path);
     return true;
   } catch (error) {
-    if (error instanceof RaftSimError) return false;
-    throw error;
+    if (!(error instanceof RaftSimError)) throw error;
+    if (error.code !== 'E_DIVERGED' && error.code !== 'E_OTHER_ENGINE') unread.push(error);
+    return false;
   }
 }
 

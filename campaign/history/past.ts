@@ -2,7 +2,7 @@
  * What the results that are kept say of past campaigns. A history outlives versions of raft-sim: only what all of them write is
  * read, and what cannot be read is told, not thrown, as one bad file must not end what runs each night.
  */
-import { statSync } from 'node:fs';
+import { statSync, existsSync } from 'node:fs';
 import { z } from 'zod';
 import { jsonText, RaftSimError } from '../../lib/errors.ts';
 import { parseSeed } from '../../sim/chance/choose.ts';
@@ -12,8 +12,8 @@ import { int, text } from '../../sim/schedule/file/fields.ts';
 import { isCommit } from '../files/commit.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { JOURNAL_FORMAT } from '../journal/file.ts';
-import { findResults } from '../journal/merge.ts';
 import { isOldJournal, migrateJournal } from '../journal/migrate.ts';
+import { resultsAt } from '../journal/merge.ts';
 
 const count = int(0, Number.MAX_SAFE_INTEGER);
 const seed = z
@@ -129,13 +129,9 @@ function dated(results: readonly ReadResult[]): PastResult[] {
   }));
 }
 
+/** Throws RaftSimError E_FILE if `directory` exists and cannot be read. */
 function pathsIn(directory: string): readonly string[] {
-  try {
-    return findResults([directory]);
-  } catch (error) {
-    if (error instanceof RaftSimError && error.code === 'E_FILE') return [];
-    throw error;
-  }
+  return existsSync(directory) ? resultsAt(directory).toSorted() : [];
 }
 
 /** Null: the journal of a campaign whose outcome is not kept, or of another kind of campaign. Throws RaftSimError. */

@@ -14,9 +14,12 @@ import type { CampaignRequest } from './fuzz-part.ts';
 import type { Regression } from '../corpus/regressions.ts';
 import { MAX_SEED, peersOf, toSeed } from '../engine/seeds.ts';
 import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
-import { runSeed, seedsOf } from '../kinds/fuzz/runs.ts';
+import { runSeed, seedsOf, drawRun } from '../kinds/fuzz/runs.ts';
 import type { FuzzState } from '../kinds/fuzz/state.ts';
 import { packageVersion } from '../files/package-version.ts';
+import { allChecks } from '../../sim/judge/invariants/catalogue.ts';
+import { rulesFor } from '../../sim/judge/invariants/rules.ts';
+import type { Totals } from '../kinds/fuzz/totals.ts';
 
 /** Seeds whose draws are compared. */
 const DRAWS = 16n;
@@ -36,6 +39,7 @@ export function checkFuzz(file: JournalFile<CampaignRequest, FuzzState>, source:
     throw changed(source, `scenario ${scenario.name} draws other schedules from the same seeds`);
   }
   const { first } = seedsOf(spec);
+  checkInvariants(state.totals, scenario, spec, source);
   checkRun(scenario, spec, first, state.firstHash, source);
   checkRun(scenario, spec, state.lastSeed ?? first, state.lastHash, source);
   return scenario;
@@ -99,6 +103,33 @@ function checkCells(
     found: describeValue(strange),
     expected: 'names of cells of the catalogue',
     hint: didYouMean(strange, [...names]),
+  });
+}
+
+/** Throws RaftSimError E_DIVERGED if an invariant has been added or removed since the runs were done. */
+function checkInvariants(
+  { evaluations, events }: Totals,
+  scenario: Scenario,
+  spec: FuzzSpec,
+  source: string,
+): void {
+  // Lost runs leave no counts.
+  if (events === 0) return;
+  const known = new Set(allChecks().map(({ name }) => name));
+  const removed = Object.keys(evaluations).find((name) => !known.has(name));
+  const { config } = drawRun(scenario, spec, seedsOf(spec).first).schedule;
+  const { invariants } = rulesFor(config, completePeer(scenario.peer));
+  const added = invariants.find(({ name }) => !Object.hasOwn(evaluations, name))?.name;
+  if (removed === undefined && added === undefined) return;
+  throw new RaftSimError('E_DIVERGED', {
+    source,
+    path: 'done.totals.evaluations',
+    found:
+      removed === undefined
+        ? `runs that were not checked for ${describeValue(added)}`
+        : `the unknown invariant ${describeValue(removed)}`,
+    expected: 'the same invariants as in this project',
+    hint: 'Use the configuration file that started the campaign, or start it again.',
   });
 }
 

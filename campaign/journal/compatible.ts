@@ -2,10 +2,11 @@
 import { packageVersion } from '../files/package-version.ts';
 
 /**
- * Earlier versions whose seeds give the same runs and verdicts as this one, oldest first. They are
- * listed because equal engine semantics are not enough: a version may add an invariant.
+ * Earlier versions whose seeds give the same runs and verdicts as this one, except where a wrong
+ * verdict was corrected, oldest first. They are listed because equal engine semantics are not
+ * enough: a version may add an invariant.
  */
-const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0'];
+const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0', '0.2.0'];
 
 /** Whether results of package `version` can be continued, given the same engine semantics. */
 export function isCompatibleVersion(version: string): boolean {

@@ -1,8 +1,9 @@
 /** The kinds of value that files of campaigns are made of, beside those of schedule files. */
 import { z } from 'zod';
 import { parseSeed } from '../../sim/chance/choose.ts';
-import { bool, int, text } from '../../sim/schedule/file/fields.ts';
+import { bool, int, text, oneOf } from '../../sim/schedule/file/fields.ts';
 import { MAX_SHARDS } from '../engine/shard.ts';
+import { LACK_NAMES } from '../../sim/judge/invariants/catalogue.ts';
 
 export const count = int(0, Number.MAX_SAFE_INTEGER);
 
@@ -44,3 +45,9 @@ export const limits = z.array(
     isLost: bool.optional(),
   }),
 );
+
+/** The fields of `CheckCounts`. Any name is accepted, because a project may add invariants. */
+export const checkCounts = {
+  evaluations: z.record(text(200), count),
+  lacks: z.array(oneOf(LACK_NAMES)),
+};

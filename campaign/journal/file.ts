@@ -9,13 +9,13 @@ import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { hex } from './fields.ts';
-import { isOldJournal, migrateJournal } from './migrate.ts';
+import { isOldJournal, migrateJournal, addCheckFields } from './migrate.ts';
 import type { PartKind, PartName } from './part-kind.ts';
 import { PART_NAMES } from './part-kind.ts';
 import type { ProcessId } from './process-id.ts';
 
 export const JOURNAL_FORMAT = 'raft-sim/campaign';
-export const JOURNAL_VERSION = 3;
+export const JOURNAL_VERSION = 4;
 
 export interface JournalFile<Q, S> {
   readonly engine: { readonly name: string; readonly version: string; readonly semantics: number };
@@ -84,7 +84,7 @@ export function parseJournal<Q, S>(
   source: string,
   kind: PartKind<Q, S>,
 ): JournalFile<Q, S> {
-  const parsed = parseCheckedJson(input, source, 'the journal of a campaign');
+  const parsed = addCheckFields(parseCheckedJson(input, source, 'the journal of a campaign'));
   const name = kindIn(parsed, source);
   if (name !== kind.name) throw otherKind(source, name, kind.name);
   if (isOldJournal(parsed)) {
@@ -92,7 +92,7 @@ export function parseJournal<Q, S>(
       source,
       path: 'formatVersion',
       found: describeValue(fieldOf(parsed, 'formatVersion')),
-      expected: `${JOURNAL_VERSION}, as older campaigns ran under other engine semantics`,
+      expected: `3 or more, as older campaigns ran under other engine semantics`,
       hint: 'Merge old and new results separately.',
     });
   }

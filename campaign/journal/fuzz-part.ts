@@ -2,7 +2,6 @@
 import { z } from 'zod';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { FAULT_NAMES, SITUATION_NAMES } from '../../sim/coverage/tally.ts';
-import { allInvariants } from '../../sim/judge/invariants/index.ts';
 import { bool, int, MAX_PEERS, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { ruleChoice } from '../../sim/schedule/file/schema.ts';
 import { CHUNK_SIZE, endsChunk } from '../engine/chunk.ts';
@@ -13,7 +12,7 @@ import { runCount, seedsOf } from '../kinds/fuzz/runs.ts';
 import type { FuzzState } from '../kinds/fuzz/state.ts';
 import { NOTHING_DONE } from '../kinds/fuzz/state.ts';
 import { addTotals } from '../kinds/fuzz/totals.ts';
-import { count, each, hex, limits, seed, shard } from './fields.ts';
+import { count, each, hex, limits, seed, shard, checkCounts } from './fields.ts';
 import type { PartKind } from './part-kind.ts';
 import { bySeed, firstLimits, firstOfEach } from './part-kind.ts';
 
@@ -74,8 +73,10 @@ const totals = z.strictObject({
     situations: each(SITUATION_NAMES, count),
     cells,
   }),
-  // Of those that watched.
-  evaluations: z.record(oneOf(allInvariants.map(({ name }) => name)), count),
+  excused: count,
+  excusedSeed: seed.nullable(),
+  undecided: count,
+  ...checkCounts,
 });
 
 const done = z

@@ -99,7 +99,7 @@ describe('a journal', () => {
     ['first run', 'done.firstHash', corpus, 'E_DIVERGED', 4],
     ['last run', 'done.lastHash', corpus, 'E_DIVERGED', 4],
     ['kind of campaign', 'kind', 'coverage', 'E_SCHEMA', 3],
-    ['format', 'formatVersion', 4, 'E_FORMAT_TOO_NEW', 3],
+    ['format', 'formatVersion', 5, 'E_FORMAT_TOO_NEW', 3],
     ['kind of file', 'format', 'raft-sim/schedule', 'E_FORMAT', 3],
     ['number of runs', 'done.totals.runs', 5, 'E_SCHEMA', 3],
     ['place in a chunk', 'done.lastSeed', '6', 'E_SCHEMA', 3],

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { ALL_LAB_TESTS } from '../../lab/suite/index.ts';
-import { int, oneOf } from '../../sim/schedule/file/fields.ts';
+import { int, oneOf, text, bool } from '../../sim/schedule/file/fields.ts';
 import type { LimitNote, RunId } from '../engine/kind.ts';
 import { otherPeer } from '../files/read-schedule.ts';
 import type { LabFailureNote, LabFailureReport } from '../kinds/lab/failure.ts';
@@ -15,7 +15,7 @@ import { addLabSums, NO_LAB_RUNS } from '../kinds/lab/totals.ts';
 import { subjectUnderTest } from '../subjects/under-test.ts';
 import { changed } from './checks.ts';
 import type { JournalFile } from './file.ts';
-import { amount, count, hex, limits, seed, shard } from './fields.ts';
+import { amount, count, hex, limits, seed, shard, checkCounts } from './fields.ts';
 import { MOST_FAILURES } from './fuzz-part.ts';
 import type { PartKind } from './part-kind.ts';
 import { bySeed, firstLimits, firstOfEach } from './part-kind.ts';
@@ -42,6 +42,7 @@ export const labPart: PartKind<LabPartRequest, LabPartState> = {
     firstSeed: seed,
     lastSeed: seed,
     shard: shard.optional(),
+    without: z.array(text(200)).optional(),
     maxFailures: int(1, MOST_FAILURES),
   }),
   done: z.strictObject({
@@ -50,6 +51,8 @@ export const labPart: PartKind<LabPartRequest, LabPartState> = {
       events: count,
       seconds: amount,
       digest: hex(64),
+      ...checkCounts,
+      isUncounted: bool.optional(),
       tests: z.array(
         z.strictObject({
           test,
@@ -121,13 +124,11 @@ export function requireSubject({ peer }: JournalFile<unknown, unknown>, source: 
 }
 
 /** Looks into a failure of which only this is left. Throws RaftSimError: E_DIVERGED if it does not come again. */
-export async function labFailureAt({
-  test: name,
-  seed: value,
-  hash,
-  directory = '.',
-}: LabFailureNote): Promise<LabFailureReport> {
-  const subject = subjectUnderTest();
+export async function labFailureAt(
+  { test: name, seed: value, hash, directory = '.' }: LabFailureNote,
+  without?: readonly string[],
+): Promise<LabFailureReport> {
+  const subject = subjectUnderTest().without(without);
   const finding = await labRunnerOf(subject).again({ test: name, seed: value }, false);
   const source = `${name}, seed ${value}`;
   if (verdictOf(finding.run) !== 'failed') throw changed(source, 'no failure', hash);

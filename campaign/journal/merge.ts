@@ -29,20 +29,19 @@ export interface Merged<Q, S> {
 
 /** The results below these directories, and files named themselves, in order. Throws RaftSimError E_FILE. */
 export function findResults(paths: readonly string[]): readonly string[] {
-  const found = paths.flatMap((path) => {
-    if (!isDirectory(path)) return [path];
-    return readdirSync(path, { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith(JOURNAL_ENDING) && !/(?:^|[\\/])\.[^\\/]*$/.test(name))
-      .map((name) => join(path, name));
-  });
+  const found = paths.flatMap((path) => resultsAt(path));
   if (found.length > 0) return found.toSorted();
   const source = paths.join(', ');
   throw new RaftSimError('E_FILE', { source, found: 'no journal', expected: RESULT });
 }
 
-function isDirectory(path: string): boolean {
+/** The results below `path`, or the file itself. Throws RaftSimError E_FILE if it cannot be read. */
+export function resultsAt(path: string): readonly string[] {
   try {
-    return statSync(path).isDirectory();
+    if (!statSync(path).isDirectory()) return [path];
+    return readdirSync(path, { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith(JOURNAL_ENDING) && !/(?:^|[\\/])\.[^\\/]*$/.test(name))
+      .map((name) => join(path, name));
   } catch (error) {
     const found = describeSystemError(error);
     throw new RaftSimError('E_FILE', { source: path, found, expected: RESULT });

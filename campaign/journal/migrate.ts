@@ -1,5 +1,6 @@
 /** Upgrades the layout of older journals in memory. The files are never rewritten. */
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
+import { NO_CHECK_COUNTS } from '../../sim/judge/invariants/catalogue.ts';
 
 /** Whether a parsed journal has format version 1 or 2, which only older engine semantics wrote. */
 export function isOldJournal(parsed: unknown): boolean {
@@ -22,4 +23,54 @@ export function migrateJournal(parsed: unknown): unknown {
     ...rest,
     done: isRecord(done) ? { digest: done['chain'], ...done } : done,
   };
+}
+
+/**
+ * Upgrades a parsed journal of version 3 to version 4, without validating it; returns any other
+ * unchanged. Version 3 counted invariants only, and none in the lab.
+ */
+export function addCheckFields(parsed: unknown): unknown {
+  if (!isRecord(parsed) || parsed['formatVersion'] !== 3) return parsed;
+  const { done } = parsed;
+  if (!isRecord(done)) return { ...parsed, formatVersion: 4 };
+  const { totals, sums } = done;
+  const added = {
+    ...(isRecord(totals) && { totals: fuzzTotals(totals, fieldOf(parsed, 'request')) }),
+    ...(parsed['kind'] === 'lab' &&
+      isRecord(sums) && { sums: { ...sums, ...NO_CHECK_COUNTS, isUncounted: true } }),
+  };
+  return { ...parsed, formatVersion: 4, done: { ...done, ...added } };
+}
+
+function fuzzTotals(totals: Readonly<Record<string, unknown>>, request: unknown): object {
+  const { runs, events, judged, legitimatelyStuck, evaluations, tally } = totals;
+  const without = fieldOf(fieldOf(request, 'rules'), 'without');
+  const isEndToEnd = fieldOf(fieldOf(request, 'rules'), 'checks') === 'end-to-end';
+  const derived = Object.entries({
+    'Liveness After Heal': Number(judged) - Number(legitimatelyStuck),
+    'Peer Contract': events,
+    ...(!isEndToEnd && { 'Effect Consistency': events }),
+  }).filter(([name]) => !(Array.isArray(without) && without.includes(name)));
+  return {
+    ...totals,
+    excused: 0,
+    excusedSeed: null,
+    undecided: mayHideViolations(evaluations, fieldOf(tally, 'faults')) ? runs : 0,
+    evaluations: isRecord(evaluations)
+      ? { ...evaluations, ...Object.fromEntries(derived) }
+      : evaluations,
+    lacks: [],
+  };
+}
+
+/**
+ * Version 3 dropped Linearizability violations if a peer had leases and clocks left their bounds.
+ * It did not record leases, so any peer that served reads may have been affected.
+ */
+function mayHideViolations(evaluations: unknown, faults: unknown): boolean {
+  const isApplied = (name: string): boolean =>
+    Number(fieldOf(fieldOf(faults, name), 'applied')) > 0;
+  return (
+    Number(fieldOf(evaluations, 'Fresh Reads')) > 0 && ['jump-clock', 'skew-clock'].some(isApplied)
+  );
 }

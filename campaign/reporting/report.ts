@@ -1,8 +1,9 @@
 /** What a campaign came to, as plain data: what reporters get, and what `--reporter json` prints. See docs/file-formats.md. */
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
+import type { CheckResult } from '../../sim/judge/invariants/catalogue.ts';
 
 export const REPORT_FORMAT = 'raft-sim/report';
-export const REPORT_VERSION = 1;
+export const REPORT_VERSION = 2;
 
 export interface CampaignReport {
   readonly format: typeof REPORT_FORMAT;
@@ -37,6 +38,10 @@ export interface CampaignReport {
   }[];
   /** Rules that did not watch, and why. */
   readonly unwatched: readonly { readonly name: string; readonly why: string }[];
+  /** Every check, and whether it was evaluated. Always present from format version 2 on. */
+  readonly catalogue?: readonly CheckResult[];
+  /** Null if no violation was excused. Always present from format version 2 on. */
+  readonly excused?: ExcusedViolations | null;
   /** One of each kind, in the order in which they were found. */
   readonly failures: readonly ReportedFailure[];
   /** Runs that failed beside these. */
@@ -48,10 +53,26 @@ export interface CampaignReport {
   readonly elapsedMs: number;
 }
 
+/** Violations that a lease on a clock outside its bounds explains. They do not fail a campaign. */
+export interface ExcusedViolations {
+  readonly count: number;
+  /** The lowest seed that has one, in decimal. */
+  readonly seed: string;
+  /** The command line that shows it. */
+  readonly replay: string;
+}
+
+export function describeExcused({ count, seed }: ExcusedViolations): string {
+  const violations = count === 1 ? '1 violation' : `${count} violations`;
+  return `${violations} under a lease while clocks were outside their bounds, first in seed ${seed}`;
+}
+
 export interface ReportedFailure {
   /** `Vote Once`, or the name of a test of the lab. */
   readonly property: string;
   readonly kind: 'end-to-end' | 'local' | 'liveness' | 'contract' | 'lab';
+  /** The check whose violation failed this lab test, if one did. */
+  readonly brokenCheck?: string;
   /** What it asks for in a sentence, and where that comes from. */
   readonly statement: string;
   readonly source: string;

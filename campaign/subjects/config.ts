@@ -14,6 +14,8 @@ import { registerInvariant } from '../../sim/judge/invariants/index.ts';
 import type { Invariant } from '../../sim/judge/invariant.ts';
 import { optionsOf } from '../../sim/guard/peer-options.ts';
 import { withMembers } from '../../lib/with-members.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import type { Project } from '../../scenarios/project.ts';
 
 /** A class whose objects are servers in the style of the lab. */
 export type LabClass = (new (...args: Parameters<MakeRaft>) => LabRaft) &
@@ -54,6 +56,7 @@ export interface Config {
  * export default defineConfig({ peer: mine, without: ['Vote Once'] });
  */
 export function defineConfig(config: Config): Config {
+  argumentsOf('defineConfig').object('config', config);
   return config;
 }
 
@@ -96,7 +99,13 @@ function isOf(kind: Kind, value: unknown): boolean {
   return typeof value === 'object' || (kind === 'a peer' && typeof value === 'function');
 }
 
-/** Makes known what a configuration adds. Throws RaftSimError E_USAGE if a name is taken. */
+/** The project of a configuration that tests `peer`. Throws as {@link withDefaults} does. */
+export function projectOf(config: Config, peer: Peer | undefined): Project {
+  const { invariants = [], scenarios = [], strategies = [], options } = config;
+  return { peer: peer && withDefaults(peer, options), invariants, scenarios, strategies };
+}
+
+/** Registers what a configuration adds, for the rest of the process. Throws RaftSimError E_USAGE if a name is taken. */
 export function registerAll({ invariants = [], strategies = [], scenarios = [] }: Config): void {
   invariants.forEach(registerInvariant);
   strategies.forEach(registerStrategy);

@@ -12,6 +12,13 @@ import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { completePeer } from '../../sim/guard/complete-peer.ts';
 import type { Seed } from '../../sim/chance/choose.ts';
 import type { Observer } from '../../sim/world/observer.ts';
+import {
+  type CheckCounts,
+  type CheckResult,
+  checkResults,
+} from '../../sim/judge/invariants/catalogue.ts';
+import { rulesFor } from '../../sim/judge/invariants/rules.ts';
+import { outsideResults } from '../../lab/rules/outside.ts';
 
 export interface LabRunRequest extends Watched {
   readonly seed: Seed;
@@ -30,6 +37,12 @@ export interface LabSubject {
   /** The kinds of its messages, and a message in words, for traces. */
   readonly messageKinds: readonly string[];
   describe(message: PeerMessage): string;
+  /** The names of the checks that are disabled in its runs. */
+  readonly disabled: readonly string[];
+  /** The same servers, with exactly these checks disabled. */
+  without(names?: readonly string[]): LabSubject;
+  /** What became of every check in runs with these counts. */
+  checkResults(counts: CheckCounts): readonly CheckResult[];
   /** Runs one test. Deterministic. */
   run(test: LabTest, request: LabRunRequest): Promise<LabRun>;
   /** The same, and keeps all of it. */
@@ -37,28 +50,36 @@ export interface LabSubject {
 }
 
 /** Servers that are pure peers. */
-export function pureSubject(peer: Peer): LabSubject {
-  const { messageKinds } = completePeer(peer);
+export function pureSubject(peer: Peer, without: readonly string[] = []): LabSubject {
+  const complete = completePeer(peer);
+  const { messageKinds } = complete;
   return {
     name: peer.name,
     peer,
     messageKinds,
     describe: (message) => completePeer(peer).describe(message),
-    run: (test, request) => runLab(test, { ...request, peer }),
-    record: (test, seed) => recordLab(test, { peer, seed }),
+    disabled: without,
+    without: (names) => pureSubject(peer, names),
+    checkResults: (counts) =>
+      checkResults(complete, counts, rulesFor({ without }, complete).unwatched, without),
+    run: (test, request) => runLab(test, { ...request, peer, without }),
+    record: (test, seed) => recordLab(test, { peer, seed, without }),
   };
 }
 
 /** Servers that are objects in the lab's own style. They cannot be frozen: to change is what they are for. */
-export function classSubject(make: MakeRaft): LabSubject {
+export function classSubject(make: MakeRaft, without: readonly string[] = []): LabSubject {
   return {
     name: make.name,
     peer: null,
     messageKinds: Object.keys(rpcKinds),
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- such servers send nothing else
     describe: (message) => describeRpc(message as RpcMessage),
+    disabled: without,
+    without: (names) => classSubject(make, names),
+    checkResults: (counts) => outsideResults(counts, without),
     run: (test, { seed, observer, onReady, onAct }) =>
-      runLabClass(test, { make, seed, observer, onReady, onAct }),
-    record: (test, seed) => recordLabClass(test, { make, seed }),
+      runLabClass(test, { make, seed, without, observer, onReady, onAct }),
+    record: (test, seed) => recordLabClass(test, { make, seed, without }),
   };
 }

@@ -113,6 +113,9 @@ function guarded(path: string, subject: LabSubject): LabSubject {
     name: subject.name,
     peer: subject.peer,
     messageKinds: subject.messageKinds,
+    disabled: subject.disabled,
+    without: (names) => guarded(path, subject.without(names)),
+    checkResults: (counts) => subject.checkResults(counts),
     describe(message): string {
       try {
         return subject.describe(message);

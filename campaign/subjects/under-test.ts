@@ -1,15 +1,16 @@
 /** What this thread tests: our own Raft, or what the user has named. The main thread tells its workers. */
 import type { Peer } from '../../contract/index.ts';
-import { peerUnderTest, testPeer, withClients } from '../../scenarios/subject.ts';
+import { peerUnderTest, withClients } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { Config } from './config.ts';
-import { checkConfig, registerAll, withDefaults } from './config.ts';
+import { checkConfig, registerAll, withDefaults, projectOf } from './config.ts';
 import type { LabSubject } from './lab-subject.ts';
 import { pureSubject } from './lab-subject.ts';
 import type { Export } from './load-peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { loadModule, loadPeer, subjectOf } from './load-peer.ts';
 import type { UserModule } from './translate.ts';
+import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 
 /** What the user has named. Plain data: it crosses to the workers. */
 export interface Setup {
@@ -42,17 +43,18 @@ export function configUnderTest(): Config {
  */
 export async function useSetup(next: Setup = NOTHING): Promise<void> {
   if (keyOf(next) === keyOf(current)) return;
+  // The user's modules must not see the previous project, and a failure must not leave half of one.
+  [current, config, subject] = [NOTHING, {}, null];
+  useProject(EMPTY_PROJECT);
   const loaded = next.config === null ? {} : await loadConfig(next.config);
-  subject =
+  const named =
     next.peer !== null
       ? await loadPeer(next.peer)
       : loaded.peer === undefined
         ? null
         : subjectOf(loaded.peer, next.config!.path, 'peer');
-  current = next;
-  config = loaded;
-  const peer = subject?.peer ?? undefined;
-  testPeer(peer === undefined ? peer : withDefaults(peer, loaded.options));
+  useProject(projectOf(loaded, named?.peer ?? undefined));
+  [current, config, subject] = [next, loaded, named];
 }
 
 /** A second peer, set up as the one under test is. Throws RaftSimError as `loadPeer` does, and E_USAGE if it is not pure. */
@@ -93,9 +95,7 @@ function keyOf({ config: file, peer }: Setup): string {
 }
 
 async function loadConfig(module: UserModule): Promise<Config> {
-  const loaded = checkConfig((await loadModule(module))['default'], module.path);
-  registerAll(loaded);
-  return loaded;
+  return checkConfig((await loadModule(module))['default'], module.path);
 }
 
 /** The peer as the command line names it, `peer.ts#mine`; null: it does not. */

@@ -1,6 +1,6 @@
 /** Prints and writes what a campaign has reached, wherever its runs were done. */
 import { NO_REGRESSIONS } from '../../campaign/corpus/round.ts';
-import { gapsOf, hasGaps, rulesOf } from '../../campaign/coverage/gaps.ts';
+import { gapsOf, hasGaps, checksOf } from '../../campaign/coverage/gaps.ts';
 import { writeArtefactTo } from '../../campaign/files/artefact.ts';
 import type { FuzzOutcome } from '../../campaign/kinds/fuzz/fuzz.ts';
 import { printable } from '../../lib/errors.ts';
@@ -10,13 +10,14 @@ import { printGaps } from '../fuzz/report-gaps.ts';
 import { coverageWords, fuzzExitCode, headline, printFuzzVerdict } from '../fuzz/report.ts';
 import { requireOther } from '../options/output.ts';
 import { printMissing } from '../report/missing.ts';
-import { printUnwatched } from '../report/unwatched.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { grouped, label } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { coverageHtml } from './html.ts';
 import { coverageJson } from './json.ts';
 import { printCoverage } from './table.ts';
+import { printCheckSummary } from '../report/checks.ts';
+import { printExcused } from '../fuzz/excused.ts';
 
 /** Files that the tables are written to, beside the terminal. */
 export interface CoverageFiles {
@@ -52,7 +53,8 @@ export function reportCoverage(
   const isUntested = (strict && hasGaps(gaps)) || missing !== null;
   printFuzzVerdict(terminal, outcome, NO_REGRESSIONS, isUntested);
   printFuzzProblems(terminal, outcome);
-  printUnwatched(terminal, rulesOf(scenario).unwatched);
+  if (totals.runs > 0) printCheckSummary(terminal, checksOf(scenario, totals));
+  printExcused(terminal, outcome, scenario);
   const code = fuzzExitCode(outcome, NO_REGRESSIONS, gaps, strict);
   const exitCode = code === ExitCode.Pass && missing !== null ? ExitCode.Untested : code;
   if (totals.runs === 0) return exitCode;

@@ -1,6 +1,6 @@
 /** The end of a fuzz campaign, wherever it ran: its report, for people and for all others who want to know. */
 import type { RegressionOutcome } from '../../campaign/corpus/round.ts';
-import { gapsOf } from '../../campaign/coverage/gaps.ts';
+import { gapsOf, checksOf } from '../../campaign/coverage/gaps.ts';
 import type { FailureReport } from '../../campaign/failures/failure.ts';
 import type { ShrinkHost } from '../../campaign/failures/shrink-failure.ts';
 import { commitUnderTest } from '../../campaign/files/commit.ts';
@@ -22,6 +22,9 @@ import { printEndedByRegressions } from './report-regressions.ts';
 import { coverageWords, fuzzExitCode, fuzzVerdict, headline, printSummary } from './report.ts';
 import { Shrinker, shrunkFailure } from './shrinker.ts';
 import type { Pages } from '../report/page-code.ts';
+import { excusedIn } from './excused.ts';
+import { describeExcused } from '../../campaign/reporting/report.ts';
+import { summariseChecks } from '../../record/words/checks.ts';
 
 export interface FuzzConclusion {
   readonly scenario: Scenario;
@@ -96,12 +99,15 @@ function headOf(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: ExitCode): 
   const { scenario, regressions, work, missing } = end;
   const { totals, hash, elapsedMs } = outcome;
   const { events, simulatedUs } = totals;
+  const excused = excusedIn(outcome, scenario);
   const facts: [string, string | undefined][] = [
     ['Peer', scenario.peer.name],
     ['Commit', commitUnderTest()],
     ['Date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
     ['Events', `${grouped(events)} in ${formatDuration(simulatedUs / 1_000)} of cluster time`],
     ['Reached', coverageWords(totals, scenario)],
+    ['Checks', summariseChecks(checksOf(scenario, totals))],
+    ['Excused', excused == null ? undefined : describeExcused(excused)],
     ['Hash', hash],
     ['Took', `${formatDuration(elapsedMs)} with ${work}`],
     ['Missing', missing ?? undefined],

@@ -1,5 +1,5 @@
 /** What a fuzz campaign came to, for reporters. */
-import { rulesOf } from '../../campaign/coverage/gaps.ts';
+import { rulesOf, checksOf } from '../../campaign/coverage/gaps.ts';
 import type { Gaps } from '../../campaign/coverage/gaps.ts';
 import type { RegressionOutcome } from '../../campaign/corpus/round.ts';
 import type { FailureReport } from '../../campaign/failures/failure.ts';
@@ -21,6 +21,7 @@ import { problemWords, verdictOf } from '../report/campaign.ts';
 import { commandLine, seedTarget } from '../terminal/commands.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { shellQuote } from '../terminal/format.ts';
+import { excusedIn } from './excused.ts';
 
 export interface FuzzEnd {
   readonly scenario: Scenario;
@@ -39,7 +40,7 @@ export interface FuzzEnd {
 export function fuzzReport(end: FuzzEnd): CampaignReport {
   const { scenario, outcome, regressions, gaps, exitCode, failures, shrunk } = end;
   const { spec, lastSeed, totals, hash, furtherFailures, elapsedMs } = outcome;
-  const { tally: _, evaluations, ...counts } = totals;
+  const { tally: _, lacks: _lacks, excusedSeed: _seed, evaluations, ...counts } = totals;
   const { invariants, unwatched } = rulesOf(scenario);
   const failed = totals.violations + regressions.totals.violations;
   const verdict = verdictOf({ runs: totals.runs, failed, limited: totals.limits }, outcome);
@@ -58,6 +59,8 @@ export function fuzzReport(end: FuzzEnd): CampaignReport {
     counts: { ...counts, regressions: regressions.totals.replayed },
     checks: invariants.map(({ name, kind }) => ({ name, kind, times: evaluations[name] ?? 0 })),
     unwatched,
+    catalogue: checksOf(scenario, totals),
+    excused: excusedIn(outcome, scenario) ?? null,
     failures: failures.map((failure) => reported(failure, shrunk.get(failure.result.hash) ?? null)),
     furtherFailures,
     problems: [...problemWords(outcome), ...end.problems],

@@ -19,12 +19,23 @@ function cellNames(names: readonly string[]): string {
     .join(', ')}${more}`;
 }
 
+/** Says which features of the scenario the peer lacks. */
+export function featureWords({ features }: Gaps, scenario: string): string {
+  const inputs = features.filter((feature) => feature !== 'snapshots');
+  const lacks = [
+    ...(inputs.length > 0 ? [`the peer must have ${inputs.join(', ')} in its inputs`] : []),
+    ...(features.includes('snapshots') ? ['no server installed a snapshot'] : []),
+  ];
+  return `scenario ${scenario} was not exercised in full: ${lacks.join('; ')}`;
+}
+
 /** A sentence for each kind of gap. */
 export function gapWords(gaps: Gaps, { name }: Pick<Scenario, 'name'>): readonly string[] {
   const words: string[] = [];
   const add = (text: string, names: readonly string[], list = names.join(', ')): void => {
     if (names.length > 0) words.push(`${text}: ${list}`);
   };
+  if (gaps.features.length > 0) words.push(featureWords(gaps, name));
   if (gaps.plantedBugMissed) words.push(`the planted bug of scenario ${name} was not found`);
   const blind = gaps.blindRegressions.map((each) => printable(each));
   add('regressions that no longer show the planted bug', blind);
@@ -34,6 +45,11 @@ export function gapWords(gaps: Gaps, { name }: Pick<Scenario, 'name'>): readonly
   add('cells that this many runs should reach and did not', cells, cellNames(cells));
   add('cells declared impossible that were reached', contradicted, cellNames(contradicted));
   add('invariants never evaluated', invariants);
+  if (gaps.undecided > 0) {
+    words.push(
+      `runs whose client history may not have been checked completely: ${grouped(gaps.undecided)}`,
+    );
+  }
   return words;
 }
 
@@ -56,11 +72,13 @@ export function printGaps(
 export function countGaps(gaps: Gaps): string {
   const { faults, situations, cells, contradicted, invariants, blindRegressions } = gaps;
   const counts = [
+    plural(gaps.features.length, 'feature'),
     plural(faults.length, 'fault'),
     plural(situations.length, 'situation'),
     plural(cells.length + contradicted.length, 'cell'),
     plural(invariants.length, 'invariant'),
     plural(blindRegressions.length, 'regression'),
+    `${gaps.undecided} client ${gaps.undecided === 1 ? 'history' : 'histories'}`,
     ...(gaps.plantedBugMissed ? ['the planted bug'] : []),
   ];
   return counts.filter((words) => !words.startsWith('0 ')).join(', ');

@@ -1,4 +1,4 @@
-/** The tables of a campaign: how often each fault, situation and invariant had its turn. */
+/** The tables of a campaign: how often each fault and situation had its turn. */
 import type { Totals } from '../../campaign/kinds/fuzz/totals.ts';
 import { wrapRow } from '../../lib/wrap.ts';
 import { FAULT_NAMES, SITUATION_NAMES, SITUATIONS } from '../../sim/coverage/tally.ts';
@@ -6,7 +6,7 @@ import { grouped } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** What never had its turn is left out. */
-export function printTables(terminal: Terminal, { tally, evaluations }: Totals): void {
+export function printTables(terminal: Terminal, { tally }: Totals): void {
   const { faults, situations } = tally;
   terminal.out('');
   terminal.out(`  ${'Faults'.padEnd(30)}${'attempted'.padStart(14)}${'applied'.padStart(14)}`);
@@ -20,11 +20,6 @@ export function printTables(terminal: Terminal, { tally, evaluations }: Totals):
     if (situations[name] === 0) continue;
     const lines = wrapRow(`${row(name, situations[name])}  `, SITUATIONS[name]);
     for (const line of lines) terminal.out(line);
-  }
-  terminal.out('');
-  terminal.out(`  ${'Invariants'.padEnd(30)}${'evaluated'.padStart(14)}`);
-  for (const [name, count] of Object.entries(evaluations)) {
-    if (count > 0) terminal.out(row(name, count));
   }
 }
 

@@ -2,7 +2,7 @@
 import type { FuzzOutcome } from '../../campaign/kinds/fuzz/fuzz.ts';
 import { seedsOf } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Gaps } from '../../campaign/coverage/gaps.ts';
-import { hasGaps, rulesOf } from '../../campaign/coverage/gaps.ts';
+import { hasGaps, checksOf } from '../../campaign/coverage/gaps.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { RegressionOutcome, RegressionTotals } from '../../campaign/corpus/round.ts';
 import type { Totals } from '../../campaign/kinds/fuzz/totals.ts';
@@ -32,13 +32,14 @@ import {
   verdictOf,
 } from '../report/campaign.ts';
 import { printMissing } from '../report/missing.ts';
-import { printUnwatched } from '../report/unwatched.ts';
-import { countGaps, printGaps } from './report-gaps.ts';
+import { countGaps, printGaps, featureWords } from './report-gaps.ts';
 import { printFuzzProblems } from './problems.ts';
 import { printTables } from './report-tables.ts';
 import { printRegressions, wordsOf } from './report-regressions.ts';
 import { commandLine, ruleOptions } from '../terminal/commands.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { printCheckSummary, printCheckTable } from '../report/checks.ts';
+import { printExcused } from './excused.ts';
 
 export interface SummaryOptions {
   readonly scenario: Scenario;
@@ -66,16 +67,24 @@ export function printSummary(
   const { scenario, gaps, strict, verbose, regressions } = options;
   terminal.out('');
   terminal.out(terminal.style('bold', headline(outcome, scenario)));
-  printUnwatched(terminal, rulesOf(scenario).unwatched);
+  const checks = checksOf(scenario, totals);
+  if (totals.runs > 0) printCheckSummary(terminal, checks);
+  printExcused(terminal, outcome, scenario);
   printRegressions(terminal, regressions, scenario);
   if (totals.runs > 0) {
     printNumbers(terminal, outcome, options);
-    if (verbose) printTables(terminal, totals);
+    if (verbose) {
+      printTables(terminal, totals);
+      printCheckTable(terminal, checks);
+    }
     if (verbose || strict) printGaps(terminal, options);
     else if (hasGaps(gaps)) {
       terminal.out(
         `${label('Not tested')}${countGaps(gaps)}; --verbose names them, --strict fails`,
       );
+      const lacks =
+        gaps.features.length > 0 ? wrapRow(label(''), featureWords(gaps, scenario.name)) : [];
+      for (const line of lacks) terminal.out(line);
     }
   }
   printNextSteps(terminal, outcome, options);

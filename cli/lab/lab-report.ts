@@ -5,8 +5,9 @@ import type { CampaignReport, ReportedFailure } from '../../campaign/reporting/r
 import { REPORT_FORMAT, REPORT_VERSION } from '../../campaign/reporting/report.ts';
 import { originOf, subjectUnderTest } from '../../campaign/subjects/under-test.ts';
 import { printable } from '../../lib/errors.ts';
-import { commandLine } from '../terminal/commands.ts';
+import { commandLine, ruleOptions } from '../terminal/commands.ts';
 import { replayCommand } from './words.ts';
+import type { CheckResult } from '../../sim/judge/invariants/catalogue.ts';
 
 /** What the command for one seed and the one for many know alike. */
 export interface LabEnd extends Pick<
@@ -17,6 +18,7 @@ export interface LabEnd extends Pick<
   readonly counts: CampaignReport['counts'];
   /** How often each test has run. */
   readonly tests: readonly { readonly test: string; readonly runs: number }[];
+  readonly catalogue: readonly CheckResult[];
   readonly failures: readonly LabFailureReport[];
 }
 
@@ -30,19 +32,21 @@ export function labReport({ seeds, tests, failures, ...end }: LabEnd): CampaignR
     seeds: seeds === null ? null : { first: String(seeds.first), last: String(seeds.last) },
     checks: tests.map(({ test: name, runs }) => ({ name, kind: 'lab', times: runs })),
     unwatched: failures[0]?.run.unwatched ?? [],
+    excused: null,
     gaps: [],
     ...end,
     failures: failures.map((failure) => reported(failure)),
   };
 }
 
-function reported({ test, seed, run, artefact }: LabFailureReport): ReportedFailure {
+function reported({ test, seed, run, artefact, without = [] }: LabFailureReport): ReportedFailure {
   const { report, events, hash, violation } = run;
   const { name, catches, servers } = test;
-  const file = commandLine(`lab ${name} --seeds ${seed}`);
+  const file = commandLine(`lab ${name} --seeds ${seed}${ruleOptions({ without })}`);
   return {
     property: name,
     kind: 'lab',
+    ...(violation && { brokenCheck: violation.property }),
     statement: violation?.statement ?? `catches ${catches}`,
     source: violation?.source ?? 'the 6.824 lab',
     message: printable(report.failure ?? ''),
@@ -53,7 +57,7 @@ function reported({ test, seed, run, artefact }: LabFailureReport): ReportedFail
     timeUs: Math.round(report.seconds * 1_000_000),
     hash,
     file: artefact,
-    commands: { run: file, replay: replayCommand({ test: name, seed }) },
+    commands: { run: file, replay: replayCommand({ test: name, seed }, without) },
     shrunk: null,
   };
 }

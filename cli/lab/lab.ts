@@ -27,6 +27,7 @@ import {
   withShardHelp,
 } from '../options/shard.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { withoutOption } from '../options/rules.ts';
 
 const PARTS: readonly string[] = [
   '2A',
@@ -41,6 +42,7 @@ interface LabFlags extends ShardFlags {
   readonly seeds: SeedRange;
   readonly jobs: number;
   readonly trace?: true;
+  readonly without?: readonly string[];
   readonly failures?: string;
   readonly maxFailures: number;
   readonly reporter?: readonly ReporterChoice[];
@@ -76,6 +78,7 @@ export function addLabCommand(
       (text) => parseInteger('--max-failures', text, 1, 1_000_000),
       1,
     )
+    .addOption(withoutOption())
     .addOption(shardOption('runs'))
     .addOption(resultsOption())
     .addOption(reporterOption())
@@ -105,7 +108,7 @@ async function runLabCommand(
       'no --trace beside it, which prints what would be written',
     );
   }
-  const subject = subjectUnderTest();
+  const subject = subjectUnderTest().without(flags.without);
   const common = { subject, failures: results ?? flags.failures ?? 'failures' };
   if (flags.trace === true) return labTrace(terminal, { ...common, test: tests[0]!, seed: first });
   const reporters = new Reporters(terminal, flags.reporter);
@@ -115,6 +118,7 @@ async function runLabCommand(
     firstSeed: first,
     lastSeed: last ?? MAX_SEED,
     shard: flags.shard,
+    ...(subject.disabled.length > 0 && { without: subject.disabled }),
   };
   const { jobs, maxFailures } = flags;
   return labMany(terminal, { ...common, spec, jobs, maxFailures, results }, reporters);

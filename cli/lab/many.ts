@@ -18,7 +18,7 @@ import type { Display } from '../terminal/watch.ts';
 import { underWatch } from '../terminal/watch.ts';
 import type { LabEnd } from './lab-report.ts';
 import { labReport } from './lab-report.ts';
-import { headline, printLabFailure, printLabSummary } from './report.ts';
+import { headline, printLabFailure, printLabSummary, labChecksOf } from './report.ts';
 
 export interface LabManyOptions {
   readonly subject: LabSubject;
@@ -91,6 +91,7 @@ function endOf(outcome: LabOutcome, exitCode: ExitCode, missing: string | null):
     hash,
     counts: { runs, violations: failed, limits: limited, repeats, events },
     tests,
+    catalogue: labChecksOf(outcome),
     failures,
     furtherFailures: outcome.furtherFailures,
     problems: [...problemWords(outcome), ...missingProblems(missing)],

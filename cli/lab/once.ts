@@ -18,6 +18,8 @@ import type { Reporters } from '../reporters/reporters.ts';
 import type { LabEnd } from './lab-report.ts';
 import { labReport } from './lab-report.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { addCheckCounts, NO_CHECK_COUNTS } from '../../sim/judge/invariants/catalogue.ts';
+import { summariseChecks } from '../../record/words/checks.ts';
 
 /** The column behind the lab's own. */
 const TIME_COLUMN = 48;
@@ -55,11 +57,13 @@ export async function labOnce(options: LabOnceOptions, reporters: Reporters): Pr
       told.set(kind, first ?? test.name);
     }
   }
+  const catalogue = subject.checkResults(totals.checks);
+  terminal.out(`Checks: ${printable(summariseChecks(catalogue))}`);
   totals.print(terminal);
   const title = `Lab, ${plural(tests.length, 'test')}, seed ${seed}`;
   const ran = tests.map(({ name: test }) => ({ test, runs: 1 }));
   const seeds = { first: seed, last: seed };
-  const end = { ...totals.facts(), title, seeds, tests: ran, failures: reports };
+  const end = { ...totals.facts(), title, seeds, tests: ran, catalogue, failures: reports };
   return reporters.conclude(labReport(end), totals.exitCode());
 }
 
@@ -84,7 +88,7 @@ export async function labTrace(
   const run = await sameRun(subject, { test: test.name, seed }, second, traced);
   printReport(terminal, run, elapsedMs);
   if (verdictOf(run) === 'failed') {
-    const report = { ...NOT_WRITTEN, test, seed, run, lines: [] };
+    const report = { ...NOT_WRITTEN, test, seed, run, without: subject.disabled, lines: [] };
     printLabDetails(terminal, report);
   }
   terminal.out(`${label('Hash')}${run.hash}, in two runs of ${run.events} events`);
@@ -108,12 +112,14 @@ function printReport(terminal: Terminal, run: LabRun, elapsedMs: number): void {
 
 class Totals {
   private readonly counts = { passed: 0, failed: 0, limit: 0 };
+  checks = NO_CHECK_COUNTS;
   private seconds = 0;
   private elapsedMs = 0;
   private readonly digest = createHash('sha256');
 
   add(run: LabRun, elapsedMs: number): void {
     this.counts[verdictOf(run)]++;
+    this.checks = addCheckCounts(this.checks, run.checkCounts ?? NO_CHECK_COUNTS);
     this.seconds += run.report.seconds;
     this.elapsedMs += elapsedMs;
     this.digest.update(run.hash);
@@ -137,7 +143,7 @@ class Totals {
     return this.digest.copy().digest('hex').slice(0, 16);
   }
 
-  facts(): Omit<LabEnd, 'title' | 'seeds' | 'tests' | 'failures'> {
+  facts(): Omit<LabEnd, 'title' | 'seeds' | 'tests' | 'catalogue' | 'failures'> {
     const { passed, failed, limit } = this.counts;
     const verdict = failed > 0 ? 'failed' : limit > 0 ? 'limited' : 'passed';
     return {

@@ -1,5 +1,5 @@
 /** Prints what a campaign of the lab came to. All lines but the one about speed depend on the request alone. */
-import { nameUnderTest } from '../../campaign/subjects/under-test.ts';
+import { nameUnderTest, subjectUnderTest } from '../../campaign/subjects/under-test.ts';
 import type { LabOutcome } from '../../campaign/kinds/lab/lab.ts';
 import type { LabFailureReport } from '../../campaign/kinds/lab/failure.ts';
 import type { LabTestTotals, Spread } from '../../campaign/kinds/lab/totals.ts';
@@ -18,11 +18,13 @@ import {
   verdictOf,
 } from '../report/campaign.ts';
 import { printMissing } from '../report/missing.ts';
-import { commandLine } from '../terminal/commands.ts';
+import { commandLine, ruleOptions } from '../terminal/commands.ts';
 import { grouped, label, plural } from '../terminal/format.ts';
 import { printLabDetails, printWarnings, replayCommand } from './words.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { columnsOf } from '../terminal/terminal.ts';
+import { printCheckSummary } from '../report/checks.ts';
+import type { CheckResult } from '../../sim/judge/invariants/catalogue.ts';
 
 const NAME_WIDTH = 36;
 /** What the whole table takes. */
@@ -66,8 +68,9 @@ export function printLabSummary(
   for (const { test, seed, run } of outcome.failures) {
     out(`    ${test.name}, seed ${seed}: ${printable(run.report.failure ?? '')}`);
   }
-  printProblems(terminal, outcome, 'failures', (run) => [replayCommand(run)]);
+  printProblems(terminal, outcome, 'failures', (run) => [replayCommand(run, outcome.spec.without)]);
   if (runs > 0) {
+    printCheckSummary(terminal, labChecksOf(outcome));
     out(`${label('Repeated')}${repeatWords(outcome.repeats, outcome)}`);
     out(`${label('Hash')}${hashWords(outcome.hash, outcome)}`);
     printTable(terminal, outcome.tests);
@@ -76,6 +79,12 @@ export function printLabSummary(
     printNext(terminal, outcome);
   }
   return isUntested ? ExitCode.Untested : exitCodeOf(verdict, outcome);
+}
+
+/** Empty if some runs are from a version that did not count checks. */
+export function labChecksOf({ spec, sums }: LabOutcome): readonly CheckResult[] {
+  if (sums.isUncounted === true) return [];
+  return subjectUnderTest().without(spec.without).checkResults(sums);
 }
 
 export function headline({ spec, runs, endedBy }: LabOutcome): string {
@@ -170,13 +179,13 @@ function spread(values: Spread | null, format: (value: number) => string): reado
 
 /** How to go on where a campaign was interrupted: with the first seed that has not run with all tests. */
 function printNext(terminal: Terminal, { spec, runs, endedBy }: LabOutcome): void {
-  const { tests, firstSeed, lastSeed, shard } = spec;
+  const { tests, firstSeed, lastSeed, shard, without = [] } = spec;
   const next = firstSeed + BigInt(runs) / BigInt(tests.length);
   // A part is done again as a whole.
   if (endedBy !== 'interrupt' || next > lastSeed || shard !== undefined) return;
   const isDefault = tests.join() === LAB_TESTS.map(({ name }) => name).join();
   const names = isDefault ? '' : ` ${tests.join(' ')}`;
   const to = lastSeed === MAX_SEED ? '' : lastSeed;
-  const again = commandLine(`lab${names} --seeds ${next}..${to}`);
+  const again = commandLine(`lab${names}${ruleOptions({ without })} --seeds ${next}..${to}`);
   terminal.out(`${label('Next')}${again} continues where this ended`);
 }

@@ -9,7 +9,7 @@ import type { RunId } from '../../campaign/engine/kind.ts';
 import { printable } from '../../lib/errors.ts';
 import { printUnwatched } from '../report/unwatched.ts';
 import { printUnwritten } from '../report/campaign.ts';
-import { commandLine } from '../terminal/commands.ts';
+import { commandLine, ruleOptions } from '../terminal/commands.ts';
 import { label, shellQuote } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
@@ -21,8 +21,8 @@ const ACTS = 'pauses that end are left out';
 const STUCK_MS = 100;
 
 /** The command that does this run again and shows every event. */
-export function replayCommand({ test, seed }: RunId): string {
-  return commandLine(`lab ${test} --seeds ${seed} --trace`);
+export function replayCommand({ test, seed }: RunId, without: readonly string[] = []): string {
+  return commandLine(`lab ${test} --seeds ${seed}${ruleOptions({ without })} --trace`);
 }
 
 /** What the lab's own lines do not say: which property broke, the last events, and how to see all of them. */
@@ -48,19 +48,19 @@ export function printLabDetails(terminal: Terminal, report: LabFailureReport): v
 /** The same for a failure like that of an earlier test, which has been told at length. */
 export function printLabAgain(
   terminal: Terminal,
-  { test, seed }: LabFailureReport,
+  { test, seed, without = [] }: LabFailureReport,
   first: string,
 ): void {
   terminal.out(
-    `${label('Like')}${first}, above; alone: ${commandLine(`lab ${test.name} --seeds ${seed}`)}`,
+    `${label('Like')}${first}, above; alone: ${commandLine(`lab ${test.name} --seeds ${seed}${ruleOptions({ without })}`)}`,
   );
 }
 
 function printCommands(
   terminal: Terminal,
-  { test, seed, run, artefact, isSchedule }: LabFailureReport,
+  { test, seed, run, artefact, isSchedule, without }: LabFailureReport,
 ): void {
-  const bySeed = replayCommand({ test: test.name, seed });
+  const bySeed = replayCommand({ test: test.name, seed }, without);
   const replay = (command: string): void =>
     terminal.out(`${label('Replay')}${terminal.style('cyan', command)}`);
   if (artefact === null || isSchedule) {

@@ -19,7 +19,7 @@ export const mergeLab: Merger = async (asked) => {
   const reporters = new Reporters(terminal, flags.reporter);
   const failures: LabFailureReport[] = [];
   await lookInto(asked, found, async (note) => {
-    const report = await labFailureAt(note);
+    const report = await labFailureAt(note, spec.without);
     watch.pause();
     printLabFailure(reporters.console, report);
     failures.push(report);

@@ -12,7 +12,7 @@ describe('a rule that is left out', () => {
   test('ends no run, and the report says that it did not watch', async () => {
     const { printed } = await run('replay', ...CANARY, '--without', 'vote once');
     expect(printed).not.toContain('VIOLATION of Vote Once');
-    expect(printed).toContain('  Unwatched  Vote Once (left out)');
+    expect(printed).toMatch(/ {2}Checks .* disabled \(Vote Once\)/);
     expect((await run('replay', ...CANARY)).printed).not.toContain('Unwatched');
   });
 
@@ -30,7 +30,7 @@ describe('a rule that is left out', () => {
       const rules = ['--without', 'Vote Once', '--failures', folder];
       const canary = ['--scenario', 'canary', '--seeds', '1..6', ...rules];
       const { out } = await run('coverage', ...canary, '--json', json);
-      expect(out).toContain('  Unwatched  Vote Once (left out)');
+      expect(out).toMatch(/ {2}Checks .* disabled \(Vote Once\)/);
       expect(out).not.toContain('Vote Once (local)');
       const { unwatched } = JSON.parse(readFileSync(json, 'utf8')) as Record<string, unknown>;
       expect(unwatched).toEqual([{ name: 'Vote Once', why: 'left-out' }]);
@@ -45,7 +45,7 @@ describe('a rule that is left out', () => {
 
 test('with promises only the report counts the other rules', async () => {
   const { printed } = await run('replay', ...CANARY, '--end-to-end');
-  expect(printed).toMatch(/ {2}Unwatched {2}\d+ rules \(only promises to users are checked\)/);
+  expect(printed).toMatch(/ {2}Checks .* 19 disabled/);
 });
 
 test.each([

@@ -1,9 +1,10 @@
 /** The options that say which rules watch a run. */
 import { Option } from 'commander';
 import { didYouMean } from '../../lib/errors.ts';
-import { allRules } from '../../sim/judge/invariants/rules.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
 import { usage } from './parse.ts';
+import { optionalCheckNames } from '../../sim/judge/invariants/rules.ts';
+import { peerContract } from '../../sim/judge/contract.ts';
 
 export interface RuleFlags {
   readonly endToEnd?: true;
@@ -35,10 +36,14 @@ function ruleOption(name: string, text: string): Option {
 
 /** The rule of this name, whatever its case. Throws RaftSimError E_USAGE. */
 function parseRule(option: string, text: string): string {
-  const names = allRules().map(({ name }) => name);
+  const names = optionalCheckNames();
   const found = names.find((name) => name.toLowerCase() === text.toLowerCase());
   if (found !== undefined) return found;
-  throw usage(option, text, `the name of a rule: ${names.join(', ')}`, didYouMean(text, names));
+  const hint =
+    text.toLowerCase() === peerContract.name.toLowerCase()
+      ? 'Peer Contract is always checked: a run cannot continue once it is broken.'
+      : didYouMean(text, names);
+  throw usage(option, text, `the name of a rule: ${names.join(', ')}`, hint);
 }
 
 /** What was chosen. Throws RaftSimError E_USAGE if a rule is both left out and asked for. */

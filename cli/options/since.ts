@@ -16,7 +16,6 @@ export interface Since extends Continuation {
   readonly directory: string;
   /** Whether the outcome is kept there as well. */
   readonly isKeptThere: boolean;
-  readonly unread: readonly RaftSimError[];
 }
 
 export interface ToGoOn {
@@ -38,8 +37,7 @@ export function goOnSince(directory: string, { scenario, spec, results }: ToGoOn
     throw usage('--results', results, 'another directory than --since has, for --shard', hint);
   }
   const history = readHistory(directory);
-  const { unread } = history;
-  return { ...continuationOf(scenario, spec, history), directory, isKeptThere, unread };
+  return { ...continuationOf(scenario, spec, history), directory, isKeptThere };
 }
 
 /** Says where it begins, and why. */
@@ -50,7 +48,9 @@ export function printSince(terminal: Terminal, since: Since): void {
       ? 'behind those that the same code has done'
       : isOtherCode
         ? 'as the results are of other code'
-        : 'as there is no result yet';
+        : unread.length > 0
+          ? 'as no result can be read'
+          : 'as there is no result yet';
   terminal.err(`raft-sim: ${printable(directory)}: from seed ${grouped(firstSeed)} on, ${why}`);
   printUnread(terminal, unread);
 }

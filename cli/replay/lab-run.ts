@@ -29,11 +29,16 @@ export async function replayLabRun(
   }
   const { test } = file;
   const seed = BigInt(formatSeed(file.seed));
-  const again = await traceLab(subjectUnderTest(), test, seed, (number, lines) => {
-    if (window === null || number < window.from || number > window.to) return;
-    for (const line of lines) terminal.out(line);
-  });
-  await sameRun(subjectUnderTest(), { test: test.name, seed }, run, again);
+  const again = await traceLab(
+    subjectUnderTest().without(file.without),
+    test,
+    seed,
+    (number, lines) => {
+      if (window === null || number < window.from || number > window.to) return;
+      for (const line of lines) terminal.out(line);
+    },
+  );
+  await sameRun(subjectUnderTest().without(file.without), { test: test.name, seed }, run, again);
   const { schedule, result } = recording;
   const title = `${printable(path)}: ${test.name}, seed ${seed}`;
   printResult(terminal, title, schedule, result, conflictOf(recording));

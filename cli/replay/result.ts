@@ -5,12 +5,12 @@ import { printable } from '../../lib/errors.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { place } from '../fuzz/report-failure.ts';
-import { printUnwatched } from '../report/unwatched.ts';
 import { ExitCode } from '../terminal/exit-codes.ts';
 import { grouped, label, plural } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { Conflict } from '../../record/cause/conflict.ts';
 import { printConflict } from '../report/conflict.ts';
+import { printCheckSummary } from '../report/checks.ts';
 
 /** `scenario chaos, 5 servers, 3 faults on the timeline`. */
 export function worldOf({ scenario, config, faults, decisions, walk }: Schedule): string {
@@ -43,8 +43,9 @@ export function printResult(
   }
   if (result.expected !== null) {
     out(`${label('Expected')}${printable(describeExpected(result.expected))}`);
+    out(`${label('Excused')}${plural(result.excused ?? 1, 'violation')}; the first is above`);
   }
-  printUnwatched(terminal, result.unwatched);
+  if (result.checks !== undefined) printCheckSummary(terminal, result.checks);
   if (result.recovery !== null) out(`${label('Recovery')}${recoveryWords(schedule, result)}`);
   out(
     `${label('Events')}${grouped(result.events)} in ${formatMicros(result.simulatedUs)} of cluster time`,

@@ -5,6 +5,9 @@
 import { appendFileSync } from 'node:fs';
 import type { CampaignReport, ReportedFailure } from '../../campaign/reporting/report.ts';
 import { systemErrorCode } from '../../lib/system-error.ts';
+import { describeExcused } from '../../campaign/reporting/report.ts';
+import { describeSkipped, summariseChecks } from '../../record/words/checks.ts';
+import type { CheckResult } from '../../sim/judge/invariants/catalogue.ts';
 
 /** Stories beyond these are in the files: a summary may have 1 MiB. */
 const MOST_STORIES = 5;
@@ -42,8 +45,29 @@ export function summaryOf(report: CampaignReport): string {
   if (furtherFailures > 0) lines.push(`${furtherFailures} further runs failed.`, '');
   const missed = verdict === 'untested' ? gaps : [];
   for (const text of [...problems, ...missed]) lines.push(`- ${escapeText(text)}`);
+  if (report.excused != null) lines.push(`- Excused: ${describeExcused(report.excused)}`);
+  lines.push(...checkTable(report.catalogue ?? []));
   lines.push('', `${runs} runs, ${events} events, hash \`${hash}\``, '');
   return lines.join('\n');
+}
+
+function checkTable(checks: readonly CheckResult[]): readonly string[] {
+  if (checks.length === 0) return [];
+  const rows = checks.map((check) => {
+    const result = check.times > 0 ? `evaluated ${check.times} times` : describeSkipped(check);
+    return `| ${escapeText(check.name)} | ${escapeText(result)} |`;
+  });
+  const summary = summariseChecks(checks).replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+  return [
+    '',
+    `<details><summary>Checks: ${summary}</summary>`,
+    '',
+    '| Check | Result |',
+    '| --- | --- |',
+    ...rows,
+    '',
+    '</details>',
+  ];
 }
 
 const FENCE = '```';

@@ -6,11 +6,16 @@
 import { hostname } from 'node:os';
 import { create } from 'xmlbuilder2';
 import type { CampaignReport, ReportedFailure } from '../../campaign/reporting/report.ts';
+import { describeExcused } from '../../campaign/reporting/report.ts';
+import { describeSkipped } from '../../record/words/checks.ts';
 
 interface Case {
   readonly name: string;
   readonly kind: string;
   readonly failures: readonly ReportedFailure[];
+  /** Why it was not evaluated; null if it was. */
+  readonly skipped: string | null;
+  readonly times: number;
 }
 
 /** The text of the file. `startedAt`: when the campaign began. */
@@ -29,13 +34,26 @@ export function junitOf(report: CampaignReport, startedAt: Date): string {
     tests: cases.length + (isUndecided ? 1 : 0),
     failures: cases.filter(({ failures }) => failures.length > 0).length,
     errors: isUndecided ? 1 : 0,
+    skipped: cases.filter(({ skipped }) => skipped !== null).length,
     time: seconds,
   });
   const properties = suite.ele('properties');
-  const facts = { title, version: engine.version, hash };
+  const { excused } = report;
+  const facts = {
+    title,
+    version: engine.version,
+    hash,
+    ...(excused != null && { excused: describeExcused(excused) }),
+    ...Object.fromEntries(
+      cases.flatMap(({ name, times }) =>
+        times > 0 ? [[`evaluated: ${name}`, times] as const] : [],
+      ),
+    ),
+  };
   for (const [name, value] of Object.entries(facts)) properties.ele('property', { name, value });
-  for (const { name, kind, failures } of cases) {
+  for (const { name, kind, failures, skipped } of cases) {
     const test = suite.ele('testcase', { name, classname: `raft-sim.${kind}`, time: 0 });
+    if (skipped !== null) test.ele('skipped', { message: skipped });
     const [first] = failures;
     if (first === undefined) continue;
     const text = failures.flatMap((failure) => textOf(failure)).join('\n');
@@ -53,15 +71,25 @@ export function junitOf(report: CampaignReport, startedAt: Date): string {
   return `${xml.end({ prettyPrint: true })}\n`;
 }
 
-/** What was checked, and whatever else was broken. */
-function casesOf({ checks, failures }: CampaignReport): readonly Case[] {
-  const kinds = new Map(checks.map(({ name, kind }) => [name, kind]));
-  for (const { property, kind } of failures) kinds.set(property, kind);
-  return [...kinds].map(([name, kind]) => ({
-    name,
-    kind,
-    failures: failures.filter(({ property }) => property === name),
-  }));
+/** Every check and lab test, and whatever else was broken. One that never ran is skipped. */
+function casesOf({ checks, catalogue = [], failures }: CampaignReport): readonly Case[] {
+  const cases = new Map<string, Omit<Case, 'name' | 'failures'>>();
+  for (const { name, kind, times } of checks) {
+    cases.set(name, { kind, times, skipped: times > 0 ? null : 'it never ran' });
+  }
+  for (const check of catalogue) {
+    const { name, kind, times } = check;
+    cases.set(name, { kind, times, skipped: times > 0 ? null : describeSkipped(check) });
+  }
+  for (const { property, kind } of failures) {
+    cases.set(property, { kind, times: cases.get(property)?.times ?? 0, skipped: null });
+  }
+  return [...cases].map(([name, { kind, times, skipped }]) => {
+    const own = failures.filter(
+      ({ property, brokenCheck }) => property === name || brokenCheck === name,
+    );
+    return { name, kind, times, skipped: own.length > 0 ? null : skipped, failures: own };
+  });
 }
 
 /** A failure in lines of text: its story if there is one, and how to see more. */

@@ -29,7 +29,7 @@ test('json has everything, and the console nothing that nobody asked for', () =>
   expect([ended.code, ended.out]).toEqual([1, '']);
   expect(report).toMatchObject({
     format: 'raft-sim/report',
-    formatVersion: 1,
+    formatVersion: 2,
     scenario: 'canary@uniform',
     verdict: 'failed',
     exitCode: 1,

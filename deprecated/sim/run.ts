@@ -8,11 +8,13 @@ import { Simulation as Engine } from '../../sim/engine/simulation.ts';
 import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
 import type { RunOptions as CurrentOptions, RunResult } from '../../sim/run.ts';
 import { runSchedule as runCurrent, summarise } from '../../sim/run.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
+import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
 import { orderOf, type SimulateOptions } from '../../sim/simulate.ts';
 import { type Observer, observers } from '../../sim/world/observer.ts';
 import { upgradeObserver } from './observer.ts';
 import type { Recorder } from './recorder.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { scheduleOf } from '../../sim/schedule/arguments.ts';
 
 export interface RunOptions<M extends PeerMessage> extends CurrentOptions<M> {
   /** @deprecated Use `observer`, or a `Recording`. */
@@ -32,6 +34,7 @@ export class Simulation<S, M extends PeerMessage> extends Engine<S, M> {
 
   /** Builds the run at position 0. Throws RaftSimError E_SCHEMA for an invalid peer or walker. */
   constructor(options: SimulationOptions<S, M>) {
+    argumentsOf('Simulation').object('options', options);
     const { recorder } = options;
     const observer = options.observer && upgradeObserver(options.observer);
     const recording: Observer<M> | undefined = recorder && {
@@ -64,9 +67,11 @@ export class Simulation<S, M extends PeerMessage> extends Engine<S, M> {
  */
 export function runSchedule<S, M extends PeerMessage>(
   peer: Peer<S, M>,
-  schedule: Schedule,
+  givenSchedule: ScheduleLike,
   options: RunOptions<M> = {},
 ): RunResult {
+  argumentsOf('runSchedule').object('options', options);
+  const schedule = scheduleOf(givenSchedule, 'runSchedule');
   if (options.observer === undefined && options.recorder === undefined) {
     return runCurrent(peer, schedule, options);
   }

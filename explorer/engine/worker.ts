@@ -1,13 +1,13 @@
 /** The engine in its worker, where it has no document and cannot hold up the page. See ../code/engine-script.ts. */
 import type { Config } from '../../campaign/subjects/config.ts';
-import { registerAll, withDefaults } from '../../campaign/subjects/config.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { testPeer } from '../../scenarios/subject.ts';
 import type { Cargo } from '../data/cargo.ts';
 import type { Answer, Question } from '../data/protocol.ts';
 import { Engine } from './engine.ts';
+import { projectOf } from '../../campaign/subjects/config.ts';
+import { useProject } from '../../scenarios/project.ts';
 
 declare function postMessage(answer: Answer): void;
 declare function addEventListener(type: 'message', hear: (event: { data: Question }) => void): void;
@@ -18,8 +18,7 @@ export function serve(
   config: Config = {},
   peer = config.peer as Peer | undefined,
 ): void {
-  registerAll(config);
-  if (peer !== undefined) testPeer(withDefaults(peer, config.options));
+  useProject(projectOf(config, peer));
   const scenario = scenarioNamed(cargo.schedule.scenario);
   if (scenario === undefined) throw new Error(`it lacks the scenario ${cargo.schedule.scenario}`);
   const engine = new Engine(scenario.peer, cargo);

@@ -24,6 +24,13 @@ import { plainIn } from '../acts/brief.ts';
 import { OutsideRules, PLAIN_RULES } from '../rules/outside.ts';
 import { thrownAt } from '../../sim/guard/thrown.ts';
 import { watchStrayErrors } from './stray-errors.ts';
+import {
+  addCheckCounts,
+  type CheckCounts,
+  NO_CHECK_COUNTS,
+} from '../../sim/judge/invariants/catalogue.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { seedOf } from '../../sim/chance/choose.ts';
 
 /** What the contract of peers comes to for a class. */
 const CONTRACT = {
@@ -46,10 +53,13 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   private readonly rules: OutsideRules | null;
 
   constructor(options: ClassClusterOptions) {
-    const hub = new ClassHub(options.make, options.seed);
+    argumentsOf('ClassCluster').object('options', options).function('make', options.make);
+    const hub = new ClassHub(options.make, seedOf(options.seed, 'ClassCluster'));
     super(classPeer(hub), { isReply: ({ type }) => type === 'reply', bytesOf }, hub, {
       ...options,
-      invariants: options.invariants ?? PLAIN_RULES,
+      invariants:
+        options.invariants ??
+        PLAIN_RULES.filter(({ name }) => options.without?.includes(name) !== true),
     });
     this.hub = hub;
     this.keyValue = options.make.keyValue;
@@ -58,7 +68,15 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     const decode = options.make.decodeState ?? plainIn;
     const termOf = (server: PeerId): number => nodes[server]!.view.term;
     this.rules =
-      options.invariants === undefined ? new OutsideRules({ ledger, decode, termOf }) : null;
+      options.invariants === undefined
+        ? new OutsideRules({
+            ledger,
+            decode,
+            termOf,
+            currentTerm: (server) => hub.currentTerm(server),
+            without: options.without,
+          })
+        : null;
     hub.attach(this);
     this.driver.onSettled = () => this.lookAtAll();
   }
@@ -166,6 +184,11 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
 
   override unwatched(): readonly Unwatched[] {
     return this.rules?.unwatched() ?? super.unwatched();
+  }
+
+  override checkCounts(): CheckCounts {
+    const { evaluations } = super.checkCounts();
+    return addCheckCounts({ evaluations, lacks: [] }, this.rules?.counts() ?? NO_CHECK_COUNTS);
   }
 
   override openCalls(): readonly OpenCall[] {

@@ -96,6 +96,11 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     return this.attempt(id, checkedState) ?? { term: 0, isLeader: false };
   }
 
+  /** The term of a running server; null while `make` is still building it. */
+  currentTerm(id: PeerId): number | null {
+    return this.servers[id]?.dead === false ? this.getStateOf(id).term : null;
+  }
+
   /** Asks a server for something at once. Returns undefined if it throws, which ends the run. */
   attempt<T>(id: PeerId, ask: (raft: LabRaft, server: ClassServer) => T): T | undefined {
     turnTo(id);

@@ -5,7 +5,7 @@
 import { requestOf } from '../../sim/node/clients.ts';
 import type { LogEntry, Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
 import type { Seed } from '../../sim/chance/choose.ts';
-import { streamKey } from '../../sim/chance/choose.ts';
+import { streamKey, seedOf, type SeedLike } from '../../sim/chance/choose.ts';
 import type { RaftConfig, SimulationConfig } from '../../sim/schedule/config.ts';
 import { CALM_CONFIG, DEFAULT_LIMITS } from '../../sim/schedule/config.ts';
 import type { Unwatched } from '../../sim/judge/unwatched.ts';
@@ -25,6 +25,10 @@ import { Stream } from '../runtime/stream.ts';
 import { RpcMeter } from '../network/rpc-meter.ts';
 import { completePeer } from '../../sim/guard/complete-peer.ts';
 import { upgradeObserver } from '../../deprecated/sim/observer.ts';
+import { withRules } from '../../sim/schedule/rule-choice.ts';
+import { checkCountsOf } from '../../sim/run.ts';
+import type { CheckCounts } from '../../sim/judge/invariants/catalogue.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
  * What fits the lab's rules: at most ten heartbeats a second, elections slower than in the paper, no entry of the
@@ -41,9 +45,11 @@ export const LAB_RAFT: RaftConfig = {
 
 export interface ClusterOptions<M extends PeerMessage> {
   readonly servers: number;
-  readonly seed: Seed;
+  readonly seed: SeedLike;
   readonly raft?: RaftConfig | undefined;
   readonly invariants?: readonly Invariant[] | undefined;
+  /** The names of checks to disable. */
+  readonly without?: readonly string[] | undefined;
   readonly observer?: Observer<M> | undefined;
   /** Freezes what crosses the seam between peer and world. */
   readonly strict?: boolean | undefined;
@@ -73,7 +79,9 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
     insider: Observer<M> | undefined,
     options: ClusterOptions<M>,
   ) {
-    const { servers, seed } = options;
+    const { servers } = options;
+    argumentsOf('the lab').integer('servers', servers, 1);
+    const seed = seedOf(options.seed, 'the lab');
     this.size = servers;
     this.seed = seed;
     this.network = new RpcNetwork({ servers, kinds: completePeer(peer), seed, isReply });
@@ -81,7 +89,9 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
     this.simulation = new Simulation({
       peer,
       seed,
-      config: labConfig(servers, options.raft ?? LAB_RAFT),
+      config: withRules(labConfig(servers, options.raft ?? LAB_RAFT), {
+        without: options.without ?? [],
+      }),
       faults: [],
       network: this.network,
       // The harness is the service.
@@ -205,6 +215,11 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
   /** The rules that did not watch this run, and why. */
   unwatched(): readonly Unwatched[] {
     return unwatchedBy(this.simulation.checker, this.simulation.peer);
+  }
+
+  /** How often each check has been evaluated. */
+  checkCounts(): CheckCounts {
+    return checkCountsOf(this.simulation);
   }
 
   abstract raftStateSize(i: number): number;

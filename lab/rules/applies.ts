@@ -6,16 +6,15 @@ import type { LogEntry, PeerId } from '../../contract/peer.ts';
 import { applyOrder } from '../../sim/judge/invariants/promises/apply-order.ts';
 import { stateMachineSafety } from '../../sim/judge/invariants/promises/state-machine-safety.ts';
 import type { Ledger } from '../../sim/judge/ledger.ts';
-import type { Property } from '../../sim/judge/violation.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';
 import type { Logs } from './logs.ts';
 import { factOf } from './logs.ts';
 import type { Broken, Watch } from './watch.ts';
+import { Evaluations } from './watch.ts';
 
 export class ApplyWatch implements Watch {
-  readonly properties = [applyOrder, stateMachineSafety];
-  readonly judged = new Set<Property>();
+  readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
   private readonly logs: Logs;
   private readonly termOf: (server: PeerId) => number;
@@ -44,7 +43,7 @@ export class ApplyWatch implements Watch {
     const handedIndex = this.handed.get(server);
     this.handed.set(server, index);
     if (handedIndex === undefined) return null;
-    this.judged.add(applyOrder);
+    this.evaluations.add(applyOrder);
     if (index === handedIndex + 1) return null;
     const code = index <= handedIndex ? 'applied-again' : 'left-out';
     return {
@@ -58,10 +57,11 @@ export class ApplyWatch implements Watch {
     const { ledger } = this;
     const entry: LogEntry = { term: this.logs.termOf(index, command), command };
     const agreed = ledger.committedAt(index) ?? null;
-    this.judged.add(stateMachineSafety);
+    this.evaluations.add(stateMachineSafety);
     if (agreed === null) {
       // Nobody sees who commits first; who applies first has done so at the latest.
       ledger.recordCommit(index, entry, this.termOf(server), server);
+      this.logs.applied(index, command);
       return null;
     }
     if (agreed.kind === undefined && sameCommand(agreed.command, command)) return null;

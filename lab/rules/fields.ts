@@ -20,10 +20,11 @@ export interface AppendRequest {
 }
 
 /** A vote is asked for; null: something else is, or whether a vote would be given. */
-export function voteRequestIn(args: unknown): VoteRequest | null {
+export function voteRequestIn(args: unknown, method = ''): VoteRequest | null {
   const term = integerIn(args, 'term');
   const candidateId = integerIn(args, 'candidateId');
-  if (term === null || candidateId === null || asksBeforehand(args)) return null;
+  if (term === null || candidateId === null || asksBeforehand(args) || /pre_?vote/i.test(method))
+    return null;
   return { term, candidateId };
 }
 
@@ -62,7 +63,8 @@ function readAppendRequest(args: object): AppendRequest | null {
 }
 
 function isEntry(value: unknown): value is LogEntry {
-  return integerIn(value, 'term') !== null && fieldIn(value, 'command') !== undefined;
+  // A no-op may have no command.
+  return integerIn(value, 'term') !== null;
 }
 
 export function integerIn(value: unknown, name: string): number | null {

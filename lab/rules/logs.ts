@@ -7,12 +7,12 @@ import type { EntryFact } from '../../sim/judge/explain.ts';
 import { leaderCompleteness } from '../../sim/judge/invariants/promises/leader-completeness.ts';
 import { logMatching } from '../../sim/judge/invariants/promises/log-matching.ts';
 import type { Ledger } from '../../sim/judge/ledger.ts';
-import type { Property } from '../../sim/judge/violation.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';
 import { brief } from '../acts/brief.ts';
 import { appendRequestIn } from './fields.ts';
 import type { Broken, Watch } from './watch.ts';
+import { Evaluations } from './watch.ts';
 
 /** An entry as a fact, with its command as the test offered it. */
 export function factOf(index: number, { term, command }: LogEntry): EntryFact {
@@ -23,16 +23,24 @@ export function factOf(index: number, { term, command }: LogEntry): EntryFact {
 export interface Logs {
   /** The newest term in which `command` was sent for `index`; 0: never. */
   termOf(index: number, command: unknown): number;
+  /** A service has received `command` as index `index`, the first to do so. */
+  applied(index: number, command: unknown): void;
 }
 
 export class LogWatch implements Watch, Logs {
-  readonly properties = [logMatching, leaderCompleteness];
-  readonly judged = new Set<Property>();
+  readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
   /** By index: an entry of each term, the newest last. */
   private readonly sent = new Map<number, LogEntry[]>();
   /** By server and term: the indices that it has sent. Leaders send the same entries over and over. */
   private readonly known = new Map<string, Set<number>>();
+
+  /** By index: the command that the newest leader has sent for it, and that leader's term. */
+  private readonly newest = new Map<number, { readonly term: number; readonly command: unknown }>();
+  /** The applied indexes that are confirmed to be log indexes. */
+  private readonly confirmed = new Set<number>();
+  /** Whether applied indexes differ from log indexes, as when a peer hides its no-ops. */
+  isShifted = false;
 
   constructor(ledger: Ledger) {
     this.ledger = ledger;
@@ -41,6 +49,14 @@ export class LogWatch implements Watch, Logs {
   termOf(index: number, command: unknown): number {
     const sent = this.sent.get(index) ?? [];
     return sent.findLast((entry) => sameCommand(entry.command, command))?.term ?? 0;
+  }
+
+  applied(index: number, command: unknown): void {
+    const newest = this.newest.get(index);
+    if (newest !== undefined && sameCommand(newest.command, command)) this.confirmed.add(index);
+    else if (this.termOf(index, command) === 0 && !this.isShifted) {
+      this.isShifted = [...this.sent.keys()].some((other) => this.termOf(other, command) > 0);
+    }
   }
 
   hear(act: Act): Broken | null {
@@ -62,6 +78,8 @@ export class LogWatch implements Watch, Logs {
         this.complete(act.server, sent.term, index, entry);
       if (broken !== null) return broken;
       this.ledger.recordAppend(index, entry, before);
+      if (sent.term > (this.newest.get(index)?.term ?? 0))
+        this.newest.set(index, { term: sent.term, command });
       const sentHere = this.sent.get(index);
       if (sentHere === undefined) this.sent.set(index, [entry]);
       else if (sentHere.at(-1)!.term < term) sentHere.push(entry);
@@ -70,7 +88,7 @@ export class LogWatch implements Watch, Logs {
   }
 
   private compare(server: PeerId, index: number, entry: LogEntry, prevTerm: number): Broken | null {
-    this.judged.add(logMatching);
+    this.evaluations.add(logMatching);
     const clash = this.ledger.clashingVariant(index, entry, prevTerm);
     if (clash === null) return null;
     const earlier = { earlier: factOf(index, clash.entry), earlierPrevTerm: clash.prevTerm };
@@ -79,10 +97,11 @@ export class LogWatch implements Watch, Logs {
   }
 
   private complete(leader: PeerId, term: number, index: number, held: LogEntry): Broken | null {
+    if (this.isShifted || !this.confirmed.has(index)) return null;
     const committed = this.ledger.committedAt(index) ?? null;
     const commitTerm = this.ledger.commitTermAt(index);
     if (committed === null || commitTerm >= term) return null;
-    this.judged.add(leaderCompleteness);
+    this.evaluations.add(leaderCompleteness);
     if (sameCommand(committed.command, held.command)) return null;
     const facts = {
       leader,

@@ -2,14 +2,19 @@ import { describe, expect, test } from '@jest/globals';
 import { Ledger } from '../../sim/judge/ledger.ts';
 import type { Act, Call } from '../acts/act.ts';
 import { plainIn } from '../acts/brief.ts';
-import { OutsideRules } from './outside.ts';
+import { OutsideRules, outsideResults } from './outside.ts';
 
 /** Three servers in term 5 whose acts are made up. */
 function watched(decode: (state: Uint8Array) => unknown = plainIn): {
   readonly hear: (...acts: readonly Act[]) => string | null;
   readonly rules: OutsideRules;
 } {
-  const rules = new OutsideRules({ ledger: new Ledger(3), decode, termOf: () => 5 });
+  const rules = new OutsideRules({
+    ledger: new Ledger(3),
+    decode,
+    termOf: () => 5,
+    currentTerm: () => 5,
+  });
   return {
     rules,
     hear(...acts): string | null {
@@ -64,6 +69,12 @@ const applies = (server: number, commandIndex: number, command: number): Act => 
   message: { commandValid: true, commandIndex, command, snapshotValid: false },
   isOwn: false,
 });
+/** A leader sends its whole log, in which every entry is of `entryTerm`. */
+function sends(from: number, term: number, commands: readonly unknown[], entryTerm = 5): Act {
+  const call = appendEntries(from, term, [0, 0], []);
+  const entries = commands.map((command) => ({ term: entryTerm, command }));
+  return leaves({ ...call, args: { ...(call.args as object), entries } });
+}
 const stores = (server: number, state: unknown): Act => ({
   kind: 'store',
   server,
@@ -158,8 +169,30 @@ describe('the logs of leaders', () => {
 
   test('a leader that lacks what was committed before its term', () => {
     const { hear } = watched();
-    const found = hear(applies(1, 1, 77), leaves(appendEntries(2, 6, [0, 0], [6])));
-    expect(found).toMatch(/^Leader Completeness: n2 leads term 6 without 1\/0 77/);
+    const found = hear(
+      sends(1, 5, [77]),
+      applies(1, 1, 77),
+      leaves(appendEntries(2, 6, [0, 0], [6])),
+    );
+    expect(found).toMatch(/^Leader Completeness: n2 leads term 6 without 1\/5 77/);
+  });
+
+  test('are not compared with applied indexes if the peer hides its no-ops', () => {
+    const { hear, rules } = watched();
+    expect(
+      hear(sends(1, 5, [undefined, 77]), applies(1, 1, 77), sends(2, 6, [undefined, 77])),
+    ).toBeNull();
+    expect(outsideResults(rules.counts(), [])).toContainEqual(
+      expect.objectContaining({ name: 'Leader Completeness', status: 'not applicable' }),
+    );
+  });
+
+  test('nor if a deposed leader happened to send the command at its applied index', () => {
+    const { hear } = watched();
+    const log = [undefined, 77];
+    expect(
+      hear(sends(3, 4, [77], 4), sends(1, 5, log), applies(1, 1, 77), sends(2, 6, log)),
+    ).toBeNull();
   });
 });
 

@@ -9,57 +9,122 @@ import { electionSafety } from '../../sim/judge/invariants/promises/election-saf
 import { allInvariants } from '../../sim/judge/invariants/index.ts';
 import { monotoneTerm } from '../../sim/judge/invariants/local/monotone.ts';
 import type { Ledger } from '../../sim/judge/ledger.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
+import type { Violation, Property } from '../../sim/judge/violation.ts';
 import { violationOf } from '../../sim/judge/violation.ts';
 import type { Act } from '../acts/act.ts';
 import { ApplyWatch } from './applies.ts';
 import { LogWatch } from './logs.ts';
-import { OwnTermWatch } from './own-term.ts';
+import { OwnTermWatch, commitOwnTerm } from './own-term.ts';
 import type { DecodeState } from './votes.ts';
 import { VoteWatch } from './votes.ts';
 import type { Watch } from './watch.ts';
+import { applyOrder } from '../../sim/judge/invariants/promises/apply-order.ts';
+import { stateMachineSafety } from '../../sim/judge/invariants/promises/state-machine-safety.ts';
+import { logMatching } from '../../sim/judge/invariants/promises/log-matching.ts';
+import { leaderCompleteness } from '../../sim/judge/invariants/promises/leader-completeness.ts';
+import { voteOnce } from '../../sim/judge/invariants/local/vote-once.ts';
+import { restartTruth } from '../../sim/judge/invariants/local/restart-truth.ts';
+import { effectOrdering } from '../../sim/judge/invariants/local/effect-ordering.ts';
+import {
+  type CheckCounts,
+  type CheckResult,
+  DISABLED_BY_NAME,
+  lacking,
+  resultsOf,
+  skippedFor,
+} from '../../sim/judge/invariants/catalogue.ts';
 
 /** The invariants that need no more than term and role, which every server tells. */
 export const PLAIN_RULES = [electionSafety, monotoneTerm];
+
+/** The properties that the watches check. */
+const OUTSIDE_RULES: readonly Property[] = [
+  applyOrder,
+  stateMachineSafety,
+  logMatching,
+  leaderCompleteness,
+  voteOnce,
+  restartTruth,
+  effectOrdering,
+  commitOwnTerm,
+];
 
 export interface OutsideWorld {
   readonly ledger: Ledger;
   readonly decode: DecodeState;
   /** The term that a server was in when it was last asked. */
   readonly termOf: (server: PeerId) => number;
+  /** Asks a server for its term now; null if it cannot be asked. */
+  readonly currentTerm: (server: PeerId) => number | null;
+  /** The names of the disabled checks. */
+  readonly without?: readonly string[] | undefined;
 }
 
 export class OutsideRules {
   private readonly watches: readonly Watch[];
+  private readonly logs: LogWatch;
+  private readonly without: readonly string[];
 
-  constructor({ ledger, decode, termOf }: OutsideWorld) {
-    const logs = new LogWatch(ledger);
+  constructor({ ledger, decode, termOf, currentTerm, without = [] }: OutsideWorld) {
+    this.logs = new LogWatch(ledger);
+    this.without = without;
     this.watches = [
-      new ApplyWatch(ledger, logs, termOf),
-      logs,
-      new VoteWatch(ledger, decode),
+      new ApplyWatch(ledger, this.logs, termOf),
+      this.logs,
+      new VoteWatch(ledger, decode, currentTerm),
       new OwnTermWatch(),
     ];
   }
 
-  /** The first property that `act` breaks, or null. */
+  /** The first enabled property that `act` breaks, or null. */
   hear(act: Act): Violation | null {
     for (const watch of this.watches) {
       const broken = watch.hear(act);
-      if (broken !== null) return violationOf(broken.property, broken.server, broken.finding);
+      if (broken === null || this.without.includes(broken.property.name)) continue;
+      return violationOf(broken.property, broken.server, broken.finding);
     }
     return null;
   }
 
-  /** The rules that could judge nothing, and why. */
-  unwatched(): readonly Unwatched[] {
-    const judged = this.watches.flatMap((watch) => [...watch.judged]);
-    const able = this.watches.flatMap(({ properties }) => properties);
-    return [...new Set([...able, ...allInvariants])]
-      .filter((rule) => !judged.includes(rule) && !PLAIN_RULES.some((each) => each === rule))
-      .map((rule) => ({
-        name: rule.name,
-        why: able.includes(rule) ? 'nothing-to-judge' : 'state-hidden',
-      }));
+  /** How often each enabled property has been evaluated. */
+  counts(): CheckCounts {
+    const evaluations = this.watches
+      .flatMap((watch) => [...watch.evaluations])
+      .filter(([{ name }]) => !this.without.includes(name))
+      .map(([{ name }, times]) => [name, times] as const);
+    return {
+      evaluations: Object.fromEntries(evaluations),
+      lacks: this.logs.isShifted ? ['log indexes'] : [],
+    };
   }
+
+  /** The rules that were never evaluated, and why. */
+  unwatched(): readonly Unwatched[] {
+    const { evaluations } = this.counts();
+    return [...new Set([...OUTSIDE_RULES, ...allInvariants])].flatMap(({ name }): Unwatched[] => {
+      if (this.without.includes(name)) return [{ name, why: 'left-out' }];
+      if (Object.hasOwn(evaluations, name) || isAmong(PLAIN_RULES, name)) return [];
+      const isHidden =
+        !isAmong(OUTSIDE_RULES, name) || (name === leaderCompleteness.name && this.logs.isShifted);
+      return [{ name, why: isHidden ? 'state-hidden' : 'nothing-to-judge' }];
+    });
+  }
+}
+
+function isAmong(properties: readonly Property[], name: string): boolean {
+  return properties.some((each) => each.name === name);
+}
+
+/** What became of every check in runs of servers in the lab's own style. */
+export function outsideResults(
+  counts: CheckCounts,
+  without: readonly string[],
+): readonly CheckResult[] {
+  return resultsOf(counts, ({ name, group }) => {
+    if (without.includes(name)) return DISABLED_BY_NAME;
+    if (name === leaderCompleteness.name && counts.lacks.includes('log indexes'))
+      return lacking('log indexes');
+    if (group === 'contract' || isAmong(PLAIN_RULES, name)) return null;
+    return skippedFor(isAmong(OUTSIDE_RULES, name) ? 'nothing-to-judge' : 'state-hidden');
+  });
 }

@@ -10,17 +10,17 @@ import type { PeerId } from '../../contract/peer.ts';
 import { peerName } from '../../sim/judge/explain.ts';
 import { breach } from '../../sim/judge/finding.ts';
 import { invariant } from '../../sim/judge/invariant.ts';
-import type { Property } from '../../sim/judge/violation.ts';
 import type { Act } from '../acts/act.ts';
 import type { AppendRequest } from './fields.ts';
 import { appendRequestIn, fieldIn, integerIn } from './fields.ts';
 import type { Broken, Watch } from './watch.ts';
+import { LAB_CHECKS } from '../../sim/judge/external-checks.ts';
+import { Evaluations } from './watch.ts';
 
 export const commitOwnTerm = invariant({
   name: 'Commit Own Term',
   kind: 'local',
-  statement: 'A leader commits entries of earlier terms only together with one of its own term.',
-  source: 'Raft §5.4.2',
+  ...LAB_CHECKS['Commit Own Term'],
   breaches: {
     'counted-older-entry': breach<{
       server: PeerId;
@@ -45,8 +45,7 @@ interface Leadership {
 }
 
 export class OwnTermWatch implements Watch {
-  readonly properties = [commitOwnTerm];
-  readonly judged = new Set<Property>();
+  readonly evaluations = new Evaluations();
   /** By server: the highest commit index that it may have come by honestly. */
   private readonly known = new Map<PeerId, number>();
   private readonly leaderships = new Map<string, Leadership>();
@@ -77,7 +76,7 @@ export class OwnTermWatch implements Watch {
     const request = fieldIn(reply, 'success') === true ? appendRequestIn(args) : null;
     if (request === null) return;
     // That replies say `success` is known from here on.
-    this.judged.add(commitOwnTerm);
+    this.evaluations.add(commitOwnTerm);
     const { term, entries, prevLogIndex, prevLogTerm } = request;
     if ((entries.at(-1)?.term ?? prevLogTerm) !== term) return;
     this.leadership(server, term).acknowledged = true;
@@ -96,7 +95,7 @@ export class OwnTermWatch implements Watch {
     for (const [i, entry] of entries.entries()) terms.set(prevLogIndex + 1 + i, entry.term);
     if (index === null || index <= (this.known.get(server) ?? 0)) return null;
     const entryTerm = terms.get(index);
-    if (!this.judged.has(commitOwnTerm) || entryTerm === undefined || entryTerm >= term)
+    if (!this.evaluations.has(commitOwnTerm) || entryTerm === undefined || entryTerm >= term)
       return null;
     const facts = { server, term, index, entryTerm };
     return { property: commitOwnTerm, server, finding: { code: 'counted-older-entry', facts } };

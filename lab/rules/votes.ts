@@ -8,11 +8,11 @@ import { effectOrdering } from '../../sim/judge/invariants/local/effect-ordering
 import { restartTruth } from '../../sim/judge/invariants/local/restart-truth.ts';
 import { voteOnce } from '../../sim/judge/invariants/local/vote-once.ts';
 import type { Ledger } from '../../sim/judge/ledger.ts';
-import type { Property } from '../../sim/judge/violation.ts';
 import type { Act } from '../acts/act.ts';
 import type { VoteRequest } from './fields.ts';
 import { fieldIn, integerIn, voteRequestIn } from './fields.ts';
 import type { Broken, Watch } from './watch.ts';
+import { Evaluations } from './watch.ts';
 
 interface Vote extends VoteRequest {
   readonly server: PeerId;
@@ -27,15 +27,20 @@ interface Vote extends VoteRequest {
 export type DecodeState = (state: Uint8Array) => unknown;
 
 export class VoteWatch implements Watch {
-  readonly properties = [voteOnce, restartTruth, effectOrdering];
-  readonly judged = new Set<Property>();
+  readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
   private readonly decode: DecodeState;
   /** By server: the newest term that it had revealed when it started. */
   private readonly termAtStart = new Map<PeerId, number>();
   private readonly stored = new Map<PeerId, Uint8Array>();
 
-  constructor(ledger: Ledger, decode: DecodeState) {
+  private readonly currentTerm: (server: PeerId) => number | null;
+  /** The calls that have the fields of a vote request but may be pre-votes, by number. */
+  private readonly unconfirmed = new Set<number>();
+
+  /** `currentTerm` asks a server for its term; null if it cannot be asked. */
+  constructor(ledger: Ledger, decode: DecodeState, currentTerm: (server: PeerId) => number | null) {
+    this.currentTerm = currentTerm;
     this.ledger = ledger;
     this.decode = decode;
   }
@@ -45,12 +50,17 @@ export class VoteWatch implements Watch {
     if (act.kind === 'start') this.termAtStart.set(server, this.ledger.revealed[server]!.term);
     else if (act.kind === 'store') this.stored.set(server, act.state);
     else if (act.kind === 'call') {
-      const request = voteRequestIn(act.args);
+      const request = voteRequestIn(act.args, act.method);
       if (request === null) return null;
+      // A request for a term that the caller has not entered is a pre-vote, whatever its name.
+      if (request.term > (this.currentTerm(server) ?? -1)) {
+        this.unconfirmed.add(act.call);
+        return null;
+      }
       return this.judge({ ...request, server, vote: server, to: act.to, message: act.method });
     } else if (act.kind === 'return' && fieldIn(act.reply, 'voteGranted') === true) {
-      const request = voteRequestIn(act.args);
-      if (request === null) return null;
+      const request = voteRequestIn(act.args, act.method);
+      if (request === null || this.unconfirmed.has(act.call)) return null;
       const message = `the reply to ${act.method}`;
       return this.judge({ ...request, server, vote: act.from, to: act.from, message });
     }
@@ -64,7 +74,7 @@ export class VoteWatch implements Watch {
     const revealedTerm = this.termAtStart.get(server) ?? 0;
     revealed.recordVote(term, vote);
     revealed.term = Math.max(revealed.term, term);
-    this.judged.add(voteOnce).add(restartTruth);
+    this.evaluations.add(voteOnce).add(restartTruth);
     if (first !== undefined && first !== vote) {
       const facts = { server, term, vote, first };
       return { property: voteOnce, server, finding: { code: 'second-vote', facts } };
@@ -82,8 +92,9 @@ export class VoteWatch implements Watch {
     const held = state === undefined ? undefined : this.decode(state);
     const storedTerm = integerIn(held, 'currentTerm') ?? integerIn(held, 'term');
     const votedFor = fieldIn(held, 'votedFor');
-    if (storedTerm === null || votedFor === undefined) return null;
-    this.judged.add(effectOrdering);
+    // A vote in another form, such as a name, cannot be compared with `candidateId`.
+    if (storedTerm === null || (votedFor !== null && typeof votedFor !== 'number')) return null;
+    this.evaluations.add(effectOrdering);
     if (storedTerm < term) {
       const facts = { ...sent, storedTerm };
       return { property: effectOrdering, server, finding: { code: 'unsaved-term', facts } };

@@ -11,11 +11,15 @@ export interface Broken {
   readonly finding: Finding;
 }
 
+/** How often each property was evaluated. */
+export class Evaluations extends Map<Property, number> {
+  add(property: Property): this {
+    return this.set(property, (this.get(property) ?? 0) + 1);
+  }
+}
+
 export interface Watch {
-  /** The properties that it may find broken. */
-  readonly properties: readonly Property[];
-  /** Those of them that had something to judge by now. */
-  readonly judged: Set<Property>;
+  readonly evaluations: Evaluations;
   /** Judges an act. Called in the order in which they happen. */
   hear(act: Act): Broken | null;
 }

@@ -24,6 +24,7 @@ import { timers } from './rules/timers.ts';
 import { voteCounting } from './rules/vote-counting.ts';
 import { voting } from './rules/voting.ts';
 import { writeEconomy } from './rules/write-economy.ts';
+import type { Audited, AuditedConfig } from '../../sim/guard/traits.ts';
 
 export const AUDIT_RULES: readonly AuditRule[] = [
   voting,
@@ -55,10 +56,11 @@ export interface AuditedState {
  * @example
  * runSchedule(audited(createRaftPeer({ mustSaveHardState: () => true })), schedule).violation?.property; // 'Write Economy'
  */
-export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> {
+export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audited {
   const hasOptions = peer.options !== undefined;
   return {
     ...(peer as Omit<RaftPeer, 'save' | 'restore'>),
+    isAudited: true,
     init(config, durable) {
       const { state, effects } = peer.init(config, durable);
       const view = peer.view(state);
@@ -101,7 +103,10 @@ function judged(
   raft: RaftState,
   earlier: readonly unknown[],
 ): StepResult<AuditedState, RaftMessage> {
-  const notes = AUDIT_RULES.map((rule, i) => rule.judge(seen, earlier[i]));
+  const { disabledChecks = [] } = seen.config as AuditedConfig;
+  const notes = AUDIT_RULES.map((rule, i) =>
+    disabledChecks.includes(rule.name) ? earlier[i] : rule.judge(seen, earlier[i]),
+  );
   const base = seen.did('saveSnapshot')[0]?.snapshot ?? seen.base;
   return { state: { raft, base, notes }, effects: seen.effects };
 }

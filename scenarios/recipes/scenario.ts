@@ -3,6 +3,10 @@ import type { Peer } from '../../contract/peer.ts';
 import type { Seed } from '../../sim/chance/choose.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
+import type { OptionalInput } from '../../contract/index.ts';
+
+/** An optional input, or log compaction. */
+export type Feature = OptionalInput | 'snapshots';
 
 export interface Scenario {
   /** Lower-case letters, digits and dashes; the name by which files and the command line refer to it. */
@@ -20,6 +24,8 @@ export interface Scenario {
   readonly faults: readonly FaultName[];
   /** Whether many runs of it must have reached every Raft situation and evaluated every invariant. */
   readonly thorough: boolean;
+  /** What it exists to test. With a peer that lacks one of these, `--strict` fails. Default: none. */
+  readonly features?: readonly Feature[] | undefined;
   /** How the run with this seed goes. Pure. */
   draw(seed: Seed, peers: number): Drawn;
 }

@@ -6,6 +6,7 @@ import { portfolio } from './portfolio.ts';
 import type { Strategy } from './strategy.ts';
 import { timed } from './timed.ts';
 import { uniform } from './uniform.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 const strategies = new Registry<Strategy>('strategy');
 
@@ -23,7 +24,18 @@ const strategies = new Registry<Strategy>('strategy');
  * });
  */
 export function registerStrategy(strategy: Strategy): void {
+  checkStrategy(strategy, 'registerStrategy');
   strategies.add(strategy.name, strategy);
+}
+
+/** Replaces the strategies of the previous project. See scenarios/project.ts. */
+export function useProjectStrategies(added: readonly Strategy[]): void {
+  for (const each of added) checkStrategy(each, 'strategies');
+  strategies.useProject(added);
+}
+
+function checkStrategy(strategy: Strategy, source: string): void {
+  argumentsOf(source).object('strategy', strategy, 'draw').text('name', strategy.name);
 }
 
 for (const each of [portfolio, uniform, links, macros, timed]) registerStrategy(each);
@@ -35,5 +47,6 @@ export function allStrategies(): readonly Strategy[] {
 
 /** The strategy of this name; undefined if there is none. */
 export function strategyNamed(name: string): Strategy | undefined {
+  argumentsOf('strategyNamed').text('name', name);
   return strategies.get(name);
 }

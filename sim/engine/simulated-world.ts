@@ -5,7 +5,7 @@
 import type { PeerMessage, StateMachine, Us } from '../../contract/index.ts';
 import { NONE } from '../../contract/peer.ts';
 import type { Seed } from '../chance/choose.ts';
-import { streamKey } from '../chance/choose.ts';
+import { streamKey, seedOf } from '../chance/choose.ts';
 import { inputOf, Replicated } from '../clients/replicated.ts';
 import { Workload } from '../clients/workload.ts';
 import { Arrivals } from '../coverage/arrivals.ts';
@@ -50,6 +50,8 @@ import type { SimulationOptions } from './simulation-options.ts';
 import { Supplies } from './supplies.ts';
 import { TraceHash } from './trace-hash.ts';
 import { upgradeInvariants } from '../../deprecated/invariants/invariants.ts';
+import { checkSimulationConfig } from '../schedule/arguments.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
 
 export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
   readonly config: SimulationConfig;
@@ -89,7 +91,11 @@ export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
 
   /** Nothing runs yet, and no server has started. */
   constructor(options: SimulationOptions<S, M>) {
-    const { seed } = options;
+    const seed = seedOf(options.seed, 'Simulation');
+    checkSimulationConfig(options.config, 'Simulation');
+    argumentsOf('Simulation').list('faults', options.faults);
+    if (options.invariants !== undefined)
+      argumentsOf('Simulation').list('invariants', options.invariants);
     const complete = completePeer(options.peer);
     const code = withValues(options.strict === true ? new FrozenPeer(complete) : complete);
     const peer = new GuardedPeer(code);
@@ -141,7 +147,8 @@ export class SimulatedWorld<S, M extends PeerMessage> implements World<S, M> {
     return [NONE, ...ids].map((id) => {
       // Most peers have no options and need nothing; their configurations should all have the same object shape.
       const told = peerConfigOf(id, ids, bootstrap, config.raft, driftPpmOf(config));
-      const more = hasKnobs ? { ...told, options: knobs } : told;
+      const tuned = hasKnobs ? { ...told, options: knobs } : told;
+      const more = peer.isAudited === true ? { ...tuned, disabledChecks: config.without } : tuned;
       const peerConfig = supplies === null ? more : { ...more, ...supplies.members };
       const timers = new Timers(streamKey(seed, 'timer', id), (name) => peer.timer(name));
       const node = new Node<S, M>(peerConfig, timers, new Service(machine), hidesLog);

@@ -1,6 +1,5 @@
 /** The options of a simulation. */
 import type { Peer, PeerMessage, StateMachine } from '../../contract/index.ts';
-import type { Seed } from '../chance/choose.ts';
 import type { SimulationConfig } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import type { Invariant } from '../judge/invariant.ts';
@@ -8,6 +7,7 @@ import type { Network } from '../network/network.ts';
 import type { Observer } from '../world/observer.ts';
 import type { Order } from '../world/order.ts';
 import type { ServiceListener, World } from '../world/world.ts';
+import type { SeedLike } from '../chance/choose.ts';
 
 /** Creates the order of one run, after its servers exist and before the first event. */
 export type MakeOrder<S, M extends PeerMessage> = (world: World<S, M>) => Order;
@@ -16,7 +16,7 @@ export interface SimulationOptions<S, M extends PeerMessage> {
   readonly peer: Peer<S, M>;
   readonly config: SimulationConfig;
   readonly faults: readonly Fault[];
-  readonly seed: Seed;
+  readonly seed: SeedLike;
   /** Chooses each next event until the heal phase. Default: the clock. */
   readonly order?: MakeOrder<S, M> | undefined;
   /** Unset, because `simulate` (see ../simulate.ts) creates the order for a schedule's decisions. */

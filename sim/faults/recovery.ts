@@ -47,6 +47,7 @@ export interface RecoveryImage {
   readonly aftermathUs: Us;
   readonly request: LastRequest | null;
   readonly meter: Meter | null;
+  readonly isMetered: boolean;
 }
 
 export class Recovery<S, M extends PeerMessage> {
@@ -56,6 +57,8 @@ export class Recovery<S, M extends PeerMessage> {
   finished = false;
   /** How it went; null unless the run completed its heal phase. */
   liveness: LivenessReport | null = null;
+  /** Whether Economy After Heal has been evaluated. */
+  isMetered = false;
   /** When the chaos phase ended. */
   private healedUs: Us = 0;
   /** When the run ends. */
@@ -157,6 +160,7 @@ export class Recovery<S, M extends PeerMessage> {
       const violation = liveness.verdict === 'recovered' ? this.unanswered() : liveness.violation;
       if (violation !== null) world.checker.report(violation);
       else if (liveness.verdict === 'recovered' && whatStandsInTheWay(world, 0) === null) {
+        this.isMetered = this.meter !== null;
         const waste = this.meter?.waste(world) ?? null;
         if (waste !== null) world.checker.report(waste);
         this.begin(waste === null ? requestAfter(world) : null);
@@ -224,7 +228,18 @@ export class Recovery<S, M extends PeerMessage> {
   save(): RecoveryImage {
     const { healed, finished, liveness, healedUs, endUs, progress, aftermathUs, request } = this;
     const meter = this.meter?.clone() ?? null;
-    return { healed, finished, liveness, healedUs, endUs, progress, aftermathUs, request, meter };
+    return {
+      healed,
+      finished,
+      liveness,
+      healedUs,
+      endUs,
+      progress,
+      aftermathUs,
+      request,
+      meter,
+      isMetered: this.isMetered,
+    };
   }
 
   load(image: RecoveryImage): void {

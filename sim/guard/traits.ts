@@ -9,7 +9,18 @@ import type {
   Service,
   States,
   Storage,
+  PeerConfig,
 } from '../../contract/index.ts';
+
+/** A peer that runs the audit on itself, inside its steps. */
+export interface Audited {
+  readonly isAudited?: boolean | undefined;
+}
+
+/** What an audited peer is told. */
+export interface AuditedConfig extends PeerConfig {
+  readonly disabledChecks?: readonly string[] | undefined;
+}
 
 export class Traits {
   readonly name: string;
@@ -37,6 +48,8 @@ export class Traits {
   readonly states: States;
   /** Whether a state can be had as data: it is some, or the peer saves it. */
   readonly savesStates: boolean;
+  /** See {@link Audited}. */
+  readonly isAudited?: boolean | undefined;
 
   constructor(traits: Traits) {
     this.name = traits.name;
@@ -53,6 +66,7 @@ export class Traits {
     this.service = traits.service;
     this.states = traits.states;
     this.savesStates = traits.savesStates;
+    this.isAudited = traits.isAudited;
   }
 }
 
@@ -75,5 +89,6 @@ export function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     service,
     states,
     savesStates: states === 'immutable' || peer.save !== undefined,
+    isAudited: (peer as Audited).isAudited,
   };
 }

@@ -172,6 +172,7 @@ export class Checker extends Findings {
 
   /** A new incarnation started. None of its effects has been carried out yet, so `node.memory` is a copy of its disk. */
   restarted({ node, after }: Step): void {
+    this.shows.configuration ||= after.configuration !== undefined;
     for (const hook of this.hooks.onRestart) {
       this.note(hook.at, node.id, hook.run(this.world, node, after));
     }
@@ -182,7 +183,10 @@ export class Checker extends Findings {
    * commits that it never showed, such as from a stored commit index.
    */
   started({ node, after }: Step): void {
-    if (after.role === 'leader') this.elected(node, after.term);
+    if (after.role === 'leader') {
+      this.elected(node, after.term);
+      this.compareMatch(node, null, after);
+    }
     const { snapshotIndex } = node.memory;
     if (after.commitIndex > snapshotIndex) this.advanceCommit(node, snapshotIndex, after.term);
   }
@@ -209,6 +213,8 @@ export class Checker extends Findings {
       const resigned = before.role === 'leader' && after.role !== 'leader';
       this.advanceCommit(node, before.commitIndex, resigned ? before.term : after.term);
     }
+    if (this.shows.configuration === false)
+      this.shows.configuration = after.configuration !== undefined;
     const { onStep } = this.hooks;
     for (let i = 0; i < onStep.length; i++) {
       const { at, run } = onStep[i]!;
@@ -225,6 +231,7 @@ export class Checker extends Findings {
 
   private compareMatch(node: NodeFacts, old: PeerView['progress'], after: PeerView): void {
     const { progress } = after;
+    this.shows.progress ||= progress !== null;
     if (progress === null) return;
     for (let id = 1; id <= this.world.size; id++) {
       const now = progress[id] ?? null;

@@ -8,11 +8,15 @@ import type { Unwatched } from './unwatched.ts';
 import type { Violation } from './violation.ts';
 import { violationOf } from './violation.ts';
 
+/** Whether any server has shown each optional member of its view; null: none had the occasion. */
+type ViewMembers = Record<NonNullable<Invariant['readsView']>, boolean | null>;
+
 /** A checkpoint's copy of the checker's state; the ledger is saved separately. */
 export interface FindingsImage {
   readonly violation: Violation | null;
   readonly expected: Violation | null;
   readonly excused: number;
+  readonly shows: ViewMembers;
   readonly evaluations: readonly number[];
 }
 
@@ -23,6 +27,7 @@ export class Findings {
   expected: Violation | null = null;
   /** The number of excused violations. */
   excused = 0;
+  shows: ViewMembers = { progress: null, configuration: null };
   /**
    * How often each invariant was evaluated, by its place in `invariants`. One is evaluated only when its subject changes.
    */
@@ -55,10 +60,22 @@ export class Findings {
     this.violation ??= violation;
   }
 
+  /** How often the invariant at place `at` was evaluated; 0 if the peer never showed its subject. */
+  timesEvaluated(at: number): number {
+    const { readsView } = this.invariants[at]!;
+    return readsView === undefined || this.shows[readsView] === true ? this.evaluations[at]! : 0;
+  }
+
   /** The checker's own state between two events. The ledger has its own `clone`. */
   save(): FindingsImage {
     const { violation, expected, excused } = this;
-    return { violation, expected, excused, evaluations: [...this.evaluations] };
+    return {
+      violation,
+      expected,
+      excused,
+      shows: { ...this.shows },
+      evaluations: [...this.evaluations],
+    };
   }
 
   /** Restores what `save` returned. */
@@ -66,6 +83,7 @@ export class Findings {
     this.violation = image.violation;
     this.expected = image.expected;
     this.excused = image.excused;
+    this.shows = { ...image.shows };
     this.evaluations.set(image.evaluations);
   }
 

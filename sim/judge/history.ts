@@ -58,6 +58,12 @@ export class History {
   private states: unknown[];
   /** Whether the order of the log explains every answer so far. */
   private isAsLogged = true;
+  /** Whether some answers went unchecked: there were too many, or the last search gave up. */
+  get isUndecided(): boolean {
+    return this.hasOverflowed || this.hasGivenUp;
+  }
+  private hasOverflowed = false;
+  private hasGivenUp = false;
 
   constructor(service: Service, inputOf: (asked: Asked) => unknown) {
     this.service = service;
@@ -67,8 +73,9 @@ export class History {
 
   /** Somebody asks for something, for the first time or again. */
   begin(asked: Asked): void {
-    if (this.newest.has(asked) || this.entries.length === MOST) return;
-    this.add(new Entry(asked, this.inputOf(asked), this.time++));
+    if (this.newest.has(asked)) return;
+    if (this.entries.length >= MOST) this.hasOverflowed = true;
+    else this.add(new Entry(asked, this.inputOf(asked), this.time++));
   }
 
   /** A replica applies the entry at `index`, which holds this command. */
@@ -146,8 +153,10 @@ export class History {
 
   /** Answers that no order explains, as few as possible; null: there are none, as far as can be found out. */
   unexplained(): readonly Operation[] | null {
+    this.hasGivenUp = false;
     if (this.isAsLogged) return null;
     const verdict = check(this.service, this.operations, EFFORT);
+    this.hasGivenUp = verdict.verdict === 'unknown';
     return verdict.verdict === 'not-linearizable' ? smallest(this.service, verdict.part) : null;
   }
 
@@ -157,6 +166,8 @@ export class History {
     copy.time = this.time;
     copy.states = this.states.slice();
     copy.isAsLogged = this.isAsLogged;
+    copy.hasOverflowed = this.hasOverflowed;
+    copy.hasGivenUp = this.hasGivenUp;
     return copy;
   }
 }

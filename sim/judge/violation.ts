@@ -40,6 +40,8 @@ export interface Property {
   readonly readsDisk?: true;
   /** The rule reads the log in the view, beyond what is applied; some peers do not show that. */
   readonly readsLog?: true;
+  /** The check reads this member of the view, which a peer may leave out. */
+  readonly readsView?: 'progress' | 'configuration';
   /**
    * Peers with leases keep it only while clocks stay within their bounds. In a run whose clocks do
    * not, a violation is excused: it is counted, and the run continues. In `onRead` and `onAnswer`

@@ -79,6 +79,7 @@ describe('versions', () => {
   const RELEASES: Record<string, string> = {
     '0.1.0': 'semantics 4 schedule 3 trace 1 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
     '0.2.0': 'semantics 4 schedule 3 trace 2 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
+    '0.3.0': 'semantics 4 schedule 3 trace 2 campaign 4 lab-run 2 report 2 coverage 2 trends 1',
   };
 
   test('a new format version or new engine semantics need a new package version', () => {

@@ -302,6 +302,8 @@ describe('what a campaign has not tested', () => {
       cells: [],
       contradicted: [],
       invariants: [],
+      features: [],
+      undecided: 0,
       plantedBugMissed: false,
       blindRegressions: [],
     });

@@ -4,8 +4,15 @@ import type { RunOutcome } from '../../../sim/run.ts';
 import type { Simulation } from '../../../sim/engine/simulation.ts';
 import { addReports, Tally } from '../../../sim/coverage/tally.ts';
 import type { TallyReport } from '../../../sim/coverage/tally.ts';
+import {
+  addCheckCounts,
+  type CheckCounts,
+  NO_CHECK_COUNTS,
+} from '../../../sim/judge/invariants/catalogue.ts';
+import { checkCountsOf } from '../../../sim/run.ts';
+import { formatSeed } from '../../../sim/chance/choose.ts';
 
-export interface Totals {
+export interface Totals extends CheckCounts {
   readonly runs: number;
   /** Runs that broke a property. */
   readonly violations: number;
@@ -25,7 +32,12 @@ export interface Totals {
   readonly recovered: number;
   readonly legitimatelyStuck: number;
   readonly tally: TallyReport;
-  readonly evaluations: Readonly<Record<string, number>>;
+  /** Violations that a lease on a clock outside its bounds explains. */
+  readonly excused: number;
+  /** The lowest seed with an excused violation; null if there is none. */
+  readonly excusedSeed: bigint | null;
+  /** Runs in which some answers to clients were not checked for linearizability. */
+  readonly undecided: number;
 }
 
 export const NO_RUNS: Totals = {
@@ -41,35 +53,38 @@ export const NO_RUNS: Totals = {
   recovered: 0,
   legitimatelyStuck: 0,
   tally: new Tally().report(),
-  evaluations: {},
+  excused: 0,
+  excusedSeed: null,
+  undecided: 0,
+  ...NO_CHECK_COUNTS,
 };
 
 /** Adds runs up by their counters, without making a report of each. */
 export class RunningTotals {
   private sums: Sums = NO_RUNS;
   private tally: Tally | null = null;
-  private readonly evaluations = new Map<string, number>();
+  private checks = NO_CHECK_COUNTS;
 
   /** Adds a run that has come to its end; all runs are of one peer. */
   add<S, M extends PeerMessage>(simulation: Simulation<S, M>, outcome: RunOutcome): void {
-    this.sums = addSums(this.sums, sumsOf(outcome));
+    this.sums = addSums(this.sums, sumsOf(simulation, outcome));
     this.tally ??= new Tally(simulation.tally.catalogue);
     this.tally.add(simulation.tally);
-    const { invariants, evaluations } = simulation.checker;
-    invariants.forEach(({ name }, i) => {
-      this.evaluations.set(name, (this.evaluations.get(name) ?? 0) + evaluations[i]!);
-    });
+    this.checks = addCheckCounts(this.checks, checkCountsOf(simulation));
   }
 
   totals(): Totals {
     const tally = (this.tally ?? new Tally()).report();
-    return { ...this.sums, tally, evaluations: Object.fromEntries(this.evaluations) };
+    return { ...this.sums, tally, ...this.checks };
   }
 }
 
-type Sums = Omit<Totals, 'tally' | 'evaluations'>;
+type Sums = Omit<Totals, 'tally' | keyof CheckCounts>;
 
-function sumsOf({ verdict, events, simulatedUs, committed, answered, recovery }: RunOutcome): Sums {
+function sumsOf<S, M extends PeerMessage>(
+  { ledger, seed }: Simulation<S, M>,
+  { verdict, events, simulatedUs, committed, answered, recovery, excused = 0 }: RunOutcome,
+): Sums {
   return {
     runs: 1,
     violations: verdict === 'violation' ? 1 : 0,
@@ -82,6 +97,9 @@ function sumsOf({ verdict, events, simulatedUs, committed, answered, recovery }:
     judged: recovery === null ? 0 : 1,
     recovered: recovery === 'recovered' ? 1 : 0,
     legitimatelyStuck: recovery === 'legitimately stuck' ? 1 : 0,
+    excused,
+    excusedSeed: excused === 0 ? null : BigInt(formatSeed(seed)),
+    undecided: ledger.history?.isUndecided === true ? 1 : 0,
   };
 }
 
@@ -98,14 +116,17 @@ function addSums(a: Sums, b: Sums): Sums {
     judged: a.judged + b.judged,
     recovered: a.recovered + b.recovered,
     legitimatelyStuck: a.legitimatelyStuck + b.legitimatelyStuck,
+    excused: a.excused + b.excused,
+    excusedSeed: lowest(a.excusedSeed, b.excusedSeed),
+    undecided: a.undecided + b.undecided,
   };
+}
+
+function lowest(a: bigint | null, b: bigint | null): bigint | null {
+  return a === null || (b !== null && b < a) ? b : a;
 }
 
 /** The sum of two sums, such as those of two chunks. */
 export function addTotals(a: Totals, b: Totals): Totals {
-  const evaluations: Record<string, number> = { ...a.evaluations };
-  for (const [name, count] of Object.entries(b.evaluations)) {
-    evaluations[name] = (evaluations[name] ?? 0) + count;
-  }
-  return { ...addSums(a, b), tally: addReports(a.tally, b.tally), evaluations };
+  return { ...addSums(a, b), tally: addReports(a.tally, b.tally), ...addCheckCounts(a, b) };
 }

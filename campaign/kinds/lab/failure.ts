@@ -34,6 +34,8 @@ export interface LabFailureReport {
   readonly test: LabTest;
   readonly seed: bigint;
   readonly run: LabRun;
+  /** The names of the disabled checks. */
+  readonly without?: readonly string[];
   /** The last events up to the failure, one line each, and what belongs to them. */
   readonly lines: readonly string[];
   /** Where the file is that other commands open; null: there is none. */
@@ -70,12 +72,13 @@ export async function investigateLab(
   const schedule = (): string | null =>
     peer === null || recorder === null
       ? null
-      : labScheduleFile(peer, test, seed, run, recorder.decisions);
+      : labScheduleFile(peer, test, seed, run, recorder.decisions, subject.disabled);
   const labRun = (): string => labRunFile(subject, test, seed, run);
   return {
     test,
     seed,
     run,
+    without: subject.disabled,
     lines: last.flat(),
     ...(directory === null ? NOT_WRITTEN : write(directory, finding, run.hash, schedule, labRun)),
   };
@@ -135,6 +138,7 @@ function labRunFile(subject: LabSubject, test: LabTest, seed: bigint, run: LabRu
     peer: originOf(subject),
     test,
     seed: toSeed(seed),
+    without: subject.disabled,
     expect: {
       verdict: 'violation',
       property,

@@ -15,6 +15,7 @@ import { lab, labPartOf, labRunAt } from './runs.ts';
 import type { LabSums, LabTestTotals } from './totals.ts';
 import { LabTestCounter, testTotalsOf } from './totals.ts';
 import { labPartingIn } from './same-run.ts';
+import { addCheckCounts, NO_CHECK_COUNTS } from '../../../sim/judge/invariants/catalogue.ts';
 
 export type LabResult = ChunkResult<LabFinding, readonly LabTally[]>;
 export type LabWorkers = Workers<Chunk<LabRunId>, LabResult>;
@@ -104,6 +105,7 @@ class LabCounter {
   private readonly counters: ReadonlyMap<string, LabTestCounter>;
   private readonly counts = { repeats: 0, events: 0, seconds: 0 };
   private digest = NO_RUN_DIGEST;
+  private checks = NO_CHECK_COUNTS;
 
   constructor({ tests }: LabSpec) {
     this.counters = new Map(tests.map((test) => [test, new LabTestCounter(test)]));
@@ -114,6 +116,7 @@ class LabCounter {
     totals.forEach((tally, i) => {
       const { test, seed, events, seconds } = tally;
       this.counters.get(test)!.add(tally);
+      this.checks = addCheckCounts(this.checks, tally.checkCounts ?? NO_CHECK_COUNTS);
       this.counts.events += events;
       this.counts.seconds += seconds;
       this.digest = addRun(this.digest, `${test} ${seed}`, hashes[i]!);
@@ -124,7 +127,7 @@ class LabCounter {
   sums(): LabSums {
     const tests = [...this.counters.values()].map((counter) => counter.sums());
     const { counts, digest } = this;
-    return { ...counts, digest, tests: tests.filter(({ runs }) => runs > 0) };
+    return { ...counts, ...this.checks, digest, tests: tests.filter(({ runs }) => runs > 0) };
   }
 }
 

@@ -38,7 +38,7 @@ export async function openLabRun(path: string): Promise<OpenedLabRun> {
   if (subject.name !== file.peer.name) {
     throw otherPeer(file.peer, `${describeValue(subject.name)}, the peer under test`, path);
   }
-  const { run, recording } = await subject.record(file.test, file.seed);
+  const { run, recording } = await subject.without(file.without).record(file.test, file.seed);
   const { result, schedule } = recording;
   const comparison = compare({ ...file, schedule }, { result, checkpoints: [] }, path);
   return { path, file, run, recording, comparison };

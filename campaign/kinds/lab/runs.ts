@@ -10,6 +10,7 @@ import type { Range, Shard } from '../../engine/shard.ts';
 import { partOf, sizeOf } from '../../engine/shard.ts';
 import type { LabSubject } from '../../subjects/lab-subject.ts';
 import { subjectUnderTest } from '../../subjects/under-test.ts';
+import type { CheckCounts } from '../../../sim/judge/invariants/catalogue.ts';
 
 /** Plain data: it crosses to the workers. */
 export interface LabSpec {
@@ -20,6 +21,8 @@ export interface LabSpec {
   readonly lastSeed: bigint;
   /** Only this part of the runs is done here. */
   readonly shard?: Shard | undefined;
+  /** The names of the disabled checks; absent if there are none. */
+  readonly without?: readonly string[] | undefined;
 }
 
 /** One run: a test and its seed. */
@@ -54,6 +57,7 @@ export interface LabTally extends LabRunId {
   readonly seconds: number;
   readonly rpcs: number;
   readonly bytes: number;
+  readonly checkCounts?: CheckCounts | undefined;
 }
 
 /** A run that did not simply pass. */
@@ -67,7 +71,7 @@ export const labRuns: RunsKind<LabSpec, LabRunId, LabFinding, readonly LabTally[
   name: 'lab',
   sourceOf: ({ runs }) =>
     `the ${runs.length} runs from ${runs[0]!.test} with seed ${runs[0]!.seed} on`,
-  runnerOf: () => labRunnerOf(subjectUnderTest()),
+  runnerOf: ({ without }) => labRunnerOf(subjectUnderTest().without(without)),
   judge: ({ run }) => ({
     hash: run.hash,
     breaksContract: run.violation?.kind === 'contract',
@@ -114,7 +118,16 @@ export function verdictOf({ report, violation, limit }: LabRun): LabVerdict {
 
 function tallyOf({ test, seed, run }: LabFinding): LabTally {
   const { seconds, rpcs, bytes } = run.report;
-  return { test, seed, verdict: verdictOf(run), events: run.events, seconds, rpcs, bytes };
+  return {
+    test,
+    seed,
+    verdict: verdictOf(run),
+    events: run.events,
+    seconds,
+    rpcs,
+    bytes,
+    checkCounts: run.checkCounts,
+  };
 }
 
 /** The test of this name, which the command line has checked. */

@@ -16,6 +16,7 @@ import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { takingTime, withDecisions, writeDown } from '../../../sim/write-down.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import { fileOfRun, recordRun } from '../../files/recorded-run.ts';
+import { withRules } from '../../../sim/schedule/rule-choice.ts';
 
 /** The scenario whose servers are the peer under test, and in which nothing else happens. */
 const SCENARIO = 'calm';
@@ -30,8 +31,9 @@ export function labScheduleFile(
   seed: bigint,
   run: LabRun,
   decisions: readonly Decision[],
+  without: readonly string[] = [],
 ): string {
-  const config = takingTime(labConfig(test.servers, LAB_RAFT));
+  const config = withRules(takingTime(labConfig(test.servers, LAB_RAFT)), { without });
   const world = { scenario: SCENARIO, seed: toSeed(seed), config, faults: [] };
   const told = withDecisions(world, decisions, false);
   const { violation, inapplicable } = runSchedule(peer, told);

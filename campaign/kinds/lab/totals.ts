@@ -2,6 +2,11 @@
 import type { RunDigest } from '../../engine/run-digest.ts';
 import { addDigests, NO_RUN_DIGEST } from '../../engine/run-digest.ts';
 import type { LabTally } from './runs.ts';
+import {
+  addCheckCounts,
+  type CheckCounts,
+  NO_CHECK_COUNTS,
+} from '../../../sim/judge/invariants/catalogue.ts';
 
 /** Of some runs; the median of an even number is the lower one in the middle. */
 export interface Spread {
@@ -24,13 +29,15 @@ export interface LabTestSums {
 }
 
 /** What all runs add up to. Plain data. */
-export interface LabSums {
+export interface LabSums extends CheckCounts {
   /** Runs done a second time. */
   readonly repeats: number;
   readonly events: number;
   /** Virtual. */
   readonly seconds: number;
   readonly digest: RunDigest;
+  /** Set if some runs are from a version that did not count checks. */
+  readonly isUncounted?: boolean | undefined;
   /** Those that have run. */
   readonly tests: readonly LabTestSums[];
 }
@@ -41,6 +48,7 @@ export const NO_LAB_RUNS: LabSums = {
   seconds: 0,
   digest: NO_RUN_DIGEST,
   tests: [],
+  ...NO_CHECK_COUNTS,
 };
 
 /** Both taken together. No run may be in both of them. */
@@ -56,6 +64,8 @@ export function addLabSums(a: LabSums, b: LabSums): LabSums {
     seconds: a.seconds + b.seconds,
     digest: addDigests(a.digest, b.digest),
     tests: [...tests.values()],
+    ...addCheckCounts(a, b),
+    ...((a.isUncounted === true || b.isUncounted === true) && { isUncounted: true }),
   };
 }
 

@@ -7,9 +7,6 @@ import { termAt } from '../steps/seen.ts';
 
 export const backtracking = auditRule({
   name: 'Backtracking',
-  statement:
-    'A rejection skips a whole term; with `fastBacktracking`, all terms in which the logs cannot agree.',
-  source: 'Raft §5.3; etcd-io/etcd#11964',
   breaches: {
     'needless-rejection': 'rejects entries that fit its log',
     'poor-hint': 'rejects entries with a hint that skips too much or too little',

@@ -7,9 +7,6 @@ import { including, NOTHING } from '../steps/seen.ts';
 
 export const candidacies = auditRule({
   name: 'Orderly Candidacy',
-  statement:
-    'A voter stands when its time is up and, with `preVote`, a majority agrees; or when its leader tells it to.',
-  source: 'Raft §5.2; dissertation §3.10, §4.2.2, §9.6',
   breaches: {
     'stands-unasked': 'stands for election without a reason',
     'does-not-stand': 'does not stand for election when it should',

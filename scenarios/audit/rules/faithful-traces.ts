@@ -19,9 +19,6 @@ const CHANGES: Readonly<Record<string, number>> = { AppendEntries: 8, InstallSna
 
 export const faithfulTraces = auditRule({
   name: 'Faithful Traces',
-  statement:
-    'The digest of a message depends on all of it, and its kind, claims and description show what it says.',
-  source: 'the contract of peers',
   breaches: {
     'wrong-kind': 'sends a message under the name of another kind',
     'wrong-claims': 'sends a message that claims another term, vote or match than it holds',

@@ -27,9 +27,6 @@ type Failing = Fail<typeof breaches>;
 
 export const flowControl = auditRule({
   name: 'Flow Control',
-  statement:
-    'A leader sends what a follower lacks once, as fast as its limits allow and no faster.',
-  source: 'dissertation §10.2.2; etcd/raft, tracker',
   breaches,
   initial: NOTHING,
   judge(seen, earlier: readonly (Link | undefined)[], fail) {

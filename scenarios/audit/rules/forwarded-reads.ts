@@ -6,9 +6,6 @@ import { including, NOTHING } from '../steps/seen.ts';
 
 export const forwardedReads = auditRule({
   name: 'Forwarded Reads',
-  statement:
-    'With `followerReads`, a follower asks its leader about a read, and passes on the answer. Other reads it refuses.',
-  source: 'dissertation §6.4',
   breaches: {
     'wrong-way': 'does not forward or refuse a read as `followerReads` says',
     'left-waiting': 'leaves a read waiting whose fate it knows',

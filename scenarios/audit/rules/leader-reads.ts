@@ -34,9 +34,6 @@ const breaches = {
 
 export const leaderReads = auditRule({
   name: 'Timely Reads',
-  statement:
-    'A leader allows a read as soon as it holds a lease or a majority has confirmed it, and no sooner.',
-  source: 'dissertation §6.4',
   breaches,
   initial,
   judge(seen, notes, fail) {

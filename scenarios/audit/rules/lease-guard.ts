@@ -8,9 +8,6 @@ import { termAt } from '../steps/seen.ts';
 
 export const leaseGuard = auditRule({
   name: 'Inherited Lease',
-  statement:
-    'With LeaseGuard, a leader dates its entries, and commits as soon as the lease of its predecessor is over.',
-  source: 'arXiv 2512.15659',
   breaches: {
     undated: 'writes an entry or a snapshot without the time',
     early: 'commits while a predecessor may still read',

@@ -21,9 +21,6 @@ const breaches = {
 
 export const requests = auditRule({
   name: 'Requests Honoured',
-  statement:
-    'A leader does what it is asked for at once, unless a transfer or a change is under way.',
-  source: 'Raft §8; dissertation §3.10, §4.1, §4.3',
   breaches,
   initial: NONE,
   judge(seen, earlier: PeerId, fail) {

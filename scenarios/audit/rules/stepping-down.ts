@@ -6,9 +6,6 @@ import { including, isChanging, NOTHING } from '../steps/seen.ts';
 
 export const steppingDown = auditRule({
   name: 'Stepping Down',
-  statement:
-    'A leader steps down for a newer term, when its removal is committed, or when `checkQuorum` finds no majority.',
-  source: 'dissertation §4.2.2, §6.2',
   breaches: {
     clings: 'goes on leading when it should step down',
     resigns: 'steps down without a reason',

@@ -15,9 +15,6 @@ const breaches = {
 
 export const timers = auditRule({
   name: 'Timer Discipline',
-  statement:
-    'A server runs the timers of its role and no others, for as long as its configuration says.',
-  source: 'Raft figure 2, §5.2; dissertation §4.2.3',
   breaches,
   initial: NOTHING,
   judge(seen, earlier: readonly string[], fail) {

@@ -14,8 +14,6 @@ const initial: Notes = { voters: NOTHING, token: 0 };
 
 export const voteCounting = auditRule({
   name: 'Vote Counting',
-  statement: 'A candidate leads as soon as a majority has voted for it in its term, and no sooner.',
-  source: 'Raft §5.2',
   breaches: {
     early: 'leads without the durable votes of a majority',
     late: 'does not lead although a majority has voted for it',

@@ -18,9 +18,6 @@ const breaches = {
 
 export const voting = auditRule({
   name: 'Fair Voting',
-  statement:
-    'A server supports every candidate that may lead, unless it has a leader or has promised not to.',
-  source: 'Raft §5.2; dissertation §4.2.3, §6.4.1, §9.6',
   breaches,
   initial: false,
   judge(seen, isBound: boolean, fail) {

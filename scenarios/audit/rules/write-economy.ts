@@ -26,9 +26,6 @@ const breaches = {
 
 export const writeEconomy = auditRule({
   name: 'Write Economy',
-  statement:
-    'A server writes each change once, counts it when it is durable, and compacts its log when it can.',
-  source: 'Raft figure 2, §7; dissertation §10.2.1',
   breaches,
   initial,
   judge(seen, earlier, fail) {

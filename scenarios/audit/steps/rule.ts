@@ -6,6 +6,7 @@ import { breach } from '../../../sim/judge/finding.ts';
 import type { Property } from '../../../sim/judge/violation.ts';
 import { violationOf } from '../../../sim/judge/violation.ts';
 import type { Seen } from './seen.ts';
+import { AUDIT_CHECKS } from '../../../sim/judge/external-checks.ts';
 
 export interface AuditRule extends Property {
   readonly initial: unknown;
@@ -16,7 +17,8 @@ export interface AuditRule extends Property {
 /** Ends the run with one of the breaches `B`. */
 export type Fail<B> = (seen: Seen, code: keyof B & string) => never;
 
-interface Given<N, B> extends Pick<Property, 'name' | 'statement' | 'source'> {
+interface Given<N, B> {
+  readonly name: keyof typeof AUDIT_CHECKS;
   /** By code: what the server does, without a subject. */
   readonly breaches: B;
   readonly initial: N;
@@ -35,6 +37,7 @@ export function auditRule<N, B extends Readonly<Record<string, string>>>(
   };
   const rule: AuditRule = {
     ...given,
+    ...AUDIT_CHECKS[given.name],
     kind: 'local',
     compares: 'own',
     breaches: Object.fromEntries(breaches),

@@ -1,5 +1,4 @@
 /** All invariants, the protocol's promises first: if one event breaks several, the gravest is reported. */
-import { describeValue, RaftSimError } from '../../../lib/errors.ts';
 import { trust } from '../accountable.ts';
 import { acknowledgedKept } from './local/acknowledged-kept.ts';
 import { applyOrder, commitBeforeApply } from './promises/apply-order.ts';
@@ -27,6 +26,8 @@ import { restartTruth } from './local/restart-truth.ts';
 import { snapshotTruth } from './local/snapshot-truth.ts';
 import { stateMachineSafety } from './promises/state-machine-safety.ts';
 import { voteOnce } from './local/vote-once.ts';
+import { Registry } from '../../../lib/registry.ts';
+import { checkInvariant } from '../invariant.ts';
 
 /** The protocol's promises to its users. */
 export let endToEndInvariants: readonly Invariant[] = [
@@ -68,6 +69,9 @@ export let localInvariants: readonly Invariant[] = [
 export let allInvariants: readonly Invariant[] = [...endToEndInvariants, ...localInvariants];
 trust(allInvariants);
 
+const registry = new Registry<Invariant>('invariant');
+for (const each of allInvariants) registry.add(each.name, each);
+
 /**
  * Checks `invariant` in every run from now on; runs with `checks: 'end-to-end'` include it only if it is of that kind. For a
  * single run, pass a list of invariants to `runSchedule` instead. Throws RaftSimError E_USAGE if the name is taken.
@@ -76,17 +80,21 @@ trust(allInvariants);
  * registerInvariant(invariant({ name: 'No Term Above 9', kind: 'end-to-end', ..., onStep: ... }));
  */
 export function registerInvariant(invariant: Invariant): void {
-  if (allInvariants.includes(invariant)) return;
-  const { name } = invariant;
-  if (allInvariants.some((each) => each.name === name)) {
-    throw new RaftSimError('E_USAGE', {
-      source: `the invariant ${describeValue(name)}`,
-      found: 'another invariant of this name',
-      expected: 'a name that is not taken',
-    });
-  }
-  // Make new lists: checkers cache their hooks by list.
-  if (invariant.kind === 'end-to-end') endToEndInvariants = [...endToEndInvariants, invariant];
-  else localInvariants = [...localInvariants, invariant];
+  checkInvariant(invariant, 'registerInvariant');
+  registry.add(invariant.name, invariant);
+  publish();
+}
+
+/** Replaces the invariants of the previous project. See scenarios/project.ts. */
+export function useProjectInvariants(invariants: readonly Invariant[]): void {
+  for (const each of invariants) checkInvariant(each, 'invariants');
+  registry.useProject(invariants);
+  publish();
+}
+
+/** Makes new lists, because checkers cache their hooks by list. */
+function publish(): void {
+  endToEndInvariants = registry.all.filter(({ kind }) => kind === 'end-to-end');
+  localInvariants = registry.all.filter(({ kind }) => kind !== 'end-to-end');
   allInvariants = [...endToEndInvariants, ...localInvariants];
 }

@@ -14,6 +14,8 @@ import { livenessAfterHeal } from '../liveness/breaches.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
+import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
+import { argumentsOf } from '../../../lib/arguments.ts';
 
 /** What watches a run. */
 export interface RuleSet {
@@ -30,11 +32,18 @@ export interface Judged {
   readonly inputs: readonly OptionalInput[];
   readonly storage: Storage | undefined;
   readonly service: Service | undefined;
+  readonly isAudited?: boolean | undefined;
 }
 
 /** Every rule that can be left out or asked for. */
 export function allRules(): readonly Property[] {
   return [...allInvariants, effectConsistency, livenessAfterHeal, economyAfterHeal];
+}
+
+/** The names that `without` and `with` accept: every check but Peer Contract. */
+export function optionalCheckNames(): readonly string[] {
+  const names = allRules().map(({ name }) => name);
+  return [...names, ...Object.keys(AUDIT_CHECKS), ...Object.keys(LAB_CHECKS)];
 }
 
 /** Cached by the chosen names: most runs share their rules, and checkers cache their hooks by list. */
@@ -46,6 +55,7 @@ let knownInvariants = allInvariants;
  * exist.
  */
 export function rulesFor(choice: RuleChoice, peer: Judged): RuleSet {
+  argumentsOf('rulesFor').object('choice', choice).object('peer', peer, 'rules', 'inputs');
   if (knownInvariants !== allInvariants) known.clear();
   knownInvariants = allInvariants;
   const { checks = '', without = [], with: asked = [] } = choice;
@@ -126,8 +136,11 @@ export function rulesProblem({ without = [], with: asked = [] }: RuleChoice): Ru
   return { path: `with[${at}]`, found: describeValue(asked[at]), expected, hint: '' };
 }
 
-function unknownIn(list: string, given: readonly string[]): RulesProblem | null {
-  const names = allRules().map(({ name }) => name);
+function unknownIn(
+  list: string,
+  given: readonly string[],
+  names = optionalCheckNames(),
+): RulesProblem | null {
   const at = given.findIndex((name) => !names.includes(name));
   if (at < 0) return null;
   const expected = `the name of a rule: ${names.join(', ')}`;
@@ -140,7 +153,11 @@ function requireRules(choice: RuleChoice, own: readonly string[], peer: string):
   if (problem !== null) {
     throw new RaftSimError('E_SCHEMA', { source: 'the configuration', ...problem });
   }
-  const ownProblem = unknownIn('rules', own);
+  const ownProblem = unknownIn(
+    'rules',
+    own,
+    allRules().map(({ name }) => name),
+  );
   if (ownProblem !== null) {
     throw new RaftSimError('E_SCHEMA', { source: `the peer ${peer}`, ...ownProblem });
   }

@@ -27,6 +27,7 @@ export const commitProgress = invariant({
     }),
   },
   compares: 'own',
+  readsView: 'progress',
   bookkeeping: true,
   readsDisk: true,
   onStep: (_world, { id: server, memory, configuration }, before, after) => {

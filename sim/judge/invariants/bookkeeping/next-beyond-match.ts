@@ -31,6 +31,7 @@ export const nextBeyondMatch = invariant({
     }),
   },
   compares: 'own',
+  readsView: 'progress',
   bookkeeping: true,
   onStep: (world, node, before, after) => {
     const { progress, term } = after;

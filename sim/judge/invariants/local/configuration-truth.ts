@@ -22,6 +22,7 @@ export const configurationTruth = invariant({
     }),
   },
   compares: 'own',
+  readsView: 'configuration',
   judges: 'reconfigure',
   readsDisk: true,
   onStep: (_world, node, _before, after) => compare(node, after),

@@ -40,6 +40,7 @@ export const matchTruth = invariant({
     }),
   },
   compares: 'references',
+  readsView: 'progress',
   readsDisk: true,
   onMatch: (world, node, follower, matchBefore, matchAfter) => {
     const { ledger } = world;

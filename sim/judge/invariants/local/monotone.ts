@@ -99,6 +99,7 @@ export const monotoneMatch = invariant({
     }),
   },
   compares: 'own',
+  readsView: 'progress',
   onMatch: (_world, { id, view: { term } }, follower, from, to) =>
     to >= from
       ? null

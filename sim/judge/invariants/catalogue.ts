@@ -1,0 +1,164 @@
+/**
+ * The catalogue of all checks, and what became of each in a run or a campaign. Reports are built
+ * from it, so that a check that never ran cannot look like one that passed.
+ */
+import { effectConsistency, peerContract } from '../contract.ts';
+import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
+import { livenessAfterHeal } from '../liveness/breaches.ts';
+import { economyAfterHeal } from '../liveness/economy.ts';
+import type { Unwatched } from '../unwatched.ts';
+import type { Property } from '../violation.ts';
+import { allInvariants } from './index.ts';
+import type { Judged } from './rules.ts';
+
+export type CheckGroup = 'invariant' | 'liveness' | 'contract' | 'audit' | 'lab';
+
+/** Anything that can fail a run. */
+export interface Check extends Omit<Property, 'breaches'> {
+  readonly group: CheckGroup;
+}
+
+/** Every check: the invariants, including registered ones, then liveness, contract, audit and lab. */
+export function allChecks(): readonly Check[] {
+  return [
+    ...allInvariants.map((each) => inGroup('invariant', each)),
+    inGroup('liveness', livenessAfterHeal),
+    inGroup('liveness', economyAfterHeal),
+    inGroup('contract', peerContract),
+    inGroup('contract', effectConsistency),
+    ...declared('audit', AUDIT_CHECKS),
+    ...declared('lab', LAB_CHECKS),
+  ];
+}
+
+const checks = new WeakMap<Property, Check>();
+
+function inGroup(group: CheckGroup, property: Property): Check {
+  if (!checks.has(property)) checks.set(property, { ...property, group });
+  return checks.get(property)!;
+}
+
+function declared(
+  group: CheckGroup,
+  table: Readonly<Record<string, Pick<Check, 'statement' | 'source'>>>,
+): Check[] {
+  return Object.entries(table).map(([name, { statement, source }]) => {
+    return { name, kind: 'local', statement, source, group };
+  });
+}
+
+/** What a peer can turn out to lack only by running, and what it must then provide. */
+const LACKS = {
+  progress: 'the view of a leader must have `progress`',
+  configuration: 'the view must have `configuration`',
+  'log indexes': 'commands must be applied at the indexes at which AppendEntries carries them',
+} as const;
+
+export type Lack = keyof typeof LACKS;
+export const LACK_NAMES = Object.keys(LACKS) as readonly Lack[];
+
+/** What the checks did in one or more runs. Plain data. */
+export interface CheckCounts {
+  /** How often each check was evaluated, by name. */
+  readonly evaluations: Readonly<Record<string, number>>;
+  /** In the order of {@link LACK_NAMES}. */
+  readonly lacks: readonly Lack[];
+}
+
+export const NO_CHECK_COUNTS: CheckCounts = { evaluations: {}, lacks: [] };
+
+export function addCheckCounts(a: CheckCounts, b: CheckCounts): CheckCounts {
+  const evaluations = { ...a.evaluations };
+  for (const [name, count] of Object.entries(b.evaluations)) {
+    evaluations[name] = (evaluations[name] ?? 0) + count;
+  }
+  const lacks = LACK_NAMES.filter((each) => a.lacks.includes(each) || b.lacks.includes(each));
+  return { evaluations, lacks };
+}
+
+export const CHECK_STATUSES = [
+  'evaluated',
+  'never triggered',
+  'disabled',
+  'not applicable',
+] as const;
+
+/** What became of one check. Only `evaluated` says anything about the peer. */
+export interface CheckResult extends Pick<Check, 'name' | 'kind' | 'group'> {
+  readonly status: (typeof CHECK_STATUSES)[number];
+  /** How often it was evaluated; 0 for any other status. */
+  readonly times: number;
+  /** Why it was not evaluated; if it is not applicable, what the peer must provide. Otherwise empty. */
+  readonly reason: string;
+}
+
+export type Skipped = readonly [status: CheckResult['status'], reason: string];
+
+export const DISABLED_BY_NAME: Skipped = ['disabled', 'disabled by name'];
+const NEVER_TRIGGERED: Skipped = ['never triggered', 'no run reached a state that it checks'];
+
+const SKIPPED: Readonly<Record<Unwatched['why'], Skipped>> = {
+  'left-out': DISABLED_BY_NAME,
+  'no-promise': ['disabled', 'only end-to-end checks were asked for'],
+  'not-asked-for': ['disabled', "it is optional: name it in the peer's `rules`, or use --with"],
+  'not-listed': ['disabled', 'it is not in the given list of invariants'],
+  'nothing-claimed': ['not applicable', 'the peer must provide `claims`'],
+  'log-in-blobs': [
+    'not applicable',
+    'the peer must store its log with `appendEntries`, not in blobs',
+  ],
+  'log-not-shown': ['not applicable', 'the view must show the whole log'],
+  'state-hidden': ['not applicable', 'the peer must be a pure peer, whose view shows its state'],
+  'nothing-to-judge': [
+    'never triggered',
+    "no call or stored state had the paper's field names for it",
+  ],
+};
+
+export function lacking(lack: Lack): Skipped {
+  return ['not applicable', LACKS[lack]];
+}
+
+export function skippedFor(why: Unwatched['why']): Skipped {
+  return SKIPPED[why];
+}
+
+/** One result for each check. `whySkipped` explains one that was never evaluated, if it can. */
+export function resultsOf(
+  { evaluations }: CheckCounts,
+  whySkipped: (check: Check) => Skipped | null,
+): readonly CheckResult[] {
+  return allChecks().map((check) => {
+    const { name, kind, group } = check;
+    const times = evaluations[name] ?? 0;
+    const [status, reason]: Skipped =
+      times > 0 ? ['evaluated', ''] : (whySkipped(check) ?? NEVER_TRIGGERED);
+    return { name, kind, group, status, times, reason };
+  });
+}
+
+/** The results for a pure peer. `unwatched` is from `rulesFor`, `without` from the configuration. */
+export function checkResults(
+  peer: Judged,
+  counts: CheckCounts,
+  unwatched: readonly Unwatched[],
+  without: readonly string[] = [],
+): readonly CheckResult[] {
+  return resultsOf(counts, ({ name, group, judges, judgesService, readsView }) => {
+    if (without.includes(name)) return DISABLED_BY_NAME;
+    if (group === 'audit' && peer.isAudited !== true) {
+      return ['not applicable', 'the peer must be the built-in Raft of scenario audit'];
+    }
+    if (group === 'lab')
+      return ['not applicable', "the peer must be a server in the lab's own style"];
+    if (judges !== undefined && !peer.inputs.includes(judges)) {
+      return ['not applicable', `the peer must have '${judges}' in its \`inputs\``];
+    }
+    if (judgesService === true && peer.service === undefined) {
+      return ['not applicable', 'the peer must provide `service`'];
+    }
+    if (readsView !== undefined && counts.lacks.includes(readsView)) return lacking(readsView);
+    const why = unwatched.find((each) => each.name === name)?.why;
+    return why === undefined ? null : SKIPPED[why];
+  });
+}

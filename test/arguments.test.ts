@@ -1,0 +1,130 @@
+/** Public functions check their arguments, because most test runners do not check types. */
+import { describe, expect, test } from '@jest/globals';
+import * as regression from '../campaign/regression.ts';
+import * as conformance from '../conformance/index.ts';
+import * as debug from '../debugger/index.ts';
+import * as explorer from '../explorer/index.ts';
+import * as host from '../host/index.ts';
+import * as root from '../index.ts';
+import * as lab from '../lab/index.ts';
+import * as linearizability from '../linearizability/index.ts';
+import * as property from '../property/index.ts';
+import * as messages from '../raft/messages/messages.ts';
+import * as testing from '../workbench/index.ts';
+
+const { CALM_CONFIG, drawSwarm, EVERYTHING, raft, runSchedule } = root;
+const SHORT = { ...CALM_CONFIG, peers: 3, durationUs: 400_000 };
+const short = (seed) => ({ scenario: 'x', seed, config: SHORT, faults: [] });
+
+describe('seeds', () => {
+  const USES = {
+    runSchedule: (seed) => runSchedule(raft, short(seed)).hash,
+    Simulation: (seed) => new root.Simulation({ peer: raft, ...short(seed) }).seed,
+    simulate: (seed) => property.simulate(raft, short(seed)).schedule,
+    writeDown: (seed) => root.writeDown(raft, short(seed)).schedule,
+    Recording: (seed) => new debug.Recording(raft, short(seed)).schedule,
+    drawSwarm: (seed) => drawSwarm(seed, 3, EVERYTHING),
+    drawWorld: (seed) => root.drawWorld(seed, 3),
+    drawOptions: (seed) => root.drawOptions(root.modernRaft, seed),
+    formatSeed: root.formatSeed,
+    Sequence: (seed) => new root.Sequence(seed, 'x').int(0, 1e9),
+    'a scenario': (seed) => root.scenarioNamed('modern')!.draw(seed, 3),
+    'a strategy': (seed) => root.strategyNamed('links')!.draw(seed, 3),
+    runLab: async (seed) => (await lab.runLab(lab.LAB_TESTS[0]!, { peer: raft, seed })).hash,
+  };
+
+  test.each(Object.entries(USES))('%s takes every form, and nothing else', async (_, use) => {
+    const four = await use({ high: 0, low: 4 });
+    for (const seed of [4, 4n, '4']) expect(await use(seed)).toEqual(four);
+    expect(await use(0)).not.toEqual(four);
+    for (const seed of [
+      undefined,
+      null,
+      -1,
+      1.5,
+      NaN,
+      2 ** 53,
+      1n << 64n,
+      '',
+      'x',
+      {},
+      { low: 4 },
+    ]) {
+      await expect(async () => use(seed)).rejects.toMatchObject({ code: 'E_USAGE', path: 'seed' });
+    }
+  });
+
+  test('may have 64 bits', () => {
+    expect([2 ** 32 + 1, (1n << 64n) - 1n].map(root.formatSeed)).toEqual([
+      '4294967297',
+      '18446744073709551615',
+    ]);
+  });
+});
+
+test.each([
+  ['config.durationUs', { durationUs: undefined }],
+  ['config.peers', { peers: '3' }],
+  ['config.raft.heartbeatUs', { raft: { ...SHORT.raft, heartbeatUs: NaN } }],
+  ['config.without', { without: 'Vote Once' }],
+])('a run with a wrong %s is refused', (path, change) => {
+  expect(() => runSchedule(raft, { ...short(1), config: { ...SHORT, ...change } })).toThrow(
+    `at ${path}:`,
+  );
+});
+
+test('an invariant whose only hook is misspelt is refused', () => {
+  const given = {
+    name: 'X',
+    kind: 'local',
+    statement: '',
+    source: '',
+    breaches: {},
+    onElect: () => null,
+  };
+  expect(() => root.invariant(given as never)).toThrow(/at onElect: .* onElected/);
+});
+
+const UNCHECKED = new Set([
+  // They run in every step or event.
+  ...Object.keys(messages),
+  ...'commandOf committedIndex majorityOf plainMeaning voteResult votersOnly RaftLog RunEvent RunMessage'.split(
+    ' ',
+  ),
+  // They take any value, or none.
+  ...'allChecks allExports allRules allStrategies changesBetween describeCommand diff parseSeed Recorder textOf'.split(
+    ' ',
+  ),
+  // It throws its own TypeError.
+  'expectSafe',
+]);
+
+const ENTRY_POINTS = [
+  root,
+  debug,
+  explorer,
+  lab,
+  regression,
+  testing,
+  conformance,
+  linearizability,
+  host,
+  property,
+];
+
+test('every other public function refuses wrong arguments with a RaftSimError', async () => {
+  const accepted: string[] = [];
+  for (const [name, value] of ENTRY_POINTS.flatMap((exports) => Object.entries(exports))) {
+    if (typeof value !== 'function' || UNCHECKED.has(name) || value.prototype instanceof Error)
+      continue;
+    const wrong = [true, true, true, true];
+    const call = async () =>
+      /^[A-Z]/.test(name) ? Reflect.construct(value, wrong) : value(...wrong);
+    const outcome = await call().then(
+      () => 'nothing',
+      (error) => error.name,
+    );
+    if (outcome !== 'RaftSimError') accepted.push(`${name}: ${outcome}`);
+  }
+  expect(accepted).toEqual([]);
+});
