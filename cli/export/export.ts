@@ -111,6 +111,9 @@ async function exportRun(
   return ExitCode.Pass;
 }
 
+/** Versions whose walks and verdicts differ from today's for some peers, with equal semantics. */
+const BEFORE_CORRECTIONS: readonly string[] = ['0.1.0', '0.2.0'];
+
 /** Exports a seed, a schedule file, a lab run or a trace. */
 async function exportTarget(
   terminal: Terminal,
@@ -124,17 +127,21 @@ async function exportTarget(
   if (trace !== null && trace.header.engine.semantics !== ENGINE_SEMANTICS) {
     return exportStored(terminal, trace, target, format, options);
   }
-  const recording = labRun?.recording ?? recordTarget(target, flags, trace);
+  const run = (): Omit<TargetRun, 'expect'> =>
+    trace === null ? runOf('export', target, flags) : runOfTrace(trace, target);
+  const recording = labRun?.recording ?? record(run());
+  if (trace !== null) {
+    const isOld = BEFORE_CORRECTIONS.includes(trace.header.engine.version);
+    if (isOld && compareTrace(trace, recording) !== null)
+      return exportStored(terminal, trace, target, format, options);
+    requireSame(trace, recording, target);
+  }
   const text = exportText(recording, format, options);
   return { recording, text, window: windowOf(recording, options, format.mostEvents) };
 }
 
-/** Throws RaftSimError if a trace tells of another run. */
-function recordTarget(target: string, flags: ExportFlags, trace: Trace | null): Recording {
-  const run = trace === null ? runOf('export', target, flags) : runOfTrace(trace, target);
-  const recording = new Recording(run.scenario.peer, run.schedule);
-  if (trace !== null) requireSame(trace, recording, run.source);
-  return recording;
+function record({ scenario, schedule }: Omit<TargetRun, 'expect'>): Recording {
+  return new Recording(scenario.peer, schedule);
 }
 
 /** The trace that `target` names; null if it is a seed or another kind of file. */

@@ -51,8 +51,12 @@ export function exportStored(
     format.name === 'trace'
       ? printTrace(sliceOf(trace, recording, range))
       : exportText(recording, format, range);
+  const why =
+    engine.semantics === ENGINE_SEMANTICS
+      ? `is from version ${printable(engine.version)}, and its run now takes other steps`
+      : `has engine semantics ${engine.semantics}, this version has ${ENGINE_SEMANTICS}`;
   terminal.err(
-    `raft-sim: ${printable(source)} has engine semantics ${engine.semantics}, this version has ${ENGINE_SEMANTICS}: exporting from its ${plural(trace.events.length, 'stored event')}, without a replay.`,
+    `raft-sim: ${printable(source)} ${why}: exporting from its ${plural(trace.events.length, 'stored event')}, without a replay.`,
   );
   if (first > 0 || trace.end === null) terminal.err('The trace does not cover the whole run.');
   const hasReads = trace.events.some(

@@ -152,6 +152,14 @@ describe('traces', () => {
     expect(err).toContain('6 stored events, without a replay');
   });
 
+  test('a trace whose verdict has since been corrected is exported as it was stored', async () => {
+    const { code, err } = await cli(
+      'export mermaid --to 80',
+      stored('0.2.0/corrected.trace.jsonl'),
+    );
+    expect([code, err]).toEqual([0, expect.stringContaining('its run now takes other steps')]);
+  });
+
   test('an old trace verifies against its own peer only', () => {
     const trace = parseTrace(read(stored('cb26ade/shrunk.trace.jsonl')), 'trace');
     const verify = (name: string) =>
