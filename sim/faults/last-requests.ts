@@ -9,6 +9,7 @@ import type { Missing } from '../judge/liveness/breaches.ts';
 import { leaderOf } from '../judge/liveness/liveness.ts';
 import { interventionEvent } from '../node/events.ts';
 import type { World } from '../world/world.ts';
+import { electorateOf } from '../judge/quorum.ts';
 
 const KINDS = ['read', 'transfer', 'reconfigure'] as const;
 
@@ -90,6 +91,27 @@ export function isDone<S, M extends PeerMessage>(
     voters.length === asked.length &&
     voters.every((id) => asked.includes(id))
   );
+}
+
+/**
+ * Whether the change has added a server that campaigns under an older configuration. Without
+ * PreVote, it raises its term unseen by the voters that it does not know, who win only by luck
+ * (dissertation §4.2.3). A correct Raft may need many elections to get past that.
+ */
+export function isDisrupted<S, M extends PeerMessage>(
+  world: World<S, M>,
+  request: LastRequest,
+): boolean {
+  if (request.kind !== 'reconfigure' || leaderOf(world) !== NONE) return false;
+  return request.voters.some((id) => {
+    const { up, view, configuration } = world.nodes[id]!;
+    const known = electorateOf(configuration);
+    return (
+      up &&
+      view.role === 'candidate' &&
+      request.voters.some((other) => other !== id && !known.includes(other))
+    );
+  });
 }
 
 /** What to say if it is not done by now. */

@@ -22,7 +22,7 @@ import type { Violation } from '../judge/violation.ts';
 import { violationOf } from '../judge/violation.ts';
 import type { World } from '../world/world.ts';
 import type { LastRequest } from './last-requests.ts';
-import { ask, isDone, requestAfter, undone } from './last-requests.ts';
+import { ask, isDone, requestAfter, undone, isDisrupted } from './last-requests.ts';
 
 /** A slow recovery gets at most this many times the heal phase on top of it. */
 const MAX_EXTENSIONS = 10;
@@ -192,6 +192,11 @@ export class Recovery<S, M extends PeerMessage> {
     const { healAtUs, durationUs } = world.config;
     if (isDone(world, request)) this.begin(requestAfter(world, request));
     else if (world.nowUs - request.sinceUs < durationUs - healAtUs) this.await(request);
+    else if (
+      isDisrupted(world, request) &&
+      world.nowUs - request.sinceUs < MAX_EXTENSIONS * (durationUs - healAtUs)
+    )
+      this.await(request);
     else if (this.isCatchingUp()) {
       this.progress = progressOf(world);
       this.request = { ...request, sinceUs: world.nowUs };

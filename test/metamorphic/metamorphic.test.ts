@@ -20,3 +20,7 @@ const PAIRS = Array.from({ length: sized({ check: 4, ci: 20, nightly: 200 }) }, 
 test.each(PAIRS)('the correct Rafts raise no alarm with %s and %s', (one, other, first) => {
   expect(alarmsUnder([one, other], first, sized({ check: 4, ci: 20, nightly: 250 }))).toEqual([]);
 });
+
+test('a removed server that campaigns may delay the change that adds it again', () => {
+  expect(alarmsUnder(['stored commit index', 'no claims'], 113_463, 1)).toEqual([]);
+});
