@@ -2,7 +2,7 @@
  * What a campaign should have tested and has not: faults that never took effect, situations and cells never reached,
  * invariants never evaluated. A green campaign with such gaps is not as green as it looks.
  */
-import type { Scenario, Feature } from '../../scenarios/recipes/scenario.ts';
+import type { Scenario, ScenarioFeature } from '../../scenarios/recipes/scenario.ts';
 import { ownRaft } from '../../scenarios/subject.ts';
 import { catalogueOf } from '../../sim/coverage/catalogue.ts';
 import { completePeer } from '../../sim/guard/complete-peer.ts';
@@ -33,7 +33,7 @@ export interface Gaps {
   /** By name. */
   readonly invariants: readonly string[];
   /** Features of the scenario that cannot be exercised on this peer. */
-  readonly features: readonly Feature[];
+  readonly features: readonly ScenarioFeature[];
   /** The number of runs in which some answers to clients were not checked. */
   readonly undecided: number;
   /** Whether the scenario carries a planted bug that was not found. */
@@ -72,7 +72,10 @@ export function checksOf(scenario: Scenario, counts: CheckCounts): readonly Chec
   return checkResults(completePeer(scenario.peer), counts, rulesOf(scenario).unwatched, without);
 }
 
-function missingFeatures({ features = [], peer }: Scenario, { tally }: Totals): readonly Feature[] {
+function missingFeatures(
+  { features = [], peer }: Scenario,
+  { tally }: Totals,
+): readonly ScenarioFeature[] {
   const { inputs } = completePeer(peer);
   return features.filter((feature) =>
     feature === 'snapshots'

@@ -6,7 +6,7 @@ import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { OptionalInput } from '../../contract/index.ts';
 
 /** An optional input, or log compaction. */
-export type Feature = OptionalInput | 'snapshots';
+export type ScenarioFeature = OptionalInput | 'snapshots';
 
 export interface Scenario {
   /** Lower-case letters, digits and dashes; the name by which files and the command line refer to it. */
@@ -25,7 +25,7 @@ export interface Scenario {
   /** Whether many runs of it must have reached every Raft situation and evaluated every invariant. */
   readonly thorough: boolean;
   /** What it exists to test. With a peer that lacks one of these, `--strict` fails. Default: none. */
-  readonly features?: readonly Feature[] | undefined;
+  readonly features?: readonly ScenarioFeature[] | undefined;
   /** How the run with this seed goes. Pure. */
   draw(seed: Seed, peers: number): Drawn;
 }
