@@ -6,9 +6,9 @@ import { make } from './raft.ts';
 
 for (const each of LAB_TESTS.filter(({ name }) => name.endsWith('2A'))) {
   void test(each.name, async () => {
-    for (let low = 1; low <= 10; low++) {
-      const { report } = await runLabClass(each, { make, seed: { high: 0, low } });
-      assert.equal(report.failure, null, `with seed ${low}`);
+    for (let seed = 1; seed <= 10; seed++) {
+      const { report } = await runLabClass(each, { make, seed });
+      assert.equal(report.failure, null, `with seed ${seed}`);
     }
   });
 }
