@@ -2,6 +2,7 @@
 import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
 import type { Director } from './director.ts';
 import type { Step } from './script.ts';
+import { countOn } from './protocol-messages.ts';
 
 /** Old messages reach a server, some of them for the second time. */
 export function late<S, M extends PeerMessage>(
@@ -44,7 +45,7 @@ export function calm<S, M extends PeerMessage>({ moves }: Director<S, M>): Step[
   const steps: Step[] = [];
   for (let from = 1; from <= moves.size; from++) {
     for (let to = 1; to <= moves.size; to++) {
-      const count = Math.min(4, moves.onLink(from, to).length);
+      const count = Math.min(4, countOn(moves, from, to));
       if (count > 0) steps.push({ do: 'drain', from, to, count });
     }
   }

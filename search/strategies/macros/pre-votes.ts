@@ -3,6 +3,7 @@ import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
 import { NONE } from '../../../contract/peer.ts';
 import type { Moves } from '../../../sim/order/walk/moves.ts';
 import type { Step } from './script.ts';
+import { newestOn } from './protocol-messages.ts';
 
 /** Whether the newest message from `candidate` to `voter` asks for support in a pre-vote. */
 export function isAskedFirst<S, M extends PeerMessage>(
@@ -10,7 +11,7 @@ export function isAskedFirst<S, M extends PeerMessage>(
   candidate: PeerId,
   voter: PeerId,
 ): boolean {
-  const newest = moves.onLink(candidate, voter).at(-1);
+  const newest = newestOn(moves, candidate, voter);
   if (newest === undefined) return false;
   return moves.world.peer.meanings[newest.envelope!.kind] === 'pre-vote request';
 }

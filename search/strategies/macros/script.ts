@@ -10,6 +10,7 @@ import type { Dice } from '../../../sim/order/walk/dice.ts';
 import type { Moves } from '../../../sim/order/walk/moves.ts';
 import { ballot } from './elections.ts';
 import { isAskedFirst, preVote } from './pre-votes.ts';
+import { countOn, deliverOwn, isAuxiliary } from './protocol-messages.ts';
 
 export type Step =
   /** The heartbeat timer of a leader fires, or the election timer of another server. */
@@ -129,11 +130,11 @@ export class Script {
       case 'carry':
         return this.carry(moves, step.from, step.to);
       case 'pluck': {
-        const { length } = moves.onLink(step.from, step.to);
-        return length === 0 ? null : moves.deliver(step.from, step.to, this.dice.below(length));
+        const length = countOn(moves, step.from, step.to);
+        return deliverOwn(moves, step.from, step.to, length === 0 ? 0 : this.dice.below(length));
       }
       case 'drain': {
-        const event = moves.deliver(step.from, step.to, 0);
+        const event = deliverOwn(moves, step.from, step.to, 0);
         if (event !== null && step.count > 1) {
           const { from, to, count } = step;
           this.steps.push({ do: 'drain', from, to, count: count - 1 });
@@ -194,13 +195,10 @@ export class Script {
     from: PeerId,
     to: PeerId,
   ): SimEvent | null {
-    const { length } = moves.onLink(from, to);
-    if (length === 0) return null;
+    const length = countOn(moves, from, to);
+    if (length === 0) return deliverOwn(moves, from, to, 0);
     const place = this.dice.happens(this.stale) ? this.dice.below(length) : length - 1;
-    const event = moves.deliver(from, to, place);
-    // The macro is after a message of the protocol, which this one must not displace.
-    if (event !== null && mayBeAuxiliary(moves, event)) this.steps.push({ do: 'carry', from, to });
-    return event;
+    return deliverOwn(moves, from, to, place);
   }
 
   private late<S, M extends PeerMessage>(moves: Moves<S, M>, at: PeerId): SimEvent | null {
@@ -212,6 +210,7 @@ export class Script {
     for (let from = 1; from <= moves.size; from++) {
       const link = moves.onLink(from, at);
       for (let place = 0; place < link.length; place++) {
+        if (isAuxiliary(moves, link[place]!)) continue;
         if (this.dice.below(++seen) === 0) any = [from, place];
         if (moves.termOf(link[place]!) < term && this.dice.below(++staleSeen) === 0)
           stale = [from, place];
@@ -234,19 +233,4 @@ export class Script {
   copyInto(copy: Script): void {
     copy.steps = this.steps.slice();
   }
-}
-
-/**
- * Whether a message may be no part of Raft, such as gossip. The contract has no meanings for the
- * one kind that a transfer needs and the two of a forwarded read, so only further kinds count.
- */
-function mayBeAuxiliary<S, M extends PeerMessage>(
-  { world }: Moves<S, M>,
-  event: SimEvent,
-): boolean {
-  const { meanings, inputs } = world.peer;
-  if (meanings[event.envelope!.kind] !== null) return false;
-  const expected = (inputs.includes('transfer') ? 1 : 0) + (inputs.includes('read') ? 2 : 0);
-  const meaningless = meanings.filter((meaning) => meaning === null).length;
-  return meaningless > expected && meaningless < meanings.length;
 }
