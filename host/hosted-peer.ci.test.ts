@@ -14,8 +14,10 @@ test('is fuzzed, and the report names the rules that did not watch', async () =>
   const entry = pathToFileURL(resolve('test/guests/glue.ts')).href;
   const text = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft({ entry: new URL('${entry}') });\n`;
   writeFileSync(join(directory, 'peer.ts'), text);
-  const args = ['fuzz', '--seeds', '1..60', '--peer', 'peer.ts'];
+  const args = ['fuzz', '--seeds', '1..60', '--peer', 'peer.ts', '--verbose'];
   const good = await runProgramAlone(args, { cwd: directory });
   expect([good.code, good.out]).toEqual([0, expect.stringContaining('PASS')]);
-  expect(good.out).toContain('the peer shows no more of its log than what is applied');
+  expect(good.out).toMatch(
+    /not applicable: the view must show the whole log\s+Leader Completeness/,
+  );
 });

@@ -19,6 +19,7 @@ import {
 } from '../../sim/judge/invariants/catalogue.ts';
 import { rulesFor } from '../../sim/judge/invariants/rules.ts';
 import { outsideResults } from '../../lab/rules/outside.ts';
+import { withClients } from '../../scenarios/subject.ts';
 
 export interface LabRunRequest extends Watched {
   readonly seed: Seed;
@@ -51,8 +52,7 @@ export interface LabSubject {
 
 /** Servers that are pure peers. */
 export function pureSubject(peer: Peer, without: readonly string[] = []): LabSubject {
-  const complete = completePeer(peer);
-  const { messageKinds } = complete;
+  const { messageKinds } = completePeer(peer);
   return {
     name: peer.name,
     peer,
@@ -60,8 +60,11 @@ export function pureSubject(peer: Peer, without: readonly string[] = []): LabSub
     describe: (message) => completePeer(peer).describe(message),
     disabled: without,
     without: (names) => pureSubject(peer, names),
-    checkResults: (counts) =>
-      checkResults(complete, counts, rulesFor({ without }, complete).unwatched, without),
+    checkResults(counts) {
+      // The lab is the service, whether the peer brings one or not.
+      const served = completePeer(withClients(peer));
+      return checkResults(served, counts, rulesFor({ without }, served).unwatched, without);
+    },
     run: (test, request) => runLab(test, { ...request, peer, without }),
     record: (test, seed) => recordLab(test, { peer, seed, without }),
   };

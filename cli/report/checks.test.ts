@@ -75,7 +75,7 @@ test('every reporter has every check, and JUnit skips those that never ran', asy
   for (const { name, status } of report.catalogue) {
     expect(out.replaceAll(/\s+/g, ' ')).toContain(name);
     expect(summaryOf(report)).toContain(`| ${name} | ${status}`);
-    const end = status === 'evaluated' ? '/>' : `>\\s+<skipped message="${status}: `;
+    const end = status === 'evaluated' ? '/>' : `>\\s+<skipped>${status}: `;
     expect(junit).toMatch(new RegExp(`<testcase name="${name}"[^>]*"${end}`));
   }
 });

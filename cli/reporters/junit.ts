@@ -1,7 +1,6 @@
 /**
- * JUnit's XML, which every CI service reads. A rule is a test case, which fails if a run broke it, and so
- * is a test of the lab. The file keeps to the schemas
- * that Jenkins and Ant check: https://github.com/windyroad/JUnit-Schema
+ * JUnit's XML, which every CI service reads. Each check and each test of the lab is a test case. It
+ * fails if a run broke it, and is skipped if it never ran. The file follows Jenkins's schema.
  */
 import { hostname } from 'node:os';
 import { create } from 'xmlbuilder2';
@@ -53,7 +52,7 @@ export function junitOf(report: CampaignReport, startedAt: Date): string {
   for (const [name, value] of Object.entries(facts)) properties.ele('property', { name, value });
   for (const { name, kind, failures, skipped } of cases) {
     const test = suite.ele('testcase', { name, classname: `raft-sim.${kind}`, time: 0 });
-    if (skipped !== null) test.ele('skipped', { message: skipped });
+    if (skipped !== null) test.ele('skipped').txt(skipped);
     const [first] = failures;
     if (first === undefined) continue;
     const text = failures.flatMap((failure) => textOf(failure)).join('\n');

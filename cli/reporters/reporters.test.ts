@@ -64,7 +64,17 @@ ciTest.each(['JUnit.xsd', 'jenkins-junit.xsd'])(
       return path(`${each}.xml`);
     });
     const schema = resolve('node_modules/mocha-junit-reporter/test/resources', name);
-    const args = ['--input-type=module', '--eval', VALIDATE, schema, path('r.xml'), ...files];
+    const valid = [path('r.xml'), ...files].map((file) => {
+      if (name !== 'JUnit.xsd') return file;
+      // This edition of Ant's schema has no skipped tests. Everything else must still fit it.
+      const xml = readFileSync(file, 'utf8').replaceAll(
+        /<skipped>.*?<\/skipped>| skipped="\d+"/gs,
+        '',
+      );
+      writeFileSync(`${file}.ant`, xml);
+      return `${file}.ant`;
+    });
+    const args = ['--input-type=module', '--eval', VALIDATE, schema, ...valid];
     expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('');
     writeFileSync(path('bad.xml'), '<testsuites><testcase/></testsuites>');
     const bad = [...args, path('bad.xml')];
