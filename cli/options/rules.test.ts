@@ -13,7 +13,7 @@ describe('a rule that is left out', () => {
     const { printed } = await run('replay', ...CANARY, '--without', 'vote once');
     expect(printed).not.toContain('VIOLATION of Vote Once');
     expect(printed).toMatch(/ {2}Checks .* disabled \(Vote Once\)/);
-    expect((await run('replay', ...CANARY)).printed).not.toContain('Unwatched');
+    expect((await run('replay', ...CANARY)).printed).not.toContain('disabled');
   });
 
   test('is left out of a file as well, whose outcome then means nothing', async () => {
