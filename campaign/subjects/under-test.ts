@@ -43,10 +43,21 @@ export function configUnderTest(): Config {
  */
 export async function useSetup(next: Setup = NOTHING): Promise<void> {
   if (keyOf(next) === keyOf(current)) return;
-  // The user's modules must not see the previous project, and a failure must not leave half of one.
+  try {
+    await load(next);
+  } catch (error) {
+    useProject(EMPTY_PROJECT);
+    throw error;
+  }
+}
+
+async function load(next: Setup): Promise<void> {
+  // The user's modules must not see the previous project.
   [current, config, subject] = [NOTHING, {}, null];
   useProject(EMPTY_PROJECT);
   const loaded = next.config === null ? {} : await loadConfig(next.config);
+  // The module of --peer may look up what the configuration adds.
+  useProject(projectOf(loaded, undefined));
   const named =
     next.peer !== null
       ? await loadPeer(next.peer)

@@ -95,3 +95,11 @@ test('--since continues, and reports a result that it cannot read', async () => 
   const { err } = await cli(since);
   expect(err).toMatch(/as no result can be read.*at done\.totals\.judged/s);
 });
+
+test('the module of --peer sees the scenarios of the configuration as it loads', async () => {
+  const text =
+    "import { scenarioNamed } from 'raft-sim'; export default { ...scenarioNamed('my-scenario').peer, name: 'other', options: { knob: { default: 1 } } };";
+  writeFileSync(join(cwd, 'other.ts'), text);
+  const { code, err } = await cli('replay 1 --scenario calm --peers 1 --peer other.ts');
+  expect([code, err]).toEqual([0, '']);
+});
