@@ -15,11 +15,11 @@ const config: Config = {
   // All cores: by default Jest leaves one idle, which of two is half of the machine.
   maxWorkers: '100%',
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/test/compatibility/(stored|projects)/'],
-  // Some fail on purpose, and some are for other runners: property/examples.ci.test.ts and cli/init/ run them.
+  // Some fail on purpose, and some are for other runners: testkit/property/examples.ci.test.ts and cli/commands/init/ run them.
   testPathIgnorePatterns: [
     '/node_modules/',
     '<rootDir>/examples/',
-    '<rootDir>/cli/init/templates/',
+    '<rootDir>/cli/templates/',
     ...higherThan(tierOf()),
   ],
   globalSetup: '<rootDir>/test/build-program.ts',

@@ -1,10 +1,9 @@
 /** What is measured: the yardstick, the engine with stub peers, the full simulation under different loads. */
 import { raft } from '../raft/index.ts';
-import type { SimulationConfig } from '../sim/schedule/config.ts';
-import { CALM_CONFIG, DEFAULT_LIMITS } from '../sim/schedule/config.ts';
+import { CALM_CONFIG, DEFAULT_LIMITS, type SimulationConfig } from '../sim/schedule/config.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
-import { DecisionRecorder } from '../sim/order/decisions/decision-recorder.ts';
-import { completePeer } from '../sim/guard/complete-peer.ts';
+import { DecisionRecorder } from '../sim/scheduler/decisions/decision-recorder.ts';
+import { completePeer } from '../sim/peer/complete-peer.ts';
 import { runSchedule } from '../sim/run.ts';
 import { simulate } from '../sim/simulate.ts';
 import { bareLoop } from './bare-loop.ts';

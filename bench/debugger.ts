@@ -5,15 +5,15 @@
 import { Session } from '../debugger/session.ts';
 import { serverAt } from '../record/server.ts';
 import { raft } from '../raft/index.ts';
-import { draw, streamKey } from '../sim/chance/choose.ts';
+import { draw, streamKey } from '../sim/random/choose.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
 import { CHAOS, chaosFaults, R0, SEED } from './cases.ts';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { saveRun } from '../campaign/files/save-run.ts';
-import { Editor } from '../cli/dap/testing.ts';
+import { saveRun } from '../project/files/save-run.ts';
+import { Editor } from '../cli/servers/dap/testing.ts';
 import { withLocalRules } from '../record/cause/conflict.ts';
 import { Recording } from '../record/recording.ts';
 import { drawn } from '../record/testing.ts';

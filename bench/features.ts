@@ -1,5 +1,5 @@
 /** What features cost that can be switched on: extensions of Raft, one at a time, and the judgement of what clients are told. */
-import { checkConformance } from '../conformance/index.ts';
+import { checkConformance } from '../testkit/conformance/index.ts';
 import type { OptionValues, Peer } from '../contract/index.ts';
 import { EXTENSIONS, modernRaft, raft } from '../raft/index.ts';
 import { withClients } from '../scenarios/subject.ts';
@@ -7,11 +7,10 @@ import { portfolio } from '../search/strategies/portfolio.ts';
 import { suited } from '../sim/faults/suited.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { runSchedule } from '../sim/run.ts';
-import type { Seed } from '../sim/chance/choose.ts';
+import type { Seed } from '../sim/random/choose.ts';
 import type { Drawn, Schedule } from '../sim/schedule/schedule.ts';
 import { LOAD, SEED } from './cases.ts';
-import type { Case } from './measure.ts';
-import { measure } from './measure.ts';
+import { measure, type Case } from './measure.ts';
 
 const ROUNDS = 15;
 

@@ -1,10 +1,9 @@
 /** How long the checker of histories takes: for a long one that needs no search, and for some that defeat the search. */
 import { check } from '../linearizability/check.ts';
 import type { Operation } from '../linearizability/model/operation.ts';
-import type { RegisterInput } from '../linearizability/model/register.ts';
-import { register } from '../linearizability/model/register.ts';
+import { register, type RegisterInput } from '../linearizability/model/register.ts';
 import { HARD_HISTORIES } from '../linearizability/testing/hard.ts';
-import { mix32 } from '../sim/chance/mix.ts';
+import { mix32 } from '../sim/random/mix.ts';
 import { R0 } from './cases.ts';
 import { HEADER, measure, row } from './measure.ts';
 

@@ -9,8 +9,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import type { PeerMessage } from '../raft/index.ts';
-import { raft } from '../raft/index.ts';
+import { raft, type PeerMessage } from '../raft/index.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { runSchedule } from '../sim/run.ts';
 import { simulate } from '../sim/simulate.ts';
@@ -22,8 +21,7 @@ import { explorerCost } from './explorer.ts';
 import { clientsCost, conformanceCost, extensionsCost } from './features.ts';
 import { historiesCost } from './histories.ts';
 import { hostsCost } from './hosts.ts';
-import type { Figure } from './measure.ts';
-import { HEADER, row } from './measure.ts';
+import { HEADER, row, type Figure } from './measure.ts';
 import { startupCost } from './startup.ts';
 import { strategyCost } from './strategies.ts';
 

@@ -4,16 +4,15 @@
  */
 import type { PeerMessage } from '../contract/peer.ts';
 import { raft } from '../raft/index.ts';
-import { timeoutOf } from '../sim/order/named-events.ts';
-import type { SimEvent } from '../sim/node/events.ts';
-import { EventKind } from '../sim/node/events.ts';
+import { timeoutOf } from '../sim/scheduler/named-events.ts';
+import { EventKind, type SimEvent } from '../sim/node/events.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
 import type { Simulation } from '../sim/engine/simulation.ts';
 import { allStrategies } from '../search/strategies/index.ts';
 import type { Strategy } from '../search/strategies/strategy.ts';
-import type { Moves } from '../sim/order/walk/moves.ts';
-import type { Walker } from '../sim/order/walk/walker.ts';
+import type { Moves } from '../sim/scheduler/walk/moves.ts';
+import type { Walker } from '../sim/scheduler/walk/walker.ts';
 
 const SEEDS = 60;
 const ROUNDS = 25;

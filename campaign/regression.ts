@@ -2,9 +2,9 @@
 import { fileURLToPath } from 'node:url';
 import type { Peer } from '../contract/peer.ts';
 import type { RunResult } from '../sim/run.ts';
-import { readForAnyPeer, readSchedule } from './files/read-schedule.ts';
-import type { Config } from './subjects/config.ts';
-import { peerOfConfig } from './subjects/under-test.ts';
+import { readForAnyPeer, readSchedule } from '../project/files/read-schedule.ts';
+import type { Config } from '../project/config/config.ts';
+import { peerOfConfig } from '../project/config/under-test.ts';
 import { readRegression, runRegression } from './corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 

@@ -2,11 +2,9 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { Outcome } from '../test/command-line.ts';
-import { run } from '../test/command-line.ts';
-import { readSchedule } from '../campaign/files/read-schedule.ts';
-import type { Program } from '../test/program.ts';
-import { ended, runProgramAlone, startProgram } from '../test/program.ts';
+import { run, type Outcome } from '../test/command-line.ts';
+import { readSchedule } from '../project/files/read-schedule.ts';
+import { ended, runProgramAlone, startProgram, type Program } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { withoutSpeed } from '../test/timeless.ts';
 import { ciTest } from '../test/tiered-test.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** Entry point of the command line. It answers `--version` without loading the simulator. */
-import { packageVersion } from '../campaign/files/package-version.ts';
+import { packageVersion } from '../project/files/package-version.ts';
 import { createTerminal } from './terminal/terminal.ts';
 
 const args = process.argv.slice(2);

@@ -1,5 +1,5 @@
 /** The process around a command: its exit code, uncaught errors and the hang detector. */
-import { BISECT } from './bisect/exit-code.ts';
+import { BISECT } from './commands/bisect/exit-code.ts';
 import { patienceMsOf } from './options/setup.ts';
 import { runProgram } from './program.ts';
 import { ExitCode, exitCodeFor } from './terminal/exit-codes.ts';

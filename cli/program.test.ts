@@ -3,8 +3,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { scenarioNamed } from '../scenarios/index.ts';
-import type { ScheduleFile } from '../sim/schedule/file/schedule-file.ts';
-import { ENGINE_SEMANTICS, printScheduleFile } from '../sim/schedule/file/schedule-file.ts';
+import {
+  ENGINE_SEMANTICS,
+  printScheduleFile,
+  type ScheduleFile,
+} from '../sim/schedule/file/schedule-file.ts';
 import { run, runIn } from '../test/command-line.ts';
 import { runProgram } from './program.ts';
 import type { Terminal } from './terminal/terminal.ts';

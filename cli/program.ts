@@ -1,10 +1,10 @@
 /** The command line: loads a command and the user's modules, then parses and runs it. */
 import { Command } from 'commander';
-import { packageVersion } from '../campaign/files/package-version.ts';
+import { packageVersion } from '../project/files/package-version.ts';
 import { ExitCode } from './terminal/exit-codes.ts';
 import { printableLines } from '../lib/errors.ts';
 import { COLUMNS } from '../lib/wrap.ts';
-import { BISECT, forGit } from './bisect/exit-code.ts';
+import { BISECT, forGit } from './commands/bisect/exit-code.ts';
 import { loadCommands } from './commands.ts';
 import { checkEnvironment } from './environment.ts';
 import { MAIN_HELP } from './options/help.ts';

@@ -1,11 +1,10 @@
 /**
  * What-if: another run that is identical up to a position and then diverges. A branch is a schedule of decisions (see
- * sim/order/decisions/): its parent's up to the position, the change, and then the parent's later decisions that still
+ * sim/scheduler/decisions/): its parent's up to the position, the change, and then the parent's later decisions that still
  * apply. The parent never changes.
  */
-import type { Arrival } from '../sim/order/choice.ts';
-import { keyOf } from '../sim/order/choice.ts';
-import { decisionsOf } from '../sim/order/decisions/decision-order.ts';
+import { keyOf, type Arrival } from '../sim/scheduler/choice.ts';
+import { decisionsOf } from '../sim/scheduler/decisions/decision-order.ts';
 import type { Command, PeerId, PeerMessage, PeerRequest } from '../contract/peer.ts';
 import { describeRequest } from '../sim/node/clients.ts';
 import type { Decision } from '../sim/schedule/decision.ts';

@@ -3,10 +3,8 @@ import type { LogView, PeerId, PeerMessage, PeerView, ProgressView, Us } from '.
 import { describeEntry } from '../sim/node/clients.ts';
 import type { PredicateFacts, Vocabulary } from '../record/predicates/predicate.ts';
 import type { Recording } from '../record/recording.ts';
-import type { Shown } from '../record/server.ts';
-import { lacksAt, placeAt, shownBy } from '../record/server.ts';
-import type { ChangeCode } from '../record/changes.ts';
-import { hasChange } from '../record/changes.ts';
+import { lacksAt, placeAt, shownBy, type Shown } from '../record/server.ts';
+import { hasChange, type ChangeCode } from '../record/changes.ts';
 import type { Timeline } from '../record/predicates/query.ts';
 import type { Path } from '../record/paths.ts';
 import type { RunEvent } from '../record/recorder/run-event.ts';

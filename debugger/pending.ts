@@ -8,17 +8,15 @@ import { countBelow } from '../lib/ascending.ts';
 import type { Recording } from '../record/recording.ts';
 import type { RunEvent } from '../record/recorder/run-event.ts';
 import type { RunMessage } from '../record/recorder/run-message.ts';
-import { describeNote } from '../record/words/notes.ts';
+import { describeNote } from '../record/format/notes.ts';
 import { ANY_INCARNATION, endsOf } from '../sim/node/events.ts';
 import type { Node } from '../sim/node/node.ts';
-import type { LocalDecision } from '../sim/order/choice.ts';
-import { keyOf } from '../sim/order/choice.ts';
-import { disconnects, enabledAt } from '../sim/order/enabled.ts';
-import { refusal } from '../sim/order/refusal.ts';
+import { keyOf, type LocalDecision } from '../sim/scheduler/choice.ts';
+import { disconnects, enabledAt } from '../sim/scheduler/enabled.ts';
+import { refusal } from '../sim/scheduler/refusal.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import { describeDecision } from '../record/words/decisions.ts';
-import type { WhatIf } from './branch.ts';
-import { arrival } from './branch.ts';
+import { describeDecision } from '../record/format/decisions.ts';
+import { arrival, type WhatIf } from './branch.ts';
 
 export interface Pending {
   /**

@@ -7,15 +7,13 @@
  */
 import type { Peer, PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Inapplicable } from '../sim/world/reason.ts';
-import { describeReason } from '../record/words/reasons.ts';
+import { describeReason } from '../record/format/reasons.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import type { ScheduleLike } from '../sim/schedule/schedule.ts';
-import type { WhatIf } from './branch.ts';
-import { branchOff, describeWhatIf, happensAtOnce } from './branch.ts';
+import { branchOff, describeWhatIf, happensAtOnce, type WhatIf } from './branch.ts';
 import { Causality } from '../record/causality.ts';
 import { factsOf } from './event-facts.ts';
-import type { Pending } from './pending.ts';
-import { pendingAt } from './pending.ts';
+import { pendingAt, type Pending } from './pending.ts';
 import type { Predicate } from '../record/predicates/predicate.ts';
 import { countBelow } from '../lib/ascending.ts';
 import { Recording } from '../record/recording.ts';
@@ -24,8 +22,7 @@ import type { TextDifference } from '../record/diff.ts';
 import { changesIn } from '../record/server.ts';
 import type { Path } from '../record/paths.ts';
 import { changesRole, changesTerm } from './turning-points.ts';
-import type { ValueOrigin } from './why.ts';
-import { originOf } from './why.ts';
+import { originOf, type ValueOrigin } from './why.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 

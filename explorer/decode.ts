@@ -2,14 +2,13 @@
  * The page's side of the payload: base64, gzip and columns (see payload.ts) back into a run. Runs in browsers: nothing of
  * Node, and of the DOM only `DecompressionStream`. Columns are read at once, texts and objects are made when asked for.
  */
-import { happeningWords, sentWords, whoOf, withReason } from '../record/words/events.ts';
+import { happeningWords, sentWords, whoOf, withReason } from '../record/format/events.ts';
 import type { EventName } from '../record/recorder/run-event.ts';
 import { Clocks } from '../record/happens-before.ts';
 import { EventColumns } from './columns/event-columns.ts';
 import { MessageColumns, PackedMessage } from './columns/message-columns.ts';
 import type { ChangeData, EventData, MessageData, RunData, ServerData } from './data/run-data.ts';
-import type { RunHeader } from './run-header.ts';
-import { PAYLOAD_VERSION } from './run-header.ts';
+import { PAYLOAD_VERSION, type RunHeader } from './run-header.ts';
 import { EntryTable } from './servers/log-reader.ts';
 import { ServerReader } from './servers/reader.ts';
 import { Unpacker } from './columns/unpack.ts';

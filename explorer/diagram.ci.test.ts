@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { diagramShapes } from './app/diagram/diagram-shapes.ts';
 import { overviewShapes } from './app/diagram/overview-shapes.ts';
-import type { Emphasis, Scene } from './app/diagram/scene.ts';
-import { sceneOf } from './app/diagram/scene.ts';
+import { sceneOf, type Emphasis, type Scene } from './app/diagram/scene.ts';
 import type { Shape } from './app/canvas/shapes.ts';
 import { unpackRun } from './decode.ts';
 import { packRun } from './payload.ts';

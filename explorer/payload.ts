@@ -4,22 +4,20 @@
  */
 import { conflictOf } from '../record/cause/conflict.ts';
 import { joinEvents } from '../record/lines/joined.ts';
-import { cameOf, reasonOf, subjectOf } from '../record/words/events.ts';
-import type { Change } from '../record/changes.ts';
-import { changesOf } from '../record/changes.ts';
+import { cameOf, reasonOf, subjectOf } from '../record/format/events.ts';
+import { changesOf, type Change } from '../record/changes.ts';
 import { answersIn } from '../record/replies.ts';
-import { labelWords } from '../record/words/changes.ts';
+import { labelWords } from '../record/format/changes.ts';
 import { downtimesOf, faultsOf } from '../record/faults-in-time.ts';
-import { describeStretch } from '../record/words/notes.ts';
+import { describeStretch } from '../record/format/notes.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';
 import type { PeerMessage } from '../contract/peer.ts';
-import { formatSeed } from '../sim/chance/choose.ts';
-import { allInvariants } from '../sim/judge/invariants/index.ts';
+import { formatSeed } from '../sim/random/choose.ts';
+import { allInvariants } from '../sim/check/invariants/index.ts';
 import { EntryPool } from './servers/log-track.ts';
 import { Packer } from './columns/pack.ts';
-import type { RunHeader } from './run-header.ts';
-import { PAYLOAD_VERSION } from './run-header.ts';
+import { PAYLOAD_VERSION, type RunHeader } from './run-header.ts';
 import type {
   InvariantData,
   LabelData,

@@ -1,15 +1,14 @@
 /** The page of one run: what is told of it, its payload, and the program that shows it. */
 import type { Recording } from '../record/recording.ts';
 import type { PeerMessage } from '../contract/peer.ts';
-import { formatSeed } from '../sim/chance/choose.ts';
-import type { Story } from '../record/story/story.ts';
+import { formatSeed } from '../sim/random/choose.ts';
+import type { Story } from '../record/counterexample/story.ts';
 import { loadApp } from './bundle.ts';
 import { explorerPage } from './page.ts';
 import { packRun } from './payload.ts';
 import type { RunData } from './data/run-data.ts';
 import { storyOf } from './run-story.ts';
-import type { PageCode } from './code/engine-script.ts';
-import { engineScript } from './code/engine-script.ts';
+import { engineScript, type PageCode } from './code/engine-script.ts';
 import { zipped } from './columns/zip.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 

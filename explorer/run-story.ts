@@ -1,16 +1,14 @@
-/** The story of a short failing run (see record/story/), with the event that each step became. */
+/** The story of a short failing run (see record/counterexample/), with the event that each step became. */
 import type { Recording } from '../record/recording.ts';
-import type { PeerMessage } from '../contract/peer.ts';
-import { NONE } from '../contract/peer.ts';
-import { isNecessary } from '../record/story/necessity.ts';
-import type { Story, StoryState } from '../record/story/story.ts';
-import { tellStory } from '../record/story/story.ts';
+import { NONE, type PeerMessage } from '../contract/peer.ts';
+import { isNecessary } from '../record/counterexample/necessity.ts';
+import { tellStory, type Story, type StoryState } from '../record/counterexample/story.ts';
 import {
   healingWords,
   lostWriteReason,
   neededLosses,
   summaryOf,
-} from '../record/story/story-words.ts';
+} from '../record/counterexample/story-words.ts';
 import type { StoryLine } from './data/run-data.ts';
 import { eventsOf } from './decision-events.ts';
 

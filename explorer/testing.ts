@@ -1,7 +1,6 @@
 /** For tests: runs to put into pages, and a peer with malicious texts. */
 import { Recording } from '../record/recording.ts';
-import type { RaftMessage, RaftState } from '../raft/index.ts';
-import { raft } from '../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../raft/index.ts';
 import type { Peer } from '../contract/peer.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';

@@ -1,13 +1,11 @@
 /** Bundles the glue of a hosted Raft, and the Raft itself, into one script for a realm of its own. */
-import type { SourceMapPayload } from 'node:module';
-import { SourceMap } from 'node:module';
+import { SourceMap, type SourceMapPayload } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RaftSimError } from '../lib/errors.ts';
 import { tellOrigins } from '../lib/origins.ts';
 import type { GuestScript } from './realm/realm.ts';
-import type { Stubs } from './stand-ins.ts';
-import { standIns } from './stand-ins.ts';
+import { standIns, type Stubs } from './stand-ins.ts';
 
 const RUNS_SOURCES = import.meta.url.endsWith('.ts');
 const INSIDE = fileURLToPath(

@@ -4,17 +4,17 @@
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type {
-  Effect,
-  LogEntry,
-  Peer,
-  PeerConfig,
-  PeerMessage,
-  PeerView,
-  RequestId,
-  StepResult,
+import {
+  NONE,
+  type Effect,
+  type LogEntry,
+  type Peer,
+  type PeerConfig,
+  type PeerMessage,
+  type PeerView,
+  type RequestId,
+  type StepResult,
 } from '../contract/index.ts';
-import { NONE } from '../contract/index.ts';
 import { bundleGuest } from './bundle.ts';
 import { quickJsRealms } from './quickjs/quickjs-realm.ts';
 import { nodeRealms } from './realm/node-realm.ts';

@@ -3,8 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { createRaftPeer, raft } from '../raft/index.ts';
 import type { LabTest } from './report/lab-test.ts';
 import { formatLabHeading, formatLabReport } from './report/report.ts';
-import type { LabRun } from './run.ts';
-import { runLab } from './run.ts';
+import { runLab, type LabRun } from './run.ts';
 import { LAB_TESTS, labTestNamed } from './suite/index.ts';
 import { leading } from '../test/tier.ts';
 

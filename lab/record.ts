@@ -2,24 +2,21 @@
  * A run of the lab as a recording, for the debugger, the page and all exports. The test, a script, decided it together with
  * the seed; so it can be read but not resumed at some position, and what other order of events there might be is unknown.
  */
-import type { Peer, PeerMessage } from '../contract/peer.ts';
-import { NONE } from '../contract/peer.ts';
+import { NONE, type Peer, type PeerMessage } from '../contract/peer.ts';
 import { Recording } from '../record/recording.ts';
 import { Keeper } from '../record/recorder/keeper.ts';
-import { completePeer } from '../sim/guard/complete-peer.ts';
-import type { Violation } from '../sim/judge/violation.ts';
-import type { RunResult } from '../sim/run.ts';
-import { summarise } from '../sim/run.ts';
+import { completePeer } from '../sim/peer/complete-peer.ts';
+import type { Violation } from '../sim/check/violation.ts';
+import { summarise, type RunResult } from '../sim/run.ts';
 import type { MakeRaft } from './api/api.ts';
 import { ClassCluster } from './cluster/class-cluster.ts';
 import { PureCluster } from './cluster/pure-cluster.ts';
 import type { SimulatedCluster } from './cluster/simulated-cluster.ts';
-import type { Seed } from '../sim/chance/choose.ts';
+import type { Seed } from '../sim/random/choose.ts';
 import type { LabTest } from './report/lab-test.ts';
 import { describeRpc, rpcKinds } from './network/rpc-message.ts';
 import { ClassKeeper } from './recording/class-keeper.ts';
-import type { LabRun } from './run.ts';
-import { runOn } from './run.ts';
+import { runOn, type LabRun } from './run.ts';
 import { outsideResults } from './rules/outside.ts';
 
 export interface RecordedLab {

@@ -1,20 +1,17 @@
 /** One run of one test of the lab: a test, a peer and a seed go in; a report and a trace hash come out. */
 import type { PeerMessage, Us } from '../contract/peer.ts';
-import type { Unwatched } from '../sim/judge/unwatched.ts';
-import type { Violation } from '../sim/judge/violation.ts';
+import type { Unwatched } from '../sim/check/unwatched.ts';
+import type { Violation } from '../sim/check/violation.ts';
 import type { LimitReached } from '../sim/engine/run-limits.ts';
 import type { TraceSource } from '../record/lines/trace-lines.ts';
 import type { OpenCall } from './acts/act.ts';
-import type { ClassClusterOptions } from './cluster/class-cluster.ts';
-import { ClassCluster } from './cluster/class-cluster.ts';
+import { ClassCluster, type ClassClusterOptions } from './cluster/class-cluster.ts';
 import type { LabTest } from './report/lab-test.ts';
-import type { PureClusterOptions } from './cluster/pure-cluster.ts';
-import { PureCluster } from './cluster/pure-cluster.ts';
-import type { LabReport } from './report/report.ts';
-import { runLabTest } from './report/report.ts';
+import { PureCluster, type PureClusterOptions } from './cluster/pure-cluster.ts';
+import { runLabTest, type LabReport } from './report/report.ts';
 import type { SimulatedCluster } from './cluster/simulated-cluster.ts';
-import { thrownAt } from '../sim/guard/thrown.ts';
-import type { CheckCounts } from '../sim/judge/invariants/catalogue.ts';
+import { thrownAt } from '../sim/peer/thrown.ts';
+import type { CheckCounts } from '../sim/check/invariants/catalogue.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 export interface LabRun {

@@ -1,6 +1,5 @@
 /** Named things of one sort that a user can add to: strategies, walkers, exports. */
-import { closest, describeValue, RaftSimError } from './errors.ts';
-import type { ErrorCode } from './errors.ts';
+import { closest, describeValue, RaftSimError, type ErrorCode } from './errors.ts';
 
 export class Registry<T> {
   private readonly sort: string;

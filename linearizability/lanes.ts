@@ -1,6 +1,5 @@
 /** Operations as bars, a lane for each client, from left to right in the order of time. */
-import type { Model, Operation } from './model/operation.ts';
-import { describeOperation } from './model/operation.ts';
+import { describeOperation, type Model, type Operation } from './model/operation.ts';
 
 /** A bar between two columns; `to` null: it never ended. */
 export interface Bar {

@@ -1,6 +1,5 @@
 /** Why a register cannot have given an answer, as far as one sentence can say it. */
-import type { Operation } from './model/operation.ts';
-import { textOf } from './model/operation.ts';
+import { textOf, type Operation } from './model/operation.ts';
 import type { RegisterInput } from './model/register.ts';
 
 type RegisterOperation = Operation<RegisterInput>;

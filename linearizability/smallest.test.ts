@@ -3,8 +3,7 @@ import fc from 'fast-check';
 import { drawLanes } from './lanes.ts';
 import type { Model, Operation } from './model/operation.ts';
 import { reasonOf } from './reason.ts';
-import type { RegisterInput } from './model/register.ts';
-import { register } from './model/register.ts';
+import { register, type RegisterInput } from './model/register.ts';
 import { smallest } from './smallest.ts';
 import { drawnHistory, drawnTexts, judgedByHand } from './testing/histories.ts';
 

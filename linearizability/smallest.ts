@@ -2,10 +2,8 @@
  * The few operations of a history that cannot be explained. What is left out is never what would have explained the others: the
  * end of the history, operations that change nothing, and values with all who wrote and read them.
  */
-import type { Limits, Part } from './check.ts';
-import { check } from './check.ts';
-import type { Model, Operation } from './model/operation.ts';
-import { textOf } from './model/operation.ts';
+import { check, type Limits, type Part } from './check.ts';
+import { textOf, type Model, type Operation } from './model/operation.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /** For each attempt: one that takes longer is taken for a failed one. */

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { HandCluster } from './testing/hand-cluster.ts';
-import type { Flying } from './testing/hand-cluster.ts';
+import { HandCluster, type Flying } from './testing/hand-cluster.ts';
 import { leading } from '../test/tier.ts';
 
 /** Selects the messages from and to one peer. */

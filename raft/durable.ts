@@ -5,8 +5,7 @@
 import type { WriteToken } from '../contract/peer.ts';
 import { noteDurable } from './core/persistence.ts';
 import { replicating } from './core/progress.ts';
-import { setProgress } from './core/turn.ts';
-import type { Turn } from './core/turn.ts';
+import { setProgress, type Turn } from './core/turn.ts';
 import { collectVote } from './election/candidate.ts';
 import { commitByCounting } from './replication/commit.ts';
 

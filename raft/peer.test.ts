@@ -9,8 +9,8 @@ import {
   installSnapshotReply,
   requestVote,
   requestVoteReply,
+  type RaftMessage,
 } from './messages/messages.ts';
-import type { RaftMessage } from './messages/messages.ts';
 import { raft } from './peer.ts';
 import type { RaftState } from './core/state.ts';
 import { configOf, diskWith, entriesOf } from './testing/driven.ts';

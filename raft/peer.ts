@@ -13,10 +13,8 @@ import { EXTENSIONS, FIGURE_2 } from './core/extensions.ts';
 import { becomeFollower } from './core/follow.ts';
 import { noteGrant, onLeaseEnd } from './core/lease.ts';
 import { saveHardState } from './core/persistence.ts';
-import { standardRules } from './core/rules.ts';
-import type { Rules } from './core/rules.ts';
-import { initialState } from './core/state.ts';
-import type { RaftState } from './core/state.ts';
+import { standardRules, type Rules } from './core/rules.ts';
+import { initialState, type RaftState } from './core/state.ts';
 import {
   ELECTION_TIMER,
   FLUSH_TIMER,
@@ -26,8 +24,7 @@ import {
   startElectionTimer,
   TRANSFER_TIMER,
 } from './core/timers.ts';
-import { beginTurn } from './core/turn.ts';
-import type { Turn } from './core/turn.ts';
+import { beginTurn, type Turn } from './core/turn.ts';
 import { onPersisted } from './durable.ts';
 import { onRequestVoteReply } from './election/candidate.ts';
 import { isIgnored, noteContact, onQuorumTimeout } from './election/contact.ts';

@@ -2,17 +2,17 @@
  * What an event made of a server, as data: what became of its role, its term and its commit, and what its peer wrote and
  * answered. Diagrams choose by codes; words/changes.ts puts them into words.
  */
-import type {
-  Configuration,
-  Effect,
-  LogEntry,
-  PeerId,
-  PeerMessage,
-  PeerView,
-  RequestId,
-  Role,
+import {
+  NONE,
+  type Configuration,
+  type Effect,
+  type LogEntry,
+  type PeerId,
+  type PeerMessage,
+  type PeerView,
+  type RequestId,
+  type Role,
 } from '../contract/peer.ts';
-import { NONE } from '../contract/peer.ts';
 import { describeConfiguration } from '../sim/node/clients.ts';
 import { sizeOf } from '../sim/node/blobs.ts';
 import type { Recording } from './recording.ts';

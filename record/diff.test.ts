@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { LogEntry, LogView } from '../contract/peer.ts';
-import type { DiffOptions } from './diff.ts';
-import { diff, textDiff } from './diff.ts';
+import { diff, textDiff, type DiffOptions } from './diff.ts';
 
 function logOf(snapshotIndex: number, terms: readonly number[]): LogView {
   const entries = terms.map((term): LogEntry => ({ term, command: `x${term}` }));

@@ -4,11 +4,10 @@
  * to where somebody looks.
  */
 import type { PeerMessage } from '../contract/peer.ts';
-import type { CompletePeer } from '../sim/guard/complete-peer.ts';
-import { CapturedLog } from '../sim/past/captured-log.ts';
-import type { Moment } from '../sim/past/moment.ts';
-import type { Memento } from '../sim/past/remembered-peer.ts';
-import { RememberedPeer } from '../sim/past/remembered-peer.ts';
+import type { CompletePeer } from '../sim/peer/complete-peer.ts';
+import { CapturedLog } from '../sim/peer/mutable/captured-log.ts';
+import type { Moment } from '../sim/peer/mutable/moment.ts';
+import { RememberedPeer, type Memento } from '../sim/peer/mutable/remembered-peer.ts';
 import { isEntry, isLog } from '../sim/node/values.ts';
 
 /** Who goes back once goes on doing so: so many portraits are made on the way to one. */

@@ -5,10 +5,8 @@
 import type { LogView, PeerId, PeerMessage, PeerView, Us } from '../contract/peer.ts';
 import { sizeOf } from '../sim/node/blobs.ts';
 import type { Node } from '../sim/node/node.ts';
-import type { TextDifference } from './diff.ts';
-import { textDiff } from './diff.ts';
-import type { Path } from './paths.ts';
-import { lacks, SURROUNDINGS, valueAt } from './paths.ts';
+import { textDiff, type TextDifference } from './diff.ts';
+import { lacks, SURROUNDINGS, valueAt, type Path } from './paths.ts';
 import type { Recording } from './recording.ts';
 import type { Touch } from './recorder/run-event.ts';
 import { argumentsOf } from '../lib/arguments.ts';

@@ -2,13 +2,11 @@
 import type { Peer } from '../contract/peer.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { suited } from '../sim/faults/suited.ts';
-import { EVERYTHING, drawSwarm } from '../sim/faults/swarm.ts';
-import type { SwarmOptions } from '../sim/faults/swarm.ts';
+import { EVERYTHING, drawSwarm, type SwarmOptions } from '../sim/faults/swarm.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { doubleVote } from './bugs/votes/double-vote.ts';
 import { CLOCK_BUGS } from './bugs/clocks.ts';
-import { PLANTED_BUGS } from './bugs/index.ts';
-import type { PlantedBug } from './bugs/index.ts';
+import { PLANTED_BUGS, type PlantedBug } from './bugs/index.ts';
 import { faultsOnConnections, onConnections } from './recipes/connections.ts';
 import { faultNames } from './recipes/fault-names.ts';
 import { FIGURE_8 } from './recipes/recipes.ts';

@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../contract/peer.ts';
 import { modernRaft } from '../raft/index.ts';
-import type { Seed } from '../sim/chance/choose.ts';
-import { parseSeed } from '../sim/chance/choose.ts';
+import { parseSeed, type Seed } from '../sim/random/choose.ts';
 import { runSchedule } from '../sim/run.ts';
 import { CLOCK_BUGS } from './bugs/clocks.ts';
 import { PLANTED_BUGS } from './bugs/index.ts';

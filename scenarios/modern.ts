@@ -2,11 +2,10 @@
 import type { Peer } from '../contract/peer.ts';
 import { guardedRaft, modernRaft, raft } from '../raft/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
-import type { Seed } from '../sim/chance/choose.ts';
-import { Sequence } from '../sim/chance/choose.ts';
+import { Sequence, type Seed } from '../sim/random/choose.ts';
 import { suited } from '../sim/faults/suited.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
-import { mixedVersions } from '../sim/guard/mixed-versions.ts';
+import { mixedVersions } from '../sim/peer/mixed-versions.ts';
 import type { Drawn } from '../sim/schedule/schedule.ts';
 import { audited } from './audit/audited.ts';
 import { drawPartial } from './partial/draw.ts';

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { raft } from '../raft/index.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
-import { invariant } from '../sim/judge/invariant.ts';
-import { allChecks } from '../sim/judge/invariants/catalogue.ts';
+import { invariant } from '../sim/check/invariant.ts';
+import { allChecks } from '../sim/check/invariants/catalogue.ts';
 import { scenarioNamed } from './index.ts';
 import { EMPTY_PROJECT, type Project, useProject } from './project.ts';
 

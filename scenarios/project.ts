@@ -8,8 +8,8 @@
 import type { Peer } from '../contract/index.ts';
 import { useProjectStrategies } from '../search/strategies/index.ts';
 import type { Strategy } from '../search/strategies/strategy.ts';
-import type { Invariant } from '../sim/judge/invariant.ts';
-import { useProjectInvariants } from '../sim/judge/invariants/index.ts';
+import type { Invariant } from '../sim/check/invariant.ts';
+import { useProjectInvariants } from '../sim/check/invariants/index.ts';
 import { useProjectScenarios } from './index.ts';
 import type { Scenario } from './recipes/scenario.ts';
 import { testPeer } from './subject.ts';

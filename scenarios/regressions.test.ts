@@ -3,8 +3,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { replayRegression } from '../campaign/regression.ts';
-import type { Regression } from '../campaign/corpus/regressions.ts';
-import { readRegressions } from '../campaign/corpus/regressions.ts';
+import { readRegressions, type Regression } from '../campaign/corpus/regressions.ts';
 import { raft } from '../raft/index.ts';
 
 const corpus = readRegressions(fileURLToPath(new URL('regressions', import.meta.url)));

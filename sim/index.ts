@@ -1,8 +1,8 @@
 /** The simulator: build a schedule, run it, watch it. */
 export { ADVERSARIES } from './schedule/adversary.ts';
 export type { AdversaryConfig, AdversaryName } from './schedule/adversary.ts';
-export { formatSeed, parseSeed, Sequence } from './chance/choose.ts';
-export type { Seed, SeedLike } from './chance/choose.ts';
+export { formatSeed, parseSeed, Sequence } from './random/choose.ts';
+export type { Seed, SeedLike } from './random/choose.ts';
 export { withExpiringSessions } from './clients/expiring-sessions.ts';
 export type { WithExpiry } from './clients/expiring-sessions.ts';
 export { commandOf, describeCommand } from './node/clients.ts';
@@ -27,46 +27,46 @@ export type { Fault, FaultKind, Link } from './schedule/fault.ts';
 export { drawOptions, suited } from './faults/suited.ts';
 export { drawSwarm, EVERYTHING } from './faults/swarm.ts';
 export type { SwarmOptions } from './faults/swarm.ts';
-export type { Property, Violation } from './judge/violation.ts';
+export type { Property, Violation } from './check/violation.ts';
 export {
   allInvariants,
   endToEndInvariants,
   localInvariants,
   registerInvariant,
-} from './judge/invariants/index.ts';
-export { allChecks } from './judge/invariants/catalogue.ts';
-export type { Check, CheckResult } from './judge/invariants/catalogue.ts';
-export { allRules, rulesFor } from './judge/invariants/rules.ts';
-export type { RuleSet } from './judge/invariants/rules.ts';
-export type { Unwatched } from './judge/unwatched.ts';
-export { breach } from './judge/finding.ts';
-export type { Breach, Breaches, Facts, Finding, Reference } from './judge/finding.ts';
-export { invariant } from './judge/invariant.ts';
-export type { Invariant, InvariantContext } from './judge/invariant.ts';
+} from './check/invariants/index.ts';
+export { allChecks } from './check/invariants/catalogue.ts';
+export type { Check, CheckResult } from './check/invariants/catalogue.ts';
+export { allRules, rulesFor } from './check/invariants/rules.ts';
+export type { RuleSet } from './check/invariants/rules.ts';
+export type { Unwatched } from './check/unwatched.ts';
+export { breach } from './check/finding.ts';
+export type { Breach, Breaches, Facts, Finding, Reference } from './check/finding.ts';
+export { invariant } from './check/invariant.ts';
+export type { Invariant, InvariantContext } from './check/invariant.ts';
 export type { NodeFacts } from './node/node-facts.ts';
 export type { Intervention } from './world/interventions.ts';
 export type { Discarded, Note } from './world/note.ts';
 export type { Happening, Observer } from './world/observer.ts';
-export { mixedVersions } from './guard/mixed-versions.ts';
-export type { VersionedState, VersionOf } from './guard/mixed-versions.ts';
-export { AmbientNondeterminismError } from './guard/purity-guard.ts';
+export { mixedVersions } from './peer/mixed-versions.ts';
+export type { VersionedState, VersionOf } from './peer/mixed-versions.ts';
+export { AmbientNondeterminismError } from './peer/purity-guard.ts';
 export { RpcNetwork } from './network/rpc-network.ts';
 export type { RpcNetworkOptions } from './network/rpc-network.ts';
 export type { Order } from './world/order.ts';
-export { decisionsOf } from './order/decisions/decision-order.ts';
+export { decisionsOf } from './scheduler/decisions/decision-order.ts';
 export { writeDown } from './write-down.ts';
 export type { WrittenDown } from './write-down.ts';
-export type { Dice } from './order/walk/dice.ts';
-export type { Moves } from './order/walk/moves.ts';
-export type { Walker } from './order/walk/walker.ts';
-export { registerWalker } from './order/walk/walkers.ts';
-export type { MakeWalker } from './order/walk/walkers.ts';
+export type { Dice } from './scheduler/walk/dice.ts';
+export type { Moves } from './scheduler/walk/moves.ts';
+export type { Walker } from './scheduler/walk/walker.ts';
+export { registerWalker } from './scheduler/walk/walkers.ts';
+export type { MakeWalker } from './scheduler/walk/walkers.ts';
 export { runSchedule } from './run.ts';
 export type { RunOptions, RunResult } from './run.ts';
 export type { Decision } from './schedule/decision.ts';
 export type { Drawn, Schedule, ScheduleLike } from './schedule/schedule.ts';
 export type { WalkerPlan, WalkPlan } from './schedule/walk-plan.ts';
-export { signatureOf } from './judge/signature.ts';
+export { signatureOf } from './check/signature.ts';
 export { simulate } from './simulate.ts';
 export type { SimulateOptions } from './simulate.ts';
 export { Simulation } from './engine/simulation.ts';

@@ -1,23 +1,23 @@
 /** Runs a schedule from beginning to end and sums up what happened. */
 import type { Peer, PeerMessage, StateMachine, Us } from '../contract/index.ts';
 import type { Inapplicable } from './world/reason.ts';
-import type { Violation } from './judge/violation.ts';
-import type { Unwatched } from './judge/unwatched.ts';
-import { unwatchedBy } from './judge/invariants/rules.ts';
-import type { Invariant } from './judge/invariant.ts';
+import type { Violation } from './check/violation.ts';
+import type { Unwatched } from './check/unwatched.ts';
+import { unwatchedBy } from './check/invariants/rules.ts';
+import type { Invariant } from './check/invariant.ts';
 import type { Observer } from './world/observer.ts';
-import { layTripwires, removeTripwires } from './guard/purity-guard.ts';
+import { layTripwires, removeTripwires } from './peer/purity-guard.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import type { LimitReached } from './engine/run-limits.ts';
 import { simulate } from './simulate.ts';
 import type { Simulation } from './engine/simulation.ts';
-import { decisionsOf } from './order/decisions/decision-order.ts';
+import { decisionsOf } from './scheduler/decisions/decision-order.ts';
 import type { TallyReport } from './coverage/tally.ts';
-import { type CheckCounts, type CheckResult, checkResults } from './judge/invariants/catalogue.ts';
-import { effectConsistency, peerContract } from './judge/contract.ts';
-import { AUDIT_CHECKS } from './judge/external-checks.ts';
-import { livenessAfterHeal } from './judge/liveness/breaches.ts';
-import { economyAfterHeal } from './judge/liveness/economy.ts';
+import { type CheckCounts, type CheckResult, checkResults } from './check/invariants/catalogue.ts';
+import { effectConsistency, peerContract } from './check/contract.ts';
+import { AUDIT_CHECKS } from './check/external-checks.ts';
+import { livenessAfterHeal } from './check/liveness/breaches.ts';
+import { economyAfterHeal } from './check/liveness/economy.ts';
 
 export interface RunOptions<M extends PeerMessage> {
   /** The invariants to check; unless told otherwise those that the configuration chooses. */

@@ -1,8 +1,8 @@
 /** Makes the simulation of a schedule: whoever decides what happens in it - the clock, decisions, a walker - goes with it. */
 import type { PeerMessage } from '../contract/peer.ts';
-import { DecisionOrder } from './order/decisions/decision-order.ts';
-import type { Lineage } from './order/decisions/lineage.ts';
-import { WalkOrder } from './order/walk/walk-order.ts';
+import { DecisionOrder } from './scheduler/decisions/decision-order.ts';
+import type { Lineage } from './scheduler/decisions/lineage.ts';
+import { WalkOrder } from './scheduler/walk/walk-order.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import type { MakeOrder, SimulationOptions } from './engine/simulation-options.ts';
 import { Simulation } from './engine/simulation.ts';

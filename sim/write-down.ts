@@ -1,15 +1,15 @@
 /** Turns any schedule into one of decisions that takes the same steps. */
-import { decisionsOf } from './order/decisions/decision-order.ts';
+import { decisionsOf } from './scheduler/decisions/decision-order.ts';
 import type { Peer, PeerMessage } from '../contract/peer.ts';
 import type { SimulationConfig } from './schedule/config.ts';
-import type { Violation } from './judge/violation.ts';
+import type { Violation } from './check/violation.ts';
 import { clocksStray } from './schedule/clocks.ts';
 import { withLost } from './schedule/lost-for-good.ts';
 import type { Schedule, ScheduleLike } from './schedule/schedule.ts';
 import { simulate } from './simulate.ts';
 import type { Decision } from './schedule/decision.ts';
-import { completePeer } from './guard/complete-peer.ts';
-import { DecisionRecorder } from './order/decisions/decision-recorder.ts';
+import { completePeer } from './peer/complete-peer.ts';
+import { DecisionRecorder } from './scheduler/decisions/decision-recorder.ts';
 import { STEP_US } from './world/order.ts';
 import { scheduleOf } from './schedule/arguments.ts';
 

@@ -1,7 +1,7 @@
 /** Translates every text made for people, to expose code that parses the sentences of another module. */
 import { jest } from '@jest/globals';
 import type { Peer } from '../contract/peer.ts';
-import type { Property } from '../sim/judge/violation.ts';
+import type { Property } from '../sim/check/violation.ts';
 
 let isAbroad = false;
 
@@ -50,13 +50,13 @@ function letModuleSpeak(path: string): void {
   );
 }
 
-letModuleSpeak('../record/words/notes.ts');
-letModuleSpeak('../record/words/events.ts');
-letModuleSpeak('../record/words/changes.ts');
-letModuleSpeak('../record/words/format.ts');
-letModuleSpeak('../record/words/reasons.ts');
-letModuleSpeak('../record/story/wording.ts');
-letModuleSpeak('../record/story/words.ts');
+letModuleSpeak('../record/format/notes.ts');
+letModuleSpeak('../record/format/events.ts');
+letModuleSpeak('../record/format/changes.ts');
+letModuleSpeak('../record/format/format.ts');
+letModuleSpeak('../record/format/reasons.ts');
+letModuleSpeak('../record/counterexample/wording.ts');
+letModuleSpeak('../record/counterexample/words.ts');
 
 /** A peer whose descriptions are in the current language. */
 export function letPeerSpeak(peer: Peer): Peer {

@@ -13,7 +13,7 @@ import { allExports } from '../record/exports/index.ts';
 import { scenarios } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
 import { allStrategies } from '../search/strategies/index.ts';
-import { allInvariants } from '../sim/judge/invariants/index.ts';
+import { allInvariants } from '../sim/check/invariants/index.ts';
 
 function globalState(): Readonly<Record<string, unknown>> {
   return {

@@ -4,8 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { describe } from '@jest/globals';
-import type { Browser } from 'playwright-core';
-import { chromium } from 'playwright-core';
+import { chromium, type Browser } from 'playwright-core';
 
 const PLACES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 const wanted = process.env['EXPLORER_BROWSER'] ?? '';

@@ -11,6 +11,6 @@ export default function buildProgram(): void {
   const build = ['--import', 'tsx', 'tools/build/main.ts', 'package', join(folder, 'dist')];
   execFileSync(process.execPath, build, { stdio: 'inherit' });
   copyFileSync('package.json', join(folder, 'package.json'));
-  cpSync('cli/init/templates', join(folder, 'cli/init/templates'), { recursive: true });
+  cpSync('cli/templates', join(folder, 'cli/templates'), { recursive: true });
   process.env['TEST_PROGRAM'] = folder;
 }

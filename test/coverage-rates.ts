@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { runSeed } from '../campaign/kinds/fuzz/runs.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { catalogueOf } from '../sim/coverage/catalogue.ts';
-import { completePeer } from '../sim/guard/complete-peer.ts';
+import { completePeer } from '../sim/peer/complete-peer.ts';
 import { SITUATION_NAMES } from '../sim/coverage/tally.ts';
 
 const RUNS = 1_500;

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { AT_MILESTONE, runKilled } from './kill.ts';
-import type { Ended } from './program.ts';
-import { runProgramAlone } from './program.ts';
+import { runProgramAlone, type Ended } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { ciTest } from './tiered-test.ts';
 import { tierOf } from './tier.ts';
@@ -47,14 +46,14 @@ const timeless = (text: string): string =>
 
 /** Commands that need more than being run, each with the test that covers it. */
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
-  [/^(npx (jest|vitest)|node) .*examples\//, 'property/examples.ci.test.ts'],
+  [/^(npx (jest|vitest)|node) .*examples\//, 'testkit/property/examples.ci.test.ts'],
   // A shorter campaign cannot pass --strict, so the scripts run these as they are written.
   [/ --peers 3\.\.5 --strict$/, '.ci/run'],
   [/ --scenario chaos .* --strict$/, '.ci/nightly'],
   // These wait for a debugger.
   [
     / replay .* --(inspect-at|break-at-cause|break-at-violation|break-on)\b/,
-    'cli/replay/inspect.ci.test.ts',
+    'cli/commands/replay/inspect.ci.test.ts',
   ],
 ];
 

@@ -1,6 +1,5 @@
 /** A JavaScript debugger, such as Chrome's or VS Code's: a child process, driven over the DevTools protocol. */
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';

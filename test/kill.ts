@@ -4,9 +4,8 @@
  */
 import { existsSync, mkdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import { Sequence } from '../sim/chance/choose.ts';
-import type { Ended } from './program.ts';
-import { ended, startProgram } from './program.ts';
+import { Sequence } from '../sim/random/choose.ts';
+import { ended, startProgram, type Ended } from './program.ts';
 
 /**
  * When to kill: so long after it was started, has printed something, has touched a file for the nth time, or has finished

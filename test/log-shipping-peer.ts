@@ -3,20 +3,21 @@
  * leads, in a new term after each of its restarts), the primary sends its whole durable log every time, states are plain
  * objects with an array inside, and a write makes all earlier ones durable. It proves that the simulator knows peers only through the contract.
  */
-import type {
-  Configuration,
-  Effect,
-  Input,
-  LogEntry,
-  LogView,
-  Peer,
-  PeerConfig,
-  PeerId,
-  PeerView,
-  StepResult,
+import {
+  committedIndex,
+  NONE,
+  type Configuration,
+  type Effect,
+  type Input,
+  type LogEntry,
+  type LogView,
+  type Peer,
+  type PeerConfig,
+  type PeerId,
+  type PeerView,
+  type StepResult,
 } from '../contract/index.ts';
-import { committedIndex, NONE } from '../contract/index.ts';
-import { mix32 } from '../sim/chance/mix.ts';
+import { mix32 } from '../sim/random/mix.ts';
 
 export type ShippingMessage =
   | {

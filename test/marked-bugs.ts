@@ -4,7 +4,7 @@
  * have none, as what is wrong there is an event that never comes.
  */
 import { fileURLToPath } from 'node:url';
-import { readSchedule } from '../campaign/files/read-schedule.ts';
+import { readSchedule } from '../project/files/read-schedule.ts';
 import { Recording } from '../record/recording.ts';
 
 /** The two events that cannot both be (null: there is one only), and the first in which the planted code goes wrong. */

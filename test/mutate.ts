@@ -1,5 +1,5 @@
 /** Damages JSON texts as files get damaged: by accident, by hand, and by attackers. */
-import { Sequence } from '../sim/chance/choose.ts';
+import { Sequence } from '../sim/random/choose.ts';
 
 /** A mutant of `texts[which]`, possibly with parts of the others. Pure: the numbers decide. */
 export function mutantOf(texts: readonly string[], which: number, number: number): string {

@@ -1,11 +1,10 @@
 /** Shrunk schedules give the same violation, events and hash on other versions of Node. */
-import type { SpawnSyncReturns } from 'node:child_process';
-import { spawnSync } from 'node:child_process';
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { shrinkFailure } from '../campaign/failures/shrink-failure.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
-import { parseSeed } from '../sim/chance/choose.ts';
+import { parseSeed } from '../sim/random/choose.ts';
 import { nodeBinary } from './node-binaries.ts';
 import { MAIN, runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';

@@ -8,8 +8,11 @@ import type { Decision } from '../sim/schedule/decision.ts';
 import { withDecisions, writeDown } from '../sim/write-down.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
-import type { Expectation } from '../sim/schedule/file/schedule-file.ts';
-import { ENGINE_SEMANTICS, printScheduleFile } from '../sim/schedule/file/schedule-file.ts';
+import {
+  ENGINE_SEMANTICS,
+  printScheduleFile,
+  type Expectation,
+} from '../sim/schedule/file/schedule-file.ts';
 
 const HASH = '0123456789abcdef';
 

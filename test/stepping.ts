@@ -1,7 +1,6 @@
 /** The stepper in this process, driven as from a pipe. */
 import { Readable } from 'node:stream';
-import type { StepOptions } from '../cli/step/step.ts';
-import { step } from '../cli/step/step.ts';
+import { step, type StepOptions } from '../cli/commands/step/step.ts';
 import type { ExitCode } from '../cli/terminal/exit-codes.ts';
 import type { Terminal } from '../cli/terminal/terminal.ts';
 import { drawn } from '../record/testing.ts';

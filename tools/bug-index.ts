@@ -1,7 +1,6 @@
 /** The table of all planted bugs, with what one needs to know to read their pages. */
 import { CLOCK_BUGS } from '../scenarios/bugs/clocks.ts';
-import { BUG_PAGES, WRITTEN_BY } from './bug-page.ts';
-import type { ToldBug } from './bug-page.ts';
+import { BUG_PAGES, WRITTEN_BY, type ToldBug } from './bug-page.ts';
 import { linkSources } from './source-links.ts';
 
 /** The text of `docs/bugs/README.md`. */

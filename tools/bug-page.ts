@@ -2,15 +2,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readSchedule } from '../campaign/files/read-schedule.ts';
+import { readSchedule } from '../project/files/read-schedule.ts';
 import type { PlantedBug } from '../scenarios/bugs/index.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
-import { formatSeed } from '../sim/chance/choose.ts';
-import { findNecessity } from '../record/story/necessity.ts';
-import { printMarkdown } from '../record/story/print/markdown.ts';
-import { plainCounts } from '../record/story/story-words.ts';
-import type { Story } from '../record/story/story.ts';
-import { tellStory } from '../record/story/story.ts';
+import { formatSeed } from '../sim/random/choose.ts';
+import { findNecessity } from '../record/counterexample/necessity.ts';
+import { printMarkdown } from '../record/counterexample/print/markdown.ts';
+import { plainCounts } from '../record/counterexample/story-words.ts';
+import { tellStory, type Story } from '../record/counterexample/story.ts';
 import { linkIssues, linkSources } from './source-links.ts';
 
 /** As many as `raft-sim shrink` spends on what in its result mattered. */

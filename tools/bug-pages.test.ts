@@ -1,15 +1,21 @@
 /** docs/bugs/: a page and a schedule file for each planted bug, as `npm run docs:bugs` writes them, and nothing else. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { readSchedule } from '../campaign/files/read-schedule.ts';
+import { readSchedule } from '../project/files/read-schedule.ts';
 import { compare, replay } from '../campaign/failures/replay.ts';
 import { modernRaft, raft } from '../raft/index.ts';
 import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Peer } from '../contract/peer.ts';
 import { printBugIndex } from './bug-index.ts';
-import type { ToldBug } from './bug-page.ts';
-import { BUG_PAGES, printBugPage, ROOT, scheduleFileOf, tellBug } from './bug-page.ts';
+import {
+  BUG_PAGES,
+  printBugPage,
+  ROOT,
+  scheduleFileOf,
+  tellBug,
+  type ToldBug,
+} from './bug-page.ts';
 import { linkSources } from './source-links.ts';
 import { ciTest } from '../test/tiered-test.ts';
 

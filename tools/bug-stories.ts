@@ -6,18 +6,15 @@
  *     npm run docs:bugs -- --all               of all: half an hour
  */
 import { existsSync } from 'node:fs';
-import { writeArtefact } from '../campaign/files/artefact.ts';
-import { fileOfRun, recordRun } from '../campaign/files/recorded-run.ts';
+import { writeArtefact } from '../project/files/artefact.ts';
+import { fileOfRun, recordRun } from '../project/files/recorded-run.ts';
 import { toSeed } from '../campaign/engine/seeds.ts';
-import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
-import type { PlantedBug } from '../scenarios/bugs/index.ts';
+import { PLANTED_BUGS, type PlantedBug } from '../scenarios/bugs/index.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { printScheduleFile } from '../sim/schedule/file/schedule-file.ts';
-import type { ShrinkResult } from '../search/shrink/shrink.ts';
-import { shrink } from '../search/shrink/shrink.ts';
+import { shrink, type ShrinkResult } from '../search/shrink/shrink.ts';
 import { printBugIndex } from './bug-index.ts';
-import type { ToldBug } from './bug-page.ts';
 import {
   BUG_PAGES,
   peersOf,
@@ -27,6 +24,7 @@ import {
   scheduleFileOf,
   SHRINK_RUNS,
   tellBug,
+  type ToldBug,
 } from './bug-page.ts';
 
 /** So many seeds are tried. */

@@ -4,8 +4,14 @@
  *   npm run picture [-- --mermaid] [ROOT]
  */
 import { resolve } from 'node:path';
-import type { Source } from './imports.ts';
-import { folderCircles, folderImports, folderOf, isProduct, readSources } from './imports.ts';
+import {
+  folderCircles,
+  folderImports,
+  folderOf,
+  isProduct,
+  readSources,
+  type Source,
+} from './imports.ts';
 
 const args = process.argv.slice(2);
 const root = resolve(args.find((arg) => !arg.startsWith('--')) ?? '.');

@@ -4,8 +4,7 @@
  *     npm run partial -- 1000     the number of seeds for each cell
  */
 import { modernRaft } from '../raft/index.ts';
-import { GRAPHS } from '../scenarios/partial/graphs.ts';
-import type { Graph } from '../scenarios/partial/graphs.ts';
+import { GRAPHS, type Graph } from '../scenarios/partial/graphs.ts';
 import { tallyPartially } from '../scenarios/partial/tally.ts';
 import type { PartialOutcome } from '../scenarios/partial/trial.ts';
 

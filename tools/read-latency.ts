@@ -5,7 +5,7 @@
  */
 import type { Peer, PeerId, RequestId, Us } from '../contract/index.ts';
 import { guardedRaft, modernRaft } from '../raft/index.ts';
-import { Sequence } from '../sim/chance/choose.ts';
+import { Sequence } from '../sim/random/choose.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { simulate } from '../sim/simulate.ts';

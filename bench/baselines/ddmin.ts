@@ -2,12 +2,12 @@
  * Plain delta debugging (Zeller and Hildebrandt, 2002, with complements, then one decision at a time) over the same
  * decisions, found by their names: what the shrinker has to beat.
  */
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerMessage } from '../../raft/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions, writeDown } from '../../sim/write-down.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 import { simulate } from '../../sim/simulate.ts';
 
 export interface DdminResult {

@@ -3,10 +3,9 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { writeDown } from '../../sim/write-down.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
-import type { FailureReport } from '../failures/failure.ts';
-import { reportFailure } from '../failures/failure.ts';
-import { recordRun } from '../files/recorded-run.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
+import { reportFailure, type FailureReport } from '../failures/failure.ts';
+import { recordRun } from '../../project/files/recorded-run.ts';
 import type { Regression } from './regressions.ts';
 
 /**

@@ -10,9 +10,9 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import { withRules } from '../../sim/schedule/rule-choice.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { scheduleFilesIn } from '../files/list-schedules.ts';
-import { readSchedule } from '../files/read-schedule.ts';
-import type { RecordedRun } from '../files/recorded-run.ts';
+import { scheduleFilesIn } from '../../project/files/list-schedules.ts';
+import { readSchedule } from '../../project/files/read-schedule.ts';
+import type { RecordedRun } from '../../project/files/recorded-run.ts';
 import { replay } from '../failures/replay.ts';
 
 /** Where the corpus is unless told otherwise, seen from the current directory. */

@@ -5,12 +5,11 @@
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { RunResult } from '../../sim/run.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 import type { FailureReport } from '../failures/failure.ts';
 import { FailureLog } from '../engine/failure-log.ts';
 import { investigateRegression } from './failure.ts';
-import type { Regression } from './regressions.ts';
-import { runRegression } from './regressions.ts';
+import { runRegression, type Regression } from './regressions.ts';
 
 export interface RegressionRequest {
   readonly scenario: Scenario;

@@ -3,9 +3,9 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { describeDecision } from '../../record/words/decisions.ts';
+import { describeDecision } from '../../record/format/decisions.ts';
 import { printable } from '../../lib/errors.ts';
-import type { Export } from '../subjects/load-peer.ts';
+import type { Export } from '../../project/config/load-peer.ts';
 
 /** So many decisions are told one by one. */
 const DECISIONS_TOLD = 40;

@@ -5,22 +5,19 @@
 import type { Scenario, ScenarioFeature } from '../../scenarios/recipes/scenario.ts';
 import { ownRaft } from '../../scenarios/subject.ts';
 import { catalogueOf } from '../../sim/coverage/catalogue.ts';
-import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { countCells } from '../../sim/coverage/matrix.ts';
-import type { Invariant } from '../../sim/judge/invariant.ts';
-import type { RuleSet } from '../../sim/judge/invariants/rules.ts';
-import { rulesFor } from '../../sim/judge/invariants/rules.ts';
-import { SITUATION_NAMES } from '../../sim/coverage/tally.ts';
-import type { FaultName, SituationName } from '../../sim/coverage/tally.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
+import { rulesFor, type RuleSet } from '../../sim/check/invariants/rules.ts';
+import { SITUATION_NAMES, type FaultName, type SituationName } from '../../sim/coverage/tally.ts';
 import { COVERAGE_RATES, RATE_RUNS } from './rates.ts';
-import { NO_REGRESSIONS } from '../corpus/round.ts';
-import type { RegressionTotals } from '../corpus/round.ts';
+import { NO_REGRESSIONS, type RegressionTotals } from '../corpus/round.ts';
 import type { Totals } from '../kinds/fuzz/totals.ts';
 import {
   type CheckCounts,
   type CheckResult,
   checkResults,
-} from '../../sim/judge/invariants/catalogue.ts';
+} from '../../sim/check/invariants/catalogue.ts';
 
 export interface Gaps {
   /** Faults that the scenario provides for and that never took effect. */

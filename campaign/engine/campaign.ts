@@ -4,8 +4,7 @@
  */
 import { RaftSimError } from '../../lib/errors.ts';
 import { FailureLog } from './failure-log.ts';
-import type { OrderedWork } from './in-order.ts';
-import { workInOrder } from './in-order.ts';
+import { workInOrder, type OrderedWork } from './in-order.ts';
 import type { Divergence, LimitNote, Plan, Progress } from './kind.ts';
 import type { Workers } from './workers.ts';
 

@@ -1,10 +1,15 @@
 /** Jobs that consist of a few runs, some of which are done again to see that they come out the same. */
-import { beginRun } from './vigil/desk.ts';
-import type { Divergence, Kind, LimitNote, News, RunId } from './kind.ts';
-import { isSame } from './kind.ts';
+import { beginRun } from '../watchdog/desk.ts';
+import {
+  isSame,
+  type Divergence,
+  type Kind,
+  type LimitNote,
+  type News,
+  type RunId,
+} from './kind.ts';
 import { NO_HASH, withoutRuns } from './lost-runs.ts';
-import type { FirstSeed } from './seeds.ts';
-import { isFrozen, isRepeated } from './seeds.ts';
+import { isFrozen, isRepeated, type FirstSeed } from './seeds.ts';
 
 /** Runs that a worker gets at once: enough to make the message cheap (a run takes 10 to 100 times as long), few enough to stop soon. */
 export const CHUNK_SIZE = 4n;

@@ -1,7 +1,6 @@
 /** What a worker sends back. Only data arrives in the main thread, so an error that is the user's to fix is taken apart. */
 import { setImmediate as breathe } from 'node:timers/promises';
-import type { ErrorCode, ErrorDetails } from '../../lib/errors.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { RaftSimError, type ErrorCode, type ErrorDetails } from '../../lib/errors.ts';
 
 export type Delivery<R> =
   | { readonly result: R }

@@ -1,8 +1,8 @@
 /** The different failures of a campaign: each is looked into once, the others like it and those too many are counted. */
 import { createHash } from 'node:crypto';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 
 /** What was found before the campaign was interrupted. */
 export interface Known {

@@ -1,7 +1,6 @@
 /** Chunks of runs some of which were lost with their workers: the others are done without them, and none is forgotten. */
 import type { Chunk, ChunkResult, RunsKind } from './chunk.ts';
-import type { RunId, Without } from './kind.ts';
-import { isSame } from './kind.ts';
+import { isSame, type RunId, type Without } from './kind.ts';
 import type { FirstSeed } from './seeds.ts';
 
 /** In place of the hash of a run that was lost. */

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import type { RunDigest } from './run-digest.ts';
-import { addDigests, addRun, NO_RUN_DIGEST } from './run-digest.ts';
+import { addDigests, addRun, NO_RUN_DIGEST, type RunDigest } from './run-digest.ts';
 
 type Run = readonly [seed: bigint, hash: string];
 

@@ -2,8 +2,7 @@
  * Seeds of runs, and what follows from each alone: the size of its cluster, whether its run is done again. So any number
  * of workers, in any order, do the same runs.
  */
-import { below, draw, parseSeed, streamKey } from '../../sim/chance/choose.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
+import { below, draw, parseSeed, streamKey, type Seed } from '../../sim/random/choose.ts';
 
 export const MAX_SEED = (1n << 64n) - 1n;
 

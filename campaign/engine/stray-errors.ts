@@ -3,7 +3,7 @@
  * be blamed for it, but it is the peer's all the same.
  */
 import { RaftSimError } from '../../lib/errors.ts';
-import { describeThrown, thrownAt } from '../../sim/guard/thrown.ts';
+import { describeThrown, thrownAt } from '../../sim/peer/thrown.ts';
 
 /** `error` as the peer's, if it was thrown in the user's code; else null. `source`: what was being done. */
 export function strayError(error: unknown, source: string): RaftSimError | null {

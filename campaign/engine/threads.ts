@@ -1,14 +1,11 @@
 /** Worker threads, and what it means that one of them gives up. */
 import { Piscina } from 'piscina';
-import { workerUrl } from '../subjects/library.ts';
-import type { Delivery } from './delivery.ts';
-import { unpack } from './delivery.ts';
-import type { Desk } from './vigil/desk.ts';
-import { lookAt, newDesk } from './vigil/desk.ts';
-import type { Loss } from './vigil/lost-run.ts';
-import { WorkerLost } from './vigil/lost-run.ts';
+import { workerUrl } from '../../project/config/library.ts';
+import { unpack, type Delivery } from './delivery.ts';
+import { lookAt, newDesk, type Desk } from '../watchdog/desk.ts';
+import { WorkerLost, type Loss } from '../watchdog/lost-run.ts';
 import { strayError } from './stray-errors.ts';
-import { keepVigil } from './vigil/vigil.ts';
+import { keepVigil } from '../watchdog/vigil.ts';
 
 const WORKER_HEAP_MB = 2_048;
 

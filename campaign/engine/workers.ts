@@ -1,12 +1,9 @@
 /** Whoever does the jobs of a campaign: worker threads, or this one. */
 import { setImmediate as breathe } from 'node:timers/promises';
-import type { Setup } from '../subjects/under-test.ts';
-import { currentSetup } from '../subjects/under-test.ts';
-import type { Kind, LimitNote } from './kind.ts';
-import { isSame } from './kind.ts';
-import { lossWords, WorkerLost } from './vigil/lost-run.ts';
-import type { Threads } from './threads.ts';
-import { createThreads } from './threads.ts';
+import { currentSetup, type Setup } from '../../project/config/under-test.ts';
+import { isSame, type Kind, type LimitNote } from './kind.ts';
+import { lossWords, WorkerLost } from '../watchdog/lost-run.ts';
+import { createThreads, type Threads } from './threads.ts';
 
 export interface Workers<J, R> {
   /** Does a job on a free worker. Rejects with RaftSimError if a worker gives up. */

@@ -1,7 +1,6 @@
 /** The conflict behind a failure, for reports, which have no recording at hand. */
 import type { Peer } from '../../contract/peer.ts';
-import type { Conflict } from '../../record/cause/conflict.ts';
-import { conflictOf } from '../../record/cause/conflict.ts';
+import { conflictOf, type Conflict } from '../../record/cause/conflict.ts';
 import { Recording } from '../../record/recording.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';

@@ -2,22 +2,21 @@
  * Looks into a failing run: runs it again with recording, says what happened just before the end and which faults were
  * in effect, finds out whether a local finding leads to an end-to-end one, and writes the schedule file.
  */
-import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { formatSeed } from '../../sim/chance/choose.ts';
+import { formatSeed } from '../../sim/random/choose.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
+import type { Violation } from '../../sim/check/violation.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import { withRules } from '../../sim/schedule/rule-choice.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { TraceLines } from '../../record/lines/trace-lines.ts';
-import { writeArtefact } from '../files/artefact.ts';
-import { decidedRun } from '../files/decided-run.ts';
-import { fileOfRun, recordRun } from '../files/recorded-run.ts';
-import type { RecordedRun } from '../files/recorded-run.ts';
+import { writeArtefact } from '../../project/files/artefact.ts';
+import { decidedRun } from '../../project/files/decided-run.ts';
+import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { toSeed } from '../engine/seeds.ts';
 import { partingIn, unrepeated } from './nondeterminism.ts';
 import type { Conflict } from '../../record/cause/conflict.ts';

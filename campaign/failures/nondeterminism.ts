@@ -1,8 +1,7 @@
 /** Runs that should have been the same and were not: where they part, and the error that says so. */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { Parting } from '../../record/parting.ts';
-import { AnswerLog, partingOf } from '../../record/parting.ts';
+import { AnswerLog, partingOf, type Parting } from '../../record/parting.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 

@@ -2,17 +2,15 @@
 import { describe, expect, test } from '@jest/globals';
 import { exitCodeFor } from '../../cli/terminal/exit-codes.ts';
 import type { Effect, Peer } from '../../contract/peer.ts';
-import { createRaftPeer, raft } from '../../raft/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
+import { createRaftPeer, raft, type RaftMessage } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions, writeDown } from '../../sim/write-down.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
-import { AT_ONCE, deliver, timeout } from '../../sim/order/decisions/testing.ts';
+import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { expectationOf, recordRun } from '../files/recorded-run.ts';
+import { expectationOf, recordRun } from '../../project/files/recorded-run.ts';
 import { compare, replay, requireApplicable } from './replay.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

@@ -5,22 +5,20 @@ import { exitCodeFor } from '../../cli/terminal/exit-codes.ts';
 import fc from 'fast-check';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { ADVERSARIES } from '../../sim/schedule/adversary.ts';
-import type { AdversaryName } from '../../sim/schedule/adversary.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import { ADVERSARIES, type AdversaryName } from '../../sim/schedule/adversary.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import {
   ENGINE_SEMANTICS,
   parseScheduleFile,
   printScheduleFile,
+  type ScheduleFile,
 } from '../../sim/schedule/file/schedule-file.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { writeArtefact } from '../files/artefact.ts';
-import { readSchedule } from '../files/read-schedule.ts';
-import { expectationOf, firstDifference, recordRun } from '../files/recorded-run.ts';
+import { writeArtefact } from '../../project/files/artefact.ts';
+import { readSchedule } from '../../project/files/read-schedule.ts';
+import { expectationOf, firstDifference, recordRun } from '../../project/files/recorded-run.ts';
 import { compare, replay } from './replay.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';

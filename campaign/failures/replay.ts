@@ -1,19 +1,25 @@
 /** Runs one schedule twice, compares the two runs, and compares them with what its file recorded. */
-import { completePeer } from '../../sim/guard/complete-peer.ts';
-import { describeReason } from '../../record/words/reasons.ts';
-import type { Peer } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import { describeDecision } from '../../record/words/decisions.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { describeReason } from '../../record/format/reasons.ts';
+import { NONE, type Peer } from '../../contract/peer.ts';
+import { describeDecision } from '../../record/format/decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
+import {
+  ENGINE_SEMANTICS,
+  type Expectation,
+  type ScheduleFile,
+} from '../../sim/schedule/file/schedule-file.ts';
 import { TraceLines } from '../../record/lines/trace-lines.ts';
-import { originOf } from '../subjects/under-test.ts';
-import type { RecordedRun } from '../files/recorded-run.ts';
+import { originOf } from '../../project/config/under-test.ts';
+import {
+  expectationOf,
+  firstDifference,
+  recordRun,
+  type RecordedRun,
+} from '../../project/files/recorded-run.ts';
 import { unrepeated, partingIn } from './nondeterminism.ts';
-import { expectationOf, firstDifference, recordRun } from '../files/recorded-run.ts';
 
 /** Receives the lines of each executed event. */
 export type TraceSink = (number: number, lines: readonly string[]) => void;

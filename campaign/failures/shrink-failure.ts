@@ -8,17 +8,19 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import type { ShrinkProgress, ShrinkResult } from '../../search/shrink/shrink.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
-import { shrink, shrinking } from '../../search/shrink/shrink.ts';
+import {
+  shrink,
+  shrinking,
+  type ShrinkProgress,
+  type ShrinkResult,
+} from '../../search/shrink/shrink.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
-import { findNecessity } from '../../record/story/necessity.ts';
-import type { Story } from '../../record/story/story.ts';
-import { tellStory } from '../../record/story/story.ts';
-import { isReplaceable, writeArtefactTo } from '../files/artefact.ts';
-import { readSchedule } from '../files/read-schedule.ts';
-import type { RecordedRun } from '../files/recorded-run.ts';
-import { fileOfRun, recordRun } from '../files/recorded-run.ts';
+import { findNecessity } from '../../record/counterexample/necessity.ts';
+import { tellStory, type Story } from '../../record/counterexample/story.ts';
+import { isReplaceable, writeArtefactTo } from '../../project/files/artefact.ts';
+import { readSchedule } from '../../project/files/read-schedule.ts';
+import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 
 /** So often others get their turn: signals, the progress bar. */
 const BREATH_MS = 50;

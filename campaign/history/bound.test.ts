@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence } from '../../sim/random/choose.ts';
 import { sized } from '../../test/tier.ts';
 import { ERROR, failureBound } from './bound.ts';
 import { ciTest } from '../../test/tiered-test.ts';

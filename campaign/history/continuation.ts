@@ -2,8 +2,8 @@
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
-import { readTextFile } from '../files/read-text.ts';
-import { thisEngine } from '../files/version.ts';
+import { readTextFile } from '../../project/files/read-text.ts';
+import { thisEngine } from '../../project/files/version.ts';
 import { checkFuzz } from '../journal/checks.ts';
 import { isCompatibleVersion } from '../journal/compatible.ts';
 import { parseJournal } from '../journal/file.ts';
@@ -11,8 +11,7 @@ import { fuzzPart } from '../journal/fuzz-part.ts';
 import { testedPeer } from '../journal/result.ts';
 import { isAlive } from '../journal/process-id.ts';
 import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
-import type { History, PastResult } from './past.ts';
-import { rulesKey } from './past.ts';
+import { rulesKey, type History, type PastResult } from './past.ts';
 
 export interface Continuation {
   readonly firstSeed: bigint;

@@ -5,12 +5,12 @@
 import { statSync, existsSync } from 'node:fs';
 import { z } from 'zod';
 import { jsonText, RaftSimError } from '../../lib/errors.ts';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { int, text } from '../../sim/schedule/file/fields.ts';
-import { isCommit } from '../files/commit.ts';
-import { readTextFile } from '../files/read-text.ts';
+import { isCommit } from '../../project/files/commit.ts';
+import { readTextFile } from '../../project/files/read-text.ts';
 import { JOURNAL_FORMAT } from '../journal/file.ts';
 import { isOldJournal, migrateJournal } from '../journal/migrate.ts';
 import { resultsAt } from '../journal/merge.ts';

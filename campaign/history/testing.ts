@@ -1,7 +1,7 @@
 /** Results of campaigns that nobody has run, for tests of what a history says. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageVersion } from '../files/package-version.ts';
+import { packageVersion } from '../../project/files/package-version.ts';
 import { JOURNAL_FORMAT } from '../journal/file.ts';
 
 export interface Made {

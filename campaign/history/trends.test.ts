@@ -4,10 +4,8 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { failureBound } from './bound.ts';
 import { readHistory } from './past.ts';
-import type { Made } from './testing.ts';
-import { leaveResult } from './testing.ts';
-import type { Trend } from './trends.ts';
-import { trendsOf } from './trends.ts';
+import { leaveResult, type Made } from './testing.ts';
+import { trendsOf, type Trend } from './trends.ts';
 
 let folder: string;
 beforeEach(() => {

@@ -2,12 +2,10 @@
  * What a history comes to: for each peer, and each way in which its runs are drawn, the days, the versions and the failures.
  */
 import type { RaftSimError } from '../../lib/errors.ts';
-import type { FailureTrend } from './failures.ts';
-import { failuresOf } from './failures.ts';
+import { failuresOf, type FailureTrend } from './failures.ts';
 import { groupedBy, sum } from './groups.ts';
 import type { History, PastResult, RunsAsked } from './past.ts';
-import type { Version } from './versions.ts';
-import { reachedIn, versionsOf } from './versions.ts';
+import { reachedIn, versionsOf, type Version } from './versions.ts';
 
 export interface Trends {
   /** The one that ran last comes first. */

@@ -4,7 +4,7 @@ import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../scenarios/recipes/watched.ts';
 import { catalogueOf } from '../../sim/coverage/catalogue.ts';
-import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
 import { ENGINE_SEMANTICS, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { NO_HASH } from '../engine/lost-runs.ts';
@@ -13,12 +13,11 @@ import type { JournalFile } from './file.ts';
 import type { CampaignRequest } from './fuzz-part.ts';
 import type { Regression } from '../corpus/regressions.ts';
 import { MAX_SEED, peersOf, toSeed } from '../engine/seeds.ts';
-import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
-import { runSeed, seedsOf, drawRun } from '../kinds/fuzz/runs.ts';
+import { runSeed, seedsOf, drawRun, type FuzzSpec } from '../kinds/fuzz/runs.ts';
 import type { FuzzState } from '../kinds/fuzz/state.ts';
-import { packageVersion } from '../files/package-version.ts';
-import { allChecks } from '../../sim/judge/invariants/catalogue.ts';
-import { rulesFor } from '../../sim/judge/invariants/rules.ts';
+import { packageVersion } from '../../project/files/package-version.ts';
+import { allChecks } from '../../sim/check/invariants/catalogue.ts';
+import { rulesFor } from '../../sim/check/invariants/rules.ts';
 import type { Totals } from '../kinds/fuzz/totals.ts';
 
 /** Seeds whose draws are compared. */

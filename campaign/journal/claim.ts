@@ -15,8 +15,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '../../lib/system-error.ts';
-import type { ProcessId } from './process-id.ts';
-import { isAlive, thisProcess } from './process-id.ts';
+import { isAlive, thisProcess, type ProcessId } from './process-id.ts';
 
 /** The file in a claim that names its maker. */
 const MAKER = 'maker.json';

@@ -1,5 +1,5 @@
 /** Which package versions may share a campaign. */
-import { packageVersion } from '../files/package-version.ts';
+import { packageVersion } from '../../project/files/package-version.ts';
 
 /**
  * Earlier versions whose seeds give the same runs and verdicts as this one, except where a wrong

@@ -12,13 +12,16 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../engine/failure-log.ts';
 import { toSeed } from '../engine/seeds.ts';
 import type { Shard } from '../engine/shard.ts';
-import type { CrashFailure, CrashPlaces, CrashSearch } from '../kinds/crash-points/crash-points.ts';
-import { crashFailureOf } from '../kinds/crash-points/crash-points.ts';
+import {
+  crashFailureOf,
+  type CrashFailure,
+  type CrashPlaces,
+  type CrashSearch,
+} from '../kinds/crash-points/crash-points.ts';
 import { changed, knownScenario } from './checks.ts';
 import { amount, count, hex, seed, shard } from './fields.ts';
 import { MOST_FAILURES } from './fuzz-part.ts';
-import type { Found, PartKind } from './part-kind.ts';
-import { firstOfEach } from './part-kind.ts';
+import { firstOfEach, type Found, type PartKind } from './part-kind.ts';
 
 export interface CrashPartRequest {
   /** What the run is called: `seed 1`, or the name of a file. */

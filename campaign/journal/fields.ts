@@ -1,9 +1,9 @@
 /** The kinds of value that files of campaigns are made of, beside those of schedule files. */
 import { z } from 'zod';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import { bool, int, text, oneOf } from '../../sim/schedule/file/fields.ts';
 import { MAX_SHARDS } from '../engine/shard.ts';
-import { LACK_NAMES } from '../../sim/judge/invariants/catalogue.ts';
+import { LACK_NAMES } from '../../sim/check/invariants/catalogue.ts';
 
 export const count = int(0, Number.MAX_SAFE_INTEGER);
 

@@ -10,8 +10,7 @@ import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { hex } from './fields.ts';
 import { isOldJournal, migrateJournal, addCheckFields } from './migrate.ts';
-import type { PartKind, PartName } from './part-kind.ts';
-import { PART_NAMES } from './part-kind.ts';
+import { PART_NAMES, type PartKind, type PartName } from './part-kind.ts';
 import type { ProcessId } from './process-id.ts';
 
 export const JOURNAL_FORMAT = 'raft-sim/campaign';

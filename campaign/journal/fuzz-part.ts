@@ -7,14 +7,11 @@ import { ruleChoice } from '../../sim/schedule/file/schema.ts';
 import { CHUNK_SIZE, endsChunk } from '../engine/chunk.ts';
 import { addDigests } from '../engine/run-digest.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
-import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
-import { runCount, seedsOf } from '../kinds/fuzz/runs.ts';
-import type { FuzzState } from '../kinds/fuzz/state.ts';
-import { NOTHING_DONE } from '../kinds/fuzz/state.ts';
+import { runCount, seedsOf, type FuzzSpec } from '../kinds/fuzz/runs.ts';
+import { NOTHING_DONE, type FuzzState } from '../kinds/fuzz/state.ts';
 import { addTotals } from '../kinds/fuzz/totals.ts';
 import { count, each, hex, limits, seed, shard, checkCounts } from './fields.ts';
-import type { PartKind } from './part-kind.ts';
-import { bySeed, firstLimits, firstOfEach } from './part-kind.ts';
+import { bySeed, firstLimits, firstOfEach, type PartKind } from './part-kind.ts';
 
 /** What a campaign was asked to do, as far as its outcome depends on it. */
 export interface CampaignRequest {

@@ -7,8 +7,14 @@ import { int, MAX_PEERS, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { ruleChoice } from '../../sim/schedule/file/schema.ts';
 import type { HuntResult } from '../kinds/hunt/hunt.ts';
 import type { HuntsOutcome } from '../kinds/hunt/hunts.ts';
-import type { HuntRequest } from '../kinds/hunt/request.ts';
-import { huntAt, huntCount, huntsOf, MAX_REPEAT, MAX_SERIES } from '../kinds/hunt/request.ts';
+import {
+  huntAt,
+  huntCount,
+  huntsOf,
+  MAX_REPEAT,
+  MAX_SERIES,
+  type HuntRequest,
+} from '../kinds/hunt/request.ts';
 import { sizeOf } from '../engine/shard.ts';
 import { amount, count, seed, shard } from './fields.ts';
 import type { PartKind } from './part-kind.ts';

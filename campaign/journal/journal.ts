@@ -6,19 +6,17 @@ import { existsSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { discardTemporaries, writeArtefact } from '../files/artefact.ts';
+import { discardTemporaries, writeArtefact } from '../../project/files/artefact.ts';
 import type { Ending } from '../engine/campaign.ts';
 import type { FuzzJournal } from '../kinds/fuzz/fuzz.ts';
 import { drawsOf } from './checks.ts';
-import type { JournalFile } from './file.ts';
-import { printJournal } from './file.ts';
-import type { CampaignRequest } from './fuzz-part.ts';
-import { fuzzPart } from './fuzz-part.ts';
+import { printJournal, type JournalFile } from './file.ts';
+import { fuzzPart, type CampaignRequest } from './fuzz-part.ts';
 import { nameOf, resultName, testedPeer } from './result.ts';
 import { thisProcess } from './process-id.ts';
 import type { FuzzState } from '../kinds/fuzz/state.ts';
-import { commitUnderTest } from '../files/commit.ts';
-import { thisEngine } from '../files/version.ts';
+import { commitUnderTest } from '../../project/files/commit.ts';
+import { thisEngine } from '../../project/files/version.ts';
 
 /** What is lost at most; what was begun less long ago is not worth a journal, unless it has found something. */
 const EVERY_MS = 2_000;

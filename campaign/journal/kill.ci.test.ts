@@ -9,7 +9,7 @@ import type { Ended } from '../../test/program.ts';
 import { AT_MILESTONE, drawKills, runKilled } from '../../test/kill.ts';
 import { parseJournal } from './file.ts';
 import { fuzzPart } from './fuzz-part.ts';
-import { readSchedule } from '../files/read-schedule.ts';
+import { readSchedule } from '../../project/files/read-schedule.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 import { withoutSpeed } from '../../test/timeless.ts';

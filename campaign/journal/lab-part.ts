@@ -4,21 +4,22 @@ import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { ALL_LAB_TESTS } from '../../lab/suite/index.ts';
 import { int, oneOf, text, bool } from '../../sim/schedule/file/fields.ts';
 import type { LimitNote, RunId } from '../engine/kind.ts';
-import { otherPeer } from '../files/read-schedule.ts';
-import type { LabFailureNote, LabFailureReport } from '../kinds/lab/failure.ts';
-import { investigateLab, labNoteOf } from '../kinds/lab/failure.ts';
+import { otherPeer } from '../../project/files/read-schedule.ts';
+import {
+  investigateLab,
+  labNoteOf,
+  type LabFailureNote,
+  type LabFailureReport,
+} from '../kinds/lab/failure.ts';
 import type { LabOutcome } from '../kinds/lab/lab.ts';
-import type { LabSpec } from '../kinds/lab/runs.ts';
-import { labRunCount, labRunnerOf, verdictOf } from '../kinds/lab/runs.ts';
-import type { LabSums } from '../kinds/lab/totals.ts';
-import { addLabSums, NO_LAB_RUNS } from '../kinds/lab/totals.ts';
-import { subjectUnderTest } from '../subjects/under-test.ts';
+import { labRunCount, labRunnerOf, verdictOf, type LabSpec } from '../kinds/lab/runs.ts';
+import { addLabSums, NO_LAB_RUNS, type LabSums } from '../kinds/lab/totals.ts';
+import { subjectUnderTest } from '../../project/config/under-test.ts';
 import { changed } from './checks.ts';
 import type { JournalFile } from './file.ts';
 import { amount, count, hex, limits, seed, shard, checkCounts } from './fields.ts';
 import { MOST_FAILURES } from './fuzz-part.ts';
-import type { PartKind } from './part-kind.ts';
-import { bySeed, firstLimits, firstOfEach } from './part-kind.ts';
+import { bySeed, firstLimits, firstOfEach, type PartKind } from './part-kind.ts';
 
 export interface LabPartRequest extends LabSpec {
   readonly maxFailures: number;

@@ -7,11 +7,10 @@ import { dirname, join } from 'node:path';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
-import { readTextFile } from '../files/read-text.ts';
+import { readTextFile } from '../../project/files/read-text.ts';
 import { checkEngine } from './checks.ts';
 import { isCompatibleVersion } from './compatible.ts';
-import type { JournalFile } from './file.ts';
-import { kindOf, parseJournal, withoutBigints } from './file.ts';
+import { kindOf, parseJournal, withoutBigints, type JournalFile } from './file.ts';
 import type { PartKind, PartName } from './part-kind.ts';
 import { JOURNAL_ENDING } from './result.ts';
 

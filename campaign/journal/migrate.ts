@@ -1,6 +1,6 @@
 /** Upgrades the layout of older journals in memory. The files are never rewritten. */
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
-import { NO_CHECK_COUNTS } from '../../sim/judge/invariants/catalogue.ts';
+import { NO_CHECK_COUNTS } from '../../sim/check/invariants/catalogue.ts';
 
 /** Whether a parsed journal has format version 1 or 2, which only older engine semantics wrote. */
 export function isOldJournal(parsed: unknown): boolean {

@@ -1,12 +1,11 @@
 /** The files that parts of a campaign leave for `merge`: their names, and how those are written that come at the end only. */
 import { createHash } from 'node:crypto';
 import type { Outcome } from '../engine/campaign.ts';
-import { writeArtefact } from '../files/artefact.ts';
-import { thisEngine } from '../files/version.ts';
-import { currentSetup, originOf } from '../subjects/under-test.ts';
+import { writeArtefact } from '../../project/files/artefact.ts';
+import { thisEngine } from '../../project/files/version.ts';
+import { currentSetup, originOf } from '../../project/config/under-test.ts';
 import { campaignVersion } from './compatible.ts';
-import type { JournalFile } from './file.ts';
-import { printJournal, withoutBigints } from './file.ts';
+import { printJournal, withoutBigints, type JournalFile } from './file.ts';
 import type { PartKind } from './part-kind.ts';
 import { thisProcess } from './process-id.ts';
 

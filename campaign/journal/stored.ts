@@ -5,7 +5,7 @@ import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, text } from '../../sim/schedule/file/fields.ts';
 import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { readTextFile } from '../files/read-text.ts';
+import { readTextFile } from '../../project/files/read-text.ts';
 import { count, hex, limits, seed, shard } from './fields.ts';
 import { kindOf } from './file.ts';
 import { migrateJournal } from './migrate.ts';

@@ -1,7 +1,7 @@
 /** The kinds of campaigns, by the names that they go by between threads. */
 import type { Kind } from '../engine/kind.ts';
 import type { Task } from '../engine/workers.ts';
-import { useSetup } from '../subjects/under-test.ts';
+import { useSetup } from '../../project/config/under-test.ts';
 
 type Doer = Pick<Kind<never, never, object>, 'run' | 'frozen'>;
 

@@ -24,7 +24,7 @@ export default async function work({ task, desk }: AtDesk<Task>): Promise<Delive
   await prepared;
   const [{ deliver }, { sitDownAt }, { perform }] = await Promise.all([
     import('../engine/delivery.ts'),
-    import('../engine/vigil/desk.ts'),
+    import('../watchdog/desk.ts'),
     import('./index.ts'),
   ]);
   sitDownAt(desk);

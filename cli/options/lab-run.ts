@@ -1,10 +1,8 @@
 /** Files that name a run of the lab, as the target of a command. */
-import type { OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
-import { isLabRunFile, openLabRun } from '../../campaign/kinds/lab/open.ts';
-import { configUnderTest } from '../../campaign/subjects/under-test.ts';
+import { isLabRunFile, openLabRun, type OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
+import { configUnderTest } from '../../project/config/under-test.ts';
 import { usage } from './parse.ts';
-import type { TargetFlags } from './target.ts';
-import { drawnBy } from './target.ts';
+import { drawnBy, type TargetFlags } from './target.ts';
 
 /**
  * The run that `target` names, done again; null: it is another kind of target. Throws RaftSimError E_USAGE on options for what

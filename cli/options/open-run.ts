@@ -1,14 +1,13 @@
 /** Records the run that a command, an editor or an agent names. */
 import { Command } from 'commander';
 import { z } from 'zod';
-import { configUnderTest, subjectUnderTest } from '../../campaign/subjects/under-test.ts';
+import { configUnderTest, subjectUnderTest } from '../../project/config/under-test.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Expectation } from '../../sim/schedule/file/schedule-file.ts';
 import { plural } from '../terminal/format.ts';
 import { labRunOf } from './lab-run.ts';
 import { usage } from './parse.ts';
-import type { TargetFlags } from './target.ts';
-import { runOf, withTarget } from './target.ts';
+import { runOf, withTarget, type TargetFlags } from './target.ts';
 
 export interface OpenedRun {
   readonly recording: Recording;

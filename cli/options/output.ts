@@ -1,7 +1,7 @@
 /** Options that name where something is written. What cannot be written is refused when they are read, before any work. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { requireWritable, requireWritableDirectory } from '../../campaign/files/artefact.ts';
+import { requireWritable, requireWritableDirectory } from '../../project/files/artefact.ts';
 import { usage } from './parse.ts';
 
 /** Reads the name of a file to write. Throws RaftSimError: E_USAGE if it is none, E_WRITE if it cannot be written. */

@@ -3,8 +3,8 @@ import { Option } from 'commander';
 import { didYouMean } from '../../lib/errors.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
 import { usage } from './parse.ts';
-import { optionalCheckNames } from '../../sim/judge/invariants/rules.ts';
-import { peerContract } from '../../sim/judge/contract.ts';
+import { optionalCheckNames } from '../../sim/check/invariants/rules.ts';
+import { peerContract } from '../../sim/check/contract.ts';
 
 export interface RuleFlags {
   readonly endToEnd?: true;

@@ -2,8 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { Ended } from '../../test/program.ts';
-import { runProgramAlone } from '../../test/program.ts';
+import { runProgramAlone, type Ended } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 
 jest.setTimeout(300_000);

@@ -4,19 +4,18 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import type { Command } from 'commander';
-import { Option } from 'commander';
-import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/engine/vigil/vigil.ts';
+import { Option, type Command } from 'commander';
+import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/vigil.ts';
 import { isLabRunFile } from '../../campaign/kinds/lab/open.ts';
-import { exportNamed } from '../../campaign/subjects/load-peer.ts';
-import { translate } from '../../campaign/subjects/translate.ts';
+import { exportNamed } from '../../project/config/load-peer.ts';
+import { translate } from '../../project/config/translate.ts';
 import {
   configUnderTest,
   currentSetup,
   nameUnderTest,
   subjectUnderTest,
   useSetup,
-} from '../../campaign/subjects/under-test.ts';
+} from '../../project/config/under-test.ts';
 import { invocation } from '../terminal/format.ts';
 import { parseDuration, usage } from './parse.ts';
 

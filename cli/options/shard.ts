@@ -2,10 +2,8 @@
  * `--shard`: which part of a campaign this machine does. What spreads the parts over machines says it in the environment.
  * `--results`: where it leaves what came of it, for `merge`.
  */
-import type { Command } from 'commander';
-import { Option } from 'commander';
-import { MAX_SHARDS } from '../../campaign/engine/shard.ts';
-import type { Shard } from '../../campaign/engine/shard.ts';
+import { Option, type Command } from 'commander';
+import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
 import { MOST_FAILURES } from '../../campaign/journal/fuzz-part.ts';
 import { filled } from './filled.ts';
 import { outputDirectory } from './output.ts';

@@ -1,12 +1,10 @@
 /** `--since`: the seeds behind those that results in a directory have done. */
 import { resolve } from 'node:path';
-import type { Continuation } from '../../campaign/history/continuation.ts';
-import { continuationOf } from '../../campaign/history/continuation.ts';
+import { continuationOf, type Continuation } from '../../campaign/history/continuation.ts';
 import { readHistory } from '../../campaign/history/past.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
-import type { RaftSimError } from '../../lib/errors.ts';
-import { printable } from '../../lib/errors.ts';
+import { printable, type RaftSimError } from '../../lib/errors.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { grouped, plural } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';

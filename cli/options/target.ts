@@ -1,7 +1,6 @@
 /** The run that a command is about: what a seed draws, or what a schedule file holds. */
 import type { Command } from 'commander';
-import type { LoadedSchedule } from '../../campaign/files/read-schedule.ts';
-import { readSchedule } from '../../campaign/files/read-schedule.ts';
+import { readSchedule, type LoadedSchedule } from '../../project/files/read-schedule.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../scenarios/recipes/watched.ts';
@@ -11,8 +10,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Expectation } from '../../sim/schedule/file/schedule-file.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { parseSeedNumber, usage } from './parse.ts';
-import type { RuleFlags } from './rules.ts';
-import { choiceOf, endToEndOption, withOption, withoutOption } from './rules.ts';
+import { choiceOf, endToEndOption, withOption, withoutOption, type RuleFlags } from './rules.ts';
 import {
   chosen,
   DEFAULT_PEERS,

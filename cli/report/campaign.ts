@@ -2,10 +2,9 @@
 import type { Ending, Outcome } from '../../campaign/engine/campaign.ts';
 import type { RunId } from '../../campaign/engine/kind.ts';
 import { placeOf } from '../../campaign/failures/nondeterminism.ts';
-import { exportUnderTest } from '../../campaign/subjects/under-test.ts';
-import type { RaftSimError } from '../../lib/errors.ts';
+import { exportUnderTest } from '../../project/config/under-test.ts';
+import { printable, type RaftSimError } from '../../lib/errors.ts';
 import { ExitCode, exitCodeFor } from '../terminal/exit-codes.ts';
-import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../../lib/wrap.ts';
 import type { Parting } from '../../record/parting.ts';
 import { formatDuration, label, perSecond, plural } from '../terminal/format.ts';

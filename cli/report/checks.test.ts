@@ -8,7 +8,7 @@ import { createModernRaftPeer, raft } from '../../raft/index.ts';
 import { audited } from '../../scenarios/audit/audited.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
-import { allChecks } from '../../sim/judge/invariants/catalogue.ts';
+import { allChecks } from '../../sim/check/invariants/catalogue.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { wrapped } from '../../test/metamorphic/wrappers.ts';

@@ -1,7 +1,7 @@
 /** Prints what became of the checks: one line, or a table of all of them. */
 import { printable } from '../../lib/errors.ts';
-import { describeSkipped, summariseChecks } from '../../record/words/checks.ts';
-import { CHECK_STATUSES, type CheckResult } from '../../sim/judge/invariants/catalogue.ts';
+import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
+import { CHECK_STATUSES, type CheckResult } from '../../sim/check/invariants/catalogue.ts';
 import { grouped, label } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { wrapRow } from '../../lib/wrap.ts';

@@ -1,5 +1,5 @@
 /** The code that goes into the page of a run. */
-import { currentSetup } from '../../campaign/subjects/under-test.ts';
+import { currentSetup } from '../../project/config/under-test.ts';
 import type { PageCode } from '../../explorer/code/engine-script.ts';
 import { BRANCH_FILE } from '../../explorer/data/protocol.ts';
 import { commandsOfRun } from '../terminal/commands.ts';

@@ -1,7 +1,7 @@
 /** The line about rules that did not watch. */
-import { describeUnwatched } from '../../record/words/rules.ts';
+import { describeUnwatched } from '../../record/format/rules.ts';
 import { printable } from '../../lib/errors.ts';
-import type { Unwatched } from '../../sim/judge/unwatched.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
 import { label } from '../terminal/format.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 

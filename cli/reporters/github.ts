@@ -3,11 +3,14 @@
  * https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
 import { appendFileSync } from 'node:fs';
-import type { CampaignReport, ReportedFailure } from '../../campaign/reporting/report.ts';
+import {
+  describeExcused,
+  type CampaignReport,
+  type ReportedFailure,
+} from '../../project/config/reporter.ts';
 import { systemErrorCode } from '../../lib/system-error.ts';
-import { describeExcused } from '../../campaign/reporting/report.ts';
-import { describeSkipped, summariseChecks } from '../../record/words/checks.ts';
-import type { CheckResult } from '../../sim/judge/invariants/catalogue.ts';
+import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
+import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
 /** Stories beyond these are in the files: a summary may have 1 MiB. */
 const MOST_STORIES = 5;

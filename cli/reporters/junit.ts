@@ -4,9 +4,12 @@
  */
 import { hostname } from 'node:os';
 import { create } from 'xmlbuilder2';
-import type { CampaignReport, ReportedFailure } from '../../campaign/reporting/report.ts';
-import { describeExcused } from '../../campaign/reporting/report.ts';
-import { describeSkipped } from '../../record/words/checks.ts';
+import {
+  describeExcused,
+  type CampaignReport,
+  type ReportedFailure,
+} from '../../project/config/reporter.ts';
+import { describeSkipped } from '../../record/format/checks.ts';
 
 interface Case {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** `--reporter`: who is told of a campaign, beside or in place of the console. */
 import { Option } from 'commander';
-import { writeArtefactTo } from '../../campaign/files/artefact.ts';
-import type { CampaignReport, Reporter } from '../../campaign/reporting/report.ts';
+import { writeArtefactTo } from '../../project/files/artefact.ts';
+import type { CampaignReport, Reporter } from '../../project/config/reporter.ts';
 import { jsonText, RaftSimError } from '../../lib/errors.ts';
 import { outputFile } from '../options/output.ts';
 import { usage } from '../options/parse.ts';

@@ -1,5 +1,5 @@
 /** The command lines that lead to a run elsewhere. In the page `{at}` stands for the position looked at. */
-import { currentSetup, nameUnderTest } from '../../campaign/subjects/under-test.ts';
+import { currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
 import type { RunData } from '../../explorer/data/run-data.ts';
 import type { RuleChoice, SimulationConfig } from '../../sim/schedule/config.ts';
 import { invocation, shellQuote } from './format.ts';

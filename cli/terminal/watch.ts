@@ -1,8 +1,7 @@
 /** What a long command has while it is at work: a clock, signals that end it in order, a display of how far it has come. */
 import type { ExitCode } from './exit-codes.ts';
 import { nowMs } from './clock.ts';
-import type { ProgressOptions } from './progress.ts';
-import { createProgress } from './progress.ts';
+import { createProgress, type ProgressOptions } from './progress.ts';
 import { catchSignals } from './signals.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -10,12 +10,11 @@
 import { closeSync, writeSync } from 'node:fs';
 import { url } from 'node:inspector';
 import { Worker } from 'node:worker_threads';
-import { lossWords, PATIENCE_HINT } from '../../campaign/engine/vigil/lost-run.ts';
-import type { Whereabouts } from '../../campaign/engine/vigil/whereabouts.ts';
-import { whereaboutsAt } from '../../campaign/engine/vigil/whereabouts.ts';
+import { lossWords, PATIENCE_HINT } from '../../campaign/watchdog/lost-run.ts';
+import { whereaboutsAt, type Whereabouts } from '../../campaign/watchdog/whereabouts.ts';
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
-import { closeTasks, countStepsIn, leaveStep } from '../../sim/guard/purity-guard.ts';
+import { closeTasks, countStepsIn, leaveStep } from '../../sim/peer/purity-guard.ts';
 import { ExitCode } from './exit-codes.ts';
 import { countLinesIn } from './terminal.ts';
 

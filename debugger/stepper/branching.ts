@@ -1,10 +1,15 @@
 /** Commands that ask "what if": each creates a branch and leaves its parent unchanged. */
-import type { PeerMessage } from '../../contract/peer.ts';
-import { DISK_ERRORS } from '../../contract/peer.ts';
+import { DISK_ERRORS, type PeerMessage } from '../../contract/peer.ts';
 import type { WhatIf } from '../branch.ts';
 import type { Line } from '../session.ts';
-import type { StepperCommand, Stepping } from './command.ts';
-import { messageIn, numberAt, refuse, serverIn } from './command.ts';
+import {
+  messageIn,
+  numberAt,
+  refuse,
+  serverIn,
+  type StepperCommand,
+  type Stepping,
+} from './command.ts';
 import { requestIn } from './requests.ts';
 
 const PENDING_SHOWN = 40;

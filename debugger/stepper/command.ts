@@ -2,8 +2,7 @@
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { didYouMean, RaftSimError } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
-import type { Path } from '../../record/paths.ts';
-import { placeOf } from '../../record/paths.ts';
+import { placeOf, type Path } from '../../record/paths.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Session } from '../session.ts';
 

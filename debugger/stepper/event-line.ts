@@ -3,8 +3,8 @@
  * event, filled only for the servers involved), then who, what and the result. Modelled on the trace of TigerBeetle's VOPR.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
-import { formatMicros } from '../../record/words/format.ts';
-import { wordsOf } from '../../record/words/events.ts';
+import { formatMicros } from '../../record/format/format.ts';
+import { wordsOf } from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
 
 const COLUMN = 6;

@@ -2,8 +2,7 @@
 import { COLUMNS, wrap, wrapRow } from '../../lib/wrap.ts';
 import { PREDICATE_HELP } from '../../record/predicates/predicate.ts';
 import { BRANCHING } from './branching.ts';
-import type { StepperCommand } from './command.ts';
-import { commandNamed } from './command.ts';
+import { commandNamed, type StepperCommand } from './command.ts';
 import { MOVING } from './moving.ts';
 import { SHOWING } from './showing.ts';
 

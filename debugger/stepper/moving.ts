@@ -3,8 +3,14 @@ import type { PeerMessage } from '../../contract/peer.ts';
 import { vocabularyOf } from '../event-facts.ts';
 import { parsePredicate, requirePlaces } from '../../record/predicates/predicate.ts';
 import type { Direction } from '../session.ts';
-import type { StepperCommand, Stepping } from './command.ts';
-import { messageIn, numberAt, refuse, serverIn } from './command.ts';
+import {
+  messageIn,
+  numberAt,
+  refuse,
+  serverIn,
+  type StepperCommand,
+  type Stepping,
+} from './command.ts';
 import { conflictOf } from '../../record/cause/conflict.ts';
 import { printConflict } from './printing.ts';
 

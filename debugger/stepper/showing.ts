@@ -1,13 +1,18 @@
 /** Commands that print something and change nothing. */
 import type { PeerMessage, PeerView } from '../../contract/peer.ts';
-import type { Server } from '../../record/server.ts';
-import { serverAt } from '../../record/server.ts';
+import { serverAt, type Server } from '../../record/server.ts';
 import type { Session } from '../session.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import { textOf } from '../../sim/node/values.ts';
-import { describeUnwatched } from '../../record/words/rules.ts';
-import type { StepperCommand, Stepping } from './command.ts';
-import { fieldIn, fitted, numberAt, refuse } from './command.ts';
+import { describeUnwatched } from '../../record/format/rules.ts';
+import {
+  fieldIn,
+  fitted,
+  numberAt,
+  refuse,
+  type StepperCommand,
+  type Stepping,
+} from './command.ts';
 import { eventLine, headLine, roleMark } from './event-line.ts';
 import { entriesWithin, logMatrix } from './log-matrix.ts';
 import { printField, printMessage, printReach, printWhy } from './printing.ts';

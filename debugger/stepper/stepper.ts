@@ -1,14 +1,13 @@
 /**
  * The terminal stepper: reads commands, applies them to a session, prints lines. It knows nothing of the terminal, which
- * cli/step/step.ts passes in.
+ * cli/commands/step/step.ts passes in.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
 import { SERVER_FIELDS } from '../../record/paths.ts';
 import { placeAt } from '../../record/server.ts';
 import type { Session } from '../session.ts';
 import { textOf } from '../../sim/node/values.ts';
-import type { StepperIo, Stepping } from './command.ts';
-import { commandNamed, fieldIn, fitted } from './command.ts';
+import { commandNamed, fieldIn, fitted, type StepperIo, type Stepping } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
 import { printConflict } from './printing.ts';

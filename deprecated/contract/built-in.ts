@@ -1,13 +1,13 @@
 /** Supports programs that call the built-in Raft directly under the first contract. */
-import type {
-  Configuration,
-  Effect,
-  Peer,
-  PeerConfig,
-  PeerId,
-  PeerMessage,
+import {
+  NONE,
+  type Configuration,
+  type Effect,
+  type Peer,
+  type PeerConfig,
+  type PeerId,
+  type PeerMessage,
 } from '../../contract/index.ts';
-import { NONE } from '../../contract/index.ts';
 import { addHiddenMembers } from '../../lib/with-members.ts';
 
 const MEMBERS = ['messageKinds', 'messageKind', 'claimedVote', 'claimedMatch'] as const;

@@ -1,13 +1,13 @@
 /** Adapts peers written for the first version of the contract (docs/migrating-peers.md). */
-import type {
-  AnyInput,
-  Effect,
-  MessageMeaning,
-  Peer,
-  PeerMessage,
-  StepResult,
+import {
+  NONE,
+  type AnyInput,
+  type Effect,
+  type MessageMeaning,
+  type Peer,
+  type PeerMessage,
+  type StepResult,
 } from '../../contract/index.ts';
-import { NONE } from '../../contract/index.ts';
 import { hasOnlyDerivedMembers } from './built-in.ts';
 import { withMembers } from '../../lib/with-members.ts';
 

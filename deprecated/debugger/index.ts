@@ -8,7 +8,7 @@ import {
 } from '../../record/faults-in-time.ts';
 import { valueAt as valueAtPath } from '../../record/paths.ts';
 import type { Server } from '../../record/server.ts';
-import { describeStretch } from '../../record/words/notes.ts';
+import { describeStretch } from '../../record/format/notes.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { PeerMessage } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';

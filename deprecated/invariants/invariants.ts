@@ -1,6 +1,6 @@
 /** Adapts invariants that declare no `breaches` and whose hooks return a sentence. */
-import type { Finding } from '../../sim/judge/finding.ts';
-import type { Invariant } from '../../sim/judge/invariant.ts';
+import type { Finding } from '../../sim/check/finding.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
 
 type Hook = (...args: readonly unknown[]) => unknown;

@@ -2,7 +2,7 @@
 import { ELECTION_TIMER, raft, type RaftPeer } from '../../raft/index.ts';
 import type { PlantedBug } from '../../scenarios/bugs/index.ts';
 import { DEPARTED } from '../../scenarios/recipes/recipes.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence } from '../../sim/random/choose.ts';
 
 const timerResetByAnyRequest: RaftPeer = {
   ...raft,

@@ -1,6 +1,6 @@
 /** Gives a user's observer the arguments and fields that observers first had. */
 import type { Effect, PeerMessage } from '../../contract/index.ts';
-import { describeDiscarded, describeNote } from '../../record/words/notes.ts';
+import { describeDiscarded, describeNote } from '../../record/format/notes.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
 import type { Discarded } from '../../sim/world/note.ts';
 import { type Happening, type Observer, observers } from '../../sim/world/observer.ts';

@@ -5,9 +5,13 @@
 import { NONE, type Peer, type PeerMessage } from '../../contract/index.ts';
 import type { SimulationOptions as EngineOptions } from '../../sim/engine/simulation-options.ts';
 import { Simulation as Engine } from '../../sim/engine/simulation.ts';
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
-import type { RunOptions as CurrentOptions, RunResult } from '../../sim/run.ts';
-import { runSchedule as runCurrent, summarise } from '../../sim/run.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import {
+  runSchedule as runCurrent,
+  summarise,
+  type RunOptions as CurrentOptions,
+  type RunResult,
+} from '../../sim/run.ts';
 import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
 import { orderOf, type SimulateOptions } from '../../sim/simulate.ts';
 import { type Observer, observers } from '../../sim/world/observer.ts';

@@ -1,8 +1,8 @@
 /** Jest: a correct peer. In your own project, import from 'raft-sim/property' and 'raft-sim/property/jest'. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { safetyMatchers } from '../../property/jest.ts';
-import { expectSafe, schedules, simulate } from '../../property/index.ts';
+import { safetyMatchers } from '../../testkit/property/jest.ts';
+import { expectSafe, schedules, simulate } from '../../testkit/property/index.ts';
 import { raft } from '../../raft/index.ts';
 
 expect.extend(safetyMatchers);

@@ -1,7 +1,7 @@
 /** node:test: a peer that votes for anyone who asks. This test fails on purpose, to show what a failure looks like. */
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { expectSafe, schedules, simulate } from '../../property/index.ts';
+import { expectSafe, schedules, simulate } from '../../testkit/property/index.ts';
 import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
 
 void test('is safe, whatever happens', () => {

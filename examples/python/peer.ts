@@ -1,6 +1,5 @@
 /** The Raft in raft.py, as a peer: `raft-sim fuzz --peer examples/python/peer.ts`. */
-import type { ProcessOptions } from 'raft-sim/host';
-import { processPeer } from 'raft-sim/host';
+import { processPeer, type ProcessOptions } from 'raft-sim/host';
 
 interface Message {
   readonly type: string;

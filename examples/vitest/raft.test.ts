@@ -1,7 +1,7 @@
 /** Vitest: a correct peer. In your own project, import from 'raft-sim/property'. */
 import { test } from 'vitest';
 import fc from 'fast-check';
-import { expectSafe, schedules, simulate } from '../../property/index.ts';
+import { expectSafe, schedules, simulate } from '../../testkit/property/index.ts';
 import { raft } from '../../raft/index.ts';
 
 /** Vitest's default timeout of five seconds is too short for a busy machine. */

@@ -1,6 +1,5 @@
 /** The Raft in raft.c, as a peer: `raft-sim fuzz --peer examples/wasm/peer.ts`. */
-import type { WasmOptions } from 'raft-sim/host';
-import { wasmPeer } from 'raft-sim/host';
+import { wasmPeer, type WasmOptions } from 'raft-sim/host';
 
 /** What the numbers are with which messages begin, for reports. */
 const fields: WasmOptions['fields'] = {

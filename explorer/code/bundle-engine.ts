@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BuildFailure, Plugin } from 'esbuild';
-import { entryOf } from '../../campaign/subjects/library.ts';
+import { entryOf } from '../../project/config/library.ts';
 import { withoutNode } from './without-node.ts';
 
 /** The user's modules. With neither, the engine has the built-in scenarios and planted bugs. */

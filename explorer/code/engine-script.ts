@@ -1,12 +1,11 @@
 /** The script of a page's worker: the engine, the user's code, and the schedule of the run. */
-import { thisEngine } from '../../campaign/files/version.ts';
-import { originOf } from '../../campaign/subjects/under-test.ts';
+import { thisEngine } from '../../project/files/version.ts';
+import { originOf } from '../../project/config/under-test.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { loadedModules } from '../../host/wasm/loaded-modules.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Cargo } from '../data/cargo.ts';
-import type { Sources } from './bundle-engine.ts';
-import { bundleEngine } from './bundle-engine.ts';
+import { bundleEngine, type Sources } from './bundle-engine.ts';
 
 /** The code that a page needs to run branches. */
 export interface PageCode extends Sources {

@@ -3,7 +3,7 @@
  * code is needed for branches only. Position k: events 0 .. k-1 have been executed.
  */
 import type { Conflict } from '../../record/cause/conflict.ts';
-import type { Unwatched } from '../../record/words/rules.ts';
+import type { Unwatched } from '../../record/format/rules.ts';
 
 /** One event; times in virtual microseconds. */
 export interface EventData {

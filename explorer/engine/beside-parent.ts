@@ -1,8 +1,7 @@
 /** Lays a branch beside its parent. */
-import type { Alignment } from '../../record/compare/align.ts';
-import { align } from '../../record/compare/align.ts';
+import { align, type Alignment } from '../../record/compare/align.ts';
 import type { Recording } from '../../record/recording.ts';
-import { cameOf } from '../../record/words/events.ts';
+import { cameOf } from '../../record/format/events.ts';
 
 /** As {@link align}, with the parent's events as `a`. */
 export function besideParent(parent: Recording, branch: Recording): Alignment {

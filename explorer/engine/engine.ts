@@ -1,11 +1,16 @@
 /** Answers the page's questions with the `Session` that the stepper has, so a branch is the same run in both. */
-import { expectationOf, recordRun } from '../../campaign/files/checkpointed-run.ts';
+import { expectationOf, recordRun } from '../../project/files/checkpointed-run.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { Session } from '../../debugger/session.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Cargo } from '../data/cargo.ts';
-import type { Branched, Choices, Departure, EngineApi } from '../data/protocol.ts';
-import { BRANCH_FILE } from '../data/protocol.ts';
+import {
+  BRANCH_FILE,
+  type Branched,
+  type Choices,
+  type Departure,
+  type EngineApi,
+} from '../data/protocol.ts';
 import { packRun } from '../payload.ts';
 import { storyOf } from '../run-story.ts';
 import { twinOf } from '../../record/compare/twin.ts';

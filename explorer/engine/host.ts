@@ -1,6 +1,5 @@
 /** What `raft-sim/host` is in a page: WebAssembly only, from the modules that the page holds. */
-import type { WasmOptions } from '../../host/wasm/module-peer.ts';
-import { peerOfModule } from '../../host/wasm/module-peer.ts';
+import { peerOfModule, type WasmOptions } from '../../host/wasm/module-peer.ts';
 import { bytesOf } from '../columns/unzip.ts';
 
 /** In base64, by the names of their files. Defined in ../code/engine-script.ts. */

@@ -1,12 +1,11 @@
 /** The engine in its worker, where it has no document and cannot hold up the page. See ../code/engine-script.ts. */
-import type { Config } from '../../campaign/subjects/config.ts';
+import { projectOf, type Config } from '../../project/config/config.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Cargo } from '../data/cargo.ts';
 import type { Answer, Question } from '../data/protocol.ts';
 import { Engine } from './engine.ts';
-import { projectOf } from '../../campaign/subjects/config.ts';
 import { useProject } from '../../scenarios/project.ts';
 
 declare function postMessage(answer: Answer): void;

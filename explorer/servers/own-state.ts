@@ -1,7 +1,6 @@
 /** What a peer's own state has beyond what its tracks tell, as leaves: `state.votes`, `progress.2.mode`. */
 import { diff } from '../../record/diff.ts';
-import type { StateShown } from '../../record/server.ts';
-import { isServiceState, isShown } from '../../record/server.ts';
+import { isServiceState, isShown, type StateShown } from '../../record/server.ts';
 import { textOf } from '../../sim/node/values.ts';
 import { shorten } from '../data/shorten.ts';
 

@@ -1,6 +1,10 @@
 /** This thread's half of the keeper of processes: asks the other thread, and waits for what it says. */
-import type { MessagePort } from 'node:worker_threads';
-import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import {
+  MessageChannel,
+  receiveMessageOnPort,
+  Worker,
+  type MessagePort,
+} from 'node:worker_threads';
 import { KEEPER } from './keeper-thread.ts';
 
 export interface Start {

@@ -2,16 +2,16 @@
  * The lines between the world and a server that is a program: JSON, in the envelopes of Maelstrom (`src`, `dest`, and a `body`
  * with a `type`). Servers are called n1, n2, ... as in reports. Each line in is answered by one line out.
  */
-import type {
-  Durable,
-  Effect,
-  Input,
-  PeerConfig,
-  PeerId,
-  PeerMessage,
-  Role,
+import {
+  NONE,
+  type Durable,
+  type Effect,
+  type Input,
+  type PeerConfig,
+  type PeerId,
+  type PeerMessage,
+  type Role,
 } from '../../contract/index.ts';
-import { NONE } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
 
 /** Where lines come from that no other server has sent. */

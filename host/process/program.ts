@@ -3,8 +3,7 @@ import { closeSync, readSync, writeSync } from 'node:fs';
 import { RaftSimError } from '../../lib/errors.ts';
 import { theKeeper } from './keeper.ts';
 import { makePipes } from './pipes.ts';
-import type { Instead } from './program-error.ts';
-import { ProgramError } from './program-error.ts';
+import { ProgramError, type Instead } from './program-error.ts';
 
 export interface Command {
   /** The program and its arguments. */

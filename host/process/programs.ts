@@ -3,8 +3,7 @@
  * server that starts takes the process of the one before it, and whoever comes back without one gets another.
  */
 import type { PeerId } from '../../contract/index.ts';
-import type { Command } from './program.ts';
-import { Program } from './program.ts';
+import { Program, type Command } from './program.ts';
 
 /** Two runs can take turns, such as a run and one that it is compared with, and neither loses its processes each time. */
 const SEATS = 2;

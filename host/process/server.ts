@@ -1,10 +1,14 @@
 /** A server whose code is a program: what it has been told, what it shows, and the log that it has written. */
-import type { Durable, Effect, PeerId, PeerView } from '../../contract/index.ts';
-import { NONE } from '../../contract/index.ts';
+import {
+  NONE,
+  type Durable,
+  type Effect,
+  type PeerId,
+  type PeerView,
+} from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
-import type { Answer, Shown } from './lines.ts';
-import { Misshapen, readAnswer } from './lines.ts';
+import { Misshapen, readAnswer, type Answer, type Shown } from './lines.ts';
 import type { Program } from './program.ts';
 import type { Programs } from './programs.ts';
 

@@ -2,10 +2,8 @@
  * A few machines that many servers share. To make a machine takes a turn of the event loop, which a step of a peer has not. So
  * they are made beforehand, and a server moves into one when it has something to do; whoever was there least recently moves out.
  */
-import type { Image } from './image.ts';
-import { imageOf, loadImage } from './image.ts';
-import type { Engine } from './machine.ts';
-import { Machine } from './machine.ts';
+import { imageOf, loadImage, type Image } from './image.ts';
+import { Machine, type Engine } from './machine.ts';
 
 /** The servers of most clusters, and one more. */
 const MACHINES = 8;

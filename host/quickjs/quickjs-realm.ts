@@ -1,12 +1,9 @@
 /** A realm in QuickJS: slower than Node's own, but its state can be copied, and a step without end ends. */
-import type { GuestScript, Realm, Realms } from '../realm/realm.ts';
-import { askInTurns } from '../realm/realm.ts';
+import { askInTurns, type GuestScript, type Realm, type Realms } from '../realm/realm.ts';
 import type { Ask, Taken } from '../realm/texts.ts';
 import type { Image } from './image.ts';
-import type { Machine } from './machine.ts';
-import { loadEngine } from './machine.ts';
-import type { Tenant } from './machines.ts';
-import { Machines } from './machines.ts';
+import { loadEngine, type Machine } from './machine.ts';
+import { Machines, type Tenant } from './machines.ts';
 
 class QuickJsRealm implements Realm, Tenant {
   machine: Machine | null = null;

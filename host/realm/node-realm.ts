@@ -4,11 +4,9 @@
  *
  * It is no sandbox: only code that the user has named runs in it.
  */
-import type { Context } from 'node:vm';
-import { createContext, Script } from 'node:vm';
+import { createContext, Script, type Context } from 'node:vm';
 import { copyOf } from './copy.ts';
-import type { GuestScript, Realm, Realms } from './realm.ts';
-import { askInTurns } from './realm.ts';
+import { askInTurns, type GuestScript, type Realm, type Realms } from './realm.ts';
 import type { Ask, Taken } from './texts.ts';
 
 const ACT = new Script('raftSimAct()');

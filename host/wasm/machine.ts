@@ -1,10 +1,14 @@
 /** An instance of a module. Its whole state can be copied and replaced: the memory, and the globals that change. */
 import type { PeerConfig } from '../../contract/index.ts';
-import type { Image } from './image.ts';
-import { imageOf, layOut } from './image.ts';
+import { imageOf, layOut, type Image } from './image.ts';
 import type { Program } from './module/program.ts';
-import type { WasmFunction, WasmGlobal, WasmInstance, WasmMemory } from './module/web-assembly.ts';
-import { Instance } from './module/web-assembly.ts';
+import {
+  Instance,
+  type WasmFunction,
+  type WasmGlobal,
+  type WasmInstance,
+  type WasmMemory,
+} from './module/web-assembly.ts';
 import { failure, textOfAssemblyScript, trapOf } from './trap.ts';
 
 interface Exports {

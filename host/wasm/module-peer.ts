@@ -6,15 +6,18 @@ import type { LogEntry, OptionSpecs, Peer } from '../../contract/index.ts';
 import { KINDS } from './layout/codes.ts';
 import { readEffects, readEntry } from './layout/effects.ts';
 import { writeInput, writeStart } from './layout/inputs.ts';
-import type { Fields, WasmMessage } from './layout/messages.ts';
-import { describeMessage, digestMessage } from './layout/messages.ts';
+import {
+  describeMessage,
+  digestMessage,
+  type Fields,
+  type WasmMessage,
+} from './layout/messages.ts';
 import { Reader } from './layout/reader.ts';
 import { readView } from './layout/view.ts';
 import { Writer } from './layout/writer.ts';
 import type { Image } from './image.ts';
 import { loadProgram } from './module/program.ts';
-import type { Server } from './servers.ts';
-import { Servers } from './servers.ts';
+import { Servers, type Server } from './servers.ts';
 
 export interface WasmOptions {
   /** The file: `new URL('./raft.wasm', import.meta.url)`, or a path. */

@@ -7,8 +7,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
 import type { WasmMessage } from './layout/messages.ts';
 import { loadedModules } from './loaded-modules.ts';
-import type { WasmOptions } from './module-peer.ts';
-import { peerOfModule } from './module-peer.ts';
+import { peerOfModule, type WasmOptions } from './module-peer.ts';
 import type { Server } from './servers.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 

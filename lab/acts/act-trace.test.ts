@@ -1,10 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import type { LabRaft, MakeRaft } from '../api/api.ts';
-import type { Figure2Raft } from '../examples/figure-2-raft.ts';
-import { makeFigure2Raft } from '../examples/figure-2-raft.ts';
-import type { LabRun } from '../run.ts';
-import { runLabClass } from '../run.ts';
+import { makeFigure2Raft, type Figure2Raft } from '../examples/figure-2-raft.ts';
+import { runLabClass, type LabRun } from '../run.ts';
 import { labTestNamed } from '../suite/index.ts';
 import { openCallWords } from './act-words.ts';
 import { ActTrace } from './act-trace.ts';

@@ -5,7 +5,7 @@
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { Cables } from '../../record/lines/cables.ts';
-import { formatHead } from '../../record/words/format.ts';
+import { formatHead } from '../../record/format/format.ts';
 import type { Step } from '../../sim/node/step.ts';
 import type { Note } from '../../sim/world/note.ts';
 import type { Happening, Observer } from '../../sim/world/observer.ts';

@@ -1,5 +1,5 @@
 /** Peers in the lab's own style have an `env`: what they are told to use in place of the host's clock and chance is there. */
-import { AmbientNondeterminismError } from '../../sim/guard/purity-guard.ts';
+import { AmbientNondeterminismError } from '../../sim/peer/purity-guard.ts';
 
 /** By the first name of what was called, or all of it; anything else reads a clock. */
 const INSTEAD: Readonly<Record<string, string>> = {

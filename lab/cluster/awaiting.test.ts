@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import type { LabEnv, MakeRaft } from '../api/api.ts';
 import { makeFigure2Raft } from '../examples/figure-2-raft.ts';
 import { runLabClass } from '../run.ts';

@@ -2,10 +2,9 @@
  * The lab's cluster made of objects in the lab's own style, whose code awaits calls and pauses. It runs on the same
  * simulation, seeds and network as pure peers do. Nobody can look into them, so they are judged from outside: see rules/.
  */
-import type { PeerId, PeerView, Snapshot } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import type { ContractFinding } from '../../sim/judge/contract.ts';
-import type { Unwatched } from '../../sim/judge/unwatched.ts';
+import { NONE, type PeerId, type PeerView, type Snapshot } from '../../contract/peer.ts';
+import type { ContractFinding } from '../../sim/check/contract.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
 import type { Act, ActListener, OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, LabRaft, MakeRaft, StateResult } from '../api/api.ts';
 import type { OwnKeyValue } from '../api/cluster.ts';
@@ -17,20 +16,19 @@ import type { HubWorld } from './hub-world.ts';
 import { classPeer } from './class-peer.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
 import { labEnv } from '../runtime/env.ts';
-import type { ClusterOptions } from './simulated-cluster.ts';
-import { SimulatedCluster } from './simulated-cluster.ts';
+import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
 import { messageBytes, plainBytes } from '../network/size.ts';
 import { plainIn } from '../acts/brief.ts';
 import { OutsideRules, PLAIN_RULES } from '../rules/outside.ts';
-import { thrownAt } from '../../sim/guard/thrown.ts';
+import { thrownAt } from '../../sim/peer/thrown.ts';
 import { watchStrayErrors } from './stray-errors.ts';
 import {
   addCheckCounts,
   type CheckCounts,
   NO_CHECK_COUNTS,
-} from '../../sim/judge/invariants/catalogue.ts';
+} from '../../sim/check/invariants/catalogue.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
-import { seedOf } from '../../sim/chance/choose.ts';
+import { seedOf } from '../../sim/random/choose.ts';
 
 /** What the contract of peers comes to for a class. */
 const CONTRACT = {

@@ -2,10 +2,9 @@
  * All servers of a cluster in the lab's own style, and the calls between them. It stands on both sides of the simulator's
  * seam: called through it when something reaches a server, watching the run to learn what became of each call.
  */
-import type { Command, PeerId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
-import { turnTo } from '../../sim/guard/purity-guard.ts';
+import { NONE, type Command, type PeerId } from '../../contract/peer.ts';
+import type { Seed } from '../../sim/random/choose.ts';
+import { turnTo } from '../../sim/peer/purity-guard.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
 import type { Fate } from '../../sim/network/network.ts';
@@ -24,8 +23,7 @@ import { advised } from './advice.ts';
 import { checkedState, isState, show } from './answers.ts';
 import type { ClassServers } from './class-peer.ts';
 import type { HubWorld } from './hub-world.ts';
-import type { ServerWorld } from './class-server.ts';
-import { ClassServer } from './class-server.ts';
+import { ClassServer, type ServerWorld } from './class-server.ts';
 import { Storage } from '../runtime/storage.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
 

@@ -2,12 +2,24 @@
  * Puts servers in the lab's own style behind the simulator's seam. This peer is not pure: its states only name what the
  * objects behind it look like, so a run can be repeated from its seed, but not be taken back to a checkpoint.
  */
-import type { Command, Effect, Peer, PeerId, PeerView, StepResult } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import {
+  NONE,
+  type Command,
+  type Effect,
+  type Peer,
+  type PeerId,
+  type PeerView,
+  type StepResult,
+} from '../../contract/peer.ts';
 import type { StartResult, StateResult } from '../api/api.ts';
 import { withAdvice } from './advice.ts';
-import type { RpcMessage } from '../network/rpc-message.ts';
-import { describeRpc, rpcKind, rpcKinds, rpcMessageDigest } from '../network/rpc-message.ts';
+import {
+  describeRpc,
+  rpcKind,
+  rpcKinds,
+  rpcMessageDigest,
+  type RpcMessage,
+} from '../network/rpc-message.ts';
 
 /** The objects behind the seam. */
 export interface ClassServers {

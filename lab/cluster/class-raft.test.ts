@@ -1,12 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import type { ApplyCh, ApplyMsg, LabEnv, LabRaft, MakeRaft } from '../api/api.ts';
 import { ClassCluster } from './class-cluster.ts';
-import type { Figure2Raft } from '../examples/figure-2-raft.ts';
-import { makeFigure2Raft } from '../examples/figure-2-raft.ts';
+import { makeFigure2Raft, type Figure2Raft } from '../examples/figure-2-raft.ts';
 import type { LabTest } from '../report/lab-test.ts';
-import type { LabRun } from '../run.ts';
-import { runLabClass } from '../run.ts';
+import { runLabClass, type LabRun } from '../run.ts';
 import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';

@@ -3,8 +3,7 @@
  * share of virtual time. A killed one is not stopped, no more than goroutines are: its tasks run on until they look, but
  * nothing that they do reaches anybody.
  */
-import type { PeerId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, ClientEnd, LabRaft, MakeRaft } from '../api/api.ts';
 import type { LabRandom } from '../api/cluster.ts';

@@ -7,14 +7,13 @@
  * on without it, at a moment that depends on the machine.
  */
 
-import type { PeerId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import {
   closeTasks,
   layTripwires,
   openTasks,
   removeTripwires,
-} from '../../sim/guard/purity-guard.ts';
+} from '../../sim/peer/purity-guard.ts';
 
 /** As they are without tripwires, which would catch the driver as well. */
 const nextTick = process.nextTick.bind(process);

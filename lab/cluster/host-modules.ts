@@ -7,7 +7,7 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
-import { AmbientNondeterminismError, codeUnderWay } from '../../sim/guard/purity-guard.ts';
+import { AmbientNondeterminismError, codeUnderWay } from '../../sim/peer/purity-guard.ts';
 
 type Holder = Record<string, unknown>;
 

@@ -1,6 +1,6 @@
 /** The world as the servers in the lab's own style see it. */
 import type { PeerId } from '../../contract/peer.ts';
-import type { ContractFinding } from '../../sim/judge/contract.ts';
+import type { ContractFinding } from '../../sim/check/contract.ts';
 import type { Act } from '../acts/act.ts';
 import type { ApplyMsg } from '../api/api.ts';
 import type { LabRandom } from '../api/cluster.ts';

@@ -2,10 +2,9 @@
 import { isReply } from '../../record/replies.ts';
 import type { Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
 import type { StateResult } from '../api/api.ts';
-import type { ClusterOptions } from './simulated-cluster.ts';
-import { SimulatedCluster } from './simulated-cluster.ts';
+import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
 import { messageBytes, stateBytes } from '../network/size.ts';
-import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface PureClusterOptions<S, M extends PeerMessage> extends ClusterOptions<M> {

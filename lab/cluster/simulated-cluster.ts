@@ -4,15 +4,17 @@
  */
 import { requestOf } from '../../sim/node/clients.ts';
 import type { LogEntry, Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
-import { streamKey, seedOf, type SeedLike } from '../../sim/chance/choose.ts';
-import type { RaftConfig, SimulationConfig } from '../../sim/schedule/config.ts';
-import { CALM_CONFIG, DEFAULT_LIMITS } from '../../sim/schedule/config.ts';
-import type { Unwatched } from '../../sim/judge/unwatched.ts';
-import { unwatchedBy } from '../../sim/judge/invariants/rules.ts';
-import type { Invariant } from '../../sim/judge/invariant.ts';
-import type { Observer } from '../../sim/world/observer.ts';
-import { observers } from '../../sim/world/observer.ts';
+import { streamKey, seedOf, type Seed, type SeedLike } from '../../sim/random/choose.ts';
+import {
+  CALM_CONFIG,
+  DEFAULT_LIMITS,
+  type RaftConfig,
+  type SimulationConfig,
+} from '../../sim/schedule/config.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
+import { unwatchedBy } from '../../sim/check/invariants/rules.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
+import { observers, type Observer } from '../../sim/world/observer.ts';
 import { RpcNetwork } from '../../sim/network/rpc-network.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import type { ServiceListener } from '../../sim/world/world.ts';
@@ -23,11 +25,11 @@ import { Driver } from './driver.ts';
 import { LONGEST_US } from '../runtime/env.ts';
 import { Stream } from '../runtime/stream.ts';
 import { RpcMeter } from '../network/rpc-meter.ts';
-import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { upgradeObserver } from '../../deprecated/sim/observer.ts';
 import { withRules } from '../../sim/schedule/rule-choice.ts';
 import { checkCountsOf } from '../../sim/run.ts';
-import type { CheckCounts } from '../../sim/judge/invariants/catalogue.ts';
+import type { CheckCounts } from '../../sim/check/invariants/catalogue.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /**

@@ -3,8 +3,7 @@
  * counts as committed is what the services applied, connected or not; nobody asks the peers.
  */
 import type { LabCommand } from '../api/api.ts';
-import type { Services } from './applier.ts';
-import { show } from './applier.ts';
+import { show, type Services } from './applier.ts';
 import { LabFrame } from './frame.ts';
 
 const BUDGET_MS = 10_000;

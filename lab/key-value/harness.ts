@@ -3,13 +3,10 @@ import { drawLanes } from '../../linearizability/lanes.ts';
 import type { LabCluster, OwnKeyValue } from '../api/cluster.ts';
 import type { LabClerk } from '../api/key-value.ts';
 import { LabFrame } from '../harness/frame.ts';
-import type { ClerkWorld } from './clerk.ts';
-import { Clerk } from './clerk.ts';
+import { Clerk, type ClerkWorld } from './clerk.ts';
 import { OwnClerk } from './own-clerk.ts';
-import type { Reply } from './servers.ts';
-import { KeyValueServers } from './servers.ts';
-import type { KeyValueService, Request } from './service.ts';
-import { OwnServers } from './service.ts';
+import { KeyValueServers, type Reply } from './servers.ts';
+import { OwnServers, type KeyValueService, type Request } from './service.ts';
 
 /** What labrpc does to calls of clients. */
 const UNREACHABLE_MS = 100;

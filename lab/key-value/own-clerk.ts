@@ -1,10 +1,9 @@
 /** A clerk that the author of the peers has written: what it is asked for and returns goes into the history. */
 import type { RegisterInput } from '../../linearizability/model/register.ts';
-import { describeThrown } from '../../sim/guard/thrown.ts';
+import { describeThrown } from '../../sim/peer/thrown.ts';
 import type { LabClerk } from '../api/key-value.ts';
 import { LabFailure } from '../harness/failure.ts';
-import type { ClerkWorld } from './clerk.ts';
-import { checkPatience } from './clerk.ts';
+import { checkPatience, type ClerkWorld } from './clerk.ts';
 
 /** What it needs of the test. */
 type OwnClerkWorld = Omit<ClerkWorld, 'call' | 'sleep'>;

@@ -2,14 +2,12 @@
  * Key/value servers above the peers (Go: `kvraft.KVServer`): each offers what a clerk asks for to its Raft, and answers when it
  * has applied that. Sessions keep a repeated request from taking effect twice, also behind a snapshot.
  */
-import { hashName, mix32 } from '../../sim/chance/mix.ts';
-import type { WithSessions } from '../../sim/clients/sessions.ts';
-import { withSessions } from '../../sim/clients/sessions.ts';
+import { hashName, mix32 } from '../../sim/random/mix.ts';
+import { withSessions, type WithSessions } from '../../sim/clients/sessions.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
 import { show } from '../harness/applier.ts';
-import type { Request } from './service.ts';
-import { keyValue, KeyValueService, nameOf } from './service.ts';
+import { keyValue, KeyValueService, nameOf, type Request } from './service.ts';
 
 /** The answer; null: this server does not lead, or no longer, and the request may have been applied or not. */
 export type Reply = { readonly output: unknown } | null;

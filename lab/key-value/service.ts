@@ -1,9 +1,8 @@
 /** What clients ask of a key/value service and are told, whoever has written that. */
 import type { ClientRequest, Service } from '../../contract/index.ts';
-import type { RegisterInput } from '../../linearizability/model/register.ts';
-import { register } from '../../linearizability/model/register.ts';
+import { register, type RegisterInput } from '../../linearizability/model/register.ts';
 import { judgeByZones } from '../../linearizability/model/zones.ts';
-import { History } from '../../sim/judge/history.ts';
+import { History } from '../../sim/check/history.ts';
 import { commandOf } from '../../sim/node/clients.ts';
 import type { ApplyMsg } from '../api/api.ts';
 import { AboveRaft } from '../harness/above-raft.ts';

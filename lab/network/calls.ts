@@ -8,8 +8,7 @@
  *   there; if not, the call fails, though the handler goes on.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Seed, StreamKey } from '../../sim/chance/choose.ts';
-import { below, draw, streamKey } from '../../sim/chance/choose.ts';
+import { below, draw, streamKey, type Seed, type StreamKey } from '../../sim/random/choose.ts';
 
 const UNREACHABLE_MS = 100;
 const UNREACHABLE_LONG_MS = 7_000;

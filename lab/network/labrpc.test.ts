@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import type { ClientEnd, LabEnv, LabRaft } from '../api/api.ts';
 import { ClassCluster } from '../cluster/class-cluster.ts';
 import { ciTest } from '../../test/tiered-test.ts';

@@ -5,8 +5,13 @@
  * event before, which woke it; so an event is recorded when the next one begins. What a server does is told as the effects
  * of the contract: it writes files and hands entries to its service. Calls are messages.
  */
-import type { Effect, LogEntry, PeerId, PeerView } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import {
+  NONE,
+  type Effect,
+  type LogEntry,
+  type PeerId,
+  type PeerView,
+} from '../../contract/peer.ts';
 import { Keeper } from '../../record/recorder/keeper.ts';
 import type { Aside, Touch } from '../../record/recorder/run-event.ts';
 import type { Speaker } from '../../record/recorder/run-message.ts';
@@ -19,8 +24,7 @@ import type { Happening } from '../../sim/world/observer.ts';
 import type { Act } from '../acts/act.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
-import type { Decode, Seen } from './seen.ts';
-import { afterAct, unseen } from './seen.ts';
+import { afterAct, unseen, type Decode, type Seen } from './seen.ts';
 
 /** The parts of a simulation that are read. */
 export interface ClassWorld extends RecordedWorld<PeerView> {

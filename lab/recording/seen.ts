@@ -2,8 +2,7 @@
  * What can be seen of a server in the lab's own style from outside, in the shape in which recordings keep the states of pure
  * peers. Nobody knows its log or how far it has committed: it has committed what its service was handed, at least.
  */
-import type { PeerId, PeerView } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerId, type PeerView } from '../../contract/peer.ts';
 import type { Act, Call } from '../acts/act.ts';
 import { plainIn } from '../acts/brief.ts';
 import { fieldIn } from '../rules/fields.ts';

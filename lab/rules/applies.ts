@@ -3,15 +3,13 @@
  * incarnation may have any index, because where a service starts depends on the snapshot that it finds.
  */
 import type { LogEntry, PeerId } from '../../contract/peer.ts';
-import { applyOrder } from '../../sim/judge/invariants/promises/apply-order.ts';
-import { stateMachineSafety } from '../../sim/judge/invariants/promises/state-machine-safety.ts';
-import type { Ledger } from '../../sim/judge/ledger.ts';
+import { applyOrder } from '../../sim/check/invariants/end-to-end/apply-order.ts';
+import { stateMachineSafety } from '../../sim/check/invariants/end-to-end/state-machine-safety.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';
-import type { Logs } from './logs.ts';
-import { factOf } from './logs.ts';
-import type { Broken, Watch } from './watch.ts';
-import { Evaluations } from './watch.ts';
+import { factOf, type Logs } from './logs.ts';
+import { Evaluations, type Broken, type Watch } from './watch.ts';
 
 export class ApplyWatch implements Watch {
   readonly evaluations = new Evaluations();

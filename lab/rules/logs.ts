@@ -3,16 +3,15 @@
  * (Log Matching), and none of them lacks what an earlier term has committed (Leader Completeness).
  */
 import type { LogEntry, PeerId } from '../../contract/peer.ts';
-import type { EntryFact } from '../../sim/judge/explain.ts';
-import { leaderCompleteness } from '../../sim/judge/invariants/promises/leader-completeness.ts';
-import { logMatching } from '../../sim/judge/invariants/promises/log-matching.ts';
-import type { Ledger } from '../../sim/judge/ledger.ts';
+import type { EntryFact } from '../../sim/check/explain.ts';
+import { leaderCompleteness } from '../../sim/check/invariants/end-to-end/leader-completeness.ts';
+import { logMatching } from '../../sim/check/invariants/end-to-end/log-matching.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';
 import { brief } from '../acts/brief.ts';
 import { appendRequestIn } from './fields.ts';
-import type { Broken, Watch } from './watch.ts';
-import { Evaluations } from './watch.ts';
+import { Evaluations, type Broken, type Watch } from './watch.ts';
 
 /** An entry as a fact, with its command as the test offered it. */
 export function factOf(index: number, { term, command }: LogEntry): EntryFact {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Ledger } from '../../sim/judge/ledger.ts';
+import { Ledger } from '../../sim/check/ledger.ts';
 import type { Act, Call } from '../acts/act.ts';
 import { plainIn } from '../acts/brief.ts';
 import { OutsideRules, outsideResults } from './outside.ts';

@@ -4,27 +4,25 @@
  * those of the simulator, as far as they can be had so, and one more.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Unwatched } from '../../sim/judge/unwatched.ts';
-import { electionSafety } from '../../sim/judge/invariants/promises/election-safety.ts';
-import { allInvariants } from '../../sim/judge/invariants/index.ts';
-import { monotoneTerm } from '../../sim/judge/invariants/local/monotone.ts';
-import type { Ledger } from '../../sim/judge/ledger.ts';
-import type { Violation, Property } from '../../sim/judge/violation.ts';
-import { violationOf } from '../../sim/judge/violation.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
+import { electionSafety } from '../../sim/check/invariants/end-to-end/election-safety.ts';
+import { allInvariants } from '../../sim/check/invariants/index.ts';
+import { monotoneTerm } from '../../sim/check/invariants/local/monotone.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
+import { violationOf, type Violation, type Property } from '../../sim/check/violation.ts';
 import type { Act } from '../acts/act.ts';
 import { ApplyWatch } from './applies.ts';
 import { LogWatch } from './logs.ts';
 import { OwnTermWatch, commitOwnTerm } from './own-term.ts';
-import type { DecodeState } from './votes.ts';
-import { VoteWatch } from './votes.ts';
+import { VoteWatch, type DecodeState } from './votes.ts';
 import type { Watch } from './watch.ts';
-import { applyOrder } from '../../sim/judge/invariants/promises/apply-order.ts';
-import { stateMachineSafety } from '../../sim/judge/invariants/promises/state-machine-safety.ts';
-import { logMatching } from '../../sim/judge/invariants/promises/log-matching.ts';
-import { leaderCompleteness } from '../../sim/judge/invariants/promises/leader-completeness.ts';
-import { voteOnce } from '../../sim/judge/invariants/local/vote-once.ts';
-import { restartTruth } from '../../sim/judge/invariants/local/restart-truth.ts';
-import { effectOrdering } from '../../sim/judge/invariants/local/effect-ordering.ts';
+import { applyOrder } from '../../sim/check/invariants/end-to-end/apply-order.ts';
+import { stateMachineSafety } from '../../sim/check/invariants/end-to-end/state-machine-safety.ts';
+import { logMatching } from '../../sim/check/invariants/end-to-end/log-matching.ts';
+import { leaderCompleteness } from '../../sim/check/invariants/end-to-end/leader-completeness.ts';
+import { voteOnce } from '../../sim/check/invariants/local/vote-once.ts';
+import { restartTruth } from '../../sim/check/invariants/local/restart-truth.ts';
+import { effectOrdering } from '../../sim/check/invariants/local/effect-ordering.ts';
 import {
   type CheckCounts,
   type CheckResult,
@@ -32,7 +30,7 @@ import {
   lacking,
   resultsOf,
   skippedFor,
-} from '../../sim/judge/invariants/catalogue.ts';
+} from '../../sim/check/invariants/catalogue.ts';
 
 /** The invariants that need no more than term and role, which every server tells. */
 export const PLAIN_RULES = [electionSafety, monotoneTerm];

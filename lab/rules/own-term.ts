@@ -7,15 +7,13 @@
  * server has acknowledged an entry of its term.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import { peerName } from '../../sim/judge/explain.ts';
-import { breach } from '../../sim/judge/finding.ts';
-import { invariant } from '../../sim/judge/invariant.ts';
+import { peerName } from '../../sim/check/explain.ts';
+import { breach } from '../../sim/check/finding.ts';
+import { invariant } from '../../sim/check/invariant.ts';
 import type { Act } from '../acts/act.ts';
-import type { AppendRequest } from './fields.ts';
-import { appendRequestIn, fieldIn, integerIn } from './fields.ts';
-import type { Broken, Watch } from './watch.ts';
-import { LAB_CHECKS } from '../../sim/judge/external-checks.ts';
-import { Evaluations } from './watch.ts';
+import { appendRequestIn, fieldIn, integerIn, type AppendRequest } from './fields.ts';
+import { Evaluations, type Broken, type Watch } from './watch.ts';
+import { LAB_CHECKS } from '../../sim/check/external-checks.ts';
 
 export const commitOwnTerm = invariant({
   name: 'Commit Own Term',

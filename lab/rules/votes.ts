@@ -4,15 +4,13 @@
  * the lab's disks write at once, so a vote that is revealed must be there.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import { effectOrdering } from '../../sim/judge/invariants/local/effect-ordering.ts';
-import { restartTruth } from '../../sim/judge/invariants/local/restart-truth.ts';
-import { voteOnce } from '../../sim/judge/invariants/local/vote-once.ts';
-import type { Ledger } from '../../sim/judge/ledger.ts';
+import { effectOrdering } from '../../sim/check/invariants/local/effect-ordering.ts';
+import { restartTruth } from '../../sim/check/invariants/local/restart-truth.ts';
+import { voteOnce } from '../../sim/check/invariants/local/vote-once.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
 import type { Act } from '../acts/act.ts';
-import type { VoteRequest } from './fields.ts';
-import { fieldIn, integerIn, voteRequestIn } from './fields.ts';
-import type { Broken, Watch } from './watch.ts';
-import { Evaluations } from './watch.ts';
+import { fieldIn, integerIn, voteRequestIn, type VoteRequest } from './fields.ts';
+import { Evaluations, type Broken, type Watch } from './watch.ts';
 
 interface Vote extends VoteRequest {
   readonly server: PeerId;

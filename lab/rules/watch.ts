@@ -1,7 +1,7 @@
 /** What the rules that watch from outside have in common. */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Finding } from '../../sim/judge/finding.ts';
-import type { Property } from '../../sim/judge/violation.ts';
+import type { Finding } from '../../sim/check/finding.ts';
+import type { Property } from '../../sim/check/violation.ts';
 import type { Act } from '../acts/act.ts';
 
 /** A property that an act has broken. */

@@ -2,7 +2,7 @@
  * Tells a peer that has awaited a timer, a file or anything else of the host. Virtual time stands still for it, or has gone on
  * without it: either way the moment depends on the machine.
  */
-import { codeUnderWay } from '../../sim/guard/purity-guard.ts';
+import { codeUnderWay } from '../../sim/peer/purity-guard.ts';
 
 export class HostWaitError extends Error {
   override readonly name = 'HostWaitError';

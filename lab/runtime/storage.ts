@@ -1,7 +1,6 @@
 /** What the servers of a cluster have stored. It outlives them; what a killed one stores later does not. */
 import type { PeerId } from '../../contract/peer.ts';
-import type { OnStore } from '../api/persister.ts';
-import { Persister } from '../api/persister.ts';
+import { Persister, type OnStore } from '../api/persister.ts';
 
 export class Storage {
   /** By peer id: what a server would find if it started now. */

@@ -1,6 +1,5 @@
 /** A stream of draws with a name of its own. */
-import type { StreamKey } from '../../sim/chance/choose.ts';
-import { below, draw } from '../../sim/chance/choose.ts';
+import { below, draw, type StreamKey } from '../../sim/random/choose.ts';
 import type { LabRandom } from '../api/cluster.ts';
 
 export class Stream implements LabRandom {

@@ -3,8 +3,7 @@ import { ELECTION_TIMEOUT_MS } from '../harness/frame.ts';
 import type { KeyValueTest } from '../report/lab-test.ts';
 import { Tasks } from '../harness/tasks.ts';
 import type { KeyValueHarness } from '../key-value/harness.ts';
-import type { Rounds } from '../key-value/rounds.ts';
-import { playRounds } from '../key-value/rounds.ts';
+import { playRounds, type Rounds } from '../key-value/rounds.ts';
 
 /** Three operations for each heartbeat of 100 ms. */
 const SLOWEST_MS = 100 / 3;

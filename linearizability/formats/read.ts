@@ -3,8 +3,7 @@ import { parseEDNString } from 'edn-data';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import type { Operation } from '../model/operation.ts';
 import type { RegisterInput } from '../model/register.ts';
-import type { HistoryEvent } from './events.ts';
-import { misfit, operationsOf } from './events.ts';
+import { misfit, operationsOf, type HistoryEvent } from './events.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'] as const;

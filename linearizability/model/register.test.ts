@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { RegisterInput } from './register.ts';
-import { register } from './register.ts';
+import { register, type RegisterInput } from './register.ts';
 
 test.each<[string, RegisterInput, unknown]>([
   ['read -> nothing', { f: 'read' }, null],

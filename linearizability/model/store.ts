@@ -1,7 +1,6 @@
 /** A key/value store: a register for each key, as one state. */
 import type { Model } from './operation.ts';
-import type { RegisterInput } from './register.ts';
-import { register } from './register.ts';
+import { register, type RegisterInput } from './register.ts';
 
 export type Store = Readonly<Record<string, unknown>>;
 

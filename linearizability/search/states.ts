@@ -1,6 +1,5 @@
 /** The states that an object can be in, by number, and what each operation makes of them. */
-import type { Model, Operation } from '../model/operation.ts';
-import { textOf } from '../model/operation.ts';
+import { textOf, type Model, type Operation } from '../model/operation.ts';
 
 /** The operation could not have been answered so. */
 export const IMPOSSIBLE = -1;

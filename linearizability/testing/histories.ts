@@ -1,7 +1,6 @@
 /** Histories for tests: drawn ones, and a judge that tries every order. */
 import fc from 'fast-check';
-import type { Model, Operation } from '../model/operation.ts';
-import { textOf } from '../model/operation.ts';
+import { textOf, type Model, type Operation } from '../model/operation.ts';
 import type { RegisterInput } from '../model/register.ts';
 
 /** Whether some order of the operations fits, found by trying all. */

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { checkConfig, PeerConfigError } from './config.ts';
-import { votersOnly } from '../../contract/index.ts';
-import type { PeerConfig } from '../../contract/index.ts';
+import { votersOnly, type PeerConfig } from '../../contract/index.ts';
 import { raft } from '../peer.ts';
 import { configOf, diskWith } from '../testing/driven.ts';
 

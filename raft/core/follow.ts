@@ -1,6 +1,5 @@
 /** The way back to follower, from any role (Raft §5.1). */
-import { NONE } from '../../contract/peer.ts';
-import type { PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import { NO_LEASE, NO_READS, NOTHING_FORWARDED } from './state.ts';
 import { cancelLeaderTimers, restartElectionTimer } from './timers.ts';
 import type { Turn } from './turn.ts';

@@ -1,8 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { NONE } from '../../contract/index.ts';
 import { appendAccepted, appendEntries, requestVote } from '../messages/messages.ts';
-import type { RaftEffect } from '../testing/driven.ts';
-import { diskWith, Driven, elected, modernConfig, sent, unsent } from '../testing/driven.ts';
+import {
+  diskWith,
+  Driven,
+  elected,
+  modernConfig,
+  sent,
+  unsent,
+  type RaftEffect,
+} from '../testing/driven.ts';
 
 /** Clocks stray by 10 %: a promise of 150 may last 136 at the fastest, and a lease of 122 as long at the slowest. */
 const config = modernConfig(3, { leaseReads: true }, { clockDriftPpm: 100_000 });

@@ -1,8 +1,7 @@
 /** What follows from the configuration in effect: whose votes count, and to whom a leader replicates. */
 import type { Configuration, LogEntry } from '../../contract/peer.ts';
 import { configurationAt, isMember } from '../log/configuration.ts';
-import { probing, replicating } from './progress.ts';
-import type { Progress } from './progress.ts';
+import { probing, replicating, type Progress } from './progress.ts';
 import { countVotes } from './rules.ts';
 import type { Turn } from './turn.ts';
 import { bootstrapIn } from '../../deprecated/contract/built-in.ts';

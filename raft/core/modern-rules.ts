@@ -1,11 +1,15 @@
 /** The decisions behind the {@link EXTENSIONS} and behind membership changes, for the same use as those of figure 2. */
-import { majorityOf } from '../../contract/index.ts';
-import type { Clock, Configuration, PeerConfig, PeerId, Snapshot } from '../../contract/index.ts';
-import { configurationAt, isVoter } from '../log/configuration.ts';
-import type { Effective } from '../log/configuration.ts';
+import {
+  majorityOf,
+  type Clock,
+  type Configuration,
+  type PeerConfig,
+  type PeerId,
+  type Snapshot,
+} from '../../contract/index.ts';
+import { configurationAt, isVoter, type Effective } from '../log/configuration.ts';
 import type { RaftLog } from '../log/log.ts';
-import { extensionsOf } from './extensions.ts';
-import type { Extensions } from './extensions.ts';
+import { extensionsOf, type Extensions } from './extensions.ts';
 
 /** Servers of which a decision needs a majority. */
 export type Group = readonly PeerId[];

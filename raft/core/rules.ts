@@ -4,13 +4,11 @@
  * A peer is made with a record of them, so that a variant (or a deliberately wrong one, to see what it breaks) replaces
  * one rule and nothing else. What follows from a decision (writes, messages, timers) is not here.
  */
-import { majorityOf, NONE } from '../../contract/index.ts';
-import type { LogView, PeerId } from '../../contract/index.ts';
+import { majorityOf, NONE, type LogView, type PeerId } from '../../contract/index.ts';
 import { nextIndexAfterConflict } from '../log/conflict.ts';
 import type { RaftLog } from '../log/log.ts';
 import type { AppendEntries, AppendEntriesReply, LogEnd } from '../messages/messages.ts';
-import { modernRules } from './modern-rules.ts';
-import type { ModernRules } from './modern-rules.ts';
+import { modernRules, type ModernRules } from './modern-rules.ts';
 
 export interface Rules extends ModernRules {
   /** Votes needed among `peers` servers: more than half (Raft §5.2). */

@@ -2,21 +2,20 @@
  * The state of one peer, as an immutable value. A step works on a private {@link draft} of it, which becomes the next
  * state; nested values (log, progress) are replaced, never changed.
  */
-import { NONE } from '../../contract/peer.ts';
-import type {
-  Configuration,
-  Durable,
-  PeerConfig,
-  PeerId,
-  PeerView,
-  RequestId,
-  Role,
-  Snapshot,
-  WriteToken,
+import {
+  NONE,
+  type Configuration,
+  type Durable,
+  type PeerConfig,
+  type PeerId,
+  type PeerView,
+  type RequestId,
+  type Role,
+  type Snapshot,
+  type WriteToken,
 } from '../../contract/peer.ts';
 import { RaftLog } from '../log/log.ts';
-import { NO_WRITES } from '../log/pending-writes.ts';
-import type { PendingWrites } from '../log/pending-writes.ts';
+import { NO_WRITES, type PendingWrites } from '../log/pending-writes.ts';
 import type { Inheritance } from './lease-guard.ts';
 import type { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';

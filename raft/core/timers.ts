@@ -1,7 +1,6 @@
 /** The timers of a peer. They are asked for by range; drawing the delay and keeping time belong to the world. */
 import { NONE } from '../../contract/index.ts';
-import { mindsLeader } from './turn.ts';
-import type { Turn } from './turn.ts';
+import { mindsLeader, type Turn } from './turn.ts';
 
 /** Runs at followers and candidates. */
 export const ELECTION_TIMER = 'election';

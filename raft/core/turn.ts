@@ -8,8 +8,7 @@ import { assert } from './assert.ts';
 import type { Extensions } from './extensions.ts';
 import type { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
-import { draft } from './state.ts';
-import type { Draft, RaftState } from './state.ts';
+import { draft, type Draft, type RaftState } from './state.ts';
 
 export interface Turn extends StepResult<RaftState, RaftMessage> {
   readonly config: PeerConfig;

@@ -1,6 +1,5 @@
 /** Elections: candidates, their votes, and taking the lead (Raft §5.2). */
-import { NONE } from '../../contract/peer.ts';
-import type { PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
 import { leaveLeader } from '../core/follow.ts';
 import { inherit } from '../core/lease-guard.ts';
@@ -15,8 +14,7 @@ import {
 } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
 import { votersOf } from '../log/configuration.ts';
-import { requestVote } from '../messages/messages.ts';
-import type { RaftMessage, RequestVoteReply } from '../messages/messages.ts';
+import { requestVote, type RaftMessage, type RequestVoteReply } from '../messages/messages.ts';
 import { askForLease } from '../core/lease.ts';
 import { sendEntriesToAll, sendHeartbeats } from '../replication/leader.ts';
 import { appendOwn } from '../replication/proposals.ts';

@@ -2,8 +2,7 @@
  * Who is still there. A leader that hears from no majority steps down, so that its clients look for another (Dissertation
  * §6.2); a server that hears from a leader ignores candidates, so that none that was removed or cut off deposes it (§4.2.3).
  */
-import { NONE } from '../../contract/peer.ts';
-import type { PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import { becomeFollower } from '../core/follow.ts';
 import { isQuorum } from '../core/membership.ts';
 import { QUORUM_TIMER, startLeaderTimer } from '../core/timers.ts';

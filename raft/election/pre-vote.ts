@@ -5,14 +5,12 @@
  * All messages of it carry the sender's true term, which the receiver adopts. So nobody is refused for ever because it lags
  * behind (etcd-io/etcd#8243, databendlabs/openraft#1796).
  */
-import { NONE } from '../../contract/peer.ts';
-import type { PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import { isQuorum } from '../core/membership.ts';
 import { sendAfterWrites } from '../core/persistence.ts';
 import { restartElectionTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
-import { preVote, preVoteReply } from '../messages/messages.ts';
-import type { PreVote, PreVoteReply } from '../messages/messages.ts';
+import { preVote, preVoteReply, type PreVote, type PreVoteReply } from '../messages/messages.ts';
 import { askVoters, startElection } from './candidate.ts';
 
 export function startPreVote(turn: Turn): void {

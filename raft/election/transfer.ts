@@ -2,16 +2,13 @@
  * Leadership transfer (Dissertation §3.10): the leader takes no more commands, brings its successor up to date, and tells it to
  * stand for election at once. If that takes longer than an election timeout, it goes on leading.
  */
-import { NONE } from '../../contract/peer.ts';
-import type { PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import { forgoLease } from '../core/lease.ts';
 import { mayStand } from '../core/membership.ts';
 import { sendAsLeader } from '../core/persistence.ts';
 import { startLeaderTimer, TRANSFER_TIMER } from '../core/timers.ts';
-import { progressOf } from '../core/turn.ts';
-import type { Turn } from '../core/turn.ts';
-import { timeoutNow } from '../messages/messages.ts';
-import type { TimeoutNow } from '../messages/messages.ts';
+import { progressOf, type Turn } from '../core/turn.ts';
+import { timeoutNow, type TimeoutNow } from '../messages/messages.ts';
 import { sendEntries } from '../replication/leader.ts';
 import { startElection } from './candidate.ts';
 

@@ -3,8 +3,7 @@ import type { PeerId } from '../../contract/peer.ts';
 import { sendAfterWrites } from '../core/persistence.ts';
 import { restartElectionTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
-import { requestVoteReply } from '../messages/messages.ts';
-import type { RequestVote } from '../messages/messages.ts';
+import { requestVoteReply, type RequestVote } from '../messages/messages.ts';
 
 export function onRequestVote(turn: Turn, from: PeerId, request: RequestVote): void {
   const { state, rules } = turn;

@@ -5,8 +5,11 @@
  * That takes a rejection for each term of the follower's that the leader does not know. With hints of both sides it takes one for
  * most logs: logs agree nowhere in front of an entry of a later term than the other's (etcd-io/etcd#11964).
  */
-import { appendConflict } from '../messages/messages.ts';
-import type { AppendEntries, AppendEntriesReply } from '../messages/messages.ts';
+import {
+  appendConflict,
+  type AppendEntries,
+  type AppendEntriesReply,
+} from '../messages/messages.ts';
 import type { RaftLog } from './log.ts';
 
 /** A follower's rejection of a request whose predecessor at `prevLogIndex` is not in its log. */

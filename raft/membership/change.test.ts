@@ -1,9 +1,20 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Configuration, LogEntry, PeerId } from '../../contract/index.ts';
-import { votersOnly } from '../../contract/index.ts';
+import {
+  votersOnly,
+  type Configuration,
+  type LogEntry,
+  type PeerId,
+} from '../../contract/index.ts';
 import { appendAccepted, appendEntries, installSnapshot } from '../messages/messages.ts';
-import { diskWith, Driven, elected, entriesOf, modernConfig, sent } from '../testing/driven.ts';
-import type { RaftEffect } from '../testing/driven.ts';
+import {
+  diskWith,
+  Driven,
+  elected,
+  entriesOf,
+  modernConfig,
+  sent,
+  type RaftEffect,
+} from '../testing/driven.ts';
 
 /** A leader of `size` servers that has committed an entry of its own term. */
 function settled(size: number, on: Parameters<typeof modernConfig>[1] = {}): Driven {

@@ -5,8 +5,7 @@
  *
  * Not modelled: bringing new servers up to date before they vote. Let them learn first.
  */
-import type { Configuration, PeerId, RequestId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type Configuration, type PeerId, type RequestId } from '../../contract/peer.ts';
 import { becomeFollower } from '../core/follow.ts';
 import { startFlushTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';

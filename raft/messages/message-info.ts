@@ -1,11 +1,16 @@
 /**
  * What the world may ask about a message without knowing Raft: its kind, its text, and what its sender claims by it.
  */
-import { NONE } from '../../contract/index.ts';
-import type { Claims, LogEntry, MessageMeaning, PeerId, Snapshot } from '../../contract/index.ts';
+import {
+  NONE,
+  type Claims,
+  type LogEntry,
+  type MessageMeaning,
+  type PeerId,
+  type Snapshot,
+} from '../../contract/index.ts';
 import { unreachable } from '../../lib/unreachable.ts';
-import { REFUSED } from './messages.ts';
-import type { RaftMessage } from './messages.ts';
+import { REFUSED, type RaftMessage } from './messages.ts';
 
 /** An AppendEntries without entries counts as a kind of its own, since fault plans treat heartbeats differently. */
 export const kinds = {

@@ -9,8 +9,8 @@ import {
   installSnapshotReply,
   requestVote,
   requestVoteReply,
+  type RaftMessage,
 } from './messages.ts';
-import type { RaftMessage } from './messages.ts';
 import { raft } from '../peer.ts';
 import { entriesOf } from '../testing/driven.ts';
 

@@ -6,8 +6,15 @@ import {
   readIndexReply,
   REFUSED,
 } from '../messages/messages.ts';
-import type { RaftEffect } from '../testing/driven.ts';
-import { diskWith, Driven, elected, modernConfig, sent, unsent } from '../testing/driven.ts';
+import {
+  diskWith,
+  Driven,
+  elected,
+  modernConfig,
+  sent,
+  unsent,
+  type RaftEffect,
+} from '../testing/driven.ts';
 
 const config = modernConfig(3, { followerReads: true }, { noopOnElection: true });
 

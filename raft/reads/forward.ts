@@ -2,12 +2,10 @@
  * Reads at followers (Dissertation §6.4): a follower asks the leader how far a read has to see, and answers when its own service has
  * come as far. So it takes the work of reading off the leader, but for a message.
  */
-import { NONE } from '../../contract/peer.ts';
-import type { PeerId, RequestId } from '../../contract/peer.ts';
+import { NONE, type PeerId, type RequestId } from '../../contract/peer.ts';
 import { sendAfterWrites } from '../core/persistence.ts';
 import type { Turn } from '../core/turn.ts';
-import { readIndex, REFUSED } from '../messages/messages.ts';
-import type { ReadIndexReply } from '../messages/messages.ts';
+import { readIndex, REFUSED, type ReadIndexReply } from '../messages/messages.ts';
 
 /** Whether somebody else can tell. */
 export function forward(turn: Turn, id: RequestId): boolean {

@@ -1,7 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { appendAccepted, appendConflict, appendEntries } from '../messages/messages.ts';
-import type { Driven, RaftEffect } from '../testing/driven.ts';
-import { diskWith, elected, modernConfig, sent, unsent } from '../testing/driven.ts';
+import {
+  diskWith,
+  elected,
+  modernConfig,
+  sent,
+  unsent,
+  type Driven,
+  type RaftEffect,
+} from '../testing/driven.ts';
 
 /** A leader of five that has committed the first entry of its term. */
 function settled(): Driven {

@@ -10,8 +10,7 @@ import { sendAfterWrites } from '../core/persistence.ts';
 import type { PendingRead } from '../core/state.ts';
 import { startFlushTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
-import { readIndexReply, REFUSED } from '../messages/messages.ts';
-import type { ReadIndex } from '../messages/messages.ts';
+import { readIndexReply, REFUSED, type ReadIndex } from '../messages/messages.ts';
 import { sendHeartbeats } from '../replication/leader.ts';
 import { forward } from './forward.ts';
 

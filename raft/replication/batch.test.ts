@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { appendAccepted } from '../messages/messages.ts';
-import type { Driven } from '../testing/driven.ts';
-import { elected, modernConfig, sent } from '../testing/driven.ts';
+import { elected, modernConfig, sent, type Driven } from '../testing/driven.ts';
 
 /** A leader that knows its one follower to be up to date, and has these commands for it. */
 function leaderWith(

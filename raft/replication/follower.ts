@@ -7,8 +7,12 @@ import { sendAfterWrites, writeEntries } from '../core/persistence.ts';
 import { restartElectionTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
 import { conflictReply, hintReply } from '../log/conflict.ts';
-import { appendAccepted, appendOutdated } from '../messages/messages.ts';
-import type { AppendEntries, AppendEntriesReply } from '../messages/messages.ts';
+import {
+  appendAccepted,
+  appendOutdated,
+  type AppendEntries,
+  type AppendEntriesReply,
+} from '../messages/messages.ts';
 import { commitUpTo } from './commit.ts';
 
 export function onAppendEntries(turn: Turn, from: PeerId, request: AppendEntries): void {

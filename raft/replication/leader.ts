@@ -16,15 +16,18 @@ import {
   hasRoom,
   isRejectionFresh,
   probing,
+  type Progress,
 } from '../core/progress.ts';
-import type { Progress } from '../core/progress.ts';
 import { restartHeartbeatTimer } from '../core/timers.ts';
-import { progressOf, setProgress } from '../core/turn.ts';
-import type { Turn } from '../core/turn.ts';
+import { progressOf, setProgress, type Turn } from '../core/turn.ts';
 import { nextIndexAfterHint } from '../log/conflict.ts';
 import { NO_ENTRIES } from '../log/log.ts';
-import { appendEntries, installSnapshot } from '../messages/messages.ts';
-import type { AppendEntriesReply, InstallSnapshotReply } from '../messages/messages.ts';
+import {
+  appendEntries,
+  installSnapshot,
+  type AppendEntriesReply,
+  type InstallSnapshotReply,
+} from '../messages/messages.ts';
 import { batchSize } from './batch.ts';
 import { commitByCounting } from './commit.ts';
 import { isSilent } from './unreachable.ts';

@@ -1,6 +1,5 @@
 /** Client commands: accepted by a leader only (Raft §5.3). Retries and duplicates are the service's business (§8). */
-import { NONE } from '../../contract/peer.ts';
-import type { Command, LogEntry, RequestId } from '../../contract/peer.ts';
+import { NONE, type Command, type LogEntry, type RequestId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
 import { dated } from '../core/lease-guard.ts';
 import { writeEntries } from '../core/persistence.ts';

@@ -12,8 +12,7 @@ import { restartElectionTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
 import { configurationAt } from '../log/configuration.ts';
 import { RaftLog } from '../log/log.ts';
-import { installSnapshotReply } from '../messages/messages.ts';
-import type { InstallSnapshot } from '../messages/messages.ts';
+import { installSnapshotReply, type InstallSnapshot } from '../messages/messages.ts';
 import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
 /** The service has captured its state as of `index`. Ignored if the log was compacted further, or not applied that far. */

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { appendAccepted, appendConflict, appendEntries } from '../messages/messages.ts';
-import type { Driven } from '../testing/driven.ts';
-import { diskWith, elected, modernConfig, sent } from '../testing/driven.ts';
+import { diskWith, elected, modernConfig, sent, type Driven } from '../testing/driven.ts';
 
 const snapshot = { index: 4, term: 1, data: 'state' };
 

@@ -1,8 +1,7 @@
 /** What a leader does about followers that its messages may not reach. */
 import type { PeerId } from '../../contract/peer.ts';
 import { probing } from '../core/progress.ts';
-import { progressOf, setProgress } from '../core/turn.ts';
-import type { Turn } from '../core/turn.ts';
+import { progressOf, setProgress, type Turn } from '../core/turn.ts';
 import type { RaftMessage } from '../messages/messages.ts';
 
 /**

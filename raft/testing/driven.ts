@@ -11,11 +11,9 @@ import type {
   Snapshot,
   WriteToken,
 } from '../../contract/peer.ts';
-import { FIGURE_2 } from '../core/extensions.ts';
-import type { Extensions } from '../core/extensions.ts';
+import { FIGURE_2, type Extensions } from '../core/extensions.ts';
 import type { RaftState } from '../core/state.ts';
-import { requestVoteReply } from '../messages/messages.ts';
-import type { RaftMessage } from '../messages/messages.ts';
+import { requestVoteReply, type RaftMessage } from '../messages/messages.ts';
 import { modernRaft, raft } from '../peer.ts';
 
 export type RaftEffect = Effect<RaftMessage>;

@@ -5,8 +5,7 @@ import type { Durable, Input, LogEntry, PeerId, Snapshot } from '../../contract/
 import type { RaftState } from '../core/state.ts';
 import type { RaftMessage } from '../messages/messages.ts';
 import { raft } from '../peer.ts';
-import { configOf, diskWith } from './driven.ts';
-import type { RaftEffect } from './driven.ts';
+import { configOf, diskWith, type RaftEffect } from './driven.ts';
 
 /** The service of these tests stores everything it applied in its snapshots. */
 function entriesIn({ data }: Snapshot): readonly LogEntry[] {

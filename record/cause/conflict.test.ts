@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
-import { allInvariants } from '../../sim/judge/invariants/index.ts';
+import { allInvariants } from '../../sim/check/invariants/index.ts';
 import { HELD_OUT_MARKS, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../test/marked-bugs.ts';
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { leading, sized } from '../../test/tier.ts';

@@ -3,13 +3,11 @@
  * wrong first. Page, stepper, reports, stories and editors all open with this.
  */
 import { NONE } from '../../contract/peer.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
+import type { Violation } from '../../sim/check/violation.ts';
 import { Causality } from '../causality.ts';
 import { Recording } from '../recording.ts';
-import type { Misstep } from './missteps.ts';
-import { misstepIn } from './missteps.ts';
-import type { Side } from './references.ts';
-import { eventsOf } from './references.ts';
+import { misstepIn, type Misstep } from './missteps.ts';
+import { eventsOf, type Side } from './references.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { Misstep, Side };

@@ -2,15 +2,13 @@
  * Departures from figure 2 of the Raft paper that no invariant judges, because a variant of Raft may get away with them. They
  * never fail a run. But once a promise has broken, the first one in its causal past is the best place to start looking.
  */
-import type { PeerView } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import { electorateOf, isQuorum } from '../../sim/judge/quorum.ts';
+import { NONE, type PeerView } from '../../contract/peer.ts';
+import { electorateOf, isQuorum } from '../../sim/check/quorum.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
 import type { RunEvent } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
-import type { Side } from './references.ts';
-import { decidedIn } from './references.ts';
+import { decidedIn, type Side } from './references.ts';
 
 /** A step that broke a rule of Raft. */
 export interface Misstep extends Side {

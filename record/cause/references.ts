@@ -1,10 +1,9 @@
 /** Finds the events of a run that a finding refers to, and says what happened there. */
 import type { Effect, PeerId, PeerView } from '../../contract/peer.ts';
-import type { Reference } from '../../sim/judge/finding.ts';
+import type { Reference } from '../../sim/check/finding.ts';
 import type { RunMessage } from '../recorder/run-message.ts';
 import type { Recording } from '../recording.ts';
-import type { Answer } from './answers.ts';
-import { answersIn } from './answers.ts';
+import { answersIn, type Answer } from './answers.ts';
 import { entryWords, firstWriteWords, handedUpTo, writeWords } from './writes.ts';
 
 /** A fact of a run, and the event that made it. */

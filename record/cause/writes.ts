@@ -1,8 +1,7 @@
 /** Recognises the effects that findings refer to, and has the words for them. */
-import type { Effect, LogEntry, LogView } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import { entryFact, entryName } from '../../sim/judge/explain.ts';
-import type { Reference } from '../../sim/judge/finding.ts';
+import { NONE, type Effect, type LogEntry, type LogView } from '../../contract/peer.ts';
+import { entryFact, entryName } from '../../sim/check/explain.ts';
+import type { Reference } from '../../sim/check/finding.ts';
 
 /** `wrote 2/3 no-op after term 2`, if the effects wrote an entry of this index and term to what is now `log`. */
 export function firstWriteWords(

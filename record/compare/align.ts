@@ -7,8 +7,7 @@
  */
 import { NONE } from '../../contract/peer.ts';
 import { isWrite } from '../../sim/node/disk.ts';
-import type { Difference } from '../diff.ts';
-import { diff } from '../diff.ts';
+import { diff, type Difference } from '../diff.ts';
 import type { RunEvent } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import { shownBy } from '../server.ts';

@@ -5,10 +5,13 @@
 import { NONE } from '../../contract/peer.ts';
 import { jsonText } from '../../lib/errors.ts';
 import { Calls } from './calls.ts';
-import type { AnyRecording, ExportFormat, ExportOptions } from './format/options.ts';
-import { windowOf } from './format/options.ts';
-import type { Operation } from './operations.ts';
-import { operationsOf } from './operations.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+} from './format/options.ts';
+import { operationsOf, type Operation } from './operations.ts';
 
 export const history: ExportFormat = {
   name: 'history',

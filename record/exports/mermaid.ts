@@ -1,16 +1,19 @@
 /**
  * A recorded run as a Mermaid sequence diagram, for places that draw them, such as comments on GitHub: messages where they
  * arrive, lost ones where they left, and notes for what happened to servers. For a run that was shrunk, its story is the
- * better diagram (see record/story/print/mermaid.ts).
+ * better diagram (see record/counterexample/print/mermaid.ts).
  */
 import { NONE } from '../../contract/peer.ts';
-import { formatSeed } from '../../sim/chance/choose.ts';
-import { mermaidText } from '../words/mermaid-text.ts';
-import type { ChangeCode } from '../changes.ts';
-import { changesOf } from '../changes.ts';
-import { happenedIn, toldOf } from '../words/events.ts';
-import type { AnyRecording, ExportFormat, ExportOptions } from './format/options.ts';
-import { windowOf } from './format/options.ts';
+import { formatSeed } from '../../sim/random/choose.ts';
+import { mermaidText } from '../format/mermaid-text.ts';
+import { changesOf, type ChangeCode } from '../changes.ts';
+import { happenedIn, toldOf } from '../format/events.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+} from './format/options.ts';
 
 /** Mermaid refuses longer texts (`maxTextSize`), and takes seconds for more messages. */
 const MAX_CHARACTERS = 50_000;

@@ -2,15 +2,16 @@
  * A run as a list of states for tools of TLA+: ITF, which Apalache and Quint write and viewers of theirs read, and NDJSON
  * for validating traces against a specification, as etcd and CCF do.
  */
-import type { PeerView } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerView } from '../../contract/peer.ts';
 import { jsonText } from '../../lib/errors.ts';
-import type { Plain } from './format/plain.ts';
-import { plainOf } from './format/plain.ts';
-import type { AnyRecording, ExportFormat, ExportOptions } from './format/options.ts';
-import { windowOf } from './format/options.ts';
-import type { ServerState } from './trace/server-state.ts';
-import { serverStateOf } from './trace/server-state.ts';
+import { plainOf, type Plain } from './format/plain.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+} from './format/options.ts';
+import { serverStateOf, type ServerState } from './trace/server-state.ts';
 
 /** The whole state of every server stands in each state of the list. */
 const MOST_EVENTS = 100;

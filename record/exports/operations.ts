@@ -2,8 +2,7 @@
  * What clients asked for and what they were told, as operations: the view of a cluster from outside. One operation is one
  * command or read, from the moment when a server that was up was first offered it, however often it was offered thereafter.
  */
-import type { Command, PeerId, RequestId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type Command, type PeerId, type RequestId } from '../../contract/peer.ts';
 import { describeCommand, ownerOf } from '../../sim/node/clients.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { AnyRecording } from './format/options.ts';

@@ -5,11 +5,14 @@
 import { jsonText, printable } from '../../lib/errors.ts';
 import { NONE } from '../../contract/peer.ts';
 import { downtimesOf, faultsOf } from '../faults-in-time.ts';
-import { describeStretch } from '../words/notes.ts';
-import type { AnyRecording, ExportFormat, ExportOptions } from './format/options.ts';
-import { windowOf } from './format/options.ts';
-import type { Operation } from './operations.ts';
-import { inLogOrder, operationsOf } from './operations.ts';
+import { describeStretch } from '../format/notes.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+} from './format/options.ts';
+import { inLogOrder, operationsOf, type Operation } from './operations.ts';
 
 /** The page nudges what it draws by up to 16 units: ranks lie far enough apart. */
 const STEP = 100;

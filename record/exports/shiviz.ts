@@ -5,12 +5,15 @@
  */
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
-import type { CausalStep } from '../happens-before.ts';
-import { clocksOf } from '../happens-before.ts';
-import { wordsOf } from '../words/events.ts';
+import { clocksOf, type CausalStep } from '../happens-before.ts';
+import { wordsOf } from '../format/events.ts';
 import type { RunMessage } from '../recorder/run-message.ts';
-import type { AnyRecording, ExportFormat, ExportOptions } from './format/options.ts';
-import { windowOf } from './format/options.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+} from './format/options.ts';
 
 /** ShiViz needs seconds for so many lines, and grows slow beyond. */
 const MOST_EVENTS = 5_000;

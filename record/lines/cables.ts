@@ -4,7 +4,7 @@
  */
 import type { Link } from '../../sim/schedule/fault.ts';
 import type { Note } from '../../sim/world/note.ts';
-import { describeLinks } from '../words/notes.ts';
+import { describeLinks } from '../format/notes.ts';
 
 /** When something happened: the number of the event, and its virtual time. */
 export interface Moment {

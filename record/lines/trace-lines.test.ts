@@ -1,13 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
-import { completePeer } from '../../sim/guard/complete-peer.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { describeFault } from '../words/notes.ts';
-import { TraceLines } from './trace-lines.ts';
-import type { TraceOptions } from './trace-lines.ts';
+import { describeFault } from '../format/notes.ts';
+import { TraceLines, type TraceOptions } from './trace-lines.ts';
 
 const config: SimulationConfig = {
   ...CALM_CONFIG,

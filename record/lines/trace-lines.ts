@@ -6,24 +6,20 @@
  *
  * Lines go to a sink as they are made, or the last few are kept. Events are not kept.
  */
-import type { PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerId, type PeerMessage, type PeerView } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Note } from '../../sim/world/note.ts';
-import type { Standing } from '../changes.ts';
-import { effectChanges, standingChanges, unsaid } from '../changes.ts';
-import type { RunEvent } from '../recorder/run-event.ts';
-import { waitingIn } from '../recorder/run-event.ts';
+import { effectChanges, standingChanges, unsaid, type Standing } from '../changes.ts';
+import { waitingIn, type RunEvent } from '../recorder/run-event.ts';
 import type { Speaker } from '../recorder/run-message.ts';
-import type { RecordedWorld } from '../recorder/run-recorder.ts';
-import { RunRecorder } from '../recorder/run-recorder.ts';
+import { RunRecorder, type RecordedWorld } from '../recorder/run-recorder.ts';
 import { Cables } from './cables.ts';
-import { changeWords } from '../words/changes.ts';
-import { happenedIn, sentText, waitingText, whoOf } from '../words/events.ts';
-import { formatAside, formatHead, formatSends, formatState } from '../words/format.ts';
-import { describeNote } from '../words/notes.ts';
+import { changeWords } from '../format/changes.ts';
+import { happenedIn, sentText, waitingText, whoOf } from '../format/events.ts';
+import { formatAside, formatHead, formatSends, formatState } from '../format/format.ts';
+import { describeNote } from '../format/notes.ts';
 
 /** The parts of a `Simulation` that trace lines read. */
 export interface TraceSource extends RecordedWorld {

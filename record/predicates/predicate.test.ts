@@ -2,8 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { errorOf } from '../../test/error-of.ts';
 import { lacks, valueAt } from '../paths.ts';
-import type { PredicateFacts } from './predicate.ts';
-import { EVENT_KINDS, parsePredicate, PREDICATE_HELP } from './predicate.ts';
+import { EVENT_KINDS, parsePredicate, PREDICATE_HELP, type PredicateFacts } from './predicate.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const KINDS = ['RequestVote', 'AppendEntries', 'Heartbeat'];

@@ -12,10 +12,8 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
 import type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
-import type { PredicateSource, Token } from './tokens.ts';
-import { failure, misspelt, named, tokensOf } from './tokens.ts';
-import type { Operand } from './values.ts';
-import { comparable, isFulfilled, ORDERS, valueOf } from './values.ts';
+import { failure, misspelt, named, tokensOf, type PredicateSource, type Token } from './tokens.ts';
+import { comparable, isFulfilled, ORDERS, valueOf, type Operand } from './values.ts';
 import { EVENT_KINDS, OUTCOMES } from './words.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 

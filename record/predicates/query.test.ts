@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import type { Clause, Timeline } from './query.ts';
-import { firstMatch, parseQuery } from './query.ts';
+import { firstMatch, parseQuery, type Clause, type Timeline } from './query.ts';
 
 const parse = (text: string): Clause[] => parseQuery(text, { messageKinds: [], peers: 3 }, 'ask');
 

@@ -10,8 +10,7 @@ import type { Us } from '../../contract/peer.ts';
 import { countBelow } from '../../lib/ascending.ts';
 import type { Predicate, Vocabulary } from './facts.ts';
 import { parsePredicate } from './predicate.ts';
-import type { PredicateSource } from './tokens.ts';
-import { failure, named, tokensOf } from './tokens.ts';
+import { failure, named, tokensOf, type PredicateSource } from './tokens.ts';
 import { timeOf } from './values.ts';
 
 export interface Clause {

@@ -1,11 +1,8 @@
 /** What stands on either side of a comparison in a predicate: what it is called, what it can be compared with, its value. */
-import type { PeerId } from '../../contract/peer.ts';
-import { NONE, ROLES } from '../../contract/peer.ts';
-import type { PlaceType } from '../paths.ts';
-import { lacks, placeOf, valueAt } from '../paths.ts';
+import { NONE, ROLES, type PeerId } from '../../contract/peer.ts';
+import { lacks, placeOf, valueAt, type PlaceType } from '../paths.ts';
 import type { PredicateFacts } from './facts.ts';
-import type { PredicateSource, Token } from './tokens.ts';
-import { failure, misspelt, named } from './tokens.ts';
+import { failure, misspelt, named, type PredicateSource, type Token } from './tokens.ts';
 
 type ValueType = Exclude<PlaceType, 'whole'>;
 

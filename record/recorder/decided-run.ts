@@ -1,7 +1,9 @@
 /** Writes a recorded run down as decisions, so that other schedules can branch off from it. */
 import type { PeerMessage } from '../../contract/peer.ts';
-import type { RecorderSource } from '../../sim/order/decisions/decision-recorder.ts';
-import { DecisionRecorder } from '../../sim/order/decisions/decision-recorder.ts';
+import {
+  DecisionRecorder,
+  type RecorderSource,
+} from '../../sim/scheduler/decisions/decision-recorder.ts';
 import type { Described } from '../../sim/node/envelope.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Aside, RunEvent } from './run-event.ts';

@@ -1,6 +1,5 @@
 /** What kind of event it was, as people call it. */
-import type { SimEvent } from '../../sim/node/events.ts';
-import { EventKind } from '../../sim/node/events.ts';
+import { EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Aside, EventName } from './run-event.ts';
 
 function has(asides: readonly Aside[], kind: Aside['kind']): boolean {

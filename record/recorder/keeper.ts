@@ -1,11 +1,10 @@
 /** Keeps all events and messages of a run, for a recording. */
 import type { PeerMessage } from '../../contract/peer.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
-import type { RecorderSource } from '../../sim/order/decisions/decision-recorder.ts';
+import type { RecorderSource } from '../../sim/scheduler/decisions/decision-recorder.ts';
 import type { RunEvent, Touch } from './run-event.ts';
 import type { RunMessage } from './run-message.ts';
-import type { RecordedWorld } from './run-recorder.ts';
-import { RunRecorder } from './run-recorder.ts';
+import { RunRecorder, type RecordedWorld } from './run-recorder.ts';
 
 export class Keeper<S, M extends PeerMessage> extends RunRecorder<S, M> {
   readonly events: RunEvent<S, M>[] = [];

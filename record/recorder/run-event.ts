@@ -2,20 +2,19 @@
  * One event of a run with everything the simulator said about it. Trace lines, stories, the debugger, the page and all
  * exports are projections of this record. It keeps the simulator's own objects; getters derive everything else on demand.
  */
-import type {
-  Command,
-  Effect,
-  PeerId,
-  PeerMessage,
-  PeerRequest,
-  PeerView,
-  RequestId,
-  Us,
+import {
+  NONE,
+  type Command,
+  type Effect,
+  type PeerId,
+  type PeerMessage,
+  type PeerRequest,
+  type PeerView,
+  type RequestId,
+  type Us,
 } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
-import type { SimEvent } from '../../sim/node/events.ts';
-import { EventKind } from '../../sim/node/events.ts';
+import { EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Survival } from '../../sim/schedule/survival.ts';
 import type { Discarded, Note } from '../../sim/world/note.ts';
 import { hex } from '../../sim/engine/trace-hash.ts';

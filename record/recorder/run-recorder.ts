@@ -2,31 +2,28 @@
  * Observes a run and assembles one record per event. Subclasses decide what becomes of the records: a recording keeps them
  * all, trace lines print each one and drop it.
  */
-import type {
-  Command,
-  Effect,
-  PeerId,
-  PeerMessage,
-  PeerRequest,
-  RequestId,
-  Us,
+import {
+  NONE,
+  type Command,
+  type Effect,
+  type PeerId,
+  type PeerMessage,
+  type PeerRequest,
+  type RequestId,
+  type Us,
 } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { Fate } from '../../sim/network/network.ts';
 import { describeCommand, describeRequest } from '../../sim/node/clients.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
-import type { SimEvent } from '../../sim/node/events.ts';
-import { EventKind } from '../../sim/node/events.ts';
+import { EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Step } from '../../sim/node/step.ts';
 import type { Survival } from '../../sim/schedule/survival.ts';
 import type { Note } from '../../sim/world/note.ts';
 import type { Happening, Observer } from '../../sim/world/observer.ts';
 import { nameOf } from './event-name.ts';
-import type { Aside, Touch } from './run-event.ts';
-import { NOTHING, RunEvent } from './run-event.ts';
-import type { Speaker } from './run-message.ts';
-import { RunMessage } from './run-message.ts';
+import { NOTHING, RunEvent, type Aside, type Touch } from './run-event.ts';
+import { RunMessage, type Speaker } from './run-message.ts';
 
 /** The parts of a `Simulation` that a recorder reads. */
 export interface RecordedWorld<S = unknown> {

@@ -1,16 +1,16 @@
 /** Each rule of the audit finds a mistake, and none finds fault with our Rafts. */
 import { expect, test } from '@jest/globals';
 import type { Effect, OptionValues, Peer, PeerConfig } from '../../contract/index.ts';
-import type { RaftMessage, RaftPeer } from '../../raft/index.ts';
 import {
   createGuardedRaftPeer,
   createModernRaftPeer,
   guardedRaft,
   modernRaft,
   raft,
+  type RaftMessage,
+  type RaftPeer,
 } from '../../raft/index.ts';
-import type { RunResult } from '../../sim/run.ts';
-import { runSchedule } from '../../sim/run.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { scenarioNamed } from '../index.ts';
 import { AUDIT_RULES, audited } from './audited.ts';

@@ -24,7 +24,7 @@ import { timers } from './rules/timers.ts';
 import { voteCounting } from './rules/vote-counting.ts';
 import { voting } from './rules/voting.ts';
 import { writeEconomy } from './rules/write-economy.ts';
-import type { Audited, AuditedConfig } from '../../sim/guard/traits.ts';
+import type { Audited, AuditedConfig } from '../../sim/peer/traits.ts';
 
 export const AUDIT_RULES: readonly AuditRule[] = [
   voting,

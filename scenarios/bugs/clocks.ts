@@ -4,8 +4,7 @@
  */
 import type { PeerConfig } from '../../contract/index.ts';
 import { createGuardedRaftPeer, guardedRaft } from '../../raft/index.ts';
-import type { Recipe } from '../recipes/recipes.ts';
-import { USURPERS } from '../recipes/recipes.ts';
+import { USURPERS, type Recipe } from '../recipes/recipes.ts';
 import { withUnevenLeases } from '../recipes/uneven-leases.ts';
 import type { PlantedBug } from './planting/planted-bug.ts';
 import { configured } from './planting/planting.ts';

@@ -1,12 +1,10 @@
 /** The lab's tests can fail: each detects the bugs it is meant for, by its own checks. */
 import { expect, test } from '@jest/globals';
-import type { LabRun } from '../../lab/run.ts';
-import { runLab } from '../../lab/run.ts';
+import { runLab, type LabRun } from '../../lab/run.ts';
 import { LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
 import type { Peer } from '../../contract/peer.ts';
-import type { LabBug } from './index.ts';
-import { CATALOGUE, LAB_BUGS } from './index.ts';
+import { CATALOGUE, LAB_BUGS, type LabBug } from './index.ts';
 import { sendingWithHeartbeats } from './planting/planting.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';

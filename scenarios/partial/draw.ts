@@ -1,6 +1,5 @@
 /** Runs in which servers reach each other only in part, one graph after the other, for several election timeouts each. */
-import type { Seed } from '../../sim/chance/choose.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';

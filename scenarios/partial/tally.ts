@@ -1,8 +1,7 @@
 /** Many trials of one graph, added up. */
 import type { OptionValues, Peer, Us } from '../../contract/index.ts';
 import type { Graph } from './graphs.ts';
-import type { PartialOutcome } from './trial.ts';
-import { tryPartially } from './trial.ts';
+import { tryPartially, type PartialOutcome } from './trial.ts';
 
 export interface PartialTally {
   /** How often trials ended in which way. */

@@ -1,15 +1,12 @@
 /** Whether a cluster that elected a leader goes on committing once its servers reach each other only in part, and why not. */
 import type { OptionValues, Peer, PeerId, PeerMessage, Us } from '../../contract/index.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
-import type { Obstacle } from '../../sim/judge/liveness/electability.ts';
-import { whyNobodyCanLead } from '../../sim/judge/liveness/electability.ts';
+import { whyNobodyCanLead, type Obstacle } from '../../sim/check/liveness/electability.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Link } from '../../sim/schedule/fault.ts';
 import { simulate } from '../../sim/simulate.ts';
-import type { Graph } from './graphs.ts';
-import { linksCutIn } from './graphs.ts';
+import { linksCutIn, type Graph } from './graphs.ts';
 
 export interface PartialTrial {
   readonly graph: Graph;

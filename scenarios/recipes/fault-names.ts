@@ -1,6 +1,5 @@
 /** Which faults many runs of a scenario must have applied. */
-import { FAULT_NAMES } from '../../sim/coverage/tally.ts';
-import type { FaultName } from '../../sim/coverage/tally.ts';
+import { FAULT_NAMES, type FaultName } from '../../sim/coverage/tally.ts';
 import type { SwarmOptions } from '../../sim/faults/swarm.ts';
 import { ADVERSARIES } from '../../sim/schedule/adversary.ts';
 

@@ -5,10 +5,8 @@
  * missed the planted bug in 1,500 seeds, which this finds in one seed of five.
  */
 import type { Us } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import { linksOfServer } from '../../sim/faults/partition-shapes.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';

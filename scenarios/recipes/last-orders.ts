@@ -3,11 +3,9 @@
  * lost for good: what was begun has to be ended without them. Chaos leaves a change half done too seldom just then.
  */
 import type { Us } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { drawLost, drawMembers } from '../../sim/faults/swarm.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';

@@ -1,8 +1,6 @@
 /** A minority is cut off from the others again and again, while many clients read: its leader does not know of the next one. */
-import type { Seed } from '../../sim/chance/choose.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import { linksBetween } from '../../sim/faults/partition-shapes.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';

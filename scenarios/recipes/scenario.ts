@@ -1,6 +1,6 @@
 /** A scenario: a named family of runs. It says which peer runs and how a seed becomes a schedule. */
 import type { Peer } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
+import type { Seed } from '../../sim/random/choose.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { OptionalInput } from '../../contract/index.ts';

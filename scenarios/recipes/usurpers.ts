@@ -3,11 +3,9 @@
  * while, the others have restarted, or the leader hands over. Clients go on reading everywhere.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { linksBetween } from '../../sim/faults/partition-shapes.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 

@@ -1,8 +1,7 @@
 /** A key/value store: what most clusters keep, and what clients use wherever a peer does not say otherwise. */
 import type { Service } from '../../contract/index.ts';
 import type { RegisterInput } from '../../linearizability/model/register.ts';
-import type { Store } from '../../linearizability/model/store.ts';
-import { store } from '../../linearizability/model/store.ts';
+import { store, type Store } from '../../linearizability/model/store.ts';
 
 /** Most of what clients do is about the first. */
 const KEYS = ['x', 'x', 'y', 'z'];

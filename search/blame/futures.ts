@@ -5,9 +5,9 @@ import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { sequenceOf } from '../../sim/node/clients.ts';
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
-import type { Takeover } from '../../sim/order/walk/takeover.ts';
-import { WalkOrder } from '../../sim/order/walk/walk-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import type { Takeover } from '../../sim/scheduler/walk/takeover.ts';
+import { WalkOrder } from '../../sim/scheduler/walk/walk-order.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { BASE_PLAN } from '../strategies/uniform.ts';
 

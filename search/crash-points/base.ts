@@ -1,13 +1,13 @@
 /** The run that crashes are inserted into: any schedule as decisions, followed by a heal phase. */
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerMessage, Us } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { DecisionRecorder } from '../../sim/order/decisions/decision-recorder.ts';
+import { DecisionRecorder } from '../../sim/scheduler/decisions/decision-recorder.ts';
 import { takingTime, withDecisions } from '../../sim/write-down.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
+import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { completePeer } from '../../sim/guard/complete-peer.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
 
 /** Length of the heal phase of a schedule that has none, if election timeouts are not unusually long. */
 const HEAL_PHASE_US: Us = 10_000_000;

@@ -6,7 +6,7 @@
  * this majority remembers it.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import { electorateOf } from '../../sim/judge/quorum.ts';
+import { electorateOf } from '../../sim/check/quorum.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
 export interface Takeover {

@@ -1,8 +1,8 @@
 /** Drives a run on decisions step by step, offering each decision in turn and skipping those that do not apply. */
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { refusal } from '../../sim/order/refusal.ts';
+import { refusal } from '../../sim/scheduler/refusal.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
 /** Rounds of an exchange; an election with replication takes about five. */

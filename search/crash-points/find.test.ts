@@ -2,15 +2,13 @@ import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import type { Decision } from '../../sim/schedule/decision.ts';
-import { placeOfDecision } from '../../sim/schedule/decision.ts';
-import { deliver, drawn, timeout } from '../../sim/order/decisions/testing.ts';
+import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
+import { deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';
 import { withDecisions } from '../../sim/write-down.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { crashBase } from './base.ts';
-import type { CrashPoint } from './crash-point.ts';
-import { crashAt, describeCrashPoint } from './crash-point.ts';
+import { crashAt, describeCrashPoint, type CrashPoint } from './crash-point.ts';
 import { findCrashPoints } from './find.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

@@ -6,14 +6,13 @@
  * servers do meanwhile. The interval from one decision to the next is a *stay*, and each outcome on disk counts once per stay.
  */
 import type { Durable, Peer, PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
-import type { Decision } from '../../sim/schedule/decision.ts';
-import { placeOfDecision } from '../../sim/schedule/decision.ts';
+import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
 import type { Disk } from '../../sim/node/disk.ts';
 import type { HeldSend, Node } from '../../sim/node/node.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { CrashKind, CrashPoint } from './crash-point.ts';
-import { outcomesOf, sameDurable } from '../../sim/order/survivals.ts';
+import { outcomesOf, sameDurable } from '../../sim/scheduler/survivals.ts';
 
 export interface CrashPoints {
   /** In order of position. */

@@ -2,22 +2,19 @@
  * Crashes a server at given points of a run and checks the outcome. Each point with each continuation is a run of its own,
  * which starts from a checkpoint before the crash.
  */
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
-import type { Decision } from '../../sim/schedule/decision.ts';
-import { placeOfDecision } from '../../sim/schedule/decision.ts';
+import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions } from '../../sim/write-down.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
-import { judgeLiveness, progressOf } from '../../sim/judge/liveness/liveness.ts';
-import { withTripwires } from '../../sim/guard/purity-guard.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { judgeLiveness, progressOf } from '../../sim/check/liveness/liveness.ts';
+import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
-import type { Continuation, Takeover } from './continuation.ts';
-import { continuationsFor, partyOf } from './continuation.ts';
-import type { CrashPoint } from './crash-point.ts';
-import { crashAt } from './crash-point.ts';
+import { continuationsFor, partyOf, type Continuation, type Takeover } from './continuation.ts';
+import { crashAt, type CrashPoint } from './crash-point.ts';
 import { Driver } from './driver.ts';
 
 /** At most this many decisions of the run follow a crash: later ones have little to do with it. */

@@ -4,25 +4,29 @@
  */
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { eventOf } from '../../sim/order/event-of.ts';
+import { eventOf } from '../../sim/scheduler/event-of.ts';
 import type { Order } from '../../sim/world/order.ts';
 import type { World } from '../../sim/world/world.ts';
-import type { SimEvent } from '../../sim/node/events.ts';
-import { ANY_INCARNATION, arrivalOf } from '../../sim/node/events.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
-import type { Ledger } from '../../sim/judge/ledger.ts';
+import { ANY_INCARNATION, arrivalOf, type SimEvent } from '../../sim/node/events.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
 import type { Node } from '../../sim/node/node.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import { canonical } from './canonical.ts';
 import { carriedBy, load } from './connections.ts';
 import { Interner } from './interner.ts';
-import type { Move } from './moves.ts';
-import { isElection, placeOfMove } from './moves.ts';
+import { isElection, placeOfMove, type Move } from './moves.ts';
 import { NOW_US, OneMove } from './one-move.ts';
-import type { SearchOptions } from './options.ts';
-import { endless } from './options.ts';
-import type { State, Travelling } from './state.ts';
-import { forsake, GONE, isHeard, messageText, nodeText } from './state.ts';
+import { endless, type SearchOptions } from './options.ts';
+import {
+  forsake,
+  GONE,
+  isHeard,
+  messageText,
+  nodeText,
+  type State,
+  type Travelling,
+} from './state.ts';
 
 const SEED = { high: 0, low: 0 };
 

@@ -1,9 +1,9 @@
 /** What can happen next in a state: decisions, with the numbers of messages in place of their names. */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { crashesOf, diskErrorsOf, enabledAt } from '../../sim/order/enabled.ts';
+import { crashesOf, diskErrorsOf, enabledAt } from '../../sim/scheduler/enabled.ts';
 import { commandOf, requestOf } from '../../sim/node/clients.ts';
-import { leaseBefore } from '../../sim/order/leases.ts';
+import { leaseBefore } from '../../sim/scheduler/leases.ts';
 import type { Node } from '../../sim/node/node.ts';
 import type { Timers } from '../../sim/node/timers.ts';
 import { connectionMoves } from './connections.ts';

@@ -1,9 +1,8 @@
 /** The order of a search: gives the simulation one event, and whatever is done at once behind it. */
 import type { PeerMessage } from '../../contract/peer.ts';
-import type { SimEvent } from '../../sim/node/events.ts';
-import { EventKind } from '../../sim/node/events.ts';
+import { EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Node } from '../../sim/node/node.ts';
-import { leaseEndBefore } from '../../sim/order/named-events.ts';
+import { leaseEndBefore } from '../../sim/scheduler/named-events.ts';
 import type { Order, Waiting } from '../../sim/world/order.ts';
 import type { Reason } from '../../sim/world/reason.ts';
 import type { World } from '../../sim/world/world.ts';

@@ -1,8 +1,7 @@
 /** The bounds and options of an exhaustive search. */
 import { MAX_TIME_US } from '../../sim/schedule/time.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import type { Invariant } from '../../sim/judge/invariant.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
 
 export interface SearchOptions {
   /** The most decisions in a path; at least 1. */

@@ -1,9 +1,9 @@
 /** Turns a path of moves into decisions, which call each message by its place among those sent. */
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import type { Sent } from '../../sim/order/decisions/message-pool.ts';
+import type { Sent } from '../../sim/scheduler/decisions/message-pool.ts';
 import { withDecisions } from '../../sim/write-down.ts';
 import { ANY_INCARNATION } from '../../sim/node/events.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -11,8 +11,7 @@ import { simulate } from '../../sim/simulate.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import type { Move } from './moves.ts';
 import type { SearchOptions } from './options.ts';
-import type { Travelling } from './state.ts';
-import { GONE, messageText, PRESENT } from './state.ts';
+import { GONE, messageText, PRESENT, type Travelling } from './state.ts';
 
 /** An ordinary schedule that takes this path. `scenario` names the peer in files. */
 export function scheduleOf<S, M extends PeerMessage>(

@@ -8,18 +8,16 @@
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
-import { completePeer } from '../../sim/guard/complete-peer.ts';
-import { withTripwires } from '../../sim/guard/purity-guard.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { Engine } from './engine.ts';
-import type { Move, MoveOptions } from './moves.ts';
-import { movesOf } from './moves.ts';
+import { movesOf, type Move, type MoveOptions } from './moves.ts';
 import type { SearchOptions } from './options.ts';
 import { scheduleOf } from './path.ts';
-import type { State, Travelling } from './state.ts';
-import { keyOf, stateOf } from './state.ts';
+import { keyOf, stateOf, type State, type Travelling } from './state.ts';
 
 export interface SearchResult {
   /** `exhausted`: no path within the bounds breaks a property. `limit`: there were too many states. */

@@ -3,15 +3,15 @@
  * same way, and all its decisions apply.
  */
 import { expect, test } from '@jest/globals';
-import { describeReason } from '../../record/words/reasons.ts';
+import { describeReason } from '../../record/format/reasons.ts';
 import type { Effect, Peer, PeerMessage } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 import { shrink } from './shrink.ts';
 import { leading } from '../../test/tier.ts';
 

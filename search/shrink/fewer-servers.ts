@@ -1,6 +1,5 @@
 /** Passes that make the cluster smaller. */
-import type { PeerId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Pass } from './pass.ts';
 import { renamed, withoutServers, withPeers } from './rename.ts';
 

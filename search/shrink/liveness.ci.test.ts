@@ -1,7 +1,7 @@
 /** Shrinks runs that never recover. Left to CI, because each attempt runs to the end. */
 import { describe, expect, test } from '@jest/globals';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { withRules } from '../../sim/schedule/rule-choice.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';

@@ -1,10 +1,8 @@
 /** The small changes that the search around a failing schedule tries. */
-import type { PeerId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import type { Sequence } from '../../sim/chance/choose.ts';
-import type { Decision } from '../../sim/schedule/decision.ts';
-import { placeOfDecision } from '../../sim/schedule/decision.ts';
-import type { Origin } from '../../sim/order/decisions/lineage.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
+import type { Sequence } from '../../sim/random/choose.ts';
+import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
+import type { Origin } from '../../sim/scheduler/decisions/lineage.ts';
 import { renameOne, withoutServers } from './rename.ts';
 import type { Candidate, Failing } from './trial.ts';
 

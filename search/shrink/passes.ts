@@ -2,7 +2,7 @@
 import { dropServers, mergeServers } from './fewer-servers.ts';
 import { endAlone, leaveOut, leaveOutByName, leaveOutKinds, leaveOutRounds } from './leave-out.ts';
 import type { Pass } from './pass.ts';
-import { calmTheWorld, plainNames, simplerWords } from './plainer.ts';
+import { calmTheWorld, plainNames, simplerWords } from './simplify.ts';
 
 /** For a run as it was found, thousands of decisions long. */
 export const BEGINNING: readonly Pass[] = [endAlone, calmTheWorld, leaveOutKinds, leaveOut];

@@ -3,8 +3,7 @@
  * search moves to any mutant that still fails with no more decisions. So it drifts over schedules of this size until one of
  * them can be reduced. (After the re-searches of DEMi and of Hypothesis, with a plateau walk instead of restarts.)
  */
-import { Sequence } from '../../sim/chance/choose.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { mutant } from './mutants.ts';
 import type { Offers } from './pass.ts';
 import type { Failing } from './trial.ts';

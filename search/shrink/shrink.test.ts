@@ -1,13 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { parseSeed } from '../../sim/chance/choose.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
-import type { ShrinkResult } from './shrink.ts';
-import { shrink, shrinking } from './shrink.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
+import { shrink, shrinking, type ShrinkResult } from './shrink.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 

@@ -4,16 +4,15 @@
  * way (after Zeller and Hildebrandt's delta debugging, Hypothesis' shrinker and DEMi, Scott et al., NSDI 2016). Deterministic.
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
+import type { Seed } from '../../sim/random/choose.ts';
 import { writeDown } from '../../sim/write-down.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { mix32 } from '../../sim/chance/mix.ts';
+import { mix32 } from '../../sim/random/mix.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
 import type { Offers } from './pass.ts';
 import { BEGINNING, FINISHING, PASSES } from './passes.ts';
 import { research } from './research.ts';
-import type { Failing } from './trial.ts';
-import { Trials } from './trial.ts';
+import { Trials, type Failing } from './trial.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 

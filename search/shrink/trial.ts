@@ -1,13 +1,13 @@
 /** Tries a schedule of decisions: does it still break the same property in the same way? */
-import { decisionsOf } from '../../sim/order/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import type { Lineage } from '../../sim/order/decisions/lineage.ts';
+import type { Lineage } from '../../sim/scheduler/decisions/lineage.ts';
 import { withDecisions } from '../../sim/write-down.ts';
-import type { Violation } from '../../sim/judge/violation.ts';
+import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { signatureOf } from '../../sim/judge/signature.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
 import { simulate } from '../../sim/simulate.ts';
 
 /** A schedule of decisions that fails. */

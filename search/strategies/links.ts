@@ -9,17 +9,16 @@
  * Timers, proposals and crashes are not threads: they come at drawn moments, as in the uniform walk.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import { Sequence, threshold } from '../../sim/chance/choose.ts';
+import { Sequence, threshold } from '../../sim/random/choose.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
-import type { Dice } from '../../sim/order/walk/dice.ts';
-import type { Moves } from '../../sim/order/walk/moves.ts';
+import type { Dice } from '../../sim/scheduler/walk/dice.ts';
+import type { Moves } from '../../sim/scheduler/walk/moves.ts';
 import { takeOut } from '../../lib/take-out.ts';
-import type { Walker } from '../../sim/order/walk/walker.ts';
-import { registerWalker } from '../../sim/order/walk/walkers.ts';
+import type { Walker } from '../../sim/scheduler/walk/walker.ts';
+import { registerWalker } from '../../sim/scheduler/walk/walkers.ts';
 import type { WalkerPlan } from '../../sim/schedule/walk-plan.ts';
 import type { Strategy } from './strategy.ts';
-import type { UniformPlan } from './uniform.ts';
-import { BASE_PLAN, MOVE_KINDS, UniformWalker } from './uniform.ts';
+import { BASE_PLAN, MOVE_KINDS, UniformWalker, type UniformPlan } from './uniform.ts';
 import { drawWorld, WALK_EVENTS, walkOf } from './world.ts';
 
 /** Plain data. */

@@ -8,26 +8,23 @@
  * operator can make.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import { Sequence, threshold } from '../../sim/chance/choose.ts';
+import { Sequence, threshold } from '../../sim/random/choose.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
-import type { Dice } from '../../sim/order/walk/dice.ts';
-import type { Moves } from '../../sim/order/walk/moves.ts';
-import type { Walker } from '../../sim/order/walk/walker.ts';
-import { registerWalker } from '../../sim/order/walk/walkers.ts';
+import type { Dice } from '../../sim/scheduler/walk/dice.ts';
+import type { Moves } from '../../sim/scheduler/walk/moves.ts';
+import type { Walker } from '../../sim/scheduler/walk/walker.ts';
+import { registerWalker } from '../../sim/scheduler/walk/walkers.ts';
 import type { WalkerPlan } from '../../sim/schedule/walk-plan.ts';
-import type { Habits } from './macros/director.ts';
-import { burst, Director } from './macros/director.ts';
+import { burst, Director, type Habits } from './macros/director.ts';
 import { bounce, calm, late, listener } from './macros/disorder.ts';
 import { comeback, duel, reign, unfit } from './macros/elections.ts';
 import { isOperable, operate, OPERATES_ONE_IN } from './macros/operations.ts';
 import { isReadable, read, READS_ONE_IN } from './macros/reads.ts';
 import { compact, hasty, overtake, relapse, replicate, revenant } from './macros/replications.ts';
 import { retry } from './macros/retries.ts';
-import { Script } from './macros/script.ts';
-import type { ScriptHabits, Step } from './macros/script.ts';
+import { Script, type ScriptHabits, type Step } from './macros/script.ts';
 import type { Strategy } from './strategy.ts';
-import type { UniformPlan } from './uniform.ts';
-import { BASE_PLAN, UniformWalker } from './uniform.ts';
+import { BASE_PLAN, UniformWalker, type UniformPlan } from './uniform.ts';
 import { drawWorld, walkOf } from './world.ts';
 
 interface Macro {

@@ -3,8 +3,7 @@
  * docs/bug-finding.md for the evidence). Which one a seed gets is drawn, so that each spends its share of the *events*: a
  * run by the clock is as long as some eighteen walks.
  */
-import { Sequence } from '../../sim/chance/choose.ts';
-import type { Seed } from '../../sim/chance/choose.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { links } from './links.ts';
 import { macros } from './macros.ts';
 import type { Strategy } from './strategy.ts';

@@ -16,17 +16,15 @@ import {
   strategyNamed,
   walkOf,
   writeDown,
+  type Dice,
+  type Moves,
+  type Schedule,
+  type SimEvent,
+  type Strategy,
+  type Walker,
+  type WalkerPlan,
 } from '../../simulator.ts';
-import { tellStory } from '../../record/story/story.ts';
-import type {
-  Dice,
-  Moves,
-  Schedule,
-  SimEvent,
-  Strategy,
-  Walker,
-  WalkerPlan,
-} from '../../simulator.ts';
+import { tellStory } from '../../record/counterexample/story.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { raft } from '../../raft/index.ts';

@@ -1,13 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
-import { endToEndInvariants } from '../../sim/judge/invariants/index.ts';
-import { runSchedule } from '../../sim/run.ts';
-import type { RunResult } from '../../sim/run.ts';
+import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 import type { SituationName } from '../../sim/coverage/tally.ts';
-import type { LinksPlan } from './links.ts';
-import { links } from './links.ts';
+import { links, type LinksPlan } from './links.ts';
 import { macros } from './macros.ts';
 import { portfolio } from './portfolio.ts';
 import type { Strategy } from './strategy.ts';

@@ -1,5 +1,5 @@
 /** A strategy: a way to look for bugs. It draws each run from a seed, whatever peer it is that runs. */
-import type { Seed } from '../../sim/chance/choose.ts';
+import type { Seed } from '../../sim/random/choose.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 

@@ -3,12 +3,12 @@
  * target uniformly. It is kept simple and unchanged.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import { threshold } from '../../sim/chance/choose.ts';
+import { threshold } from '../../sim/random/choose.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
-import type { Dice } from '../../sim/order/walk/dice.ts';
-import type { Moves } from '../../sim/order/walk/moves.ts';
-import type { Walker } from '../../sim/order/walk/walker.ts';
-import { registerWalker } from '../../sim/order/walk/walkers.ts';
+import type { Dice } from '../../sim/scheduler/walk/dice.ts';
+import type { Moves } from '../../sim/scheduler/walk/moves.ts';
+import type { Walker } from '../../sim/scheduler/walk/walker.ts';
+import { registerWalker } from '../../sim/scheduler/walk/walkers.ts';
 import type { WalkerPlan } from '../../sim/schedule/walk-plan.ts';
 import type { Strategy } from './strategy.ts';
 import { drawWorld, walkOf } from './world.ts';

@@ -1,8 +1,7 @@
 /** The worlds that walks take place in, drawn alike for every walker, so that strategies can be compared. */
 import type { Us } from '../../contract/peer.ts';
-import { Sequence, seedOf, type SeedLike } from '../../sim/chance/choose.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import { Sequence, seedOf, type SeedLike } from '../../sim/random/choose.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import { drawLost } from '../../sim/faults/swarm.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';

@@ -4,8 +4,7 @@
  * Not modelled: clients that register. So one number stays of an expired session, by which its old requests are refused.
  */
 import type { Replica, Service } from '../../contract/index.ts';
-import type { WithSessions } from './sessions.ts';
-import { withSessions } from './sessions.ts';
+import { withSessions, type WithSessions } from './sessions.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface WithExpiry extends WithSessions {

@@ -1,8 +1,8 @@
 /** A user's service, whose code is held to the same rules as that of a peer: what it throws is told as its own. */
 import type { ClientRequest, ClientTurn, Replica, Service } from '../../contract/index.ts';
 import { withMembers } from '../../lib/with-members.ts';
-import { enterService, leaveService } from '../guard/purity-guard.ts';
-import { ShapeError } from '../guard/shapes.ts';
+import { enterService, leaveService } from '../peer/purity-guard.ts';
+import { ShapeError } from '../peer/shapes.ts';
 
 type Pair = readonly [state: unknown, output: unknown];
 

@@ -1,6 +1,6 @@
 /** What clients do by chance. Each draw is named by the operation, so that no other depends on it. */
 import type { PeerMessage } from '../../contract/peer.ts';
-import { draw, happens, streamKey, threshold } from '../chance/choose.ts';
+import { draw, happens, streamKey, threshold } from '../random/choose.ts';
 import type { Client } from '../node/clients.ts';
 import type { World } from '../world/world.ts';
 

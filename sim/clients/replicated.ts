@@ -1,6 +1,6 @@
 /** A service as the servers run it: what the commands in the log ask for, and what comes of them. */
 import type { Command, Replica, RequestId, Service, StateMachine } from '../../contract/index.ts';
-import { hashName, mix32 } from '../chance/mix.ts';
+import { hashName, mix32 } from '../random/mix.ts';
 import { ownerOf, sequenceOf } from '../node/clients.ts';
 import { withSessions } from './sessions.ts';
 

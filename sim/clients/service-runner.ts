@@ -3,10 +3,8 @@
  * snapshots. Applying and compacting are events of their own, so a peer always hears of them as inputs.
  */
 import type { Command, Input, LogEntry, PeerMessage } from '../../contract/peer.ts';
-import type { StreamKey } from '../chance/choose.ts';
-import { between, draw, streamKey } from '../chance/choose.ts';
-import type { SimEvent } from '../node/events.ts';
-import { EventKind, nodeEvent } from '../node/events.ts';
+import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
+import { EventKind, nodeEvent, type SimEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import type { Handed } from '../node/service.ts';
 import type { World } from '../world/world.ts';

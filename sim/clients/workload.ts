@@ -2,10 +2,14 @@
  * Drives the clients: whom they ask, when they give up waiting, when they are answered. A client repeats a command at the
  * next server until one that accepted it has applied it.
  */
-import type { PeerId, PeerMessage, RequestId, Us } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import type { StreamKey } from '../chance/choose.ts';
-import { between, draw, streamKey } from '../chance/choose.ts';
+import {
+  NONE,
+  type PeerId,
+  type PeerMessage,
+  type RequestId,
+  type Us,
+} from '../../contract/peer.ts';
+import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
 import { EventKind, worldEvent } from '../node/events.ts';
 import { Client, commandOf, MOST_CLIENTS, ownerOf, requestOf } from '../node/clients.ts';
 import type { Node } from '../node/node.ts';

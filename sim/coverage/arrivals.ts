@@ -1,6 +1,5 @@
 /** What is remembered of a run to recognise situations: of its links, its elections, and votes given before a crash. */
-import type { PeerId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
 import type { Tally } from './tally.ts';

@@ -3,15 +3,21 @@
  * compare with its own. Declared in full, so that a campaign can say what it has *not* seen. Each combination is a cell
  * with one counter.
  */
-import type { MessageMeaning, OptionalInput, Role, TimerMeaning } from '../../contract/index.ts';
-import { ROLES, TIMER_MEANINGS } from '../../contract/index.ts';
-import type { Declared } from './declared-cells.ts';
+import {
+  ROLES,
+  TIMER_MEANINGS,
+  type MessageMeaning,
+  type OptionalInput,
+  type Role,
+  type TimerMeaning,
+} from '../../contract/index.ts';
 import {
   declaredOfMessage,
   declaredOfTimer,
   REACHABLE,
   speaksRaft,
   UNKNOWN,
+  type Declared,
 } from './declared-cells.ts';
 
 /** The term of a message, beside that of its receiver. */

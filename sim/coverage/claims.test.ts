@@ -1,10 +1,9 @@
 /** Coverage of Rafts whose messages tell less than ours. What is not known contradicts nothing that is declared. */
 import { expect } from '@jest/globals';
 import type { Claims, Peer } from '../../contract/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
-import { raft } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
-import { completePeer } from '../guard/complete-peer.ts';
+import { completePeer } from '../peer/complete-peer.ts';
 import { runSchedule } from '../run.ts';
 import { catalogueOf } from './catalogue.ts';
 import { countCells } from './matrix.ts';

@@ -1,7 +1,6 @@
 /** How two logs stand to each other, in constant time. */
 import type { LogImage } from '../node/log-image.ts';
-import type { LogRelation } from './catalogue.ts';
-import { LOG_RELATIONS } from './catalogue.ts';
+import { LOG_RELATIONS, type LogRelation } from './catalogue.ts';
 
 const BEHIND = place('behind');
 const EQUAL = place('equal');

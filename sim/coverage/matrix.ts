@@ -1,8 +1,13 @@
 /** The catalogue as tables: what reports print, in the order in which they print it. */
 import type { Role } from '../../contract/peer.ts';
-import type { Catalogue, Cell, LogRelation, TermRelation } from './catalogue.ts';
+import {
+  LOG_RELATIONS,
+  type Catalogue,
+  type Cell,
+  type LogRelation,
+  type TermRelation,
+} from './catalogue.ts';
 import { ROLES } from '../../contract/index.ts';
-import { LOG_RELATIONS } from './catalogue.ts';
 
 /** One line of a table, its cells in the order of the columns. */
 export interface MatrixRow {

@@ -2,16 +2,15 @@
  * Recognises Raft situations as a run passes through them, for the tally: in the lives of servers and in elections. Each
  * costs O(1), or O(n) at an election or a crash. Those that a single message leads to are in `coverage/`.
  */
-import type { PeerId } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import { hasVote, isQuorum } from '../judge/quorum.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
+import { hasVote, isQuorum } from '../check/quorum.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { Arrivals } from './arrivals.ts';
 import { countOther, CRASH } from './count.ts';
 import { situation } from './situation-names.ts';
 import type { Step } from '../node/step.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
-import type { Ledger } from '../judge/ledger.ts';
+import type { Ledger } from '../check/ledger.ts';
 import type { Tally } from './tally.ts';
 
 const LEADER_ELECTED = situation('leader-elected');

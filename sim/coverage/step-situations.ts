@@ -1,6 +1,5 @@
 /** Recognises the Raft situations that a single step leads to: what became of a message, a cut, a commit, a snapshot. */
-import type { PeerId, Snapshot } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import { NONE, type PeerId, type Snapshot } from '../../contract/peer.ts';
 import type { Step } from '../node/step.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
 import type { Recognised } from './situations.ts';

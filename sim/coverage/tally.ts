@@ -3,8 +3,7 @@
  * fault that never took effect or a situation that was never reached means that something is *not* being tested.
  */
 import type { Catalogue } from './catalogue.ts';
-import { SITUATION_NAMES } from './situation-names.ts';
-import type { SituationName } from './situation-names.ts';
+import { SITUATION_NAMES, type SituationName } from './situation-names.ts';
 import type { FaultKind } from '../schedule/fault.ts';
 import type { AdversaryName } from '../schedule/adversary.ts';
 import { argumentsOf } from '../../lib/arguments.ts';

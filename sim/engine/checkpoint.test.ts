@@ -2,7 +2,7 @@
  * Restoring a checkpoint undoes everything that a run changed. The tests compare two simulations of the same run, one of
  * which ran further and was restored. They walk over every field of both, including fields that nobody thought of.
  */
-import { completePeer } from '../guard/complete-peer.ts';
+import { completePeer } from '../peer/complete-peer.ts';
 import { describe, expect, test } from '@jest/globals';
 import type { LogView, Peer, PeerMessage } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
@@ -11,7 +11,7 @@ import { inPlace } from '../../test/peers/in-place.ts';
 import { leasing } from '../../test/peers/leasing.ts';
 import { lonelyWalk } from '../../test/peers/lonely-walker.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { draw, streamKey } from '../chance/choose.ts';
+import { draw, streamKey } from '../random/choose.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { RpcNetwork } from '../network/rpc-network.ts';
 import { writeDown } from '../write-down.ts';

@@ -1,13 +1,12 @@
 /** Carries out the effects of a step, in their order. */
 import type { Effect, LogEntry, PeerMessage, Snapshot, WriteToken } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
-import type { StreamKey } from '../chance/choose.ts';
-import { between, draw, streamKey } from '../chance/choose.ts';
+import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
 import type { ServiceRunner } from '../clients/service-runner.ts';
 import { cut, snapshotStored } from '../coverage/step-situations.ts';
 import { situation } from '../coverage/tally.ts';
-import { areEntries, checkConfiguration, checkEffect, isCount } from '../guard/shapes.ts';
-import type { Blame, ContractFinding } from '../judge/contract.ts';
+import { areEntries, checkConfiguration, checkEffect, isCount } from '../peer/shapes.ts';
+import type { Blame, ContractFinding } from '../check/contract.ts';
 import type { SaveBlob } from '../node/blobs.ts';
 import type { Disk } from '../node/disk.ts';
 import { spell } from '../node/commands.ts';

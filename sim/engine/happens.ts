@@ -10,8 +10,7 @@ import {
 } from '../coverage/count.ts';
 import { electionSplit } from '../coverage/situations.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { SimEvent } from '../node/events.ts';
-import { EventKind, failedWrite, rescheduled } from '../node/events.ts';
+import { EventKind, failedWrite, rescheduled, type SimEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import type { SimulatedWorld } from './simulated-world.ts';
 

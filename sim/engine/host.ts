@@ -4,22 +4,26 @@
  * A step is guarded from the peer's first line to its last effect, because an effect that cannot be carried out is the
  * peer's fault. So the host calls the peer itself, not the guarded one, which would enter and leave the guard on each call.
  */
-import type { AnyInput, DiskError, PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
-import { ROLES } from '../../contract/peer.ts';
+import {
+  ROLES,
+  type AnyInput,
+  type DiskError,
+  type PeerId,
+  type PeerMessage,
+  type PeerView,
+} from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
-import type { StreamKey } from '../chance/choose.ts';
+import type { StreamKey } from '../random/choose.ts';
 import type { Node } from '../node/node.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { Blame, ContractFinding } from '../judge/contract.ts';
-import { contractViolation } from '../judge/contract.ts';
+import { contractViolation, type Blame, type ContractFinding } from '../check/contract.ts';
 import { Effects } from './effects.ts';
 import { inputKey } from './input-key.ts';
 import { Outbox } from './outbox.ts';
-import type { CompletePeer } from '../guard/complete-peer.ts';
-import { enterStep, leaveStep } from '../guard/purity-guard.ts';
-import { checkAll, checkChanged, trapIn } from '../guard/shapes.ts';
-import type { ServiceRunnerImage } from '../clients/service-runner.ts';
-import { ServiceRunner } from '../clients/service-runner.ts';
+import type { CompletePeer } from '../peer/complete-peer.ts';
+import { enterStep, leaveStep } from '../peer/purity-guard.ts';
+import { checkAll, checkChanged, trapIn } from '../peer/shapes.ts';
+import { ServiceRunner, type ServiceRunnerImage } from '../clients/service-runner.ts';
 import { restarted, roleChanged } from '../coverage/situations.ts';
 import { countInput, countMessage, countOther, RESTART } from '../coverage/count.ts';
 import { committed, messageHandled } from '../coverage/step-situations.ts';

@@ -1,8 +1,7 @@
 /** Names the input of a step, as a key for draws: "the 3rd Heartbeat from n1", "n2's 7th setting of its election timer". */
 import type { AnyInput, PeerMessage } from '../../contract/index.ts';
-import type { Seed, StreamKey } from '../chance/choose.ts';
-import { streamKey } from '../chance/choose.ts';
-import { hashName, mix32 } from '../chance/mix.ts';
+import { streamKey, type Seed, type StreamKey } from '../random/choose.ts';
+import { hashName, mix32 } from '../random/mix.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { Node } from '../node/node.ts';
 

@@ -1,10 +1,10 @@
-import { completePeer } from '../guard/complete-peer.ts';
+import { completePeer } from '../peer/complete-peer.ts';
 import { describe, expect, test } from '@jest/globals';
 import type { LogEntry, Peer, Snapshot } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import type { Intervention } from '../world/interventions.ts';
-import { describeNote } from '../../record/words/notes.ts';
+import { describeNote } from '../../record/format/notes.ts';
 import type { Network } from '../network/network.ts';
 import { RpcNetwork } from '../network/rpc-network.ts';
 import { simulate } from '../simulate.ts';

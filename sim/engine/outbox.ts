@@ -2,28 +2,27 @@
  * Outgoing messages: those sent at once, those that wait for a write, and those that an adversary holds back. A message sent
  * to the sender of the message being handled is an answer, and reaches only that incarnation.
  */
-import type {
-  Claims,
-  Effect,
-  PeerId,
-  PeerMessage,
-  PeerView,
-  WriteToken,
+import {
+  NONE,
+  type Claims,
+  type Effect,
+  type PeerId,
+  type PeerMessage,
+  type PeerView,
+  type WriteToken,
 } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
-import type { CompletePeer } from '../guard/complete-peer.ts';
+import type { CompletePeer } from '../peer/complete-peer.ts';
 import { spell } from '../node/commands.ts';
-import type { SimEvent } from '../node/events.ts';
-import { ANY_INCARNATION, arrivalOf, rescheduled } from '../node/events.ts';
+import { ANY_INCARNATION, arrivalOf, rescheduled, type SimEvent } from '../node/events.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { Fate } from '../network/network.ts';
 import type { Step } from '../node/step.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';
-import type { Blame } from '../judge/contract.ts';
-import { enterStep, leaveStep, reenterStep, stepUnderWay } from '../guard/purity-guard.ts';
-import { isCount } from '../guard/shapes.ts';
+import type { Blame } from '../check/contract.ts';
+import { enterStep, leaveStep, reenterStep, stepUnderWay } from '../peer/purity-guard.ts';
+import { isCount } from '../peer/shapes.ts';
 import type { Observer } from '../world/observer.ts';
 import type { WholeWorld } from './whole-world.ts';
 

@@ -15,7 +15,7 @@ import type {
   RequestId,
 } from '../../contract/index.ts';
 import { countInput, countOther, PROPOSE } from '../coverage/count.ts';
-import type { Blame } from '../judge/contract.ts';
+import type { Blame } from '../check/contract.ts';
 import { ownerOf, requestOf } from '../node/clients.ts';
 import type { Node } from '../node/node.ts';
 import { afterAnswer } from '../node/requests.ts';

@@ -2,12 +2,12 @@
 import type { Peer, PeerMessage, StateMachine } from '../../contract/index.ts';
 import type { SimulationConfig } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
-import type { Invariant } from '../judge/invariant.ts';
+import type { Invariant } from '../check/invariant.ts';
 import type { Network } from '../network/network.ts';
 import type { Observer } from '../world/observer.ts';
 import type { Order } from '../world/order.ts';
 import type { ServiceListener, World } from '../world/world.ts';
-import type { SeedLike } from '../chance/choose.ts';
+import type { SeedLike } from '../random/choose.ts';
 
 /** Creates the order of one run, after its servers exist and before the first event. */
 export type MakeOrder<S, M extends PeerMessage> = (world: World<S, M>) => Order;

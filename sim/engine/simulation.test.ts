@@ -3,15 +3,14 @@ import fc from 'fast-check';
 import { raft } from '../../raft/index.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
-import type { SimulationConfig } from '../schedule/config.ts';
-import { CALM_CONFIG } from '../schedule/config.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { withLost } from '../schedule/lost-for-good.ts';
 import { runSchedule } from '../run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
-import { allRules } from '../judge/invariants/rules.ts';
+import { allRules } from '../check/invariants/rules.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

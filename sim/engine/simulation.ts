@@ -5,21 +5,22 @@
  *
  * Position k of a run means: events 0 .. k-1 have been executed.
  */
-import type { PeerMessage, Us } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import type { StreamKey } from '../chance/choose.ts';
-import { draw, streamKey } from '../chance/choose.ts';
+import { NONE, type PeerMessage, type Us } from '../../contract/peer.ts';
+import { draw, streamKey, type StreamKey } from '../random/choose.ts';
 import { situation } from '../coverage/tally.ts';
-import { hookFailed } from '../guard/hook-failed.ts';
-import type { StepUnderWay } from '../guard/purity-guard.ts';
-import { leaveStep, stepUnderWay, withTripwires } from '../guard/purity-guard.ts';
-import { asHookError } from '../judge/accountable.ts';
+import { hookFailed } from '../peer/hook-failed.ts';
+import { leaveStep, stepUnderWay, withTripwires, type StepUnderWay } from '../peer/purity-guard.ts';
+import { asHookError } from '../check/accountable.ts';
 import { structuralDigest } from '../node/commands.ts';
-import type { SimEvent } from '../node/events.ts';
-import { ANY_INCARNATION, EventKind, interventionEvent, worldEvent } from '../node/events.ts';
+import {
+  ANY_INCARNATION,
+  EventKind,
+  interventionEvent,
+  worldEvent,
+  type SimEvent,
+} from '../node/events.ts';
 import type { ProposalOutcome } from '../node/step.ts';
-import type { Intervention } from '../world/interventions.ts';
-import { perform, placeOf } from '../world/interventions.ts';
+import { perform, placeOf, type Intervention } from '../world/interventions.ts';
 import type { Discarded } from '../world/note.ts';
 import { reportThrown } from '../world/report-thrown.ts';
 import { asDiskTakesIt, happens } from './happens.ts';

@@ -6,8 +6,7 @@ import { lateAnswers } from '../../test/peers/late-answers.ts';
 import { sized } from '../../test/tier.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import type { Observer } from '../world/observer.ts';
-import type { RunOptions } from '../run.ts';
-import { runSchedule } from '../run.ts';
+import { runSchedule, type RunOptions } from '../run.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 interface Seen {

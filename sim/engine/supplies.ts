@@ -1,8 +1,8 @@
 /** What a peer is supplied with in each step, because it needs it (`needs` in the contract). */
 import type { Chance, Clock, Need, Us } from '../../contract/index.ts';
-import type { StreamKey } from '../chance/choose.ts';
-import { StepChance } from '../chance/step-chance.ts';
-import { StepClock } from '../chance/step-clock.ts';
+import type { StreamKey } from '../random/choose.ts';
+import { StepChance } from '../random/step-chance.ts';
+import { StepClock } from '../random/step-clock.ts';
 import type { ClockConfig } from '../schedule/config.ts';
 import { DEFAULT_UNCERTAINTY_US } from '../schedule/clocks.ts';
 

@@ -3,14 +3,14 @@
  * queues the events. It does not know what a timer is for, unless that is a lease.
  */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
-import { between } from '../chance/choose.ts';
-import { timerFired, timerSet } from '../order/leases.ts';
+import { between } from '../random/choose.ts';
+import { timerFired, timerSet } from '../scheduler/leases.ts';
 import { clocksStray, driftPpmOf } from '../schedule/clocks.ts';
 import { MAX_TIME_US } from '../schedule/time.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';
-import type { Blame } from '../judge/contract.ts';
+import type { Blame } from '../check/contract.ts';
 import type { WholeWorld } from './whole-world.ts';
 
 const LOCKSTEP = faultNamed('lockstep');

@@ -1,7 +1,14 @@
 /** The adversaries of one run: when each one's moment comes, and what its strike is. */
 import type { PeerId, Us } from '../../contract/peer.ts';
-import type { Seed, StreamKey } from '../chance/choose.ts';
-import { another, draw, happens, streamKey, threshold } from '../chance/choose.ts';
+import {
+  another,
+  draw,
+  happens,
+  streamKey,
+  threshold,
+  type Seed,
+  type StreamKey,
+} from '../random/choose.ts';
 import type { SimEvent } from '../node/events.ts';
 import type { Step } from '../node/step.ts';
 import type { Fault } from '../schedule/fault.ts';

@@ -1,19 +1,22 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
-import type { AdversaryConfig } from '../schedule/adversary.ts';
-import type { ADVERSARIES } from '../schedule/adversary.ts';
-import { Sequence } from '../chance/choose.ts';
-import type { SimulationConfig } from '../schedule/config.ts';
-import { CALM_CONFIG } from '../schedule/config.ts';
+import type { AdversaryConfig, ADVERSARIES } from '../schedule/adversary.ts';
+import { Sequence } from '../random/choose.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../schedule/config.ts';
 import { MAX_TIME_US } from '../schedule/time.ts';
 import { runSchedule } from '../run.ts';
 import { simulate } from '../simulate.ts';
 import type { Simulation } from '../engine/simulation.ts';
-import type { FaultName, TallyReport } from '../coverage/tally.ts';
-import { addReports, FAULT_NAMES, SITUATION_NAMES } from '../coverage/tally.ts';
+import {
+  addReports,
+  FAULT_NAMES,
+  SITUATION_NAMES,
+  type FaultName,
+  type TallyReport,
+} from '../coverage/tally.ts';
 import type { Fault, Link } from '../schedule/fault.ts';
-import { describeFault, describeNote } from '../../record/words/notes.ts';
+import { describeFault, describeNote } from '../../record/format/notes.ts';
 import { drawPartition } from './partition-shapes.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
 import { ciTest } from '../../test/tiered-test.ts';

@@ -3,13 +3,12 @@
  * to act on (a node that is down cannot crash) is counted as attempted only, and its end does nothing either.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import { draw, streamKey } from '../chance/choose.ts';
+import { draw, streamKey } from '../random/choose.ts';
 import type { Survival } from '../schedule/survival.ts';
 import { EventKind, rescheduled, worldEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { crashed } from '../coverage/situations.ts';
-import type { FaultName } from '../coverage/tally.ts';
-import { faultNamed } from '../coverage/tally.ts';
+import { faultNamed, type FaultName } from '../coverage/tally.ts';
 import type { World } from '../world/world.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { jump } from './jump.ts';

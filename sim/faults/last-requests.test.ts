@@ -1,13 +1,10 @@
 /** A cluster that has recovered does what its peer says it does. */
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
-import { modernRaft, raft } from '../../raft/index.ts';
-import type { ModernRaftPeer } from '../../raft/index.ts';
-import { mixedVersions } from '../guard/mixed-versions.ts';
-import { runSchedule } from '../run.ts';
-import type { RunResult } from '../run.ts';
-import { CALM_CONFIG } from '../schedule/config.ts';
-import type { SimulationConfig } from '../schedule/config.ts';
+import { modernRaft, raft, type ModernRaftPeer } from '../../raft/index.ts';
+import { mixedVersions } from '../peer/mixed-versions.ts';
+import { runSchedule, type RunResult } from '../run.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../schedule/config.ts';
 
 function run(peer: Peer, changes: Partial<SimulationConfig> = {}): RunResult {
   const config = {

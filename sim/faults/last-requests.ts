@@ -3,13 +3,18 @@
  * members. A healthy cluster does all that its peer handles. What comes at a bad moment may be refused, so each request is
  * repeated until it is done.
  */
-import { NONE } from '../../contract/index.ts';
-import type { PeerId, PeerMessage, PeerRequest, Us } from '../../contract/index.ts';
-import type { Missing } from '../judge/liveness/breaches.ts';
-import { leaderOf } from '../judge/liveness/liveness.ts';
+import {
+  NONE,
+  type PeerId,
+  type PeerMessage,
+  type PeerRequest,
+  type Us,
+} from '../../contract/index.ts';
+import type { Missing } from '../check/liveness/breaches.ts';
+import { leaderOf } from '../check/liveness/liveness.ts';
 import { interventionEvent } from '../node/events.ts';
 import type { World } from '../world/world.ts';
-import { electorateOf } from '../judge/quorum.ts';
+import { electorateOf } from '../check/quorum.ts';
 
 const KINDS = ['read', 'transfer', 'reconfigure'] as const;
 

@@ -6,23 +6,29 @@
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { commandOf, requestOf } from '../node/clients.ts';
 import type { Envelope } from '../node/envelope.ts';
-import { contractViolation } from '../judge/contract.ts';
-import type { LivenessReport, Progress } from '../judge/liveness/liveness.ts';
-import { livenessAfterHeal } from '../judge/liveness/breaches.ts';
-import { economyAfterHeal, Meter } from '../judge/liveness/economy.ts';
+import { contractViolation } from '../check/contract.ts';
 import {
   judgeLiveness,
   leaderOf,
   longestRoundUs,
   progressOf,
   whatStandsInTheWay,
-} from '../judge/liveness/liveness.ts';
+  type LivenessReport,
+  type Progress,
+} from '../check/liveness/liveness.ts';
+import { livenessAfterHeal } from '../check/liveness/breaches.ts';
+import { economyAfterHeal, Meter } from '../check/liveness/economy.ts';
 import { lostServers } from '../schedule/lost-for-good.ts';
-import type { Violation } from '../judge/violation.ts';
-import { violationOf } from '../judge/violation.ts';
+import { violationOf, type Violation } from '../check/violation.ts';
 import type { World } from '../world/world.ts';
-import type { LastRequest } from './last-requests.ts';
-import { ask, isDone, requestAfter, undone, isDisrupted } from './last-requests.ts';
+import {
+  ask,
+  isDone,
+  requestAfter,
+  undone,
+  isDisrupted,
+  type LastRequest,
+} from './last-requests.ts';
 
 /** A slow recovery gets at most this many times the heal phase on top of it. */
 const MAX_EXTENSIONS = 10;

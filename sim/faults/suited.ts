@@ -3,8 +3,7 @@
  * the cluster. It is drawn beside all else, which stays as it is.
  */
 import type { OptionalInput, OptionSpecs, OptionValues } from '../../contract/index.ts';
-import type { Seed } from '../chance/choose.ts';
-import { Sequence, seedOf, type SeedLike } from '../chance/choose.ts';
+import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
 import type { AdversaryConfig } from '../schedule/adversary.ts';
 import type { Bootstrap, SimulationConfig } from '../schedule/config.ts';
 import type { FaultKind } from '../schedule/fault.ts';

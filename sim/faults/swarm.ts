@@ -4,13 +4,10 @@
  * Swarm testing (Groce et al., ISSTA 2012): a run with *every* fault hides bugs that need one of them to be absent, so
  * each feature is switched on or off per run, and has two strengths where it is on.
  */
-import type { PeerId, Us } from '../../contract/peer.ts';
-import { DISK_ERRORS } from '../../contract/peer.ts';
+import { DISK_ERRORS, type PeerId, type Us } from '../../contract/peer.ts';
 import type { AdversaryConfig } from '../schedule/adversary.ts';
-import type { Seed } from '../chance/choose.ts';
-import { Sequence, seedOf, type SeedLike } from '../chance/choose.ts';
-import type { Bootstrap, SimulationConfig } from '../schedule/config.ts';
-import { CALM_CONFIG } from '../schedule/config.ts';
+import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
+import { CALM_CONFIG, type Bootstrap, type SimulationConfig } from '../schedule/config.ts';
 import { mostLost, withLost } from '../schedule/lost-for-good.ts';
 import type { Fault, FaultKind } from '../schedule/fault.ts';
 import { drawPartition } from './partition-shapes.ts';

@@ -13,11 +13,9 @@
  * dead. Not modelled: the handshake, flow control, connections in one direction, several connections between two servers.
  */
 import type { OptionalInput, PeerId, Us } from '../../contract/peer.ts';
-import { another, between, draw, happens, streamKey } from '../chance/choose.ts';
-import type { Seed } from '../chance/choose.ts';
+import { another, between, draw, happens, streamKey, type Seed } from '../random/choose.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { SimEvent } from '../node/events.ts';
 import {
   ANY_INCARNATION,
   arrivalOf,
@@ -25,11 +23,11 @@ import {
   endsOf,
   EventKind,
   nodeEvent,
+  type SimEvent,
 } from '../node/events.ts';
 import type { NetworkConfig } from '../schedule/config.ts';
 import { InFlight } from './in-flight.ts';
-import type { Fate, Surroundings } from './network.ts';
-import { Network } from './network.ts';
+import { Network, type Fate, type Surroundings } from './network.ts';
 import type { Kinds } from './streams.ts';
 
 const DISCONNECT = faultNamed('disconnect');

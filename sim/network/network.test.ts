@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { NONE } from '../../contract/peer.ts';
-import type { NetworkConfig } from '../schedule/config.ts';
-import { CALM_CONFIG } from '../schedule/config.ts';
-import { EventQueue } from '../order/event-queue.ts';
+import { CALM_CONFIG, type NetworkConfig } from '../schedule/config.ts';
+import { EventQueue } from '../scheduler/event-queue.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { Fate } from './network.ts';
-import { Network } from './network.ts';
+import { Network, type Fate } from './network.ts';
 import { Tally } from '../coverage/tally.ts';
 
 const SEED = { high: 0, low: 7 };

@@ -6,18 +6,14 @@
  * bandwidth and are never corrupted. Each travels by itself; connections are in connection-network.ts.
  */
 import type { PeerId, Us } from '../../contract/peer.ts';
-import type { Seed } from '../chance/choose.ts';
-import { another, between, happens, threshold } from '../chance/choose.ts';
+import { another, between, happens, threshold, type Seed } from '../random/choose.ts';
 import type { NetworkConfig } from '../schedule/config.ts';
-import type { SimEvent } from '../node/events.ts';
-import { arrivalOf, rescheduled } from '../node/events.ts';
+import { arrivalOf, rescheduled, type SimEvent } from '../node/events.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { Link } from '../schedule/fault.ts';
 import type { ConnectionNetwork } from './connection-network.ts';
-import type { Kinds } from './streams.ts';
-import { Streams } from './streams.ts';
-import { faultNamed } from '../coverage/tally.ts';
-import type { Tally } from '../coverage/tally.ts';
+import { Streams, type Kinds } from './streams.ts';
+import { faultNamed, type Tally } from '../coverage/tally.ts';
 
 const MESSAGE_CUT = faultNamed('message-cut');
 const MESSAGE_LOST = faultNamed('message-lost');

@@ -13,16 +13,13 @@
  * Who waits for the outcome of a call is told of its loss by others: peers made of messages need not know.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import type { Seed } from '../chance/choose.ts';
-import { another, below, between } from '../chance/choose.ts';
+import { another, below, between, type Seed } from '../random/choose.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { arrivalOf } from '../node/events.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { Fate, Surroundings } from './network.ts';
-import { Network } from './network.ts';
+import { Network, type Fate, type Surroundings } from './network.ts';
 import type { Kinds } from './streams.ts';
-import type { Tally } from '../coverage/tally.ts';
-import { faultNamed } from '../coverage/tally.ts';
+import { faultNamed, type Tally } from '../coverage/tally.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 const MESSAGE_CUT = faultNamed('message-cut');

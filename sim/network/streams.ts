@@ -3,9 +3,8 @@
  * to leave one out moves no draw of another kind or link.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Seed } from '../chance/choose.ts';
-import { draw, streamsNamed } from '../chance/choose.ts';
-import { hashName, mix32 } from '../chance/mix.ts';
+import { draw, streamsNamed, type Seed } from '../random/choose.ts';
+import { hashName, mix32 } from '../random/mix.ts';
 
 /** The kinds of message of a peer; see `CompletePeer`. */
 export interface Kinds {

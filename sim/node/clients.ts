@@ -6,14 +6,14 @@
  * Commands are integers, `client * 2^24 + sequence`: distinct, cheap to compare, and readable as `c1.7`. A repeated
  * command may stand in the log twice; sessions keep it from taking effect twice (../clients/sessions.ts).
  */
-import type {
-  Configuration,
-  LogEntry,
-  PeerId,
-  PeerRequest,
-  RequestId,
+import {
+  NONE,
+  type Configuration,
+  type LogEntry,
+  type PeerId,
+  type PeerRequest,
+  type RequestId,
 } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
 import { spell, structuralDigest } from './commands.ts';
 
 const SEQUENCES = 16_777_216;

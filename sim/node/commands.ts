@@ -1,6 +1,6 @@
 /** Equality and digests of commands and entries, which are opaque plain data to the simulator. */
 import type { Command, LogEntry } from '../../contract/peer.ts';
-import { mix32 } from '../chance/mix.ts';
+import { mix32 } from '../random/mix.ts';
 
 /** Whether two log entries are the same entry: same term, same kind, same content. */
 export function sameEntry(a: LogEntry, b: LogEntry): boolean {

@@ -4,21 +4,20 @@
  * way and may tear the first lost one, so that a prefix of its entries is kept; it never reorders, and never harms what was
  * reported durable. A disk that refuses a write refuses all behind it as well; it never drops one in silence.
  */
-import type {
-  DiskError,
-  Durable,
-  Effect,
-  PeerId,
-  Snapshot,
-  Us,
-  WriteToken,
+import {
+  NONE,
+  type DiskError,
+  type Durable,
+  type Effect,
+  type PeerId,
+  type Snapshot,
+  type Us,
+  type WriteToken,
 } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
-import { another, below } from '../chance/choose.ts';
+import { another, below } from '../random/choose.ts';
 import type { CrashMode } from '../schedule/config.ts';
 import type { Survival, Tear } from '../schedule/survival.ts';
-import type { Blobs, SaveBlob } from './blobs.ts';
-import { fits, NO_BLOBS, written } from './blobs.ts';
+import { fits, NO_BLOBS, written, type Blobs, type SaveBlob } from './blobs.ts';
 import { LogImage } from './log-image.ts';
 
 /** The writes of one step, in flight. */

@@ -2,8 +2,13 @@
  * What can be pending in a simulation. Events are immutable data, never closures, so that a whole world can be copied,
  * stored, compared and resumed. One class with fixed fields keeps the loop's property accesses monomorphic.
  */
-import type { DiskError, PeerId, PeerMessage, Us } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import {
+  NONE,
+  type DiskError,
+  type PeerId,
+  type PeerMessage,
+  type Us,
+} from '../../contract/peer.ts';
 import type { Envelope } from './envelope.ts';
 
 export const EventKind = {

@@ -1,6 +1,10 @@
 import { expect, test } from '@jest/globals';
-import type { Configuration, LogEntry, PeerId } from '../../contract/index.ts';
-import { votersOnly } from '../../contract/index.ts';
+import {
+  votersOnly,
+  type Configuration,
+  type LogEntry,
+  type PeerId,
+} from '../../contract/index.ts';
 import { LogImage } from './log-image.ts';
 
 function logOf(...terms: readonly number[]): LogImage {

@@ -2,15 +2,15 @@
  * One node: a peer's current incarnation with everything that surrounds it - disk, timers, service, the sends that wait
  * for a write. Passive data; the simulation acts on it.
  */
-import type {
-  Configuration,
-  PeerConfig,
-  PeerId,
-  PeerMessage,
-  PeerView,
-  WriteToken,
+import {
+  NONE,
+  type Configuration,
+  type PeerConfig,
+  type PeerId,
+  type PeerMessage,
+  type PeerView,
+  type WriteToken,
 } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
 import { Disk } from './disk.ts';
 import type { SimEvent } from './events.ts';
 import type { Accepted, OpenRequest, Read } from './requests.ts';

@@ -5,7 +5,7 @@
  */
 import type { Effect, LogEntry, Snapshot, StateMachine } from '../../contract/index.ts';
 import { digestOfEntry, structuralDigest } from './commands.ts';
-import { mix32 } from '../chance/mix.ts';
+import { mix32 } from '../random/mix.ts';
 
 /** What the service puts into its snapshots. */
 export interface ServiceState {

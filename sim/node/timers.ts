@@ -3,11 +3,9 @@
  * in the queue is put back when it comes up early. Followers reset their election timer on each heartbeat, so this
  * spares two queue operations and one stale event a message (measured: 3 times faster than cancel-and-push).
  */
-import type { TimerMeaning, Us } from '../../contract/index.ts';
-import { plainMeaning } from '../../contract/index.ts';
-import { draw } from '../chance/choose.ts';
-import type { StreamKey } from '../chance/choose.ts';
-import { hashName, mix32 } from '../chance/mix.ts';
+import { plainMeaning, type TimerMeaning, type Us } from '../../contract/index.ts';
+import { draw, type StreamKey } from '../random/choose.ts';
+import { hashName, mix32 } from '../random/mix.ts';
 
 const IDLE = -1;
 
@@ -46,7 +44,7 @@ export class Timers {
   /** The longest delay that the peer asked for when it set the timer last. By slot. */
   private spans: number[] = [];
 
-  /** Of each timer that is a lease, as it was set last; kept by sim/order/leases.ts. */
+  /** Of each timer that is a lease, as it was set last; kept by sim/scheduler/leases.ts. */
   leases: readonly Lease[] = [];
 
   private readonly askMeaning: MeaningOf;

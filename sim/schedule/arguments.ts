@@ -1,6 +1,6 @@
 /** Checks schedules and configurations that programs pass in. Files have a stricter schema. */
 import { type Arguments, argumentsOf, isObject } from '../../lib/arguments.ts';
-import { seedOf } from '../chance/choose.ts';
+import { seedOf } from '../random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from './config.ts';
 import type { Schedule, ScheduleLike } from './schedule.ts';
 

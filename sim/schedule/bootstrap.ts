@@ -1,6 +1,5 @@
 /** The configuration that a cluster starts with: every server votes, unless the schedule says who does. */
-import { votersOnly } from '../../contract/index.ts';
-import type { Configuration, PeerId } from '../../contract/index.ts';
+import { votersOnly, type Configuration, type PeerId } from '../../contract/index.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import type { SimulationConfig } from './config.ts';
 

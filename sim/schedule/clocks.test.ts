@@ -1,8 +1,7 @@
 /** Whether clocks keep to what peers are told of them is known before a run. */
 import { expect, test } from '@jest/globals';
 import { clocksStray } from './clocks.ts';
-import { CALM_CONFIG } from './config.ts';
-import type { ClockConfig } from './config.ts';
+import { CALM_CONFIG, type ClockConfig } from './config.ts';
 import type { Fault } from './fault.ts';
 
 function skew(node: number, atUs: number, forUs: number, ratePpm: number): Fault {

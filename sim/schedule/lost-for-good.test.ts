@@ -1,9 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { parseSeed } from '../chance/choose.ts';
-import type { SimulationConfig } from './config.ts';
-import { CALM_CONFIG } from './config.ts';
+import { parseSeed } from '../random/choose.ts';
+import { CALM_CONFIG, type SimulationConfig } from './config.ts';
 import { writeDown } from '../write-down.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Fault } from './fault.ts';

@@ -2,7 +2,7 @@
  * A schedule: everything that decides a run, as plain data. Schedule in, run out, the same on any machine. Fuzzing draws
  * schedules, replay runs them, files carry them (see schedule-file.ts).
  */
-import type { Seed, SeedLike } from '../chance/choose.ts';
+import type { Seed, SeedLike } from '../random/choose.ts';
 import type { SimulationConfig } from './config.ts';
 import type { Decision } from './decision.ts';
 import type { Fault } from './fault.ts';

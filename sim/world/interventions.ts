@@ -3,8 +3,13 @@
  * is plain data and an event of its own at the present moment, so that a run with interventions has a trace hash like any
  * other and can be told as a list.
  */
-import type { Command, PeerId, PeerMessage, PeerRequest } from '../../contract/peer.ts';
-import { NONE } from '../../contract/peer.ts';
+import {
+  NONE,
+  type Command,
+  type PeerId,
+  type PeerMessage,
+  type PeerRequest,
+} from '../../contract/peer.ts';
 import type { Survival } from '../schedule/survival.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { ProposalOutcome } from '../node/step.ts';

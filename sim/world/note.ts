@@ -1,4 +1,4 @@
-/** What observers are told of a run beside its events: data, which record/words/notes.ts puts into words. */
+/** What observers are told of a run beside its events: data, which record/format/notes.ts puts into words. */
 import type { Command, PeerId } from '../../contract/peer.ts';
 import type { Disconnected } from '../network/connection-network.ts';
 import type { Fault } from '../schedule/fault.ts';

@@ -3,8 +3,7 @@
  * (decisions/) or a walker (walk/). It is given one and knows nothing else of it.
  */
 import type { Us } from '../../contract/peer.ts';
-import type { SimEvent } from '../node/events.ts';
-import { EventKind } from '../node/events.ts';
+import { EventKind, type SimEvent } from '../node/events.ts';
 import type { MessageName } from '../schedule/decision.ts';
 import type { Reason } from './reason.ts';
 

@@ -1,4 +1,4 @@
-/** Why something cannot happen, as data; record/words/reasons.ts has the sentences. */
+/** Why something cannot happen, as data; record/format/reasons.ts has the sentences. */
 import type { OptionalInput, PeerId } from '../../contract/peer.ts';
 import type { Decision } from '../schedule/decision.ts';
 

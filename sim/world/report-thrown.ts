@@ -1,10 +1,10 @@
 /** What it means that something was thrown in a peer's step. */
 import type { PeerMessage } from '../../contract/peer.ts';
-import type { StepUnderWay } from '../guard/purity-guard.ts';
-import { asShapeError } from '../guard/shapes.ts';
-import { describeThrown, thrownAt } from '../guard/thrown.ts';
-import { violationIn } from '../judge/broken-rule.ts';
-import { contractViolation } from '../judge/contract.ts';
+import type { StepUnderWay } from '../peer/purity-guard.ts';
+import { asShapeError } from '../peer/shapes.ts';
+import { describeThrown, thrownAt } from '../peer/thrown.ts';
+import { violationIn } from '../check/broken-rule.ts';
+import { contractViolation } from '../check/contract.ts';
 import type { World } from './world.ts';
 
 /** Reports it as a breach of the contract, or of the rule that it names. */

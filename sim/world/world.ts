@@ -12,12 +12,12 @@ import type {
   Snapshot,
   Us,
 } from '../../contract/index.ts';
-import type { Seed } from '../chance/choose.ts';
+import type { Seed } from '../random/choose.ts';
 import type { Arrivals } from '../coverage/arrivals.ts';
 import type { FaultName, Tally } from '../coverage/tally.ts';
-import type { CompletePeer } from '../guard/complete-peer.ts';
-import type { Checker } from '../judge/checker.ts';
-import type { InvariantContext } from '../judge/invariant.ts';
+import type { CompletePeer } from '../peer/complete-peer.ts';
+import type { Checker } from '../check/checker.ts';
+import type { InvariantContext } from '../check/invariant.ts';
 import type { Network } from '../network/network.ts';
 import type { Client } from '../node/clients.ts';
 import type { Node } from '../node/node.ts';

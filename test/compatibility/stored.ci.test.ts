@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { exportNamed } from '../../record/exports/index.ts';
-import { traceOf } from '../../record/exports/trace/of.ts';
+import { traceOf } from '../../record/exports/trace/from-recording.ts';
 import { recordingOfTrace } from '../../record/exports/trace/stored/recording.ts';
 import { Recording } from '../../record/recording.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';

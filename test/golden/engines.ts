@@ -2,8 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import type { Plugin } from 'esbuild';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { GUEST_RUNS, guestHash } from './guests.ts';
 import { GOLDEN_RUNS, goldenEvents, goldenHash } from './runs.ts';
 

@@ -15,8 +15,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { Engine } from './engines.ts';
-import { ownEngine, quickJs } from './engines.ts';
+import { ownEngine, quickJs, type Engine } from './engines.ts';
 import { partingOf } from './parting.ts';
 
 const SCRIPT = fileURLToPath(import.meta.url);

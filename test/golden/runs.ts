@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/peer.ts';
 import { runLab } from '../../lab/run.ts';
 import { KEY_VALUE_TESTS, LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
-import { traceOf } from '../../record/exports/trace/of.ts';
+import { traceOf } from '../../record/exports/trace/from-recording.ts';
 import { Recording } from '../../record/recording.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';

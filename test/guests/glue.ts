@@ -1,7 +1,6 @@
 /** The glue between TimedRaft and the simulator. */
 import type { Guest, Json, Runtime } from '../../host/realm/runtime.ts';
-import type { Stored } from './timed-raft.ts';
-import { TimedRaft } from './timed-raft.ts';
+import { TimedRaft, type Stored } from './timed-raft.ts';
 
 export default function boot({ id, peers, disk, send, store, apply }: Runtime): Guest {
   const raft = new TimedRaft({

@@ -9,8 +9,7 @@ import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { nodeBinary } from '../node-binaries.ts';
 import { tierOf } from '../tier.ts';
-import type { User } from './installed.ts';
-import { newUser } from './installed.ts';
+import { newUser, type User } from './installed.ts';
 
 jest.setTimeout(600_000);
 

@@ -7,8 +7,7 @@ import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import { nodeBinary } from '../node-binaries.ts';
 import { hasPython } from '../python.ts';
-import type { User } from './installed.ts';
-import { newUser } from './installed.ts';
+import { newUser, type User } from './installed.ts';
 import { nightlyTest } from '../tiered-test.ts';
 
 jest.setTimeout(600_000);

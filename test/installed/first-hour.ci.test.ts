@@ -2,8 +2,7 @@
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
-import type { User } from './installed.ts';
-import { newUser } from './installed.ts';
+import { newUser, type User } from './installed.ts';
 
 jest.setTimeout(600_000);
 

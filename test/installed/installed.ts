@@ -1,6 +1,5 @@
 /** The package as users get it: packed, and installed into a folder of its own. */
-import type { SpawnSyncReturns } from 'node:child_process';
-import { spawnSync } from 'node:child_process';
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { PACKAGE } from '../program.ts';

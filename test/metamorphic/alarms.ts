@@ -3,7 +3,7 @@ import { modernRaft, raft } from '../../raft/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { onConnections } from '../../scenarios/recipes/connections.ts';
 import { portfolio } from '../../search/strategies/portfolio.ts';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence } from '../../sim/random/choose.ts';
 import { suited } from '../../sim/faults/suited.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { outcomeOf, runToEnd } from '../../sim/run.ts';

@@ -1,17 +1,17 @@
 /** Builds a pure peer from another one and a layer that rewrites its inputs and effects. */
-import type {
-  AnyInput,
-  Durable,
-  Effect,
-  OptionalInput,
-  Peer,
-  PeerConfig,
-  PeerMessage,
-  PeerView,
-  StepResult,
-  TimerMeaning,
+import {
+  plainMeaning,
+  type AnyInput,
+  type Durable,
+  type Effect,
+  type OptionalInput,
+  type Peer,
+  type PeerConfig,
+  type PeerMessage,
+  type PeerView,
+  type StepResult,
+  type TimerMeaning,
 } from '../../contract/index.ts';
-import { plainMeaning } from '../../contract/index.ts';
 
 export type AnyPeer = Peer<unknown, PeerMessage, OptionalInput>;
 export type Write = Extract<Effect, { readonly token: number }>;

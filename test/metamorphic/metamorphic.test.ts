@@ -1,6 +1,6 @@
 /** The nightly tier runs 100,000 seeds: half under single wrappers, half under random pairs. */
 import { expect, test } from '@jest/globals';
-import { Sequence } from '../../sim/chance/choose.ts';
+import { Sequence } from '../../sim/random/choose.ts';
 import { sized } from '../tier.ts';
 import { alarmsUnder } from './alarms.ts';
 import { WRAPPERS } from './wrappers.ts';

@@ -7,8 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { writeDown } from '../../sim/write-down.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
-import type { DicingState } from './dicing.ts';
-import { dicing } from './dicing.ts';
+import { dicing, type DicingState } from './dicing.ts';
 import { ciTest } from '../tiered-test.ts';
 
 function drawnFrom(low: number, strategy: string): Schedule {

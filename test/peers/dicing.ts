@@ -1,7 +1,6 @@
 /** Our Raft with random numbers: each step draws a few, keeps them, and lengthens the election timeout by them. */
 import type { Peer } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 export interface DicingState {
   readonly raft: RaftState;

@@ -2,18 +2,17 @@
  * Our Raft with all that it stores in files of its own: term and vote, a snapshot with what remains of the log behind it, and
  * a journal of all that was written to the log since. A crash may tear the end of the journal.
  */
-import type {
-  Durable,
-  Effect,
-  LogEntry,
-  Peer,
-  Snapshot,
-  StepResult,
-  WriteToken,
+import {
+  NONE,
+  type Durable,
+  type Effect,
+  type LogEntry,
+  type Peer,
+  type Snapshot,
+  type StepResult,
+  type WriteToken,
 } from '../../contract/index.ts';
-import { NONE } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 /** The log is cut behind `after`, or extended by an entry. */
 type Line = { readonly after: number } | LogEntry;

@@ -1,7 +1,6 @@
 /** Our Raft, with its answers to proposals delayed by some steps. */
 import type { Effect, Peer } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 interface State {
   readonly raft: RaftState;

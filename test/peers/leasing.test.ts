@@ -1,7 +1,7 @@
 /** A lease that is over is over before its server does anything else, whoever decides what happens next. */
 import { describe, expect, test } from '@jest/globals';
 import type { PeerId } from '../../contract/index.ts';
-import { describeExpected } from '../../record/words/expected.ts';
+import { describeExpected } from '../../record/format/expected.ts';
 import { crashBase } from '../../search/crash-points/base.ts';
 import { findCrashPoints } from '../../search/crash-points/find.ts';
 import { sampleEvenly } from '../../search/crash-points/sample.ts';
@@ -11,14 +11,13 @@ import { searchExhaustively } from '../../search/exhaustive/search.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import type { Timers } from '../../sim/node/timers.ts';
-import type { RunResult } from '../../sim/run.ts';
-import { runSchedule } from '../../sim/run.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Observer } from '../../sim/world/observer.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { writeDown } from '../../sim/write-down.ts';
-import { Cluster } from '../../workbench/cluster.ts';
+import { Cluster } from '../../testkit/cluster/cluster.ts';
 import { sized } from '../tier.ts';
 import { leasing } from './leasing.ts';
 import { lending, usedInTurn } from './lending.ts';

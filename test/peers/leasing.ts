@@ -3,10 +3,16 @@
  * grants one promises not to vote for the shortest election timeout, and keeps that promise across a restart. The lease
  * counts from the moment in which the leader asked for it, and is shorter by as much as clocks may drift.
  */
-import type { Effect, Input, Peer, PeerConfig, PeerId, StepResult } from '../../contract/index.ts';
-import { plainMeaning } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import {
+  plainMeaning,
+  type Effect,
+  type Input,
+  type Peer,
+  type PeerConfig,
+  type PeerId,
+  type StepResult,
+} from '../../contract/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 /** A leader asks for a lease, and is granted it. */
 interface Renewal {

@@ -2,11 +2,16 @@
  * A lease and nothing else, small enough to try every order of events. n1 lends one thing to one server at a time, each time
  * under a higher number. Whoever has it may use it when a client asks for that, until its lease is over.
  */
-import type { Effect, Peer, PeerId, PeerView, StepResult } from '../../contract/index.ts';
-import { NONE } from '../../contract/index.ts';
-import type { Invariant } from '../../sim/judge/invariant.ts';
-import { invariant } from '../../sim/judge/invariant.ts';
-import { breach } from '../../sim/judge/finding.ts';
+import {
+  NONE,
+  type Effect,
+  type Peer,
+  type PeerId,
+  type PeerView,
+  type StepResult,
+} from '../../contract/index.ts';
+import { invariant, type Invariant } from '../../sim/check/invariant.ts';
+import { breach } from '../../sim/check/finding.ts';
 
 interface Message {
   readonly type: 'Ask' | 'Lent';

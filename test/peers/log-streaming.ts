@@ -5,9 +5,19 @@
  * That gets on if connections keep order and lose nothing without telling, and not otherwise. When the primary is told of a
  * message that may not have arrived, it begins a new round with that follower by asking how far it is.
  */
-import type { Effect, Input, LogEntry, Peer, PeerConfig, PeerId } from '../../contract/index.ts';
-import type { StepResult, WriteToken } from '../../contract/index.ts';
-import { committedIndex, NONE, votersOnly } from '../../contract/index.ts';
+import {
+  committedIndex,
+  NONE,
+  votersOnly,
+  type Effect,
+  type Input,
+  type LogEntry,
+  type Peer,
+  type PeerConfig,
+  type PeerId,
+  type StepResult,
+  type WriteToken,
+} from '../../contract/index.ts';
 
 interface Common {
   readonly term: number;

@@ -4,10 +4,10 @@
  */
 import type { PeerId, PeerMessage } from '../../contract/index.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
-import type { Dice } from '../../sim/order/walk/dice.ts';
-import type { Moves } from '../../sim/order/walk/moves.ts';
-import type { Walker } from '../../sim/order/walk/walker.ts';
-import { registerWalker } from '../../sim/order/walk/walkers.ts';
+import type { Dice } from '../../sim/scheduler/walk/dice.ts';
+import type { Moves } from '../../sim/scheduler/walk/moves.ts';
+import type { Walker } from '../../sim/scheduler/walk/walker.ts';
+import { registerWalker } from '../../sim/scheduler/walk/walkers.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { STEP_US } from '../../sim/world/order.ts';

@@ -14,8 +14,7 @@ import type {
   RequestId,
   StepResult,
 } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 interface TimeoutNow {
   readonly type: 'TimeoutNow';

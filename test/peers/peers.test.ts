@@ -5,8 +5,12 @@ import { raft } from '../../raft/index.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
 import { searchExhaustively } from '../../search/exhaustive/search.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
-import { addReports, SITUATION_NAMES } from '../../sim/coverage/tally.ts';
-import type { SituationName, TallyReport } from '../../sim/coverage/tally.ts';
+import {
+  addReports,
+  SITUATION_NAMES,
+  type SituationName,
+  type TallyReport,
+} from '../../sim/coverage/tally.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { sized } from '../tier.ts';
 import { lateAnswers } from './late-answers.ts';

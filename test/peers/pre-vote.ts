@@ -5,8 +5,7 @@
  * Not modelled: a voter that has recently heard from a leader refuses.
  */
 import type { Effect, Input, Peer, PeerConfig, PeerId, StepResult } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 interface Poll {
   readonly type: 'Poll';

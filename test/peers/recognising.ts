@@ -1,7 +1,6 @@
 /** Our Raft with a leader that recognises a repeated request and answers with the same index again. */
 import type { Effect, Peer } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 type Accepted = Extract<Effect<RaftMessage>, { readonly type: 'proposalAccepted' }>;
 

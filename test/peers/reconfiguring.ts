@@ -3,13 +3,14 @@
  * leaves the voters and goes on as a learner, or votes in the end if it did not vote at first; and then as an operator wants it.
  */
 import type { Configuration, Effect, Peer, PeerConfig, StepResult } from '../../contract/index.ts';
-import type { ShippingMessage, ShippingState } from '../log-shipping-peer.ts';
 import {
   configurationIn,
   configurationOf,
   extend,
   logShipping,
   PRIMARY,
+  type ShippingMessage,
+  type ShippingState,
 } from '../log-shipping-peer.ts';
 
 type Result = StepResult<ShippingState, ShippingMessage>;

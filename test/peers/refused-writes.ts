@@ -3,8 +3,7 @@
  * for written. Our Raft itself does not know the input.
  */
 import type { Effect, PeerConfig, Peer, StepResult, WriteToken } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 /** Writes on their way: what Raft calls the last of them, and what the disk does. */
 interface Batch {

@@ -1,7 +1,6 @@
 /** Our Raft with only the four required members. */
 import type { Peer } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 export const terse: Peer<RaftState, RaftMessage> = {
   name: 'terse',

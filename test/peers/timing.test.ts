@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { plainConfig } from '../../search/exhaustive/options.ts';
 import { searchExhaustively } from '../../search/exhaustive/search.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
-import { ownState } from '../../sim/past/states.ts';
+import { ownState } from '../../sim/peer/mutable/states.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -12,8 +12,7 @@ import { writeDown } from '../../sim/write-down.ts';
 import { errorOf } from '../error-of.ts';
 import { sized } from '../tier.ts';
 import { inPlace } from './in-place.ts';
-import type { TimingState } from './timing.ts';
-import { timing } from './timing.ts';
+import { timing, type TimingState } from './timing.ts';
 import { ciTest } from '../tiered-test.ts';
 
 function drawn(low: number, uncertaintyUs: number | undefined): Schedule {

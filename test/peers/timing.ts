@@ -1,7 +1,6 @@
 /** Our Raft with a clock: it keeps what the clock said in each step, and how long its server has been up at least. */
 import type { Clock, Peer, PeerConfig, Us } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 export interface TimingState {
   readonly raft: RaftState;

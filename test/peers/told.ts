@@ -1,7 +1,6 @@
 /** Our Raft, which needs no word of connections that break: it is told, and does nothing about it. */
 import type { Peer } from '../../contract/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
-import { raft } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 export const told: Peer<RaftState, RaftMessage, 'sendFailed'> = {
   ...raft,

@@ -1,7 +1,6 @@
 /** Our Raft with two more options: a factor for the election timeout, and one without effect. */
 import type { Peer } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
-import type { RaftMessage, RaftState } from '../../raft/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 export const tuned: Peer<RaftState, RaftMessage> = {
   ...raft,

@@ -84,14 +84,14 @@ describe('the cached build', () => {
   test('gives the running instance of a source file to a peer that imports it by path', () => {
     writePeer(
       `if (stepUnderWay() === null || same !== raft) throw new Error('a second copy');`,
-      `import { stepUnderWay } from './sim/guard/purity-guard.ts';
+      `import { stepUnderWay } from './sim/peer/purity-guard.ts';
        import { raft as same } from './raft/index.ts';`,
     );
     expect(run(CACHED, 'fuzz --seeds 5 --jobs 1 --peer peer.ts')).toEqual(ended(0, 'PASS'));
   });
 
   test('is reused until a source changes, even with the same size and time', () => {
-    const file = join(root, 'cli/replay/replay.ts');
+    const file = join(root, 'cli/commands/replay/replay.ts');
     fs.utimesSync(file, 1, 1);
     expect(run(CACHED, 'replay 5')).toEqual(ended(0, 'Seed 5'));
     expect(builds()).toHaveLength(1);

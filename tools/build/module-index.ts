@@ -1,11 +1,11 @@
 /**
  * Makes every module of the library reachable in the cached build. A peer in a checkout may import
  * any source file by its path, and must get the instance that the simulator uses.
- * campaign/subjects/library.ts reads the two files that this adds.
+ * project/config/library.ts reads the two files that this adds.
  */
 import { join } from 'node:path';
 import type { Plugin, PluginContext } from 'rolldown';
-import type { ModuleIndex } from '../../campaign/subjects/library.ts';
+import type { ModuleIndex } from '../../project/config/library.ts';
 import { publicEntries } from './bundle.ts';
 
 const ID = '\0modules';

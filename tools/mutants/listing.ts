@@ -1,7 +1,6 @@
 /** The results of the hunts, in words. */
 import type { Argument } from './arguments.ts';
-import type { Result } from './score.ts';
-import { score } from './score.ts';
+import { score, type Result } from './score.ts';
 
 const READINGS: Readonly<Record<string, readonly Argument['kind'][]>> = {
   'all (the raw score)': [],

@@ -11,13 +11,10 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { ARGUMENTS } from './arguments.ts';
-import type { Outcome } from './hunter.ts';
-import { Hunter } from './hunter.ts';
+import { Hunter, type Outcome } from './hunter.ts';
 import { listing, scoreTable, survivorLine } from './listing.ts';
-import type { Mutant } from './mutants.ts';
-import { instrument } from './mutants.ts';
-import type { Result } from './score.ts';
-import { isContradicted } from './score.ts';
+import { instrument, type Mutant } from './mutants.ts';
+import { isContradicted, type Result } from './score.ts';
 import { Switchboard } from './switchboard.ts';
 
 /** Mutants are hunted in so many groups. Neighbours in the source, which may hide each other, are never in the same. */

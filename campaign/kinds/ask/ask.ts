@@ -1,11 +1,17 @@
 /** Puts a temporal query to many runs, spread over workers. The answer does not depend on their number. */
 import { parseQuery } from '../../../record/predicates/query.ts';
-import type { CampaignHost, Outcome } from '../../engine/campaign.ts';
-import { runCampaign } from '../../engine/campaign.ts';
+import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import type { Plan } from '../../engine/kind.ts';
 import { startThreads } from '../../engine/workers.ts';
-import type { Population, Question, Replies, Reply, Seeds } from './runs.ts';
-import { ask, recordSeed } from './runs.ts';
+import {
+  ask,
+  recordSeed,
+  type Population,
+  type Question,
+  type Replies,
+  type Reply,
+  type Seeds,
+} from './runs.ts';
 
 const SEEDS_A_JOB = 20n;
 const MATCHES_KEPT = 10;

@@ -7,8 +7,7 @@ import { scenarioNamed } from '../../../scenarios/index.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Kind } from '../../engine/kind.ts';
-import type { PeerRange } from '../../engine/seeds.ts';
-import { peersOf, toSeed } from '../../engine/seeds.ts';
+import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
 
 /** Which runs seeds draw. Plain data. */
 export interface Population extends PeerRange {

@@ -1,10 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { scenarioNamed } from '../../../scenarios/index.ts';
-import { drawn } from '../../../sim/order/decisions/testing.ts';
-import type { CrashFailure, CrashRequest, CrashSearch } from './crash-points.ts';
-import { searchCrashPoints } from './crash-points.ts';
-import { readSchedule } from '../../files/read-schedule.ts';
+import { drawn } from '../../../sim/scheduler/decisions/testing.ts';
+import {
+  searchCrashPoints,
+  type CrashFailure,
+  type CrashRequest,
+  type CrashSearch,
+} from './crash-points.ts';
+import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { compare, replay } from '../../failures/replay.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';

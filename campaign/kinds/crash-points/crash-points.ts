@@ -3,25 +3,20 @@
  * handed out in order and their results taken in in order, so the outcome is the same for any number of workers.
  */
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import type { CrashBase } from '../../../search/crash-points/base.ts';
-import { crashBase } from '../../../search/crash-points/base.ts';
+import { crashBase, type CrashBase } from '../../../search/crash-points/base.ts';
 import type { CrashPoint } from '../../../search/crash-points/crash-point.ts';
 import { findCrashPoints } from '../../../search/crash-points/find.ts';
 import { sampleEvenly } from '../../../search/crash-points/sample.ts';
 import type { CrashFinding } from '../../../search/crash-points/trials.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import type { CampaignHost, Outcome } from '../../engine/campaign.ts';
-import { runCampaign } from '../../engine/campaign.ts';
+import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import type { News, Plan, Progress } from '../../engine/kind.ts';
-import type { Shard } from '../../engine/shard.ts';
-import { partOf } from '../../engine/shard.ts';
+import { partOf, type Shard } from '../../engine/shard.ts';
 import { inThisThread, startThreads } from '../../engine/workers.ts';
-import type { FailureReport } from '../../failures/failure.ts';
-import { reportFailure } from '../../failures/failure.ts';
-import type { CrashResult } from './trials.ts';
-import { crashPoints } from './trials.ts';
+import { reportFailure, type FailureReport } from '../../failures/failure.ts';
+import { crashPoints, type CrashResult } from './trials.ts';
 
 /** Points in one task: enough for the way to the first of them not to count, few enough for all workers to end together. */
 const POINTS_PER_TASK = 25;

@@ -1,7 +1,6 @@
 /** Tries some of the crash points of a run, in a worker. */
 import type { CrashPoint } from '../../../search/crash-points/crash-point.ts';
-import type { CrashFinding } from '../../../search/crash-points/trials.ts';
-import { CrashTrials } from '../../../search/crash-points/trials.ts';
+import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import type { Kind } from '../../engine/kind.ts';

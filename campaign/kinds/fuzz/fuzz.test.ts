@@ -7,18 +7,21 @@ import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
-import type { Chunk } from '../../engine/chunk.ts';
-import { chunkAt, kindOfRuns } from '../../engine/chunk.ts';
+import { chunkAt, kindOfRuns, type Chunk } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
 import { isRepeated, MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
 import { inThisThread } from '../../engine/workers.ts';
 import { backwards } from '../../engine/testing.ts';
 import { gapsOf } from '../../coverage/gaps.ts';
-import type { FuzzOutcome, FuzzRequest, FuzzResult, FuzzWorkers } from './fuzz.ts';
-import { runFuzz } from './fuzz.ts';
+import {
+  runFuzz,
+  type FuzzOutcome,
+  type FuzzRequest,
+  type FuzzResult,
+  type FuzzWorkers,
+} from './fuzz.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import type { FuzzSpec } from './runs.ts';
-import { fuzzRuns, runCount, runnerOf } from './runs.ts';
+import { fuzzRuns, runCount, runnerOf, type FuzzSpec } from './runs.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 /** A scenario whose runs take three simulated seconds. */

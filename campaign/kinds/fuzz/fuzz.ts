@@ -1,24 +1,17 @@
 /** A fuzz campaign: runs that the seeds of a scenario draw, and what they come to. */
 import type { Parting } from '../../../record/parting.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import type { CampaignHost, Outcome, Taken } from '../../engine/campaign.ts';
-import { runCampaign } from '../../engine/campaign.ts';
-import type { Chunk, ChunkResult } from '../../engine/chunk.ts';
-import { chunkAt } from '../../engine/chunk.ts';
+import { runCampaign, type CampaignHost, type Outcome, type Taken } from '../../engine/campaign.ts';
+import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import type { News, Plan, Progress, RunId } from '../../engine/kind.ts';
-import type { Workers } from '../../engine/workers.ts';
-import { startThreads } from '../../engine/workers.ts';
-import type { FailureReport, Finding } from '../../failures/failure.ts';
-import { investigate } from '../../failures/failure.ts';
+import { startThreads, type Workers } from '../../engine/workers.ts';
+import { investigate, type FailureReport, type Finding } from '../../failures/failure.ts';
 import { partingIn } from '../../failures/nondeterminism.ts';
-import type { FuzzSpec } from './runs.ts';
-import { drawRun, fuzz, runSeed, seedsOf } from './runs.ts';
-import type { FailureNote, FuzzState, Sums } from './state.ts';
+import { drawRun, fuzz, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
+import { NOTHING_DONE, noteOf, type FailureNote, type FuzzState, type Sums } from './state.ts';
 import { addRun } from '../../engine/run-digest.ts';
-import { NOTHING_DONE, noteOf } from './state.ts';
-import type { Totals } from './totals.ts';
-import { addTotals } from './totals.ts';
+import { addTotals, type Totals } from './totals.ts';
 
 export type FuzzResult = ChunkResult<Finding, Totals>;
 export type FuzzWorkers = Workers<Chunk<RunId>, FuzzResult>;

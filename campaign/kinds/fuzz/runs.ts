@@ -2,20 +2,15 @@
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
-import type { RunResult } from '../../../sim/run.ts';
-import { outcomeOf, runSchedule, runToEnd, summarise } from '../../../sim/run.ts';
+import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import type { Runner, RunsKind } from '../../engine/chunk.ts';
-import { kindOfRuns } from '../../engine/chunk.ts';
+import { kindOfRuns, type Runner, type RunsKind } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
-import type { PeerRange } from '../../engine/seeds.ts';
-import { peersOf, toSeed } from '../../engine/seeds.ts';
+import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
 import type { Finding } from '../../failures/failure.ts';
-import type { Range, Shard } from '../../engine/shard.ts';
-import { seedsOfShard, sizeOf } from '../../engine/shard.ts';
-import type { Totals } from './totals.ts';
-import { RunningTotals } from './totals.ts';
+import { seedsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
+import { RunningTotals, type Totals } from './totals.ts';
 
 /** What a campaign is asked to do. Plain data: it crosses to the workers. */
 export interface FuzzSpec extends PeerRange {

@@ -1,12 +1,10 @@
 /** How far a campaign has come: all that must be known to resume it as if it had never been interrupted. */
-import type { Violation } from '../../../sim/judge/violation.ts';
+import type { Violation } from '../../../sim/check/violation.ts';
 import type { LimitNote } from '../../engine/kind.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import type { FailureReport } from '../../failures/failure.ts';
-import type { RunDigest } from '../../engine/run-digest.ts';
-import { NO_RUN_DIGEST } from '../../engine/run-digest.ts';
-import type { Totals } from './totals.ts';
-import { NO_RUNS } from './totals.ts';
+import { NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
+import { NO_RUNS, type Totals } from './totals.ts';
 
 /** What all runs up to a seed add up to. Plain data. */
 export interface Sums {

@@ -1,16 +1,14 @@
 /** Sums over runs: of one chunk in a worker, of a whole campaign in the main thread. Plain data. */
 import type { PeerMessage } from '../../../contract/peer.ts';
-import type { RunOutcome } from '../../../sim/run.ts';
+import { checkCountsOf, type RunOutcome } from '../../../sim/run.ts';
 import type { Simulation } from '../../../sim/engine/simulation.ts';
-import { addReports, Tally } from '../../../sim/coverage/tally.ts';
-import type { TallyReport } from '../../../sim/coverage/tally.ts';
+import { addReports, Tally, type TallyReport } from '../../../sim/coverage/tally.ts';
 import {
   addCheckCounts,
   type CheckCounts,
   NO_CHECK_COUNTS,
-} from '../../../sim/judge/invariants/catalogue.ts';
-import { checkCountsOf } from '../../../sim/run.ts';
-import { formatSeed } from '../../../sim/chance/choose.ts';
+} from '../../../sim/check/invariants/catalogue.ts';
+import { formatSeed } from '../../../sim/random/choose.ts';
 
 export interface Totals extends CheckCounts {
   readonly runs: number;

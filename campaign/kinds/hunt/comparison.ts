@@ -1,7 +1,6 @@
 /** A strategy beside the baseline: on one bug, and over many. */
 import { holm, mannWhitney, smallerShare } from './rank-test.ts';
-import type { Interval } from './statistics.ts';
-import { geometricMean, geometricMeanInterval, mean } from './statistics.ts';
+import { geometricMean, geometricMeanInterval, mean, type Interval } from './statistics.ts';
 import type { Hunt } from './hunt.ts';
 
 /** The strategy that others are compared with, where it has been measured. */

@@ -2,19 +2,22 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { raft } from '../../../raft/index.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
-import { formatSeed, parseSeed } from '../../../sim/chance/choose.ts';
+import { formatSeed, parseSeed } from '../../../sim/random/choose.ts';
 import { EVERYTHING, drawSwarm } from '../../../sim/faults/swarm.ts';
-import { allInvariants } from '../../../sim/judge/invariants/index.ts';
-import type { RunResult } from '../../../sim/run.ts';
-import { runSchedule } from '../../../sim/run.ts';
+import { allInvariants } from '../../../sim/check/invariants/index.ts';
+import { runSchedule, type RunResult } from '../../../sim/run.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { peersOf } from '../../engine/seeds.ts';
-import type { HuntConditions, HuntResult, Prey } from './hunt.ts';
-import { hunt } from './hunt.ts';
-import type { HuntRequest } from './request.ts';
-import { huntAt, huntCount, huntSeed, MAX_REPEAT, MAX_SERIES } from './request.ts';
+import { hunt, registeredBug, type HuntConditions, type HuntResult, type Prey } from './hunt.ts';
+import {
+  huntAt,
+  huntCount,
+  huntSeed,
+  MAX_REPEAT,
+  MAX_SERIES,
+  type HuntRequest,
+} from './request.ts';
 import { DIFFICULT, isHeldOut } from './split.ts';
-import { registeredBug } from './hunt.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 /** Chaos, for a second and a half. */

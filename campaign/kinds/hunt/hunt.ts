@@ -1,7 +1,6 @@
 /** One hunt: run after run, with one strategy, until a planted bug shows or the events are used up. */
-import type { PlantedBug } from '../../../scenarios/bugs/index.ts';
-import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
-import { formatSeed } from '../../../sim/chance/choose.ts';
+import { PLANTED_BUGS, type PlantedBug } from '../../../scenarios/bugs/index.ts';
+import { formatSeed } from '../../../sim/random/choose.ts';
 import { outcomeOf, runToEnd } from '../../../sim/run.ts';
 import { suited } from '../../../sim/faults/suited.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
@@ -10,8 +9,7 @@ import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import type { Kind } from '../../engine/kind.ts';
 import { peersOf } from '../../engine/seeds.ts';
-import type { HuntId, HuntRequest } from './request.ts';
-import { huntSeed } from './request.ts';
+import { huntSeed, type HuntId, type HuntRequest } from './request.ts';
 import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
 
 /** How a bug came to light. */

@@ -1,13 +1,9 @@
 /** Many hunts, spread over workers; they are taken in by the order of the request, so all but times depends on it alone. */
-import type { CampaignHost, Outcome } from '../../engine/campaign.ts';
-import { runCampaign } from '../../engine/campaign.ts';
+import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import type { Plan } from '../../engine/kind.ts';
-import type { Workers } from '../../engine/workers.ts';
-import { startThreads } from '../../engine/workers.ts';
-import type { Hunt, HuntConditions } from './hunt.ts';
-import { hunts } from './hunt.ts';
-import type { HuntId, HuntRequest } from './request.ts';
-import { huntAt, huntsOf } from './request.ts';
+import { startThreads, type Workers } from '../../engine/workers.ts';
+import { hunts, type Hunt, type HuntConditions } from './hunt.ts';
+import { huntAt, huntsOf, type HuntId, type HuntRequest } from './request.ts';
 
 export interface HuntsOutcome extends Pick<Outcome<never>, 'error' | 'elapsedMs'> {
   readonly request: HuntRequest;

@@ -2,11 +2,10 @@
  * What a comparison of strategies is asked to do, and which hunts follow from it. Everything here is a pure function of the
  * request, so that any number of workers, in any order, do the same hunts.
  */
-import type { Seed } from '../../../sim/chance/choose.ts';
-import { hashName } from '../../../sim/chance/mix.ts';
+import type { Seed } from '../../../sim/random/choose.ts';
+import { hashName } from '../../../sim/random/mix.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
-import type { Range, Shard } from '../../engine/shard.ts';
-import { partOf } from '../../engine/shard.ts';
+import { partOf, type Range, type Shard } from '../../engine/shard.ts';
 
 /** Which properties are watched: all of them, or only what users of the protocol are promised. */
 export type OracleSet = 'all' | 'end-to-end';

@@ -1,10 +1,23 @@
 /** What hunts come to: for each bug and strategy, and for each strategy over all bugs. Plain data. */
-import type { Comparison, Ratio } from './comparison.ts';
-import { BASELINE, compareAll, ratioOf, restrictedMean, tendency } from './comparison.ts';
+import {
+  BASELINE,
+  compareAll,
+  ratioOf,
+  restrictedMean,
+  tendency,
+  type Comparison,
+  type Ratio,
+} from './comparison.ts';
 import type { HuntRequest, OracleSet } from './request.ts';
 import { DIFFICULT, isHeldOut } from './split.ts';
-import type { Interval } from './statistics.ts';
-import { geometricMean, mean, meanInterval, medianOf, wilson } from './statistics.ts';
+import {
+  geometricMean,
+  mean,
+  meanInterval,
+  medianOf,
+  wilson,
+  type Interval,
+} from './statistics.ts';
 import type { Hunt } from './hunt.ts';
 
 /** One bug with one strategy. */

@@ -3,27 +3,24 @@
  * that other commands open: a schedule, or if it cannot be one, the test and the seed.
  */
 import { createHash } from 'node:crypto';
-import type { PeerMessage } from '../../../contract/peer.ts';
-import { NONE } from '../../../contract/peer.ts';
-import { completePeer } from '../../../sim/guard/complete-peer.ts';
-import { DecisionRecorder } from '../../../sim/order/decisions/decision-recorder.ts';
+import { NONE, type PeerMessage } from '../../../contract/peer.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
 import type { LabTest } from '../../../lab/report/lab-test.ts';
 import { violationIn } from '../../../lab/record.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
-import { signatureOf } from '../../../sim/judge/signature.ts';
+import { signatureOf } from '../../../sim/check/signature.ts';
 import { toSeed } from '../../engine/seeds.ts';
-import { writeArtefact } from '../../files/artefact.ts';
-import { printLabRunFile } from '../../files/lab-run-file.ts';
-import { thisEngine } from '../../files/version.ts';
-import { registeredTest } from './runs.ts';
-import type { LabFinding, LabRunId } from './runs.ts';
-import type { LabSubject } from '../../subjects/lab-subject.ts';
+import { writeArtefact } from '../../../project/files/artefact.ts';
+import { printLabRunFile } from '../../../project/files/lab-run-file.ts';
+import { thisEngine } from '../../../project/files/version.ts';
+import { registeredTest, type LabFinding, type LabRunId } from './runs.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { sameRun } from './same-run.ts';
-import { originOf } from '../../subjects/under-test.ts';
+import { originOf } from '../../../project/config/under-test.ts';
 import { labScheduleFile } from './schedule.ts';
-import type { LabTraceSink } from './trace.ts';
-import { traceLab } from './trace.ts';
+import { traceLab, type LabTraceSink } from './trace.ts';
 
 /** Events before a failure that are told. */
 const EVENTS_KEPT = 12;

@@ -7,23 +7,32 @@ import { createRaftPeer, raft } from '../../../raft/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
-import type { Chunk } from '../../engine/chunk.ts';
-import { chunkAt, workersFor, kindOfRuns } from '../../engine/chunk.ts';
+import { chunkAt, workersFor, kindOfRuns, type Chunk } from '../../engine/chunk.ts';
 import { MAX_SEED } from '../../engine/seeds.ts';
 import { backwards } from '../../engine/testing.ts';
 import { inThisThread } from '../../engine/workers.ts';
-import { parseLabRunFile } from '../../files/lab-run-file.ts';
-import type { LabSubject } from '../../subjects/lab-subject.ts';
-import { classSubject, pureSubject } from '../../subjects/lab-subject.ts';
+import { parseLabRunFile } from '../../../project/files/lab-run-file.ts';
+import { classSubject, pureSubject, type LabSubject } from '../../../project/config/lab-subject.ts';
 import { makeFigure2Raft } from '../../../lab/examples/figure-2-raft.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { investigateLab, labSignatureOf } from './failure.ts';
-import type { LabOutcome, LabRequest, LabResult, LabWorkers } from './lab.ts';
-import { runLabCampaign } from './lab.ts';
+import {
+  runLabCampaign,
+  type LabOutcome,
+  type LabRequest,
+  type LabResult,
+  type LabWorkers,
+} from './lab.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import type { LabRunId, LabSpec } from './runs.ts';
-import { labRunAt, labRunCount, labRunnerOf, labRuns } from './runs.ts';
+import {
+  labRunAt,
+  labRunCount,
+  labRunnerOf,
+  labRuns,
+  type LabRunId,
+  type LabSpec,
+} from './runs.ts';
 import { spreadOf } from './totals.ts';
 import { traceLab } from './trace.ts';
 

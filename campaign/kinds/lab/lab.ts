@@ -1,21 +1,23 @@
 /** A campaign of the lab: its tests with many seeds, and what they come to. */
-import type { CampaignHost, Outcome } from '../../engine/campaign.ts';
-import { runCampaign } from '../../engine/campaign.ts';
-import type { Chunk, ChunkResult } from '../../engine/chunk.ts';
-import { chunkAt } from '../../engine/chunk.ts';
+import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
+import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
 import type { Plan } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST } from '../../engine/run-digest.ts';
-import type { Workers } from '../../engine/workers.ts';
-import { startThreads } from '../../engine/workers.ts';
-import type { LabSubject } from '../../subjects/lab-subject.ts';
-import type { LabFailureReport } from './failure.ts';
-import { investigateLab, labSignatureOf } from './failure.ts';
-import type { LabFinding, LabRunId, LabSpec, LabTally } from './runs.ts';
-import { lab, labPartOf, labRunAt } from './runs.ts';
-import type { LabSums, LabTestTotals } from './totals.ts';
-import { LabTestCounter, testTotalsOf } from './totals.ts';
+import { startThreads, type Workers } from '../../engine/workers.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
+import { investigateLab, labSignatureOf, type LabFailureReport } from './failure.ts';
+import {
+  lab,
+  labPartOf,
+  labRunAt,
+  type LabFinding,
+  type LabRunId,
+  type LabSpec,
+  type LabTally,
+} from './runs.ts';
+import { LabTestCounter, testTotalsOf, type LabSums, type LabTestTotals } from './totals.ts';
 import { labPartingIn } from './same-run.ts';
-import { addCheckCounts, NO_CHECK_COUNTS } from '../../../sim/judge/invariants/catalogue.ts';
+import { addCheckCounts, NO_CHECK_COUNTS } from '../../../sim/check/invariants/catalogue.ts';
 
 export type LabResult = ChunkResult<LabFinding, readonly LabTally[]>;
 export type LabWorkers = Workers<Chunk<LabRunId>, LabResult>;

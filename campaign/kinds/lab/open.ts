@@ -2,13 +2,11 @@
 import type { LabRun } from '../../../lab/run.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { describeValue } from '../../../lib/errors.ts';
-import type { Comparison } from '../../failures/replay.ts';
-import { compare } from '../../failures/replay.ts';
-import type { LabRunFile } from '../../files/lab-run-file.ts';
-import { isLabRun, parseLabRunFile } from '../../files/lab-run-file.ts';
-import { otherPeer } from '../../files/read-schedule.ts';
-import { readTextFile } from '../../files/read-text.ts';
-import { subjectUnderTest } from '../../subjects/under-test.ts';
+import { compare, type Comparison } from '../../failures/replay.ts';
+import { isLabRun, parseLabRunFile, type LabRunFile } from '../../../project/files/lab-run-file.ts';
+import { otherPeer } from '../../../project/files/read-schedule.ts';
+import { readTextFile } from '../../../project/files/read-text.ts';
+import { subjectUnderTest } from '../../../project/config/under-test.ts';
 
 export interface OpenedLabRun {
   readonly path: string;

@@ -2,15 +2,13 @@
 import type { LabTest } from '../../../lab/report/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { labTestNamed } from '../../../lab/suite/index.ts';
-import type { Runner, RunsKind } from '../../engine/chunk.ts';
-import { kindOfRuns } from '../../engine/chunk.ts';
+import { kindOfRuns, type Runner, type RunsKind } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
 import { toSeed } from '../../engine/seeds.ts';
-import type { Range, Shard } from '../../engine/shard.ts';
-import { partOf, sizeOf } from '../../engine/shard.ts';
-import type { LabSubject } from '../../subjects/lab-subject.ts';
-import { subjectUnderTest } from '../../subjects/under-test.ts';
-import type { CheckCounts } from '../../../sim/judge/invariants/catalogue.ts';
+import { partOf, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
+import { subjectUnderTest } from '../../../project/config/under-test.ts';
+import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
 
 /** Plain data: it crosses to the workers. */
 export interface LabSpec {

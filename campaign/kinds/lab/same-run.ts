@@ -1,12 +1,10 @@
 /** Whether a run of the lab comes out the same again, and if not, where it takes another way. */
 import type { LabRun } from '../../../lab/run.ts';
-import type { Parting } from '../../../record/parting.ts';
-import { AnswerLog, partingOf } from '../../../record/parting.ts';
+import { AnswerLog, partingOf, type Parting } from '../../../record/parting.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import { unrepeated } from '../../failures/nondeterminism.ts';
-import type { LabSubject } from '../../subjects/lab-subject.ts';
-import type { LabRunId } from './runs.ts';
-import { registeredTest } from './runs.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
+import { registeredTest, type LabRunId } from './runs.ts';
 
 const HINT =
   "Something outside the seed decides: a clock, chance, or state kept between runs. In the lab's own style, env.sleep takes the place of setTimeout, env.int that of Math.random, and env.nowMs that of Date.now.";

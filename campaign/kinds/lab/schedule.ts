@@ -15,7 +15,7 @@ import type { Decision } from '../../../sim/schedule/decision.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { takingTime, withDecisions, writeDown } from '../../../sim/write-down.ts';
 import { toSeed } from '../../engine/seeds.ts';
-import { fileOfRun, recordRun } from '../../files/recorded-run.ts';
+import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import { withRules } from '../../../sim/schedule/rule-choice.ts';
 
 /** The scenario whose servers are the peer under test, and in which nothing else happens. */

@@ -1,12 +1,11 @@
 /** What runs of the lab come to, taken together: sums that add up, whoever did the runs, and what is told of them. */
-import type { RunDigest } from '../../engine/run-digest.ts';
-import { addDigests, NO_RUN_DIGEST } from '../../engine/run-digest.ts';
+import { addDigests, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
 import type { LabTally } from './runs.ts';
 import {
   addCheckCounts,
   type CheckCounts,
   NO_CHECK_COUNTS,
-} from '../../../sim/judge/invariants/catalogue.ts';
+} from '../../../sim/check/invariants/catalogue.ts';
 
 /** Of some runs; the median of an even number is the lower one in the middle. */
 export interface Spread {

@@ -7,9 +7,9 @@ import type { LabTest } from '../../../lab/report/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { TraceLines } from '../../../record/lines/trace-lines.ts';
 import type { PeerMessage } from '../../../contract/peer.ts';
-import type { DecisionRecorder } from '../../../sim/order/decisions/decision-recorder.ts';
+import type { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
 import { observers } from '../../../sim/world/observer.ts';
-import type { LabSubject } from '../../subjects/lab-subject.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { toSeed } from '../../engine/seeds.ts';
 
 /** Receives the lines of each event, with its number and time. */

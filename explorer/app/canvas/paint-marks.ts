@@ -1,6 +1,5 @@
 /** Draws marks and heads of arrows. */
-import type { Theme } from '../model/colours.ts';
-import { colourOf } from '../model/colours.ts';
+import { colourOf, type Theme } from '../model/colours.ts';
 import type { HeadShape, MarkShape } from './shapes.ts';
 
 type Context = CanvasRenderingContext2D;

@@ -1,9 +1,13 @@
 /** Draws shapes on a canvas. */
-import type { Theme } from '../model/colours.ts';
-import { colourOf } from '../model/colours.ts';
+import { colourOf, type Theme } from '../model/colours.ts';
 import { paintHead, paintMark } from './paint-marks.ts';
-import type { BandShape, LabelShape, LineShape, Shape } from './shapes.ts';
-import { LABEL_SIZE } from './shapes.ts';
+import {
+  LABEL_SIZE,
+  type BandShape,
+  type LabelShape,
+  type LineShape,
+  type Shape,
+} from './shapes.ts';
 
 type Context = CanvasRenderingContext2D;
 

@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { fakeRun } from '../fake-run.ts';
-import type { FakeRun } from '../fake-run.ts';
+import { fakeRun, type FakeRun } from '../fake-run.ts';
 import { ROW } from '../model/rows.ts';
 import { diagramShapes, hitAt } from './diagram-shapes.ts';
 import { DIM } from './relation.ts';
-import type { Emphasis, Scene } from './scene.ts';
-import { laneX, sceneOf } from './scene.ts';
+import { laneX, sceneOf, type Emphasis, type Scene } from './scene.ts';
 import type { HeadShape, LabelShape, LineShape, MarkShape, Shape } from '../canvas/shapes.ts';
 
 const WINDOW = { top: 0, width: 1000, height: 400 };

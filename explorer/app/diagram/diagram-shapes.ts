@@ -5,8 +5,7 @@ import { messageShapes } from './message-shapes.ts';
 import { rulerShapes } from './ruler-shapes.ts';
 import { Space } from '../canvas/label-space.ts';
 import { relationTo } from './relation.ts';
-import type { Emphasis, Scene, Window } from './scene.ts';
-import { laneX } from './scene.ts';
+import { laneX, type Emphasis, type Scene, type Window } from './scene.ts';
 import type { LineShape, Shape } from '../canvas/shapes.ts';
 import { isLateCount } from './late-messages.ts';
 

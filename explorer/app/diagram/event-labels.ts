@@ -1,10 +1,8 @@
 /** The words beside events. */
 import type { EventData } from '../../data/run-data.ts';
 import type { Space } from '../canvas/label-space.ts';
-import type { Window } from './scene.ts';
-import { gutterOf, laneSpacing } from './scene.ts';
-import type { LabelShape } from '../canvas/shapes.ts';
-import { CHARACTER, labelShape } from '../canvas/shapes.ts';
+import { gutterOf, laneSpacing, type Window } from './scene.ts';
+import { CHARACTER, labelShape, type LabelShape } from '../canvas/shapes.ts';
 
 export interface Words {
   readonly text: string;

@@ -2,11 +2,9 @@
 import type { EventData } from '../../data/run-data.ts';
 import { labelBeside, wordsBeside } from './event-labels.ts';
 import type { Space } from '../canvas/label-space.ts';
-import type { Relation } from './relation.ts';
-import { DIM, inkOfRelation } from './relation.ts';
+import { DIM, inkOfRelation, type Relation } from './relation.ts';
 import { marginOf } from './ruler-shapes.ts';
-import type { Emphasis, Scene, Window } from './scene.ts';
-import { laneX } from './scene.ts';
+import { laneX, type Emphasis, type Scene, type Window } from './scene.ts';
 import type { Mark, Shape } from '../canvas/shapes.ts';
 import { MARKS_FROM } from '../model/zoom.ts';
 import { groundOf } from './lane-shapes.ts';

@@ -1,9 +1,7 @@
 /** The lanes of the servers: thick for leaders, dashed for candidates, thin for followers, hatched while they are down. */
 import { ROW } from '../model/rows.ts';
-import type { Emphasis, Scene, Window } from './scene.ts';
-import { eventsWithin, laneX } from './scene.ts';
-import type { Ink, Shape } from '../canvas/shapes.ts';
-import { bandShape } from '../canvas/shapes.ts';
+import { eventsWithin, laneX, type Emphasis, type Scene, type Window } from './scene.ts';
+import { bandShape, type Ink, type Shape } from '../canvas/shapes.ts';
 import { WORDS_FROM } from '../model/zoom.ts';
 import { LINE } from './shown-events.ts';
 import type { Stretch } from '../model/lanes.ts';

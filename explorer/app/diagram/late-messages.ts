@@ -3,11 +3,9 @@
  * folded: a stub where it leaves, a stub where it arrives, and in between a count at the foot of the receiver's lane.
  */
 import type { Space } from '../canvas/label-space.ts';
-import type { Shape } from '../canvas/shapes.ts';
-import { CHARACTER, labelShape } from '../canvas/shapes.ts';
+import { CHARACTER, labelShape, type Shape } from '../canvas/shapes.ts';
 import type { Way } from './message-ways.ts';
-import type { Scene, Window } from './scene.ts';
-import { laneSpacing, laneX } from './scene.ts';
+import { laneSpacing, laneX, type Scene, type Window } from './scene.ts';
 
 const WIDE = 22;
 const HIGH = 16;

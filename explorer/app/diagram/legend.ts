@@ -1,11 +1,9 @@
 /** Every mark of the diagram and the strip with its meaning. The samples are drawn by the code that draws the diagram. */
-import type { Ink, Shape } from '../canvas/shapes.ts';
-import { bandShape, labelShape } from '../canvas/shapes.ts';
+import { bandShape, labelShape, type Ink, type Shape } from '../canvas/shapes.ts';
 import type { Stretch } from '../model/lanes.ts';
 import { markOf } from './event-shapes.ts';
 import { stretchShape } from './lane-shapes.ts';
-import type { Drawn } from './message-shapes.ts';
-import { stubShapes, wayShapes } from './message-shapes.ts';
+import { stubShapes, wayShapes, type Drawn } from './message-shapes.ts';
 import { pinShapes } from './ruler-shapes.ts';
 
 /** The size of a sample in pixels. */

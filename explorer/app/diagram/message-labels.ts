@@ -1,11 +1,9 @@
 /** The words on messages. */
 import type { MessageData } from '../../data/run-data.ts';
 import type { Space } from '../canvas/label-space.ts';
-import type { Way } from './message-ways.ts';
-import { clipped } from './message-ways.ts';
+import { clipped, type Way } from './message-ways.ts';
 import type { Window } from './scene.ts';
-import type { LabelShape } from '../canvas/shapes.ts';
-import { CHARACTER, labelShape } from '../canvas/shapes.ts';
+import { CHARACTER, labelShape, type LabelShape } from '../canvas/shapes.ts';
 
 const REASONS = {
   lost: 'lost',

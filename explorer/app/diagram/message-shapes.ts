@@ -2,12 +2,9 @@
 import type { MessageData } from '../../data/run-data.ts';
 import type { Space } from '../canvas/label-space.ts';
 import { labelOf } from './message-labels.ts';
-import type { Way } from './message-ways.ts';
-import { waysOf } from './message-ways.ts';
-import type { Relation } from './relation.ts';
-import { DIM, inkOfRelation, relationOfMessage } from './relation.ts';
-import type { Emphasis, Scene, Window } from './scene.ts';
-import { eventsWithin } from './scene.ts';
+import { waysOf, type Way } from './message-ways.ts';
+import { DIM, inkOfRelation, relationOfMessage, type Relation } from './relation.ts';
+import { eventsWithin, type Emphasis, type Scene, type Window } from './scene.ts';
 import type { Ink, LineShape, Shape } from '../canvas/shapes.ts';
 import { isReply } from '../../../record/replies.ts';
 import { MARKS_FROM, WORDS_FROM } from '../model/zoom.ts';

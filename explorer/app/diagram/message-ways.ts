@@ -1,8 +1,7 @@
 /** Where messages go on the diagram. */
 import type { MessageData } from '../../data/run-data.ts';
 import { ROW } from '../model/rows.ts';
-import type { Scene, Window } from './scene.ts';
-import { laneX } from './scene.ts';
+import { laneX, type Scene, type Window } from './scene.ts';
 
 export interface Way {
   readonly x1: number;

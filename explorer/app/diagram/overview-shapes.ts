@@ -1,7 +1,6 @@
 /** The whole run in a strip: what was sent and lost, who led when, who was down, where it broke. */
 import type { Scene } from './scene.ts';
-import type { Shape } from '../canvas/shapes.ts';
-import { bandShape, labelShape } from '../canvas/shapes.ts';
+import { bandShape, labelShape, type Shape } from '../canvas/shapes.ts';
 import { BARS, LANE, Strip, TIMES, stripLaneY } from './strip.ts';
 import { durationText } from '../model/words.ts';
 import { pinShapes } from './ruler-shapes.ts';

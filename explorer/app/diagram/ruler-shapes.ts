@@ -2,11 +2,16 @@
 import { WORDS_FROM } from '../model/zoom.ts';
 import { groundOf } from './lane-shapes.ts';
 import { wordedIn } from './shown-events.ts';
-import type { Emphasis, Scene, Window } from './scene.ts';
-import { eventsWithin, gutterOf, hasRuler } from './scene.ts';
-import type { Shape } from '../canvas/shapes.ts';
-import { bandShape, labelShape } from '../canvas/shapes.ts';
-import { formatMicros } from '../../../record/words/format.ts';
+import {
+  eventsWithin,
+  gutterOf,
+  hasRuler,
+  type Emphasis,
+  type Scene,
+  type Window,
+} from './scene.ts';
+import { bandShape, labelShape, type Shape } from '../canvas/shapes.ts';
+import { formatMicros } from '../../../record/format/format.ts';
 import { durationText } from '../model/words.ts';
 
 /** Where the bars of the network's faults begin, and where what belongs to no server is marked. */

@@ -1,8 +1,7 @@
 /** Which events of a window are shown. List and diagram both ask here, so their rows stay level. */
 import { between } from '../model/search.ts';
 import { WORDS_FROM } from '../model/zoom.ts';
-import type { Scene, Window } from './scene.ts';
-import { eventsWithin } from './scene.ts';
+import { eventsWithin, type Scene, type Window } from './scene.ts';
 
 /** All that have a row in the window, ascending. */
 export function eventsIn({ rows }: Scene, window: Window): number[] {

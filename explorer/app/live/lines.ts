@@ -1,8 +1,7 @@
 /** The run and its branches. A branch is named by the departures that lead to it, so a link can make it again. */
 import type { Branched, Departure } from '../../data/protocol.ts';
 import { unpackRun } from '../../decode.ts';
-import type { Scene } from '../diagram/scene.ts';
-import { sceneOf } from '../diagram/scene.ts';
+import { sceneOf, type Scene } from '../diagram/scene.ts';
 import type { Ask } from './engine-client.ts';
 
 export interface Line {

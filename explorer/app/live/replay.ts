@@ -1,7 +1,6 @@
 /** Whether the code in the page produces the run in the page. Only then can its branches be believed. */
 import type { RunData } from '../../data/run-data.ts';
-import type { Ask } from './engine-client.ts';
-import { startEngine } from './engine-client.ts';
+import { startEngine, type Ask } from './engine-client.ts';
 
 export type Replay =
   | { readonly kind: 'verified'; readonly words: string; readonly ask: Ask }

@@ -4,10 +4,8 @@ import type { Departure } from '../../data/protocol.ts';
 import type { Scene } from '../diagram/scene.ts';
 import type { View } from '../model/view.ts';
 import type { Ask } from './engine-client.ts';
-import type { Line } from './lines.ts';
-import { departuresOf, grow, nameOf } from './lines.ts';
-import type { Replay } from './replay.ts';
-import { CHECKING, messageOf, verify } from './replay.ts';
+import { departuresOf, grow, nameOf, type Line } from './lines.ts';
+import { CHECKING, messageOf, verify, type Replay } from './replay.ts';
 
 export interface Branches {
   readonly replay: Replay;

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Theme } from './colours.ts';
-import { THEMES, colourOf } from './colours.ts';
+import { THEMES, colourOf, type Theme } from './colours.ts';
 
 /** Contrast of two colours as WCAG 2.2 defines it. */
 function contrastOf(one: string, other: string): number {

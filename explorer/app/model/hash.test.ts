@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { parseHash, printHash } from './hash.ts';
-import type { View } from './view.ts';
-import { TABS } from './view.ts';
+import { TABS, type View } from './view.ts';
 
 const PLAIN: View = {
   at: 0,

@@ -1,6 +1,5 @@
 /** The view as the fragment of a link: `#at=812&sel=n2&f=type:AppendEntries&tab=log&causes=1`. */
-import type { Tab, View } from './view.ts';
-import { TABS } from './view.ts';
+import { TABS, type Tab, type View } from './view.ts';
 
 /** What differs from the plainest view, in a fixed order; the position always. */
 export function printHash(view: View): string {

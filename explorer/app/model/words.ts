@@ -1,5 +1,5 @@
 /** Texts that more than one part of the page shows. */
-import { formatMicros } from '../../../record/words/format.ts';
+import { formatMicros } from '../../../record/format/format.ts';
 import type { EventData, MessageData, RunData } from '../../data/run-data.ts';
 
 /** `148 ms`, `2.31 s`. */

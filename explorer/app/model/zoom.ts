@@ -1,8 +1,6 @@
 /** Zooming changes the height of a row. The lower it is, the less is drawn. */
-import type { Rows } from './rows.ts';
-import { ROW } from './rows.ts';
-import type { Range } from './view.ts';
-import { clamp } from './view.ts';
+import { ROW, type Rows } from './rows.ts';
+import { clamp, type Range } from './view.ts';
 
 /** From this height on, in pixels, each row has its words. */
 export const WORDS_FROM = 14;

@@ -2,8 +2,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Scene } from '../diagram/scene.ts';
 import { useBranches } from '../live/use-branches.ts';
-import type { View } from '../model/view.ts';
-import { clampView } from '../model/view.ts';
+import { clampView, type View } from '../model/view.ts';
 import { Brief } from './brief/brief.tsx';
 import { commandsOf } from './parts/commands.ts';
 import { Diagram } from './diagram.tsx';

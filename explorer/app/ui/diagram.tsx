@@ -1,9 +1,7 @@
 /** The space-time diagram: a canvas for the eye. All that it shows is in the list and the panels too. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { ThemeName } from '../model/colours.ts';
-import { THEMES } from '../model/colours.ts';
-import type { Hit } from '../diagram/diagram-shapes.ts';
-import { diagramShapes, hitAt } from '../diagram/diagram-shapes.ts';
+import { THEMES, type ThemeName } from '../model/colours.ts';
+import { diagramShapes, hitAt, type Hit } from '../diagram/diagram-shapes.ts';
 import { paint } from '../canvas/paint.ts';
 import type { Scene } from '../diagram/scene.ts';
 import { fateText, sentenceText } from '../model/words.ts';

@@ -1,8 +1,7 @@
 /** The events as rows of text, one plain sentence each. Only the rows that can be seen are in the document. */
 import type { EventData } from '../../data/run-data.ts';
-import type { Relation } from '../diagram/relation.ts';
+import { relationTo, type Relation } from '../diagram/relation.ts';
 import { step } from '../model/moves.ts';
-import { relationTo } from '../diagram/relation.ts';
 import { LINE, wordedIn } from '../diagram/shown-events.ts';
 import type { View } from '../model/view.ts';
 import { WORDS_FROM } from '../model/zoom.ts';

@@ -5,8 +5,7 @@ import { BINDINGS } from '../model/keyboard.ts';
 import { paint } from '../canvas/paint.ts';
 import type { Shape } from '../canvas/shapes.ts';
 import { LEGEND, SAMPLE } from '../diagram/legend.ts';
-import type { ThemeName } from '../model/colours.ts';
-import { THEMES } from '../model/colours.ts';
+import { THEMES, type ThemeName } from '../model/colours.ts';
 import { pixels } from './parts/pixels.ts';
 
 interface Props {

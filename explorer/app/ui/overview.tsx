@@ -1,7 +1,6 @@
 /** The strip of the whole run: a slider along its positions. */
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { ThemeName } from '../model/colours.ts';
-import { THEMES } from '../model/colours.ts';
+import { THEMES, type ThemeName } from '../model/colours.ts';
 import { overviewShapes } from '../diagram/overview-shapes.ts';
 import { Strip, stripHeight, windowOnStrip } from '../diagram/strip.ts';
 import { paint } from '../canvas/paint.ts';

@@ -1,8 +1,7 @@
 /** The panels on the right, one at a time. */
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
-import type { Tab } from '../model/view.ts';
-import { TABS } from '../model/view.ts';
+import { TABS, type Tab } from '../model/view.ts';
 
 const TITLES: Readonly<Record<Tab, string>> = {
   state: 'State',

@@ -1,6 +1,11 @@
 /** Reads what a module wants to be done. `raft_sim.h` describes each part. */
-import type { Claims, Effect, LogEntry, Snapshot } from '../../../contract/index.ts';
-import { TIMER_MEANINGS } from '../../../contract/index.ts';
+import {
+  TIMER_MEANINGS,
+  type Claims,
+  type Effect,
+  type LogEntry,
+  type Snapshot,
+} from '../../../contract/index.ts';
 import { EFFECT, KIND_NAMES } from './codes.ts';
 import type { WasmMessage } from './messages.ts';
 import type { Reader } from './reader.ts';

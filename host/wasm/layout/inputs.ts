@@ -1,6 +1,11 @@
 /** Writes what happens to a server for its module. `raft_sim.h` describes each part. */
-import type { Durable, Input, LogEntry, PeerConfig } from '../../../contract/index.ts';
-import { TIMER_MEANINGS } from '../../../contract/index.ts';
+import {
+  TIMER_MEANINGS,
+  type Durable,
+  type Input,
+  type LogEntry,
+  type PeerConfig,
+} from '../../../contract/index.ts';
 import { unreachable } from '../../../lib/unreachable.ts';
 import { INPUT, KIND_NAMES } from './codes.ts';
 import type { WasmMessage } from './messages.ts';

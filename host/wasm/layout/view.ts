@@ -1,6 +1,11 @@
 /** Reads what a module shows of a server. `raft_sim.h` describes it. */
-import type { LogEntry, LogView, PeerView, ProgressView } from '../../../contract/index.ts';
-import { ROLES } from '../../../contract/index.ts';
+import {
+  ROLES,
+  type LogEntry,
+  type LogView,
+  type PeerView,
+  type ProgressView,
+} from '../../../contract/index.ts';
 import type { Reader } from './reader.ts';
 
 /** Reads the entry at an index that is in the log of `server`. */

@@ -2,8 +2,7 @@
  * Makes a module export its mutable globals. They are part of its state, and a copy of the memory alone would lose them: C
  * keeps the stack pointer there, AssemblyScript each `let` of a module.
  */
-import type { Section } from './binary.ts';
-import { counted, Cursor, SECTION, sectionsOf } from './binary.ts';
+import { counted, Cursor, SECTION, sectionsOf, type Section } from './binary.ts';
 
 export interface Exposed {
   readonly bytes: Uint8Array;

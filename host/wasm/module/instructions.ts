@@ -2,8 +2,7 @@
  * Walks over the instructions of a module, only to find those by which a state would be more than memory and globals, or
  * would differ from machine to machine.
  */
-import type { Section } from './binary.ts';
-import { Cursor } from './binary.ts';
+import { Cursor, type Section } from './binary.ts';
 
 /** What a module may not do. */
 export type Forbidden =

@@ -1,12 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { errorOf } from '../../../test/error-of.ts';
-import type { Parts } from '../testing/tiny-module.ts';
-import { tinyModule } from '../testing/tiny-module.ts';
+import { tinyModule, type Parts } from '../testing/tiny-module.ts';
 import { exposeGlobals } from './expose-globals.ts';
 import { loadProgram } from './program.ts';
-import type { WasmGlobal } from './web-assembly.ts';
-import { Instance, Module } from './web-assembly.ts';
+import { Instance, Module, type WasmGlobal } from './web-assembly.ts';
 
 const RAFT = readFileSync(new URL('../../../examples/wasm/raft.wasm', import.meta.url));
 

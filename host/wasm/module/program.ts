@@ -8,8 +8,7 @@ import { canonicalNans } from './canonical-nans.ts';
 import { exposeGlobals } from './expose-globals.ts';
 import { forbiddenIn } from './instructions.ts';
 import { signaturesOf } from './signatures.ts';
-import type { WasmModule } from './web-assembly.ts';
-import { Module } from './web-assembly.ts';
+import { Module, type WasmModule } from './web-assembly.ts';
 
 export interface Program {
   /** The name of its file, for messages. */

@@ -1,6 +1,5 @@
 /** The types of the functions that a module exports: the JavaScript API does not tell them. */
-import type { Section } from './binary.ts';
-import { Cursor, SECTION, sectionsOf } from './binary.ts';
+import { Cursor, SECTION, sectionsOf, type Section } from './binary.ts';
 
 const TYPES = new Map([
   [0x7f, 'i32'],

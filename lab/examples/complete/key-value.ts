@@ -8,8 +8,7 @@
 import type { ApplyMsg, ClientEnd, LabEnv } from '../../api/api.ts';
 import type { ApplyChannel, LabClerk, LabKeyValue, LabServer } from '../../api/key-value.ts';
 import type { Persister } from '../../api/persister.ts';
-import type { Raft } from './raft.ts';
-import { make } from './raft.ts';
+import { make, type Raft } from './raft.ts';
 
 export interface Request {
   readonly do: 'get' | 'put' | 'append';

@@ -17,8 +17,7 @@ import type {
 import type { Persister } from '../../api/persister.ts';
 import { Applier } from './applier.ts';
 import { Leadership } from './leadership.ts';
-import type { StoredLog } from './log.ts';
-import { Log } from './log.ts';
+import { Log, type StoredLog } from './log.ts';
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,

@@ -1,7 +1,12 @@
 /** Mistakes that students make in the third part, each planted in the complete service. */
 import type { LabKeyValue } from '../../api/key-value.ts';
-import type { Reply, Request } from '../complete/key-value.ts';
-import { KeyValueClerk, keyValue, KeyValueServer } from '../complete/key-value.ts';
+import {
+  KeyValueClerk,
+  keyValue,
+  KeyValueServer,
+  type Reply,
+  type Request,
+} from '../complete/key-value.ts';
 
 type ServerArgs = Parameters<LabKeyValue['startServer']>;
 

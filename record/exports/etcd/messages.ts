@@ -1,6 +1,5 @@
 /** Messages of Raft's figure 2 as etcd/raft names and fills them. */
-import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
-import { NONE } from '../../../contract/peer.ts';
+import { NONE, type PeerId, type PeerMessage } from '../../../contract/peer.ts';
 
 /** `msg` of a line. Ids are decimal strings; "0" is nobody. */
 export interface EtcdMessage {

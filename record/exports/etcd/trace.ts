@@ -7,10 +7,13 @@
 import type { PeerId, PeerView } from '../../../contract/peer.ts';
 import { jsonText } from '../../../lib/errors.ts';
 import type { RunEvent } from '../../recorder/run-event.ts';
-import type { AnyRecording, ExportFormat, ExportOptions } from '../format/options.ts';
-import { windowOf } from '../format/options.ts';
-import type { EtcdMessage } from './messages.ts';
-import { etcdMessage, EVENT_OF, translated } from './messages.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+} from '../format/options.ts';
+import { etcdMessage, EVENT_OF, translated, type EtcdMessage } from './messages.ts';
 
 export const etcdTrace: ExportFormat = {
   name: 'etcd-trace',

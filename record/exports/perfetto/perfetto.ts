@@ -6,14 +6,26 @@
  * flow_tracker.cc): the rules are in testing/perfetto-checks.ts.
  */
 import { NONE } from '../../../contract/peer.ts';
-import { formatSeed } from '../../../sim/chance/choose.ts';
+import { formatSeed } from '../../../sim/random/choose.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
-import { wordsOf } from '../../words/events.ts';
-import { describeUnwatched } from '../../words/rules.ts';
-import type { AnyRecording, ExportFormat, ExportOptions, ExportWindow } from '../format/options.ts';
-import { windowOf } from '../format/options.ts';
-import { CLUSTER, MOST_WORDS, NETWORK, networkEntries, roleEntries, ROLES } from './lanes.ts';
-import type { Entry } from './lanes.ts';
+import { wordsOf } from '../../format/events.ts';
+import { describeUnwatched } from '../../format/rules.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+  type ExportWindow,
+} from '../format/options.ts';
+import {
+  CLUSTER,
+  MOST_WORDS,
+  NETWORK,
+  networkEntries,
+  roleEntries,
+  ROLES,
+  type Entry,
+} from './lanes.ts';
 import { Timeline } from './time.ts';
 
 export const perfetto: ExportFormat = {

@@ -1,8 +1,7 @@
 /** How the lines of a trace must fit together: numbers in order, messages sent before they arrive, states that add up. */
 import type { RaftSimError } from '../../../lib/errors.ts';
 import type { Plain } from '../format/plain.ts';
-import type { ServerState, StateChange } from './server-state.ts';
-import { SCALARS } from './server-state.ts';
+import { SCALARS, type ServerState, type StateChange } from './server-state.ts';
 import type {
   TraceEnd,
   TraceEvent,

@@ -1,7 +1,7 @@
 /** The trace among the other exports. */
 import type { ExportFormat } from '../format/options.ts';
 import { printTrace } from './print.ts';
-import { traceOf } from './of.ts';
+import { traceOf } from './from-recording.ts';
 
 export const trace: ExportFormat = {
   name: 'trace',

@@ -2,10 +2,16 @@
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { jsonText } from '../../../lib/errors.ts';
 import { LineDigest } from './line-digest.ts';
-import type { ServerState } from './server-state.ts';
-import { SCALARS } from './server-state.ts';
-import type { Trace, TraceEvent, TraceHeader, TraceKeyframe, TraceSend } from './trace.ts';
-import { TRACE_FORMAT, TRACE_VERSION } from './trace.ts';
+import { SCALARS, type ServerState } from './server-state.ts';
+import {
+  TRACE_FORMAT,
+  TRACE_VERSION,
+  type Trace,
+  type TraceEvent,
+  type TraceHeader,
+  type TraceKeyframe,
+  type TraceSend,
+} from './trace.ts';
 
 /** One JSON text a line, fields in a fixed order; what is empty is left out. */
 export function printTrace({ header, keyframes, events, violation, end }: Trace): string {

@@ -1,6 +1,6 @@
 /** The shape of the lines of a trace. Unknown fields are errors; what relates lines to one another is in trace-checks.ts. */
 import { z } from 'zod';
-import { UNWATCHED_WHY } from '../../../sim/judge/unwatched.ts';
+import { UNWATCHED_WHY } from '../../../sim/check/unwatched.ts';
 import { MAX_TIME_US } from '../../../sim/schedule/time.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
 import { EFFECTS } from './trace.ts';

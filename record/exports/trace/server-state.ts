@@ -2,10 +2,8 @@
 import type { LogEntry, PeerView, ProgressView } from '../../../contract/peer.ts';
 import { diff } from '../../diff.ts';
 import type { Touch } from '../../recorder/run-event.ts';
-import type { Shown } from '../../server.ts';
-import { shownBy } from '../../server.ts';
-import type { Plain } from '../format/plain.ts';
-import { plainOf } from '../format/plain.ts';
+import { shownBy, type Shown } from '../../server.ts';
+import { plainOf, type Plain } from '../format/plain.ts';
 
 /** Of a server that is down: as it was when it died. */
 export interface ServerState extends Omit<Shown, 'log' | 'progress'> {

@@ -2,8 +2,7 @@
 import { parseCheckedJson } from '../../../sim/schedule/file/checked-json.ts';
 import { describeValue, RaftSimError } from '../../../lib/errors.ts';
 import { fieldOf } from '../../../sim/schedule/file/errors.ts';
-import type { LineDigest } from './line-digest.ts';
-import { DIGEST_LENGTH } from './line-digest.ts';
+import { DIGEST_LENGTH, type LineDigest } from './line-digest.ts';
 import { TRACE_FORMAT, TRACE_VERSION } from './trace.ts';
 
 const DIGEST_FIELD = new RegExp(`,"digest":"([0-9a-f]{${DIGEST_LENGTH}})"\\}$`);

@@ -10,10 +10,9 @@ import type { AnyRecording } from '../format/options.ts';
 import { parseTrace } from './parse.ts';
 import { plainOf } from '../format/plain.ts';
 import { printTrace } from './print.ts';
-import type { Sample } from '../../../test/recordings.ts';
-import { decidedRecordingOf, recordingOf, SAMPLES } from '../../../test/recordings.ts';
+import { decidedRecordingOf, recordingOf, SAMPLES, type Sample } from '../../../test/recordings.ts';
 import { leading, sized } from '../../../test/tier.ts';
-import { traceOf } from './of.ts';
+import { traceOf } from './from-recording.ts';
 import { compareTrace, scheduleOfTrace, verifyTrace } from './verify.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 

@@ -3,8 +3,8 @@
  * exports could be made from it.
  */
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import type { Unwatched } from '../../../sim/judge/unwatched.ts';
-import type { Violation } from '../../../sim/judge/violation.ts';
+import type { Unwatched } from '../../../sim/check/unwatched.ts';
+import type { Violation } from '../../../sim/check/violation.ts';
 import type { RunOutcome } from '../../../sim/run.ts';
 import type { EventName } from '../../recorder/run-event.ts';
 import type { RunMessage } from '../../recorder/run-message.ts';

@@ -1,12 +1,12 @@
 /** Runs what a trace was recorded from once more and compares: the same code must take the same steps. */
 import type { Peer, PeerMessage } from '../../../contract/peer.ts';
 import type { Drawn, Schedule } from '../../../sim/schedule/schedule.ts';
-import type { Seed } from '../../../sim/chance/choose.ts';
+import type { Seed } from '../../../sim/random/choose.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { Recording } from '../../recording.ts';
 import { plainOf } from '../format/plain.ts';
 import type { Trace, TraceEvent, TraceHeader } from './trace.ts';
-import { traceOf } from './of.ts';
+import { traceOf } from './from-recording.ts';
 
 /** Where a run parts from its trace. */
 export interface TraceDifference {

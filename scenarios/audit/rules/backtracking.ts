@@ -2,8 +2,7 @@
 import type { LogView } from '../../../contract/index.ts';
 import type { AppendEntries, AppendEntriesReply } from '../../../raft/messages/messages.ts';
 import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { termAt } from '../steps/seen.ts';
+import { termAt, type Seen } from '../steps/seen.ts';
 
 export const backtracking = auditRule({
   name: 'Backtracking',

@@ -1,9 +1,8 @@
 /** When a server stands for election, and whom it asks. The notes: who supports its pre-vote; null: none is under way. */
 import type { PeerId } from '../../../contract/index.ts';
-import { electorateOf } from '../../../sim/judge/quorum.ts';
+import { electorateOf } from '../../../sim/check/quorum.ts';
 import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { including, NOTHING } from '../steps/seen.ts';
+import { including, NOTHING, type Seen } from '../steps/seen.ts';
 
 export const candidacies = auditRule({
   name: 'Orderly Candidacy',

@@ -4,11 +4,10 @@
  *
  * A sample of the messages is checked. The notes count the steps.
  */
-import type { Claims, PeerId } from '../../../contract/index.ts';
-import { NONE } from '../../../contract/index.ts';
+import { NONE, type Claims, type PeerId } from '../../../contract/index.ts';
 import type { RaftMessage } from '../../../raft/messages/messages.ts';
-import { another, below } from '../../../sim/chance/choose.ts';
-import { mix32 } from '../../../sim/chance/mix.ts';
+import { another, below } from '../../../sim/random/choose.ts';
+import { mix32 } from '../../../sim/random/mix.ts';
 import { sameCommand } from '../../../sim/node/commands.ts';
 import { auditRule } from '../steps/rule.ts';
 

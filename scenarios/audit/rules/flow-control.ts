@@ -1,13 +1,10 @@
 /** How much a leader sends: in messages, entries, bytes and snapshots. The notes: its links, by follower. */
 import type { LogView, PeerId } from '../../../contract/index.ts';
 import type { AppendEntries } from '../../../raft/messages/messages.ts';
-import { electorateOf } from '../../../sim/judge/quorum.ts';
-import type { Link } from '../steps/link.ts';
-import { linkAfterInput, PROBING } from '../steps/link.ts';
-import type { Fail } from '../steps/rule.ts';
-import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { NOTHING } from '../steps/seen.ts';
+import { electorateOf } from '../../../sim/check/quorum.ts';
+import { linkAfterInput, PROBING, type Link } from '../steps/link.ts';
+import { auditRule, type Fail } from '../steps/rule.ts';
+import { NOTHING, type Seen } from '../steps/seen.ts';
 
 /** A snapshot is sent again in place of this heartbeat after it. */
 const PATIENCE = 3;

@@ -1,6 +1,5 @@
 /** Reads at servers that do not lead. The notes: those about which the leader was asked. */
-import { NONE } from '../../../contract/index.ts';
-import type { RequestId } from '../../../contract/index.ts';
+import { NONE, type RequestId } from '../../../contract/index.ts';
 import { auditRule } from '../steps/rule.ts';
 import { including, NOTHING } from '../steps/seen.ts';
 

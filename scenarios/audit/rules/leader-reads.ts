@@ -1,11 +1,8 @@
 /** When a leader allows a read. One that is too early is rarely stale, and one that is too late never is. */
 import type { PeerId } from '../../../contract/index.ts';
-import type { Leases } from '../steps/leases.ts';
-import { isGuarded, leasesAfter, NO_LEASES } from '../steps/leases.ts';
-import type { Fail } from '../steps/rule.ts';
-import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { including, NOTHING, termAt } from '../steps/seen.ts';
+import { isGuarded, leasesAfter, NO_LEASES, type Leases } from '../steps/leases.ts';
+import { auditRule, type Fail } from '../steps/rule.ts';
+import { including, NOTHING, termAt, type Seen } from '../steps/seen.ts';
 
 interface Read {
   readonly isOwn: boolean;

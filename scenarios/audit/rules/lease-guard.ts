@@ -1,10 +1,9 @@
 /** How long a new leader with LeaseGuard holds back. The notes: until when a predecessor may read. */
 import type { Us } from '../../../contract/index.ts';
-import { isQuorum } from '../../../sim/judge/quorum.ts';
+import { isQuorum } from '../../../sim/check/quorum.ts';
 import { dateAt } from '../steps/leases.ts';
 import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { termAt } from '../steps/seen.ts';
+import { termAt, type Seen } from '../steps/seen.ts';
 
 export const leaseGuard = auditRule({
   name: 'Inherited Lease',

@@ -1,10 +1,7 @@
 /** What becomes of commands, changes and transfers. The notes: who is to succeed the leader. */
-import { NONE } from '../../../contract/index.ts';
-import type { PeerId } from '../../../contract/index.ts';
-import type { Fail } from '../steps/rule.ts';
-import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { isChanging, termAt } from '../steps/seen.ts';
+import { NONE, type PeerId } from '../../../contract/index.ts';
+import { auditRule, type Fail } from '../steps/rule.ts';
+import { isChanging, termAt, type Seen } from '../steps/seen.ts';
 
 const breaches = {
   unanswered: 'does not answer a request',

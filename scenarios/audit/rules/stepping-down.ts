@@ -1,6 +1,6 @@
 /** When a leader gives up. The notes: who has answered since it last checked. */
 import type { PeerId } from '../../../contract/index.ts';
-import { electorateOf } from '../../../sim/judge/quorum.ts';
+import { electorateOf } from '../../../sim/check/quorum.ts';
 import { auditRule } from '../steps/rule.ts';
 import { including, isChanging, NOTHING } from '../steps/seen.ts';
 

@@ -1,9 +1,7 @@
 /** Which timers run, and for how long. The notes: their names. */
 import { NONE } from '../../../contract/index.ts';
-import type { Fail } from '../steps/rule.ts';
-import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { including, NOTHING } from '../steps/seen.ts';
+import { auditRule, type Fail } from '../steps/rule.ts';
+import { including, NOTHING, type Seen } from '../steps/seen.ts';
 
 const breaches = {
   missing: 'lacks a timer that it needs',

@@ -1,6 +1,6 @@
 /** When a candidate has won. One that miscounts is mostly the only leader all the same. */
 import type { PeerId, WriteToken } from '../../../contract/index.ts';
-import { isQuorum } from '../../../sim/judge/quorum.ts';
+import { isQuorum } from '../../../sim/check/quorum.ts';
 import { auditRule } from '../steps/rule.ts';
 import { including, NOTHING } from '../steps/seen.ts';
 

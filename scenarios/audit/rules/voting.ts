@@ -1,9 +1,8 @@
 /** Whom a server supports, and when it stays with its leader. The notes: whether it is bound by a promise. */
 import { NONE } from '../../../contract/index.ts';
 import type { PreVote, RequestVote } from '../../../raft/messages/messages.ts';
-import { electorateOf } from '../../../sim/judge/quorum.ts';
-import type { Fail } from '../steps/rule.ts';
-import { auditRule } from '../steps/rule.ts';
+import { electorateOf } from '../../../sim/check/quorum.ts';
+import { auditRule, type Fail } from '../steps/rule.ts';
 import type { Seen } from '../steps/seen.ts';
 
 const breaches = {

@@ -1,10 +1,8 @@
 /** What a server writes, and what it makes of finished writes. */
 import type { WriteToken } from '../../../contract/index.ts';
 import { sameCommand } from '../../../sim/node/commands.ts';
-import type { Fail } from '../steps/rule.ts';
-import { auditRule } from '../steps/rule.ts';
-import type { Seen } from '../steps/seen.ts';
-import { NOTHING, termAt } from '../steps/seen.ts';
+import { auditRule, type Fail } from '../steps/rule.ts';
+import { NOTHING, termAt, type Seen } from '../steps/seen.ts';
 
 interface Notes {
   /** How much of the log, as it stands now, is durable, and will be with each unfinished write. */

@@ -1,8 +1,7 @@
 /** Whether a leader may read by itself, worked out from its timers, its followers' promises and the dates in its log. */
 import type { LogEntry, PeerId, Snapshot } from '../../../contract/index.ts';
 import type { Dated, Written } from '../../../raft/messages/written.ts';
-import type { Seen } from './seen.ts';
-import { including, NOTHING, termAt } from './seen.ts';
+import { including, NOTHING, termAt, type Seen } from './seen.ts';
 
 export interface Leases {
   /** The timer of the lease that a majority has granted. */

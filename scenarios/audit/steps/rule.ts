@@ -1,12 +1,11 @@
 /** A rule of the audit watches one server from its start, step by step, and keeps notes of its own. */
 import type { PeerId } from '../../../contract/index.ts';
-import { BrokenRule } from '../../../sim/judge/broken-rule.ts';
-import { peerName } from '../../../sim/judge/explain.ts';
-import { breach } from '../../../sim/judge/finding.ts';
-import type { Property } from '../../../sim/judge/violation.ts';
-import { violationOf } from '../../../sim/judge/violation.ts';
+import { BrokenRule } from '../../../sim/check/broken-rule.ts';
+import { peerName } from '../../../sim/check/explain.ts';
+import { breach } from '../../../sim/check/finding.ts';
+import { violationOf, type Property } from '../../../sim/check/violation.ts';
 import type { Seen } from './seen.ts';
-import { AUDIT_CHECKS } from '../../../sim/judge/external-checks.ts';
+import { AUDIT_CHECKS } from '../../../sim/check/external-checks.ts';
 
 export interface AuditRule extends Property {
   readonly initial: unknown;

@@ -1,19 +1,19 @@
 /** One step as the audit sees it, with the questions that several rules ask. */
-import { NONE } from '../../../contract/index.ts';
-import type {
-  AnyInput,
-  Configuration,
-  Effect,
-  LogView,
-  PeerConfig,
-  PeerId,
-  PeerView,
-  Snapshot,
+import {
+  NONE,
+  type AnyInput,
+  type Configuration,
+  type Effect,
+  type LogView,
+  type PeerConfig,
+  type PeerId,
+  type PeerView,
+  type Snapshot,
 } from '../../../contract/index.ts';
 import type { Extensions } from '../../../raft/core/extensions.ts';
 import type { RaftMessage } from '../../../raft/messages/messages.ts';
 import type { RaftPeer } from '../../../raft/peer.ts';
-import { isQuorum } from '../../../sim/judge/quorum.ts';
+import { isQuorum } from '../../../sim/check/quorum.ts';
 
 type Of<U, T> = Extract<U, { readonly type: T }>;
 type RaftEffect = Effect<RaftMessage>;

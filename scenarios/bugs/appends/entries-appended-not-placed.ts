@@ -4,8 +4,7 @@
  * Seen in the wild: zhebrak/raftos#2 (duplicated log entries), willemt/raft#118. Breaks Log Matching as soon as a request
  * is sent again with more entries than before, or the follower has a tail of its own.
  */
-import { raft, standardRules } from '../../../raft/index.ts';
-import type { AppendEntries, RaftLog } from '../../../raft/index.ts';
+import { raft, standardRules, type AppendEntries, type RaftLog } from '../../../raft/index.ts';
 import { hearing } from '../planting/planting.ts';
 
 export const entriesAppendedNotPlaced = hearing(raft, (input, { term, log }) =>

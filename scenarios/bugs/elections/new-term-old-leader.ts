@@ -6,8 +6,7 @@
  * eliben/raft#13. Breaks Log Matching: two servers write different entries at one index and in one term.
  */
 import { NONE } from '../../../contract/peer.ts';
-import { raft } from '../../../raft/index.ts';
-import type { RaftState } from '../../../raft/index.ts';
+import { raft, type RaftState } from '../../../raft/index.ts';
 import type { RaftInput, RaftPeer, RaftStep } from '../planting/planting.ts';
 
 /** No correct step keeps this mark, so it has to be set again for as long as it holds. */

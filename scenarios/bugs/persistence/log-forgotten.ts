@@ -5,8 +5,7 @@
  * what it acknowledged; breaks Leader Completeness as soon as it votes.
  */
 import { raft } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { withoutTail } from '../planting/planting.ts';
+import { withoutTail, type RaftPeer } from '../planting/planting.ts';
 
 export const logForgotten: RaftPeer = {
   ...raft,

@@ -9,8 +9,7 @@
 import type { Snapshot } from '../../../contract/peer.ts';
 import { writeCompaction } from '../../../raft/core/persistence.ts';
 import { raft } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { alsoWriting } from '../planting/planting.ts';
+import { alsoWriting, type RaftPeer } from '../planting/planting.ts';
 
 const ERASED = new Uint8Array();
 

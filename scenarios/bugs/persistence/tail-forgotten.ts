@@ -5,8 +5,7 @@
  * Completeness (locally at once: Restart Truth): every restart loses an entry that may have been acknowledged.
  */
 import { raft } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { withoutTail } from '../planting/planting.ts';
+import { withoutTail, type RaftPeer } from '../planting/planting.ts';
 
 export const tailForgotten: RaftPeer = {
   ...raft,

@@ -7,8 +7,7 @@
  */
 import { writeEntries } from '../../../raft/core/persistence.ts';
 import { raft } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { alsoWriting } from '../planting/planting.ts';
+import { alsoWriting, type RaftPeer } from '../planting/planting.ts';
 
 export const tailMisplaced: RaftPeer = {
   ...raft,

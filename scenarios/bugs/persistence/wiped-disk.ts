@@ -8,8 +8,7 @@
  */
 import { NONE } from '../../../contract/peer.ts';
 import { raft } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { withoutTail } from '../planting/planting.ts';
+import { withoutTail, type RaftPeer } from '../planting/planting.ts';
 
 export const wipedDisk: RaftPeer = {
   ...raft,

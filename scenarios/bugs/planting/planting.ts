@@ -1,10 +1,14 @@
 /** Ways to plant a bug for which no rule is at fault: around the steps of a correct peer. */
 import type { Effect, Input, PeerConfig, StepResult } from '../../../contract/peer.ts';
 import { writeEntries } from '../../../raft/core/persistence.ts';
-import { beginTurn } from '../../../raft/core/turn.ts';
-import type { Turn } from '../../../raft/core/turn.ts';
-import { FLUSH_TIMER, standardRules } from '../../../raft/index.ts';
-import type { raft, RaftMessage, RaftState } from '../../../raft/index.ts';
+import { beginTurn, type Turn } from '../../../raft/core/turn.ts';
+import {
+  FLUSH_TIMER,
+  standardRules,
+  type raft,
+  type RaftMessage,
+  type RaftState,
+} from '../../../raft/index.ts';
 
 export type RaftPeer = typeof raft;
 export type RaftEffect = Effect<RaftMessage>;

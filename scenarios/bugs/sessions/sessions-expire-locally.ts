@@ -4,10 +4,8 @@
  * Seen in the wild: atomix/atomix#982, atomix/copycat#232. There a local clock decides. A service that reads a clock is refused
  * here at once, so this one sweeps at another moment that the log knows nothing of: when it takes a snapshot.
  */
-import type { RaftPeer } from '../../../raft/index.ts';
-import { raft } from '../../../raft/index.ts';
-import type { WithExpiry } from '../../../sim/clients/expiring-sessions.ts';
-import { withExpiringSessions } from '../../../sim/clients/expiring-sessions.ts';
+import { raft, type RaftPeer } from '../../../raft/index.ts';
+import { withExpiringSessions, type WithExpiry } from '../../../sim/clients/expiring-sessions.ts';
 import { keyValue } from '../../services/key-value.ts';
 
 const replica = {

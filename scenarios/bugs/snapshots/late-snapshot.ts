@@ -6,8 +6,7 @@
  * The follower loses what it has acknowledged since, and the leader never sends that again.
  */
 import { createRaftPeer } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { rewriting, withoutTail } from '../planting/planting.ts';
+import { rewriting, withoutTail, type RaftPeer } from '../planting/planting.ts';
 
 const takingAll = createRaftPeer({ isSnapshotStale: () => false, keepsSuffix: () => false });
 

@@ -7,8 +7,7 @@
  * conflict.
  */
 import { createRaftPeer, standardRules } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { withoutTail } from '../planting/planting.ts';
+import { withoutTail, type RaftPeer } from '../planting/planting.ts';
 
 const refusing = createRaftPeer({
   matchesPrevious: (log, request) =>

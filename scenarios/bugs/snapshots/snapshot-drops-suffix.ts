@@ -5,8 +5,7 @@
  * counted what is dropped here.
  */
 import { createRaftPeer } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { withoutTail } from '../planting/planting.ts';
+import { withoutTail, type RaftPeer } from '../planting/planting.ts';
 
 const dropping = createRaftPeer({ keepsSuffix: () => false });
 

@@ -5,8 +5,7 @@
  * snapshot again, for ever. Breaks Log Matching as well: what it keeps follows another entry than before.
  */
 import { raft } from '../../../raft/index.ts';
-import type { RaftPeer } from '../planting/planting.ts';
-import { alsoWriting } from '../planting/planting.ts';
+import { alsoWriting, type RaftPeer } from '../planting/planting.ts';
 import { writeEntries } from '../../../raft/core/persistence.ts';
 
 export const snapshotKeepsConflict: RaftPeer = {

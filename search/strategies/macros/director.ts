@@ -1,9 +1,9 @@
 /** Chooses who takes part in a macro, and composes the short exchanges that macros consist of. */
 import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
-import { threshold } from '../../../sim/chance/choose.ts';
-import { electorateOf } from '../../../sim/judge/quorum.ts';
-import type { Dice } from '../../../sim/order/walk/dice.ts';
-import type { Moves } from '../../../sim/order/walk/moves.ts';
+import { threshold } from '../../../sim/random/choose.ts';
+import { electorateOf } from '../../../sim/check/quorum.ts';
+import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
+import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import { takeOut } from '../../../lib/take-out.ts';
 import type { Step } from './script.ts';
 

@@ -1,9 +1,8 @@
 /** Macros that change the leader. */
 import type { PeerId, PeerMessage, PeerView } from '../../../contract/peer.ts';
-import { hasVote } from '../../../sim/judge/quorum.ts';
+import { hasVote } from '../../../sim/check/quorum.ts';
 import { sameEntry } from '../../../sim/node/commands.ts';
-import type { Director } from './director.ts';
-import { bounced, burst, exchanged } from './director.ts';
+import { bounced, burst, exchanged, type Director } from './director.ts';
 import { late } from './disorder.ts';
 import type { Step } from './script.ts';
 

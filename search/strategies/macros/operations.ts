@@ -1,7 +1,6 @@
 /** What operators do in a walk with a plan: they change the cluster and move the leadership, and see it half done. */
 import type { PeerMessage } from '../../../contract/peer.ts';
-import type { Director } from './director.ts';
-import { bounced } from './director.ts';
+import { bounced, type Director } from './director.ts';
 import { reign } from './elections.ts';
 import { replicate } from './replications.ts';
 import type { Step } from './script.ts';

@@ -1,7 +1,6 @@
 /** How a script gets a server past the pre-vote, for peers that ask before they raise their terms. */
-import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
-import { NONE } from '../../../contract/peer.ts';
-import type { Moves } from '../../../sim/order/walk/moves.ts';
+import { NONE, type PeerId, type PeerMessage } from '../../../contract/peer.ts';
+import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import type { Step } from './script.ts';
 import { newestOn } from './protocol-messages.ts';
 

@@ -1,7 +1,7 @@
 /** Tells Raft's own messages from auxiliary ones, which must not displace them in a macro. */
 import type { PeerId, PeerMessage } from '../../../contract/index.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
-import type { Moves } from '../../../sim/order/walk/moves.ts';
+import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 
 /**
  * Whether a message is no part of Raft, such as gossip: its kind has no meaning, and it claims no

@@ -1,7 +1,6 @@
 /** What clients who read do in a walk with a plan: they ask whoever may not know of the newest state. */
 import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
-import type { Director } from './director.ts';
-import { bounced } from './director.ts';
+import { bounced, type Director } from './director.ts';
 import { elect, reign } from './elections.ts';
 import type { Step } from './script.ts';
 

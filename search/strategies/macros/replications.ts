@@ -1,7 +1,6 @@
 /** Macros that replicate and compact logs. */
 import type { PeerMessage } from '../../../contract/peer.ts';
-import type { Director } from './director.ts';
-import { bounced, burst, exchanged } from './director.ts';
+import { bounced, burst, exchanged, type Director } from './director.ts';
 import { late } from './disorder.ts';
 import { elect } from './elections.ts';
 import type { Step } from './script.ts';

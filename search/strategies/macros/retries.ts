@@ -1,7 +1,6 @@
 /** What clients do in a walk with a plan when they had no answer: they ask again, where that is hardest to recognise. */
 import type { Command, PeerId, PeerMessage } from '../../../contract/peer.ts';
-import type { Director } from './director.ts';
-import { bounced, exchanged } from './director.ts';
+import { bounced, exchanged, type Director } from './director.ts';
 import { elect } from './elections.ts';
 import type { Step } from './script.ts';
 

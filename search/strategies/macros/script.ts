@@ -3,11 +3,11 @@
  * turn comes is skipped.
  */
 import type { Command, OptionalInput, PeerId, PeerMessage } from '../../../contract/peer.ts';
-import { threshold } from '../../../sim/chance/choose.ts';
-import { hasVote } from '../../../sim/judge/quorum.ts';
+import { threshold } from '../../../sim/random/choose.ts';
+import { hasVote } from '../../../sim/check/quorum.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
-import type { Dice } from '../../../sim/order/walk/dice.ts';
-import type { Moves } from '../../../sim/order/walk/moves.ts';
+import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
+import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import { ballot } from './elections.ts';
 import { isAskedFirst, preVote } from './pre-votes.ts';
 import { countOn, deliverOwn, isAuxiliary } from './protocol-messages.ts';

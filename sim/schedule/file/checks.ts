@@ -1,7 +1,7 @@
 /** What the schema of a schedule file cannot say: how its fields must fit together. */
 import type { PeerRequest } from '../../../contract/index.ts';
 import type { Decision } from '../decision.ts';
-import { rulesProblem } from '../../judge/invariants/rules.ts';
+import { rulesProblem } from '../../check/invariants/rules.ts';
 import { describeValue, RaftSimError } from '../../../lib/errors.ts';
 import { bootstrapProblem } from '../bootstrap.ts';
 import { lostProblem } from '../lost-for-good.ts';

@@ -10,8 +10,7 @@ import { ExitCode, exitCodeFor } from '../../../cli/terminal/exit-codes.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../schedule.ts';
-import type { ScheduleFile } from './schedule-file.ts';
-import { parseScheduleFile, printScheduleFile } from './schedule-file.ts';
+import { parseScheduleFile, printScheduleFile, type ScheduleFile } from './schedule-file.ts';
 import { sized } from '../../../test/tier.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 

@@ -4,14 +4,18 @@ import { describe, expect, test } from '@jest/globals';
 import { exitCodeFor } from '../../../cli/terminal/exit-codes.ts';
 import fc from 'fast-check';
 import { scenarioNamed } from '../../../scenarios/index.ts';
-import { formatSeed } from '../../chance/choose.ts';
+import { formatSeed } from '../../random/choose.ts';
 import { CALM_CONFIG } from '../config.ts';
 import { withDecisions } from '../../write-down.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { drawSwarm, EVERYTHING } from '../../faults/swarm.ts';
 import { runSchedule } from '../../run.ts';
-import type { Expectation, ScheduleFile } from './schedule-file.ts';
-import { parseScheduleFile, printScheduleFile } from './schedule-file.ts';
+import {
+  parseScheduleFile,
+  printScheduleFile,
+  type Expectation,
+  type ScheduleFile,
+} from './schedule-file.ts';
 import { sized } from '../../../test/tier.ts';
 import { anyText } from '../../../test/any-text.ts';
 import { ciTest } from '../../../test/tiered-test.ts';

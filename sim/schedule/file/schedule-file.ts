@@ -7,12 +7,12 @@
 import type { z } from 'zod';
 import type { PeerId, Us } from '../../../contract/peer.ts';
 import { parseCheckedJson } from './checked-json.ts';
-import { formatSeed, parseSeed } from '../../chance/choose.ts';
+import { formatSeed, parseSeed } from '../../random/choose.ts';
 import { describeValue, jsonText, RaftSimError } from '../../../lib/errors.ts';
 import type { SimulationConfig } from '../config.ts';
 import type { Decision } from '../decision.ts';
-import { allRules } from '../../judge/invariants/rules.ts';
-import type { Violation } from '../../judge/violation.ts';
+import { allRules } from '../../check/invariants/rules.ts';
+import type { Violation } from '../../check/violation.ts';
 import { withRules } from '../rule-choice.ts';
 import type { Schedule } from '../schedule.ts';
 import { checkTogether } from './checks.ts';

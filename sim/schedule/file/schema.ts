@@ -4,9 +4,8 @@
  */
 import type { OptionValue } from '../../../contract/index.ts';
 import { z } from 'zod';
-import { ADVERSARIES } from '../adversary.ts';
-import type { AdversaryName } from '../adversary.ts';
-import { parseSeed } from '../../chance/choose.ts';
+import { ADVERSARIES, type AdversaryName } from '../adversary.ts';
+import { parseSeed } from '../../random/choose.ts';
 import type { RuleChoice, SimulationConfig } from '../config.ts';
 import { MAX_TIME_US } from '../time.ts';
 import {

@@ -1,8 +1,7 @@
 /** A branch beside its parent, event by event, open at the first difference. */
 import { useState } from 'preact/hooks';
 import type { RunData } from '../../../data/run-data.ts';
-import type { Line, Origin } from '../../live/lines.ts';
-import { titleOf } from '../../live/lines.ts';
+import { titleOf, type Line, type Origin } from '../../live/lines.ts';
 import { counted } from '../../model/words.ts';
 import { EventWords, Verdict } from '../parts/parts.tsx';
 import { pixels } from '../parts/pixels.ts';

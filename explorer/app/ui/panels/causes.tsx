@@ -1,7 +1,12 @@
 /** Where the selected event comes from and where it leads, as places to go to. */
 import { useMemo } from 'preact/hooks';
-import type { Cause } from '../../model/causes.ts';
-import { coneOf, directCauses, directEffects, turningPoints } from '../../model/causes.ts';
+import {
+  coneOf,
+  directCauses,
+  directEffects,
+  turningPoints,
+  type Cause,
+} from '../../model/causes.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { countText } from '../../model/words.ts';
 import { EventLink, EventWords } from '../parts/parts.tsx';

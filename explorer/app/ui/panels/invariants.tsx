@@ -1,6 +1,6 @@
 /** The properties that were watched, and what became of them; those that were not, and why. */
 import type { InvariantData, RunData } from '../../../data/run-data.ts';
-import { describeUnwatched } from '../../../../record/words/rules.ts';
+import { describeUnwatched } from '../../../../record/format/rules.ts';
 import { countText } from '../../model/words.ts';
 import { EventLink } from '../parts/parts.tsx';
 

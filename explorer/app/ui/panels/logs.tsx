@@ -1,8 +1,14 @@
 /** The logs of all servers at the cursor, the newest entries at the bottom. */
 import { useContext, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { RunData } from '../../../data/run-data.ts';
-import type { Cell, LogMatrix, MatrixRow } from '../../model/log-matrix.ts';
-import { logMatrix, matrixRow, nextDisagreement } from '../../model/log-matrix.ts';
+import {
+  logMatrix,
+  matrixRow,
+  nextDisagreement,
+  type Cell,
+  type LogMatrix,
+  type MatrixRow,
+} from '../../model/log-matrix.ts';
 import { ROLE_SIGNS } from '../parts/lane-heads.tsx';
 import { Scroller } from '../parts/scroller.tsx';
 import { pixels } from '../parts/pixels.ts';

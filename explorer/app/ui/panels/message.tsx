@@ -1,7 +1,7 @@
 /** What arrived in the selected event, what left in it, and the message that is followed, if that is another one. */
 import type { MessageData, RunData } from '../../../data/run-data.ts';
 import { isReply } from '../../../../record/replies.ts';
-import { formatMicros } from '../../../../record/words/format.ts';
+import { formatMicros } from '../../../../record/format/format.ts';
 import { fateText } from '../../model/words.ts';
 import { EventLink, Term } from '../parts/parts.tsx';
 

@@ -1,6 +1,5 @@
 /** What the commands of the keyboard do to the view. */
 import type { Command } from '../../model/keyboard.ts';
-import type { Direction } from '../../model/moves.ts';
 import {
   followBack,
   followOn,
@@ -10,12 +9,12 @@ import {
   stepRole,
   stepTerm,
   stepViolation,
+  type Direction,
 } from '../../model/moves.ts';
 import { logMatrix, nextDisagreement } from '../../model/log-matrix.ts';
 import { ROW } from '../../model/rows.ts';
 import type { Camera } from './use-camera.ts';
-import type { View } from '../../model/view.ts';
-import { TABS, causePosition, serverInFocus } from '../../model/view.ts';
+import { TABS, causePosition, serverInFocus, type View } from '../../model/view.ts';
 
 export interface Desk {
   readonly camera: Camera;

@@ -1,6 +1,5 @@
 /** The names of the servers above their lanes, with what they are at the cursor. */
-import type { Scene } from '../../diagram/scene.ts';
-import { hasRuler, laneSpacing, laneX } from '../../diagram/scene.ts';
+import { hasRuler, laneSpacing, laneX, type Scene } from '../../diagram/scene.ts';
 import type { ServerData } from '../../../data/run-data.ts';
 import { membershipOf } from '../../account/membership.ts';
 import { Term } from './parts.tsx';

@@ -4,8 +4,7 @@
  */
 import type { ComponentChildren, HTMLAttributes } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { Size } from './hooks.ts';
-import { useSize } from './hooks.ts';
+import { useSize, type Size } from './hooks.ts';
 import { pixels } from './pixels.ts';
 
 interface Props extends Omit<HTMLAttributes<HTMLDivElement>, 'children'> {

@@ -1,6 +1,5 @@
 /** Colours as custom properties of the document, which style sheets and canvases share. */
-import type { Theme, ThemeName } from '../../model/colours.ts';
-import { THEMES } from '../../model/colours.ts';
+import { THEMES, type Theme, type ThemeName } from '../../model/colours.ts';
 
 export function applyTheme(name: ThemeName): void {
   const { style, dataset } = document.documentElement;

@@ -3,10 +3,8 @@ import { useMemo, useState } from 'preact/hooks';
 import type { Scene, Window } from '../../diagram/scene.ts';
 import { ROW } from '../../model/rows.ts';
 import { topToShow } from '../../model/scroll.ts';
-import type { Range } from '../../model/view.ts';
-import { clamp } from '../../model/view.ts';
-import type { Zoom } from '../../model/zoom.ts';
-import { zoomAround, zoomToFit } from '../../model/zoom.ts';
+import { clamp, type Range } from '../../model/view.ts';
+import { zoomAround, zoomToFit, type Zoom } from '../../model/zoom.ts';
 import type { Size } from './hooks.ts';
 import { useTop } from './use-top.ts';
 

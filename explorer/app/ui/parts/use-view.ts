@@ -2,8 +2,7 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
 import type { RunData } from '../../../data/run-data.ts';
 import { parseHash, printHash } from '../../model/hash.ts';
-import type { View } from '../../model/view.ts';
-import { openingView } from '../../model/view.ts';
+import { openingView, type View } from '../../model/view.ts';
 
 /** The view, and how to change parts of it. Its numbers may be those of a branch, and are not clamped. */
 export function useView(run: RunData): [View, (change: Partial<View>) => void] {

@@ -4,7 +4,7 @@ import { commandOf } from '../../../../sim/node/clients.ts';
 import type { Fault, Link } from '../../../../sim/schedule/fault.ts';
 import type { Discarded, Note } from '../../../../sim/world/note.ts';
 import type { Aside } from '../../../recorder/run-event.ts';
-import { describeFault } from '../../../words/notes.ts';
+import { describeFault } from '../../../format/notes.ts';
 import { fromPlain } from '../../format/plain.ts';
 import type { TraceEvent } from '../trace.ts';
 

@@ -6,13 +6,12 @@ import type { Effect, LogEntry, LogView, Peer } from '../../../../contract/peer.
 import { RaftSimError } from '../../../../lib/errors.ts';
 import { withMembers } from '../../../../lib/with-members.ts';
 import { Tally } from '../../../../sim/coverage/tally.ts';
-import { completePeer } from '../../../../sim/guard/complete-peer.ts';
-import type { Violation } from '../../../../sim/judge/violation.ts';
+import { completePeer } from '../../../../sim/peer/complete-peer.ts';
+import type { Violation } from '../../../../sim/check/violation.ts';
 import { ANY_INCARNATION, EventKind, SimEvent } from '../../../../sim/node/events.ts';
 import type { RunResult } from '../../../../sim/run.ts';
 import { Keeper } from '../../../recorder/keeper.ts';
-import type { EventName } from '../../../recorder/run-event.ts';
-import { RunEvent } from '../../../recorder/run-event.ts';
+import { RunEvent, type EventName } from '../../../recorder/run-event.ts';
 import { Recording } from '../../../recording.ts';
 import type { Trace, TraceEffect, TraceEvent, TraceViolation } from '../trace.ts';
 import { StoredAsides } from './asides.ts';

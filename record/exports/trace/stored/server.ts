@@ -3,8 +3,7 @@ import type { Configuration, LogEntry, ProgressView } from '../../../../contract
 import { fieldOf } from '../../../../sim/schedule/file/errors.ts';
 import { MAX_PEERS } from '../../../../sim/schedule/file/fields.ts';
 import type { Touch } from '../../../recorder/run-event.ts';
-import type { Plain } from '../../format/plain.ts';
-import { fromPlain } from '../../format/plain.ts';
+import { fromPlain, type Plain } from '../../format/plain.ts';
 import { leavesOf } from '../checking.ts';
 import type { ServerState } from '../server-state.ts';
 

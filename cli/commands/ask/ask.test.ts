@@ -1,0 +1,47 @@
+import { expect, test } from '@jest/globals';
+import { run } from '../../../test/command-line.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+
+const WALKS = ['--scenario', 'portfolio@uniform', '--peers', '3', '--seeds', '1..25'];
+
+async function count(query: string): Promise<number> {
+  return Number(/Matches +(\d+) of 25 runs/.exec((await run('ask', query, ...WALKS)).out)![1]);
+}
+
+test('shows the first match, and the command that steps into it', async () => {
+  const { code, out } = await run(
+    'ask',
+    'elected, then commit within 2s',
+    '--scenario',
+    'canary',
+    '--seeds',
+    '2',
+  );
+  const [, event] = /First +#(\d+) .*BECOMES LEADER.*\n +#\d+ .*commits 1/.exec(out)!;
+  expect(out).toContain(`step 2 --scenario canary --peers 5 --at ${event}`);
+  expect([code, out]).toEqual([0, expect.stringContaining('Cut short  1 run')]);
+});
+
+ciTest('a query and its opposite divide the runs', async () => {
+  const some = await count('truncate');
+  expect(some).toBeGreaterThan(0);
+  expect(await count('no truncate')).toBe(25 - some);
+  expect(some).toBeLessThan(25);
+});
+
+ciTest('says that walks have no clock', async () => {
+  expect((await run('ask', 'campaign within 1s', ...WALKS)).out).toMatch(
+    /0 of 25 runs.*\n +No clock +25 walks/,
+  );
+});
+
+test.each([
+  ['electd', "Did you mean 'elected'?"],
+  ['n1.state.nonsense == 1', 'no single value in any of the events'],
+])('a mistake is no answer: %s', async (query, says) => {
+  expect(await run('ask', query, ...WALKS)).toMatchObject({
+    code: 2,
+    out: '',
+    err: expect.stringContaining(says),
+  });
+});

@@ -1,0 +1,118 @@
+/** `raft-sim ask`: in how many runs does this happen, and in which? */
+import type { Command } from 'commander';
+import type { Progress } from '../../../campaign/engine/kind.ts';
+import { askRuns, questionOf, type Tally } from '../../../campaign/kinds/ask/ask.ts';
+import { recordSeed, type Question, type Seeds } from '../../../campaign/kinds/ask/runs.ts';
+import { printable } from '../../../lib/errors.ts';
+import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predicate.ts';
+import { sentenceOf } from '../../../record/format/events.ts';
+import { scenarioNamed } from '../../../scenarios/index.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { boundedSeedsOption, jobsOption } from '../../options/common.ts';
+import { filled } from '../../options/filled.ts';
+import type { PeerRange } from '../../options/parse.ts';
+import {
+  choiceOf,
+  endToEndOption,
+  withOption,
+  withoutOption,
+  type RuleFlags,
+} from '../../options/rules.ts';
+import { peersOfRuns, scenarioOfRuns } from '../../options/scenario.ts';
+import { commandLine, seedTarget } from '../../terminal/commands.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
+import { grouped, label, plural, rateWords } from '../../terminal/format.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { underWatch, type Display } from '../../terminal/watch.ts';
+
+/** Its runs go by the clock, so that `within` means something. */
+const DEFAULT_SCENARIO = 'chaos';
+
+const HELP = filled(`
+A query is a list of clauses, joined by ', then'. A clause is: [no] PREDICATE [within TIME]. It counts from the event of the
+last clause without 'no'. An absence counts only if the run lasts to the end of its time.
+
+Examples
+  elected, then no commit within 2s
+  crash at n1, then restart at n1 within 50ms, then elected at n1
+${PREDICATE_HELP}`);
+
+interface AskFlags extends RuleFlags {
+  readonly seeds: Seeds;
+  readonly scenario: Scenario;
+  readonly peers: PeerRange;
+  readonly jobs: number;
+}
+
+/** Adds the command to `program`. */
+export function addAskCommand(
+  program: Command,
+  terminal: Terminal,
+  finish: (code: ExitCode) => void,
+): void {
+  program
+    .command('ask')
+    .argument('<query>', 'what is to happen, in which order')
+    .description('count the runs in which something happens, and name the first')
+    .addOption(boundedSeedsOption())
+    .addOption(scenarioOfRuns().default(scenarioNamed(DEFAULT_SCENARIO), DEFAULT_SCENARIO))
+    .addOption(peersOfRuns())
+    .addOption(jobsOption())
+    .addOption(endToEndOption())
+    .addOption(withoutOption())
+    .addOption(withOption())
+    .addHelpText('after', HELP)
+    .action(async (query: string, flags: AskFlags) => finish(await ask(terminal, query, flags)));
+}
+
+function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCode> {
+  const { seeds, scenario, peers, jobs } = flags;
+  const population = {
+    scenario: scenario.name,
+    peersMin: peers.min,
+    peersMax: peers.max,
+    rules: choiceOf(flags),
+  };
+  const question = questionOf(query, population, seeds);
+  const display: Display<Progress> = {
+    share: ({ done }) => done / Number(seeds.last - seeds.first + 1n),
+    describe: (progress, ms) => rateWords(progress, 'seeds', ms),
+  };
+  return underWatch(terminal, display, async (watch) => {
+    const { error, ...tally } = await askRuns(question, seeds, jobs, watch);
+    watch.pause();
+    if (error !== null) throw error;
+    requirePlaces({ nowhere: () => tally.nowhere }, 'ask');
+    report(terminal, question, tally);
+    return ExitCode.Pass;
+  });
+}
+
+function report(terminal: Terminal, question: Question, tally: Tally): void {
+  const { runs, matching, cut, untimed, first } = tally;
+  const { query, scenario } = question;
+  const row = (name: string, text: string): void =>
+    terminal.out(`${label(name)}${printable(text)}`);
+  terminal.out(terminal.style('bold', printable(query)));
+  const share = ((100 * matching) / Math.max(1, runs)).toFixed(1);
+  row(
+    'Matches',
+    `${grouped(matching)} of ${plural(runs, 'run')} of scenario ${scenario} (${share} %)`,
+  );
+  if (cut > 0) row('Cut short', `${plural(cut, 'run')}, by a violation or a limit: see fuzz`);
+  if (untimed > 0)
+    row(
+      'No clock',
+      `${plural(untimed, 'walk')}, in which 'within' holds only after the faults stop`,
+    );
+  if (first[0] === undefined) return;
+  row(
+    'Seeds',
+    `${first.map(({ seed }) => seed).join(', ')}${matching > first.length ? ', ...' : ''}`,
+  );
+  const { seed, match } = first[0];
+  const recording = recordSeed(question, seed);
+  match!.forEach((event, i) => row(i === 0 ? 'First' : '', sentenceOf(recording, event)));
+  const target = seedTarget(seed, scenario, recording.schedule.config);
+  row('Step', commandLine(`step ${target} --at ${match![0] ?? 0}`));
+}

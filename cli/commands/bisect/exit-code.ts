@@ -1,0 +1,10 @@
+/** The exit code of `bisect` for errors that happen outside the command, such as a usage error. */
+import { ExitCode } from '../../terminal/exit-codes.ts';
+
+export const BISECT = 'bisect';
+
+/** The exit code of an error, for git, which takes every code from 1 to 124 for a bad commit. */
+export function forGit(code: ExitCode): ExitCode {
+  if (code === ExitCode.Pass) return code;
+  return code === ExitCode.Usage ? ExitCode.Abort : ExitCode.Skip;
+}

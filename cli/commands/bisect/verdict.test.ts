@@ -1,0 +1,42 @@
+import { expect, test } from '@jest/globals';
+import type { Peer } from '../../../contract/peer.ts';
+import { modernRaft, raft } from '../../../raft/index.ts';
+import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import { runSchedule } from '../../../sim/run.ts';
+import { recordingOfBug } from '../../../test/marked-bugs.ts';
+import { verdictOf } from './verdict.ts';
+import { leading } from '../../../test/tier.ts';
+
+function verdict(bug: string, peer: Peer): string {
+  const { schedule, violation } = recordingOfBug(bug);
+  const { commit, because } = verdictOf(
+    violation!.property,
+    schedule.decisions!,
+    completePeer(peer),
+    runSchedule(peer, schedule),
+  );
+  return `${commit}: ${because}`;
+}
+
+/** Its mistake is the first decision, and all others depend on it. */
+const AT_ONCE = 'learner-campaigns';
+
+test.each(
+  leading(
+    PLANTED_BUGS.filter(({ name }) => name !== AT_ONCE),
+    11,
+  ),
+)('$name is bad, and the Raft without it good', ({ name, peer }) => {
+  expect(verdict(name, peer)).toMatch(/^bad/);
+  expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
+});
+
+test('a fix that leaves nothing of the schedule looks like another protocol', () => {
+  expect(verdict(AT_ONCE, modernRaft)).toBe('skip: only 1 of 3 decisions apply');
+});
+
+test('a schedule of another protocol says nothing', () => {
+  expect(verdict('pre-vote-counted', raft)).toBe('skip: the peer has no message PreVote');
+  expect(verdict('double-vote', modernRaft)).toBe('skip: only 2 of 6 decisions apply');
+});

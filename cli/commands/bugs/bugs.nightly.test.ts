@@ -1,0 +1,25 @@
+/** `raft-sim bugs`, interrupted by a signal while its worker threads are in long hunts. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { ended, startProgram } from '../../../test/program.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+
+test('ends in order when it is interrupted (exit code 130), with what there is', async () => {
+  const json = join(temporaryFolder(), 'some.json');
+  // Takes long to find, so the signal arrives in time.
+  const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1000', '--jobs', '1'];
+  const child = startProgram(['bugs', ...args, '--json', json]);
+  const outcome = ended(child);
+  // The first sign of progress.
+  await new Promise<void>((seen) => {
+    child.stderr.on('data', (data: Buffer) => {
+      if (/ of [0-9]+,000 hunts/.test(data.toString())) seen();
+    });
+  });
+  child.kill('SIGINT');
+  const { code, out } = await outcome;
+  expect(out).toMatch(/INCOMPLETE after [0-9,]+ hunts: uniform found/);
+  expect(JSON.parse(readFileSync(json, 'utf8'))).toMatchObject({ isComplete: false });
+  expect(code).toBe(130);
+});

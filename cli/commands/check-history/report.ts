@@ -1,0 +1,60 @@
+/** The verdict on a history, on a terminal. */
+import { printable } from '../../../lib/errors.ts';
+import { COLUMNS, wrap } from '../../../lib/wrap.ts';
+import type { Operation, Verdict } from '../../../linearizability/index.ts';
+import { drawLanes } from '../../../linearizability/lanes.ts';
+import { describeOperation } from '../../../linearizability/model/operation.ts';
+import { capital, grouped, label, plural } from '../../terminal/format.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { model, reasonWords, type Finding } from './finding.ts';
+
+/** Parts that are named if the limit was reached. */
+const MOST_NAMES = 5;
+
+export interface Checked {
+  readonly history: readonly Operation[];
+  readonly verdict: Verdict;
+  /** Null unless the history is not linearizable. */
+  readonly finding: Finding | null;
+}
+
+export function printVerdict(terminal: Terminal, { history, verdict, finding }: Checked): void {
+  if (finding !== null) printFinding(terminal, finding);
+  const clients = new Set(history.map(({ process }) => process)).size;
+  const size = `${plural(history.length, 'operation')} of ${plural(clients, 'client')}`;
+  terminal.out(`${label('History')}${size}`);
+  terminal.out(`${label('Verdict')}${verdictWords(terminal, verdict)}`);
+}
+
+function verdictWords(terminal: Terminal, verdict: Verdict): string {
+  switch (verdict.verdict) {
+    case 'linearizable':
+      return terminal.style('green', 'LINEARIZABLE');
+    case 'not-linearizable':
+      return terminal.style('red', 'NOT LINEARIZABLE');
+    case 'unknown': {
+      const { open, steps } = verdict;
+      const names = open.filter((name) => name !== '').slice(0, MOST_NAMES);
+      const which =
+        names.length === 0
+          ? ''
+          : `, for key ${names.join(', ')}${open.length > names.length ? ', ...' : ''}`;
+      return printable(`UNKNOWN after ${grouped(steps)} steps${which}; --steps allows more`);
+    }
+  }
+}
+
+function printFinding(terminal: Terminal, { key, operations, reason }: Finding): void {
+  const place = key === '' ? '' : ` for key ${key}`;
+  terminal.out(terminal.style('bold', printable(`Not linearizable${place}`)));
+  const lanes = drawLanes(model, operations);
+  const fit = lanes.every((line) => line.length <= COLUMNS - 2);
+  const listed = operations.map(
+    (each) => `client ${each.process}  ${describeOperation(model, each)}`,
+  );
+  for (const line of fit ? lanes : listed) terminal.out(`  ${printable(line)}`);
+  terminal.out('');
+  const sentence = `${capital(reasonWords(reason))}.`;
+  for (const line of wrap(printable(sentence), COLUMNS - 2)) terminal.out(`  ${line}`);
+  terminal.out('');
+}

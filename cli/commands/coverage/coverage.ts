@@ -1,0 +1,160 @@
+/** `raft-sim coverage`: runs a campaign and prints what of the catalogue it reached. */
+import type { Command } from 'commander';
+import { workersFor } from '../../../campaign/engine/chunk.ts';
+import type { Progress } from '../../../campaign/engine/kind.ts';
+import { NO_CORPUS } from '../../../campaign/journal/checks.ts';
+import {
+  coveragePart,
+  MOST_FAILURES,
+  type CampaignRequest,
+} from '../../../campaign/journal/fuzz-part.ts';
+import { Journal } from '../../../campaign/journal/journal.ts';
+import { openResult } from '../../../campaign/journal/resume.ts';
+import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import { runCount, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { watchedBy } from '../../../scenarios/recipes/watched.ts';
+import { printResumed } from '../fuzz/fuzz.ts';
+import { boundedSeedsOption, jobsOption } from '../../options/common.ts';
+import { COVERAGE_HELP } from '../../options/help.ts';
+import { outputDirectory, outputFile } from '../../options/output.ts';
+import type { PeerRange } from '../../options/parse.ts';
+import {
+  choiceOf,
+  endToEndOption,
+  withOption,
+  withoutOption,
+  type RuleFlags,
+} from '../../options/rules.ts';
+import { peersOfRuns, scenarioOfRuns } from '../../options/scenario.ts';
+import {
+  givenFailures,
+  resultsOf,
+  resultsOption,
+  shardOption,
+  withShardHelp,
+  type ShardFlags,
+} from '../../options/shard.ts';
+import { printUnwritten } from '../../report/campaign.ts';
+import type { ExitCode } from '../../terminal/exit-codes.ts';
+import { grouped, perSecond } from '../../terminal/format.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { underWatch, type Display } from '../../terminal/watch.ts';
+import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
+
+interface CoverageFlags extends RuleFlags, ShardFlags, CoverageFiles {
+  readonly seeds: { readonly first: bigint; readonly last: bigint };
+  readonly scenario: Scenario;
+  readonly peers: PeerRange;
+  readonly jobs: number;
+  readonly failures: string;
+  readonly strict?: true;
+}
+
+/** Adds the command to `program`. `options`: those that it shares with other commands, with their defaults. */
+export function addCoverageCommand(
+  program: Command,
+  terminal: Terminal,
+  finish: (code: ExitCode) => void,
+): void {
+  program
+    .command('coverage')
+    .description('run many seeds and show which situations they reached and missed')
+    .addOption(boundedSeedsOption())
+    .addOption(scenarioOfRuns())
+    .addOption(peersOfRuns())
+    .addOption(jobsOption())
+    .option(
+      '--failures <directory>',
+      'directory for the schedule files of failures',
+      outputDirectory('--failures'),
+      'failures',
+    )
+    .option('--html <file>', 'also write the tables to this file', outputFile('--html'))
+    .option('--json <file>', 'also write the counts to this file', outputFile('--json'))
+    .option('--strict', 'fail if something that should have been reached was not')
+    .addOption(shardOption('seeds'))
+    .addOption(resultsOption())
+    .addOption(endToEndOption())
+    .addOption(withoutOption())
+    .addOption(withOption())
+    .addHelpText('after', withShardHelp(COVERAGE_HELP, true))
+    .action(async (flags: CoverageFlags, command: Command) => {
+      const scenario = watchedBy(flags.scenario, choiceOf(flags));
+      const results = resultsOf(flags, givenFailures(command));
+      finish(await coverage(terminal, { ...flags, scenario }, results));
+    });
+}
+
+/** Returns the exit code. Throws RaftSimError: E_USAGE or E_WRITE if a file cannot be written. */
+async function coverage(
+  terminal: Terminal,
+  flags: CoverageFlags,
+  results: string | null,
+): Promise<ExitCode> {
+  const { scenario, html, json, strict, shard } = flags;
+  checkFiles(flags);
+  const spec = specOf(flags);
+  const request: CampaignRequest = {
+    spec,
+    timeMs: null,
+    // What is looked for is where the runs get to: a violation does not end that.
+    maxFailures: MOST_FAILURES,
+    strict: strict === true,
+  };
+  const resumed = results === null ? null : openResult(results, coveragePart, scenario, request);
+  const all = Number(runCount(spec));
+  const before = resumed?.state.totals.runs ?? 0;
+  const display: Display<Progress> = {
+    share: ({ done }) => (before + done) / all,
+    describe: ({ done }, ms) => `${grouped(done)} seeds (${perSecond(done, ms)}/s)`,
+  };
+  return underWatch(terminal, display, async (watch) => {
+    const directory = results ?? flags.failures;
+    if (resumed !== null) printResumed(terminal, resumed);
+    const journal =
+      results === null
+        ? undefined
+        : new Journal({
+            kind: coveragePart,
+            directory,
+            scenario,
+            request,
+            corpus: NO_CORPUS,
+            isResult: true,
+            resumed,
+            nowMs: watch.nowMs,
+            onError: (error) => printUnwritten(terminal, 'result', error),
+          });
+    const { timeMs, maxFailures } = request;
+    const jobs = workersFor(runCount(spec), flags.jobs);
+    const asked = { spec, scenario, jobs, timeMs, maxFailures, failuresDirectory: directory };
+    const outcome = await runFuzz({ ...asked, from: resumed?.state, journal }, watch);
+    watch.pause();
+    journal?.conclude(outcome.endedBy);
+    // Of a campaign in parts, merge judges the whole.
+    const isJudged = strict === true && shard === undefined;
+    return reportCoverage(terminal, outcome, {
+      scenario,
+      strict: isJudged,
+      missing: null,
+      html,
+      json,
+    });
+  });
+}
+
+function specOf(flags: CoverageFlags): FuzzSpec {
+  const { scenario, seeds, peers } = flags;
+  const { first, last } = seeds;
+  const { min, max } = peers;
+  return {
+    scenario: scenario.name,
+    peersMin: min,
+    peersMax: max,
+    firstSeed: first,
+    lastSeed: last,
+    rules: choiceOf(flags),
+    shard: flags.shard,
+  };
+}

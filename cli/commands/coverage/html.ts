@@ -1,0 +1,125 @@
+/**
+ * The coverage of a campaign as one HTML file: no script, nothing loaded from anywhere, light or dark as the reader's
+ * system is. Names that a peer chose are text like any other.
+ */
+import { escapeHtml } from '../../../explorer/html.ts';
+import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { catalogueOf, LOG_RELATIONS, type Cell } from '../../../sim/coverage/catalogue.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import { ROLES } from '../../../contract/index.ts';
+import { matrixOf } from '../../../sim/coverage/matrix.ts';
+import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
+import { LEGEND, markOf, short } from './marks.ts';
+import { htmlPage, wideHtml } from '../../report/html-page.ts';
+import { grouped } from '../../terminal/format.ts';
+
+const STYLE = `
+body { max-width: 76rem; }
+h1 { font-size: 1.4rem; line-height: 1.3; margin: 0; } h2 { font-size: 1.1rem; margin: 2rem 0 .6rem; }
+table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
+th, td { border: 1px solid var(--line); padding: .15rem .5rem; text-align: right; }
+th { font-weight: 600; } th[scope=row], td.text, th.text { text-align: left; } th[scope=colgroup] { text-align: center; }
+td.reached { background: var(--tint); } td.missing { color: var(--maybe); font-weight: 600; }
+td.impossible { color: var(--faint); } td.contradicted { color: var(--bad); font-weight: 700; }
+td.text:last-child { min-width: 16rem; } p.note { max-width: 60rem; }
+`;
+
+export interface CoveragePage {
+  /** Which runs: `Scenario chaos, 5 servers, seeds 1..40: 40 runs`. */
+  readonly headline: string;
+  /** `situations 41 of 42, cells 223 of 262`. */
+  readonly reached: string;
+  readonly scenario: Scenario;
+  readonly totals: Totals;
+}
+
+/** The text of the file. */
+export function coverageHtml({ headline, reached, scenario, totals }: CoveragePage): string {
+  const { cells, situations, faults } = totals.tally;
+  const matrix = matrixOf(catalogueOf(completePeer(scenario.peer)));
+  const roleHeads = ROLES.map(
+    (role) => `<th scope="colgroup" colspan="${LOG_RELATIONS.length}">${role}</th>`,
+  ).join('');
+  const logHeads = ROLES.flatMap(() => LOG_RELATIONS.map((log) => `<th scope="col">${log}</th>`));
+  const messages = matrix.messages.map(
+    ({ event, term, cells: row }) =>
+      `<tr><th scope="row">${escapeHtml(event)}</th><td class="text">${term ?? ''}</td>${cellsOf(row, cells)}</tr>`,
+  );
+  const others = matrix.others.map(
+    ({ event, cells: row }) =>
+      `<tr><th scope="row">${escapeHtml(event)}</th>${cellsOf(row, cells)}</tr>`,
+  );
+  const named = situationsOf(scenario.peer).map(
+    (name) =>
+      `<tr><th scope="row">${name}</th>${countOf(situations[name])}<td class="text">${escapeHtml(SITUATIONS[name])}</td></tr>`,
+  );
+  const struck = FAULT_NAMES.filter(
+    (name) => faults[name].attempted > 0 || scenario.faults.includes(name),
+  ).map(
+    (name) =>
+      `<tr><th scope="row">${name}</th>${countOf(faults[name].attempted)}${countOf(faults[name].applied)}</tr>`,
+  );
+  const legend = LEGEND.map((line) => escapeHtml(line)).join(' ');
+  return htmlPage({
+    title: ` coverage: ${scenario.name}`,
+    style: STYLE,
+    body: `<h1>${escapeHtml(headline)}</h1>
+<p>Reached: ${escapeHtml(reached)}. Events: ${grouped(totals.events)}.</p>
+<h2>Messages</h2>
+${wideHtml(
+  'Messages',
+  `<table>
+<thead><tr><th rowspan="2" class="text" scope="col">message</th><th rowspan="2" class="text" scope="col">term</th>${roleHeads}</tr>
+<tr>${logHeads.join('')}</tr></thead>
+<tbody>
+${messages.join('\n')}
+</tbody></table>`,
+)}
+<p class="note">${legend} Why a cell cannot be shows when the pointer rests on it.</p>
+<h2>Other events</h2>
+${wideHtml(
+  'Other events',
+  `<table>
+<thead><tr><th class="text" scope="col">event</th>${ROLES.map((role) => `<th scope="col">${role}</th>`).join('')}</tr></thead>
+<tbody>
+${others.join('\n')}
+</tbody></table>`,
+)}
+<h2>Situations</h2>
+${wideHtml(
+  'Situations',
+  `<table>
+<thead><tr><th class="text" scope="col">situation</th><th scope="col">times</th><th class="text" scope="col">meaning</th></tr></thead>
+<tbody>
+${named.join('\n')}
+</tbody></table>`,
+)}
+<h2>Faults</h2>
+${wideHtml(
+  'Faults',
+  `<table>
+<thead><tr><th class="text" scope="col">fault</th><th scope="col">attempted</th><th scope="col">applied</th></tr></thead>
+<tbody>
+${struck.join('\n')}
+</tbody></table>`,
+)}`,
+  });
+}
+
+function cellsOf(row: readonly Cell[], counts: Readonly<Record<string, number>>): string {
+  return row
+    .map((cell) => {
+      const { text, kind } = markOf(cell, counts);
+      const count = counts[cell.name] ?? 0;
+      const why = cell.reason === '' ? '' : `: ${cell.reason}`;
+      const title = escapeHtml(`${cell.name}${why}; ${grouped(count)} times`);
+      return `<td class="${kind}" title="${title}">${escapeHtml(text)}</td>`;
+    })
+    .join('');
+}
+
+function countOf(count: number): string {
+  const kind = count > 0 ? 'reached' : 'missing';
+  return `<td class="${kind}" title="${grouped(count)}">${count > 0 ? short(count) : '-'}</td>`;
+}

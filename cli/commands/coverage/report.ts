@@ -1,0 +1,83 @@
+/** Prints and writes what a campaign has reached, wherever its runs were done. */
+import { NO_REGRESSIONS } from '../../../campaign/corpus/round.ts';
+import { gapsOf, hasGaps, checksOf } from '../../../campaign/coverage/gaps.ts';
+import { writeArtefactTo } from '../../../project/files/artefact.ts';
+import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import { printable } from '../../../lib/errors.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { printFuzzProblems } from '../fuzz/problems.ts';
+import { printGaps } from '../fuzz/report-gaps.ts';
+import { coverageWords, fuzzExitCode, headline, printFuzzVerdict } from '../fuzz/report.ts';
+import { requireOther } from '../../options/output.ts';
+import { printMissing } from '../../report/missing.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
+import { grouped, label } from '../../terminal/format.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { coverageHtml } from './html.ts';
+import { coverageJson } from './json.ts';
+import { printCoverage } from './table.ts';
+import { printCheckSummary } from '../../report/checks.ts';
+import { printExcused } from '../fuzz/excused.ts';
+
+/** Files that the tables are written to, beside the terminal. */
+export interface CoverageFiles {
+  readonly html?: string | undefined;
+  readonly json?: string | undefined;
+}
+
+/** Throws RaftSimError E_USAGE if one would take the place of the other. */
+export function checkFiles({ html, json }: CoverageFiles): void {
+  if (html === undefined || json === undefined) return;
+  requireOther('--json', json, [html], 'another file than that of --html');
+}
+
+export interface CoverageEnd extends CoverageFiles {
+  readonly scenario: Scenario;
+  readonly strict: boolean;
+  /** Parts without a result, in words; null: none are missing. */
+  readonly missing: string | null;
+}
+
+/** Returns the exit code. Throws RaftSimError E_WRITE. */
+export function reportCoverage(
+  terminal: Terminal,
+  outcome: FuzzOutcome,
+  { scenario, strict, missing, html, json }: CoverageEnd,
+): ExitCode {
+  const { totals } = outcome;
+  const gaps = gapsOf(scenario, totals);
+  const reached = coverageWords(totals, scenario);
+  const title = headline(outcome, scenario);
+  terminal.out(terminal.style('bold', title));
+  printMissing(terminal, missing);
+  const isUntested = (strict && hasGaps(gaps)) || missing !== null;
+  printFuzzVerdict(terminal, outcome, NO_REGRESSIONS, isUntested);
+  printFuzzProblems(terminal, outcome);
+  if (totals.runs > 0) printCheckSummary(terminal, checksOf(scenario, totals));
+  printExcused(terminal, outcome, scenario);
+  const code = fuzzExitCode(outcome, NO_REGRESSIONS, gaps, strict);
+  const exitCode = code === ExitCode.Pass && missing !== null ? ExitCode.Untested : code;
+  if (totals.runs === 0) return exitCode;
+  terminal.out(`${label('Events')}${grouped(totals.events)}`);
+  terminal.out(`${label('Reached')}${reached}`);
+  printCoverage(terminal, totals, scenario);
+  printGaps(terminal, { gaps, scenario, strict });
+  if (html !== undefined || json !== undefined) terminal.out('');
+  if (html !== undefined) {
+    const page = { headline: title, reached, scenario, totals };
+    write(terminal, 'HTML', '--html', html, coverageHtml(page));
+  }
+  if (json !== undefined) write(terminal, 'JSON', '--json', json, coverageJson(outcome, scenario));
+  return exitCode;
+}
+
+function write(
+  terminal: Terminal,
+  title: string,
+  option: string,
+  path: string,
+  text: string,
+): void {
+  writeArtefactTo(path, text, option);
+  terminal.out(`${label(title)}${printable(path)}`);
+}

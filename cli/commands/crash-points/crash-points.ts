@@ -1,0 +1,183 @@
+/** `raft-sim crash-points`: crashes the servers of one run at every place where that can make a difference. */
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import type { Command } from 'commander';
+import { jobsOption } from '../../options/common.ts';
+import { outputDirectory } from '../../options/output.ts';
+import type { Progress } from '../../../campaign/engine/kind.ts';
+import {
+  crashPart,
+  crashPartState,
+  type CrashPartRequest,
+} from '../../../campaign/journal/crash-part.ts';
+import { isOver, writeResult } from '../../../campaign/journal/result.ts';
+import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-points.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import type { ExitCode } from '../../terminal/exit-codes.ts';
+import { rulesFor } from '../../../sim/check/invariants/rules.ts';
+import type { Unwatched } from '../../../sim/check/unwatched.ts';
+import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
+import { nowMs } from '../../terminal/clock.ts';
+import { grouped, rateWords } from '../../terminal/format.ts';
+import { CRASH_POINTS_HELP } from '../../options/help.ts';
+import { parseInteger } from '../../options/parse.ts';
+import { concludeCrashSearch, printCrashFailure } from './report.ts';
+import {
+  choiceOf,
+  endToEndOption,
+  withOption,
+  withoutOption,
+  type RuleFlags,
+} from '../../options/rules.ts';
+import { peersOfSeed, scenarioOfSeed } from '../../options/scenario.ts';
+import {
+  givenFailures,
+  mostFailures,
+  resultsOf,
+  resultsOption,
+  shardOption,
+  withShardHelp,
+  type ShardFlags,
+} from '../../options/shard.ts';
+import { drawnBy, readWatched, runOf, type TargetRun } from '../../options/target.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { underWatch, type Display } from '../../terminal/watch.ts';
+
+const DEFAULT_LIMIT = 2_000;
+
+interface CrashPointsFlags extends RuleFlags, ShardFlags {
+  readonly scenario?: Scenario;
+  readonly peers?: number;
+  readonly decisions?: number;
+  readonly limit: number;
+  readonly jobs: number;
+  readonly failures: string;
+  readonly maxFailures: number;
+}
+
+/** Adds the command to `program`. */
+export function addCrashPointsCommand(
+  program: Command,
+  terminal: Terminal,
+  finish: (code: ExitCode) => void,
+): void {
+  program
+    .command('crash-points')
+    .description('crash each server of a run before, during and after each of its writes')
+    .argument('<seed|file>', 'a decimal seed, or the path of a schedule file')
+    .option('--decisions <N>', 'use only this many decisions from the start of the run', (text) =>
+      parseInteger('--decisions', text, 1, 10_000_000),
+    )
+    .option(
+      '--limit <N>',
+      'at most this many points, spread evenly over the run',
+      (text) => parseInteger('--limit', text, 1, 10_000_000),
+      DEFAULT_LIMIT,
+    )
+    .addOption(jobsOption())
+    .option(
+      '--failures <directory>',
+      'directory for the schedule files of failures',
+      outputDirectory('--failures'),
+      'failures',
+    )
+    .option(
+      '--max-failures <N>',
+      'stop after this many distinct failures',
+      (text) => parseInteger('--max-failures', text, 1, 1_000_000),
+      1,
+    )
+    .addOption(shardOption('points'))
+    .addOption(resultsOption())
+    .addOption(endToEndOption())
+    .addOption(withoutOption())
+    .addOption(withOption())
+    .addOption(scenarioOfSeed())
+    .addOption(peersOfSeed())
+    .addHelpText('after', withShardHelp(CRASH_POINTS_HELP))
+    .action(async (target: string, flags: CrashPointsFlags, command: Command) => {
+      const results = resultsOf(flags, givenFailures(command));
+      const maxFailures = mostFailures(
+        flags,
+        command.getOptionValueSource('maxFailures') === 'cli',
+      );
+      const request = crashRequestOf(target, { ...flags, maxFailures });
+      finish(
+        await crashPoints(terminal, runOf('crash-points', target, flags), request, flags, results),
+      );
+    });
+}
+
+/** What is asked for, as the results of a part hold it. */
+function crashRequestOf(target: string, flags: CrashPointsFlags): CrashPartRequest {
+  const { decisions, limit, maxFailures, shard } = flags;
+  const asked = { maxDecisions: decisions ?? null, limit, maxFailures, shard };
+  const drawn = drawnBy('crash-points', target, flags);
+  if (drawn !== null) {
+    const { seed, scenario, peers } = drawn;
+    const rules = choiceOf(flags);
+    const run = { scenario: scenario.name, drawn: { seed, peers, rules }, file: null };
+    return { source: `seed ${seed}`, ...run, ...asked };
+  }
+  const { file, scenario } = readWatched(target, flags);
+  const text = printScheduleFile({ ...file, expect: null });
+  return { source: target, scenario: scenario.name, drawn: null, file: JSON.parse(text), ...asked };
+}
+
+async function crashPoints(
+  terminal: Terminal,
+  { scenario, schedule, source }: TargetRun,
+  request: CrashPartRequest,
+  { jobs, failures }: CrashPointsFlags,
+  results: string | null,
+): Promise<ExitCode> {
+  const startMs = nowMs();
+  let all = 0;
+  const display: Display<Progress> = {
+    share: ({ done }) => done / Math.max(1, all),
+    describe: (progress, elapsedMs) =>
+      `${rateWords(progress, `of ${grouped(all)} points`, elapsedMs)}, ${grouped(progress.found)} failures`,
+  };
+  return underWatch(terminal, display, async (watch) => {
+    const { maxDecisions, limit, maxFailures, shard } = request;
+    const search = await searchCrashPoints(
+      {
+        scenario,
+        schedule,
+        source,
+        maxDecisions: maxDecisions ?? undefined,
+        limit,
+        shard,
+        jobs,
+        maxFailures,
+        failuresDirectory: results ?? failures,
+      },
+      {
+        ...watch,
+        onProgress(progress, points): void {
+          all = points;
+          watch.onProgress(progress);
+        },
+        onFailure(failure): void {
+          watch.pause();
+          printCrashFailure(terminal, failure, source);
+        },
+      },
+    );
+    watch.pause();
+    if (results !== null && isOver(search)) {
+      const state = crashPartState(search);
+      writeResult(results, crashPart, { peer: scenario.peer, request, state });
+    }
+    const unwatched = unwatchedIn({ scenario, schedule });
+    const elapsedMs = nowMs() - startMs;
+    return concludeCrashSearch(terminal, search, { source, unwatched, elapsedMs, missing: null });
+  });
+}
+
+/** The rules that do not watch the run. */
+export function unwatchedIn({
+  scenario,
+  schedule,
+}: Pick<TargetRun, 'scenario' | 'schedule'>): readonly Unwatched[] {
+  return rulesFor(schedule.config, completePeer(scenario.peer)).unwatched;
+}

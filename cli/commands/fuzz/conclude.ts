@@ -1,0 +1,136 @@
+/** The end of a fuzz campaign, wherever it ran: its report, for people and for all others who want to know. */
+import type { RegressionOutcome } from '../../../campaign/corpus/round.ts';
+import { gapsOf, checksOf } from '../../../campaign/coverage/gaps.ts';
+import type { FailureReport } from '../../../campaign/failures/failure.ts';
+import type { ShrinkHost } from '../../../campaign/failures/shrink-failure.ts';
+import { commitUnderTest } from '../../../project/files/commit.ts';
+import { failureOf, type FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import type { FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
+import { NOTHING_DONE, type FailureNote } from '../../../campaign/kinds/fuzz/state.ts';
+import { describeExcused, type ShrunkFailure } from '../../../project/config/reporter.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { missingProblems } from '../../report/missing.ts';
+import type { Reporters } from '../../reporters/reporters.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
+import { formatDuration, grouped } from '../../terminal/format.ts';
+import { fuzzReport } from './fuzz-report.ts';
+import type { IndexHead } from './pages-index.ts';
+import { writeFuzzReport } from './pages.ts';
+import { printEndedByRegressions } from './report-regressions.ts';
+import { coverageWords, fuzzExitCode, fuzzVerdict, headline, printSummary } from './report.ts';
+import { Shrinker, shrunkFailure } from './shrinker.ts';
+import type { Pages } from '../../report/page-code.ts';
+import { excusedIn } from './excused.ts';
+import { summariseChecks } from '../../../record/format/checks.ts';
+
+export interface FuzzConclusion {
+  readonly scenario: Scenario;
+  readonly spec: FuzzSpec;
+  /** Null: it has ended with the regressions. */
+  readonly outcome: FuzzOutcome | null;
+  readonly regressions: RegressionOutcome;
+  /** The failures that were printed. */
+  readonly reports: readonly FailureReport[];
+  /** What was found before the campaign was interrupted, and where its files are. */
+  readonly earlier: readonly FailureNote[];
+  readonly directory: string;
+  readonly work: string;
+  readonly strict: boolean;
+  readonly verbose: boolean;
+  readonly journal: string | null;
+  /** Where pages go; null: nowhere. */
+  readonly pages: Pages | null;
+  /** Parts without a result, in words; null: none are missing. */
+  readonly missing: string | null;
+  /** Whether the same command goes on behind these seeds. */
+  readonly goesOn?: boolean;
+}
+
+/** Stories that reporters get: each takes some seconds. */
+const MOST_STORIES = 5;
+
+/** Prints and writes all that there is to tell. Returns the exit code. */
+export async function conclude(
+  end: FuzzConclusion,
+  reporters: Reporters,
+  host: ShrinkHost,
+): Promise<ExitCode> {
+  const { scenario, spec, directory, regressions, reports, earlier, pages, missing } = end;
+  const outcome = end.outcome ?? noSeeds(end);
+  const gaps = gapsOf(scenario, outcome.totals, regressions.totals);
+  const exitCode = print(end, reporters, gaps);
+  const shrinker = new Shrinker(scenario, host);
+  if (pages !== null) {
+    const head = headOf(end, outcome, exitCode);
+    const request = { scenario, pages, reports, earlier, head };
+    await writeFuzzReport(reporters.console, request, shrinker);
+  }
+  if (reporters.areNone) return exitCode;
+  const failures = [
+    ...earlier.map(({ seed }) => failureOf(scenario, spec, seed, directory)),
+    ...reports,
+  ];
+  const shrunk = new Map<string, ShrunkFailure>();
+  for (const failure of reporters.wantStories ? failures.slice(0, MOST_STORIES) : []) {
+    const small = await shrunkFailure(shrinker, failure);
+    if (small !== null) shrunk.set(failure.result.hash, small);
+  }
+  const problems = missingProblems(missing);
+  const told = { scenario, outcome, regressions, gaps, exitCode, failures, shrunk, problems };
+  return reporters.conclude(fuzzReport(told), exitCode);
+}
+
+function print(
+  end: FuzzConclusion,
+  { console }: Reporters,
+  gaps: ReturnType<typeof gapsOf>,
+): ExitCode {
+  const { scenario, outcome, regressions, strict, missing } = end;
+  if (outcome === null) return printEndedByRegressions(console, regressions, scenario);
+  printSummary(console, outcome, { ...end, gaps });
+  const code = fuzzExitCode(outcome, regressions.totals, gaps, strict);
+  return code === ExitCode.Pass && missing !== null ? ExitCode.Untested : code;
+}
+
+function headOf(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: ExitCode): IndexHead {
+  const { scenario, regressions, work, missing } = end;
+  const { totals, hash, elapsedMs } = outcome;
+  const { events, simulatedUs } = totals;
+  const excused = excusedIn(outcome, scenario);
+  const facts: [string, string | undefined][] = [
+    ['Peer', scenario.peer.name],
+    ['Commit', commitUnderTest()],
+    ['Date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
+    ['Events', `${grouped(events)} in ${formatDuration(simulatedUs / 1_000)} of cluster time`],
+    ['Reached', coverageWords(totals, scenario)],
+    ['Checks', summariseChecks(checksOf(scenario, totals))],
+    ['Excused', excused == null ? undefined : describeExcused(excused)],
+    ['Hash', hash],
+    ['Took', `${formatDuration(elapsedMs)} with ${work}`],
+    ['Missing', missing ?? undefined],
+  ];
+  return {
+    title: headline(outcome, scenario),
+    hasPassed: exitCode === ExitCode.Pass,
+    verdict: fuzzVerdict(outcome, regressions.totals, exitCode === ExitCode.Untested)[1],
+    facts: facts.flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const])),
+  };
+}
+
+function noSeeds({ spec, regressions }: FuzzConclusion): FuzzOutcome {
+  const { lastSeed, totals, digest, found, furtherFailures, limits, elapsedMs } = NOTHING_DONE;
+  return {
+    spec,
+    lastSeed,
+    totals,
+    hash: digest.slice(0, 16),
+    found,
+    failures: [],
+    furtherFailures,
+    limits,
+    divergences: [],
+    error: regressions.error,
+    endedBy: 'failures',
+    elapsedMs,
+  };
+}

@@ -1,0 +1,141 @@
+/** `raft-sim fuzz`: runs a campaign and prints what it came to. */
+import { replayRegressions } from '../../../campaign/corpus/round.ts';
+import { workersFor } from '../../../campaign/engine/chunk.ts';
+import type { Progress } from '../../../campaign/engine/kind.ts';
+import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
+import type { FailureReport } from '../../../campaign/failures/failure.ts';
+import type { CampaignRequest } from '../../../campaign/journal/fuzz-part.ts';
+import { Journal } from '../../../campaign/journal/journal.ts';
+import type { ResumableCampaign } from '../../../campaign/journal/resume.ts';
+import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import { runCount } from '../../../campaign/kinds/fuzz/runs.ts';
+import { printSince, type Since } from '../../options/since.ts';
+import type { ExitCode } from '../../terminal/exit-codes.ts';
+import { printable, type RaftSimError } from '../../../lib/errors.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { formatDuration, grouped, plural, rateWords } from '../../terminal/format.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { underWatch, type Display } from '../../terminal/watch.ts';
+import { Reporters, type ReporterChoice } from '../../reporters/reporters.ts';
+import { conclude, type FuzzConclusion } from './conclude.ts';
+import { corpusFor, requireCorpus } from './corpus.ts';
+import { printFailure } from './report-failure.ts';
+import type { Pages } from '../../report/page-code.ts';
+
+export interface FuzzOptions {
+  readonly scenario: Scenario;
+  readonly request: CampaignRequest;
+  readonly jobs: number;
+  readonly failures: string;
+  /** Where pages to look at go; null: nowhere. */
+  readonly report: Pages | null;
+  /** Where the regressions are; undefined: where they usually are, if there are any. */
+  readonly regressions: string | undefined;
+  /** Who is told of it; undefined: who usually is. */
+  readonly reporters: readonly ReporterChoice[] | undefined;
+  /** Whether the summary has all tables. */
+  readonly verbose: boolean;
+  /** Whether its journal stays when it has come to its end, for `merge`. */
+  readonly isResult: boolean;
+  /** The campaign that is gone on with; null: a new one. */
+  readonly resumed: ResumableCampaign | null;
+  /** The history behind whose seeds it goes on; null: none. */
+  readonly since: Since | null;
+}
+
+/** Returns the exit code. Throws RaftSimError if a file of the corpus is bad, or not as it was before. */
+export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<ExitCode> {
+  const { scenario, request, resumed } = options;
+  const { spec, timeMs, maxFailures, strict } = request;
+  const from = resumed?.state;
+  const corpus = corpusFor(scenario, options.regressions, spec.rules);
+  if (resumed !== null) requireCorpus(corpus, resumed.corpus, options.regressions);
+  const jobs = workersFor(runCount(spec), options.jobs);
+  const display: Display<Progress> = {
+    share({ done }, elapsedMs) {
+      const runs = (from?.totals.runs ?? 0) + done;
+      const bySeeds = spec.lastSeed === MAX_SEED ? 0 : runs / Number(runCount(spec));
+      const spentMs = (from?.elapsedMs ?? 0) + elapsedMs;
+      return Math.max(bySeeds, timeMs === null ? 0 : spentMs / timeMs);
+    },
+    describe,
+  };
+  const reporters = new Reporters(terminal, options.reporters);
+  return underWatch(terminal, display, async (watch) => {
+    const reports: FailureReport[] = [];
+    const onFailure = (report: FailureReport): void => {
+      watch.pause();
+      printFailure(reporters.console, report);
+      reports.push(report);
+    };
+    const { failures: failuresDirectory } = options;
+    if (resumed !== null) printResumed(terminal, resumed);
+    else if (options.since !== null) printSince(terminal, options.since);
+    const journal = new Journal({
+      directory: failuresDirectory,
+      scenario,
+      request,
+      corpus: corpus.digest,
+      resumed,
+      isResult: options.isResult,
+      nowMs: watch.nowMs,
+      onError: (error) => printUnwritten(terminal, error),
+    });
+    // Of a campaign in parts, merge replays them.
+    const regressions = spec.shard === undefined ? corpus.regressions : [];
+    const corpusRequest = { scenario, regressions, maxFailures, failuresDirectory };
+    const first = await replayRegressions(corpusRequest, { ...watch, onFailure });
+    const isOver = first.error !== null || first.failures.length >= maxFailures;
+    const left = maxFailures - first.failures.length;
+    const fuzzRequest = { spec, scenario, jobs, timeMs, maxFailures: left, failuresDirectory };
+    const outcome = isOver
+      ? null
+      : await runFuzz({ ...fuzzRequest, from, journal }, { ...watch, onFailure });
+    watch.pause();
+    const kept = outcome === null ? null : journal.conclude(outcome.endedBy);
+    const end: FuzzConclusion = {
+      scenario,
+      spec,
+      outcome,
+      regressions: first,
+      reports,
+      earlier: from?.found ?? [],
+      directory: failuresDirectory,
+      work: plural(jobs, 'worker'),
+      // Of a campaign in parts, merge judges the whole.
+      strict: strict && spec.shard === undefined,
+      verbose: options.verbose,
+      journal: kept,
+      pages: options.report,
+      missing: null,
+      goesOn: options.since !== null,
+    };
+    return conclude(end, reporters, { ...watch, onProgress() {} });
+  });
+}
+
+export function printResumed(
+  terminal: Terminal,
+  { request, state, ...rest }: ResumableCampaign,
+): void {
+  const { scenario, firstSeed } = request.spec;
+  const failures = plural(state.found.length, 'failure');
+  terminal.err(
+    `raft-sim: resuming ${printable(rest.journalName)}: scenario ${scenario}, seeds ${firstSeed}..${state.lastSeed} are done, with ${failures} found`,
+  );
+}
+
+function printUnwritten(terminal: Terminal, error: RaftSimError): void {
+  terminal.err(
+    `raft-sim: the journal was not written (${error.code}), so this campaign cannot be resumed if it is interrupted: ${error.message}`,
+  );
+}
+
+function describe(progress: Progress, elapsedMs: number): string {
+  return [
+    rateWords(progress, 'seeds', elapsedMs),
+    `${formatDuration(progress.simulatedUs / 1_000)} simulated`,
+    `${grouped(progress.faultsApplied)} faults applied`,
+    `${grouped(progress.found)} failures`,
+  ].join(', ');
+}

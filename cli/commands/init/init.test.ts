@@ -1,0 +1,101 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { run } from '../../../test/command-line.ts';
+import { runProgramAlone } from '../../../test/program.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+
+const FILES = [
+  '.github/workflows/raft.yml',
+  'package.json',
+  'raft-sim.config.ts',
+  'raft.test.ts',
+  'raft.ts',
+  'tsconfig.json',
+];
+
+interface PackageJson {
+  readonly type?: string;
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
+}
+
+function packageOf(folder: string): PackageJson {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as PackageJson;
+}
+
+test.each(['pure', 'lab'])('%s: writes a project into a new folder', async (kind) => {
+  const folder = join(temporaryFolder(), 'new');
+  const { code, out } = await run('init', kind, '--directory', folder);
+  expect(code).toBe(0);
+  for (const file of FILES) expect(out).toContain(`Wrote      ${join(folder, file)}\n`);
+  for (const file of FILES) expect(existsSync(join(folder, file))).toBe(true);
+  expect(out).toContain(`--config ${join(folder, 'raft-sim.config.ts')}`);
+});
+
+test('replaces no file: names all that are in the way, and writes nothing', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'raft.ts'), 'mine');
+  mkdirSync(join(folder, 'tsconfig.json'));
+  writeFileSync(join(folder, 'package.json'), '{"type":"commonjs","scripts":{"test":"jest"}}');
+  const { code, err } = await run('init', 'pure', '--directory', folder);
+  expect(code).toBe(2);
+  for (const name of [
+    'raft.ts',
+    'tsconfig.json',
+    'package.json (type)',
+    'package.json (scripts.test)',
+  ]) {
+    expect(err).toContain(join(folder, name));
+  }
+  expect(readdirSync(folder).toSorted()).toEqual(['package.json', 'raft.ts', 'tsconfig.json']);
+  expect(readFileSync(join(folder, 'raft.ts'), 'utf8')).toBe('mine');
+  expect(packageOf(folder)).toEqual({ type: 'commonjs', scripts: { test: 'jest' } });
+});
+
+describe('a package.json that is there', () => {
+  test('keeps what it says, and gets the rest', async () => {
+    const folder = temporaryFolder();
+    const theirs = {
+      name: 'theirs',
+      scripts: { build: 'make' },
+      dependencies: { 'raft-sim': 'file:raft-sim.tgz' },
+      devDependencies: { typescript: '~5.9.0' },
+    };
+    writeFileSync(join(folder, 'package.json'), JSON.stringify(theirs));
+    const { out } = await run('init', 'pure', '--directory', folder);
+    expect(out).not.toContain('TARBALL');
+    expect(packageOf(folder)).toMatchObject({ ...theirs, type: 'module' });
+    expect(packageOf(folder).scripts).toHaveProperty('simulate');
+    expect(packageOf(folder).devDependencies).toHaveProperty(['@types/node']);
+  });
+
+  test('may be what npm init wrote, which nobody has decided', async () => {
+    const folder = temporaryFolder();
+    const script = 'echo "Error: no test specified" && exit 1';
+    writeFileSync(
+      join(folder, 'package.json'),
+      JSON.stringify({ type: 'commonjs', scripts: { test: script } }),
+    );
+    expect((await run('init', 'lab', '--directory', folder)).code).toBe(0);
+    const scripts = { test: 'node --test "**/*.test.ts"' };
+    expect(packageOf(folder)).toMatchObject({ type: 'module', scripts });
+  });
+
+  test.each([
+    ['{', 'found no JSON'],
+    ['{"scripts":[]}', 'at scripts'],
+  ])('%s is an error', async (text, said) => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'package.json'), text);
+    const { code, err } = await run('init', 'pure', '--directory', folder);
+    expect([code, err]).toEqual([3, expect.stringContaining(said)]);
+    expect(readdirSync(folder)).toEqual(['package.json']);
+  });
+});
+
+ciTest('wants a kind where nobody can be asked', async () => {
+  const { code, err } = await runProgramAlone(['init']);
+  expect([code, err]).toEqual([2, expect.stringContaining('expected one of pure, lab')]);
+});

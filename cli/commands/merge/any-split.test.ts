@@ -1,0 +1,135 @@
+/** The law for every kind of campaign: whatever the split, merge prints and writes what one machine would have. */
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate as breathe } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect } from '@jest/globals';
+import fc from 'fast-check';
+import { run, type Outcome } from '../../../test/command-line.ts';
+import { createRaftPeer } from '../../../raft/index.ts';
+import { testPeer } from '../../../scenarios/subject.ts';
+import { edit } from '../../../test/journals.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { sized } from '../../../test/tier.ts';
+import { withoutSpeed } from '../../../test/timeless.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+
+interface Campaign {
+  readonly command: string;
+  /** What one machine must be told to look for as long as all parts do. */
+  readonly alone?: string;
+  /** What both write; FOLDER is a folder of their own. */
+  readonly files?: string;
+}
+
+const REPORTERS = '--reporter console --reporter json=FOLDER/a.json --reporter junit=FOLDER/a.xml';
+const ALL = '--max-failures 1000000';
+
+const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
+  fuzz: {
+    command: 'fuzz --scenario canary@uniform --seeds 11..50 --peers 3..5',
+    alone: ALL,
+    files: REPORTERS,
+  },
+  coverage: {
+    command: 'coverage --scenario canary --seeds 1..9 --peers 3',
+    files: '--json FOLDER/a.json --html FOLDER/a.html',
+  },
+  lab: {
+    command: 'lab TestInitialElection2A TestReElection2A --seeds 1..9',
+    alone: ALL,
+    files: REPORTERS,
+  },
+  bugs: {
+    command: 'bugs double-vote commit-by-counting --repeat 4 --cap 3000 --oracles both',
+    files: '--json FOLDER/a.json',
+  },
+  'crash-points': {
+    command: 'crash-points 1 --scenario bug-early-ack --peers 3 --decisions 60 --limit 40',
+    alone: ALL,
+  },
+};
+
+// Votes twice in a term, so that the lab finds something.
+beforeAll(() => testPeer(createRaftPeer({ mayVoteFor: () => true })));
+afterAll(() => testPeer());
+
+const MOST_PARTS = 32;
+const parts = fc.integer({ min: 1, max: MOST_PARTS });
+const places = fc.array(fc.nat(), { minLength: MOST_PARTS, maxLength: MOST_PARTS });
+const BACKWARDS = Array.from({ length: MOST_PARTS }, (_, i) => 90 - i);
+
+/** After how many turns of the event loop each part is stopped, if it is not over by then. */
+const turns = fc.array(fc.nat(20), { minLength: MOST_PARTS, maxLength: MOST_PARTS });
+const STOPS = Array.from({ length: MOST_PARTS }, (_, i) => i);
+
+/** Stops a part while it is at work, and starts it again with the same command. */
+async function runStopped(
+  args: readonly string[],
+  folder: string,
+  after: number,
+): Promise<Outcome> {
+  const others = process.listenerCount('SIGINT');
+  const isAtWork = (): boolean => process.listenerCount('SIGINT') > others;
+  const over = new AbortController();
+  const running = run(...args).finally(() => over.abort());
+  while (!isAtWork() && !over.signal.aborted) await breathe();
+  for (let turn = 0; turn < after; turn++) await breathe();
+  if (isAtWork()) process.emit('SIGINT', 'SIGINT');
+  const outcome = await running;
+  if (outcome.code !== 130) return outcome;
+  // This process goes on; that of the part would have ended.
+  for (const name of readdirSync(folder).filter((each) => each.endsWith('.journal'))) {
+    edit(join(folder, name), ['owner'], { pid: 2 ** 31, started: '' });
+  }
+  return run(...args);
+}
+
+interface Told extends Pick<Outcome, 'code'> {
+  readonly out: string;
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/** What a command prints and writes, but for times, and for where its files and its results are. */
+async function told(words: string, results: string, written = ''): Promise<Told> {
+  const folder = temporaryFolder();
+  const args = [...words.split(' '), ...written.split(' ')].filter((word) => word !== '');
+  const { code, out } = await run(...args.map((word) => word.replace('FOLDER', folder)));
+  const timeless = (text: string): string =>
+    withoutSpeed(text)
+      .replaceAll(folder, 'FOLDER')
+      .replaceAll(new RegExp(`${results}(?:/[0-9]+)?`, 'g'), 'RESULTS')
+      .replaceAll(/^ +Seconds a hunt .*$/gm, '')
+      .replaceAll(/"(?:elapsedMs|seconds)": [0-9.e-]+/g, '')
+      .replaceAll(/ (?:time|timestamp)="[^"]*"/g, '');
+  const files = readdirSync(folder).map((name): [string, string] => {
+    return [name, timeless(readFileSync(join(folder, name), 'utf8'))];
+  });
+  return { code, out: timeless(out), files: Object.fromEntries(files) };
+}
+
+describe.each(Object.entries(CAMPAIGNS))('%s', (_, { command, alone = '', files }) => {
+  ciTest(
+    'in any number of parts, in any order, stopped and started again, is the whole',
+    async () => {
+      const unsplit = temporaryFolder();
+      const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);
+      await fc.assert(
+        fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
+          const results = temporaryFolder();
+          for (let index = 1; index <= count; index++) {
+            // Results are read in the order of their names.
+            const folder = join(results, String(order[index - 1]));
+            mkdirSync(folder, { recursive: true });
+            const words = `${command} --shard ${index}/${count} --results ${folder}`;
+            const { code, err } = await runStopped(words.split(' '), folder, stops[index - 1]!);
+            expect([0, 1]).toContain(code);
+            expect(err).not.toContain('E_');
+          }
+          expect(await told(`merge ${results}`, results, files)).toEqual(whole);
+          rmSync(results, { recursive: true });
+        }),
+        { numRuns: sized({ check: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
+      );
+    },
+  );
+});

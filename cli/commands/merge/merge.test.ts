@@ -1,0 +1,41 @@
+/** Parts of a campaign, and what merge prints of them. campaign/journal/merge.test.ts has the law. */
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import { run, type Outcome } from '../../../test/command-line.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { withoutSpeed } from '../../../test/timeless.ts';
+
+const folder = temporaryFolder();
+const results = join(folder, 'results');
+const SEEDS = ['fuzz', '--scenario', 'canary@uniform', '--seeds', '1..30'];
+
+const part = (index: number): Promise<Outcome> =>
+  run(...SEEDS, '--shard', `${index}/3`, '--results', results);
+
+beforeAll(async () => {
+  for (const index of [3, 1]) await part(index);
+});
+
+test('a missing part is named', async () => {
+  const { code, out } = await run('merge', results);
+  expect(out).toContain('seeds from 1..30 in 2 of 3 parts: 20 runs');
+  expect(out).toContain('Missing    part 2 of 3');
+  expect(code).toBe(1);
+});
+
+test('the report is that of one machine', async () => {
+  await part(2);
+  const merged = await run('merge', results);
+  const failures = join(folder, 'failures');
+  const args = [...SEEDS, '--max-failures', '1000', '--failures', failures];
+  const alone = await run(...args);
+  expect(withoutSpeed(merged.out.replaceAll(results, failures))).toBe(withoutSpeed(alone.out));
+  expect([merged.code, alone.code]).toEqual([1, 1]);
+});
+
+test('a part that is done again says what it came to', async () => {
+  const { code, out, err } = await part(2);
+  expect(err).toContain('resuming campaign-');
+  expect(out).toContain('seeds 11..20 (part 2 of 3): 10 runs');
+  expect(code).toBe(1);
+});

@@ -1,0 +1,129 @@
+/** What merge says of results that it cannot add up, for every kind of campaign. */
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { run, type Outcome } from '../../../test/command-line.ts';
+import { edit } from '../../../test/journals.ts';
+import { mutantOf } from '../../../test/mutate.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { sized } from '../../../test/tier.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+
+const MUTANTS = sized({ check: 25, nightly: 2_000 });
+
+const results = temporaryFolder();
+
+/** None of them finds anything wrong, so what merge says of the parts decides the exit code. */
+const CAMPAIGNS: Readonly<Record<string, string>> = {
+  fuzz: 'fuzz --scenario calm --seeds 1..3 --peers 3',
+  coverage: 'coverage --scenario calm --seeds 1..3 --peers 3',
+  lab: 'lab TestInitialElection2A --seeds 1..3',
+  bugs: 'bugs double-vote --strategy uniform --repeat 3',
+  'crash-points': 'crash-points 1 --scenario calm --peers 3 --decisions 20 --limit 3',
+};
+const KINDS = Object.keys(CAMPAIGNS);
+
+beforeAll(async () => {
+  for (const [kind, command] of Object.entries(CAMPAIGNS)) {
+    for (const part of [1, 2, 3]) {
+      await run(...`${command} --shard ${part}/3 --results ${join(results, kind)}`.split(' '));
+    }
+  }
+});
+
+/** Copies of some parts, in a folder of their own. */
+function copiesOf(kind: string, parts: readonly number[] = [1, 2, 3]): readonly string[] {
+  const folder = temporaryFolder();
+  const paths = readdirSync(join(results, kind)).map((name) => join(results, kind, name));
+  return parts.map((part) => {
+    const isPart = (path: string): boolean => {
+      const { request } = JSON.parse(readFileSync(path, 'utf8')) as {
+        readonly request: { readonly shard: { readonly index: number } };
+      };
+      return request.shard.index === part;
+    };
+    const copy = join(folder, `${part}.journal`);
+    copyFileSync(
+      paths.find((path) => isPart(path))!,
+      copy,
+    );
+    return copy;
+  });
+}
+
+const merge = (paths: readonly string[]): Promise<Outcome> => run('merge', ...paths);
+
+describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
+  test('all parts pass, and a missing one is named (exit code 6)', async () => {
+    const all = await merge(copiesOf(kind));
+    expect([all.code, all.out]).toEqual([0, expect.not.stringContaining('Missing')]);
+    const some = await merge(copiesOf(kind, [1, 3]));
+    expect([some.code, some.out]).toEqual([6, expect.stringContaining('Missing    part 2 of 3')]);
+  });
+
+  test.each<[name: string, field: string, value: unknown]>([
+    ['another version', 'engine.version', '9.9.9'],
+    ['another semantics', 'engine.semantics', 99],
+    ['another peer', 'peer.code', 'a'.repeat(16)],
+  ])('%s is refused (exit code 3)', async (_, field, value) => {
+    const paths = copiesOf(kind);
+    edit(paths[1]!, field.split('.'), value);
+    const { code, out, err } = await merge(paths);
+    expect([code, out]).toEqual([3, '']);
+    expect(err).toContain(`2.journal: at ${field}: found `);
+    expect(err).toMatch(/, expected .*, as in .*1\.journal/);
+  });
+
+  test('a part of another split is refused (exit code 3)', async () => {
+    const [first] = copiesOf(kind, [1]);
+    const other = temporaryFolder();
+    await run(...`${command} --shard 4/4 --results ${other}`.split(' '));
+    const { code, err } = await merge([first!, other]);
+    expect(err).toMatch(/at request\.shard\.count: found [34], expected [34], as in /);
+    expect(code).toBe(3);
+  });
+
+  test('a part that is there twice is refused (exit code 3)', async () => {
+    const [first, ...others] = copiesOf(kind);
+    const folder = join(first!, '..', 'again');
+    mkdirSync(folder);
+    copyFileSync(first!, join(folder, '1.journal'));
+    const { code, err } = await merge([first!, ...others, folder]);
+    expect(err).toContain('at request.shard.index: found 1, expected another part than');
+    expect(code).toBe(3);
+  });
+
+  test('the parts of another kind are refused (exit code 3)', async () => {
+    const other = KINDS.find((each) => each !== kind)!;
+    const [first] = copiesOf(kind, [1]);
+    const strange = join(first!, '..', '2.journal');
+    copyFileSync(copiesOf(other, [2])[0]!, strange);
+    const { code, err } = await merge([first!, strange]);
+    expect(err).toContain(
+      `2.journal: at kind: found "${other}", expected "${kind}", as in ${first}`,
+    );
+    expect(code).toBe(3);
+  });
+
+  ciTest('damaged results are read, or refused with a reason', async () => {
+    const [path] = copiesOf(kind, [1]);
+    const text = JSON.stringify(JSON.parse(readFileSync(path!, 'utf8')), null, 1);
+    const codes = new Set<number>();
+    for (let number = 0; number < MUTANTS; number++) {
+      const mutant = mutantOf([text], 0, number);
+      writeFileSync(path!, mutant);
+      const { code, err } = await merge([path!]);
+      // 2: the regressions are others than those that the file names.
+      const isKnown = [0, 1, 2, 3, 4, 5, 6].includes(code);
+      expect({ isKnown, mutant, code, err }).toEqual({ isKnown: true, mutant, code, err });
+      codes.add(code);
+    }
+    expect(codes).toContain(3);
+  });
+});
+
+test('options of other kinds are refused (exit code 2)', async () => {
+  const { code, err } = await run('merge', ...copiesOf('lab'), '--strict');
+  expect(err).toContain('--strict: found "results of lab", expected those of fuzz or coverage');
+  expect(code).toBe(2);
+});

@@ -1,0 +1,117 @@
+/** `raft-sim step`: walks over a run at the terminal, or by commands from a pipe. */
+import { Option, type Command } from 'commander';
+import { Session } from '../../../debugger/session.ts';
+import { Stepper } from '../../../debugger/stepper/stepper.ts';
+import type { StepperIo } from '../../../debugger/stepper/command.ts';
+import type { Recording } from '../../../record/recording.ts';
+import type { Peer } from '../../../contract/peer.ts';
+import type { ExitCode } from '../../terminal/exit-codes.ts';
+import { printable } from '../../../lib/errors.ts';
+import { wrapBelow } from '../../../lib/wrap.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import type { Expectation } from '../../../sim/schedule/file/schedule-file.ts';
+import { STEP_HELP } from '../../options/help.ts';
+import { openRun, requireViolation, warningsOf } from '../../options/open-run.ts';
+import { parseInteger, usage } from '../../options/parse.ts';
+import { withTarget, type TargetFlags } from '../../options/target.ts';
+import { columnsOf, type Terminal } from '../../terminal/terminal.ts';
+import { converse, type StepInput } from './conversation.ts';
+import { historyFile } from './history.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
+import { stepperFiles } from './io.ts';
+
+interface StepFlags extends TargetFlags {
+  readonly at?: number;
+  readonly atCause?: true;
+  readonly atViolation?: true;
+}
+
+/** Adds the command to `program`. */
+export function addStepCommand(
+  program: Command,
+  terminal: Terminal,
+  finish: (code: ExitCode) => void,
+): void {
+  withTarget(program.command('step'))
+    .description('step through a run: forwards, backwards, and what-if')
+    .option('--at <K>', 'start at this position', (text) =>
+      parseInteger('--at', text, 0, 10_000_000),
+    )
+    .addOption(
+      new Option('--at-cause', 'start just before the first step that went wrong').conflicts([
+        'at',
+        'atViolation',
+      ]),
+    )
+    .option('--at-violation', 'start just before the event that violates a property')
+    .addHelpText('after', STEP_HELP)
+    .action(async (target: string, flags: StepFlags) => {
+      const known = await openRun('step', target, flags);
+      const { peer, schedule } = known.recording;
+      const width = columnsOf(process.stdout);
+      const { at, atCause = false, atViolation = false } = flags;
+      const options = { at, atCause, atViolation, width, ...known };
+      const input = process.stdin.isTTY
+        ? { screen: process.stdout, history: historyFile(process.env) }
+        : { screen: null };
+      finish(await step(terminal, peer, schedule, options, { stream: process.stdin, ...input }));
+    });
+}
+
+export interface StepOptions {
+  /** The position to begin at. */
+  readonly at?: number | undefined;
+  /** Whether to begin just before the event that breaks the property. */
+  readonly atViolation: boolean;
+  /** Whether to begin just before the cause of that. */
+  readonly atCause?: boolean;
+  /** How many characters fit into a line; left out: any number. */
+  readonly width?: number | undefined;
+  /** What the run came to when it was recorded, if that is known. */
+  readonly expect?: Expectation | null;
+  /** The run, if it has been recorded already. */
+  readonly recording?: Recording;
+}
+
+/** Steps through the run of `schedule` until `input` ends or says so. Throws RaftSimError E_USAGE on a position outside the run. */
+export async function step(
+  terminal: Terminal,
+  peer: Peer,
+  schedule: Schedule,
+  options: StepOptions,
+  input: StepInput,
+): Promise<ExitCode> {
+  const session = new Session(peer, schedule, options.recording);
+  goTo(session, options);
+  const stepper = new Stepper(session, ioOf(terminal, options.width ?? Infinity));
+  const warnings = warningsOf({ recording: session.recording, expect: options.expect ?? null });
+  for (const warning of warnings) terminal.out(terminal.style('yellow', printable(warning)));
+  stepper.begin();
+  return converse(terminal, stepper, input);
+}
+
+function goTo(session: Session, { at, atCause = false, atViolation }: StepOptions): void {
+  const { length } = session.recording;
+  if (at !== undefined) {
+    if (at > length) throw usage('--at', String(at), `a position from 0 to ${length}`);
+    session.seek(at);
+  }
+  requireViolation(session.recording, { atCause, atViolation });
+  if (atCause) session.seek(conflictOf(session.recording)!.cause);
+  if (atViolation) session.toViolation();
+}
+
+function ioOf(terminal: Terminal, width: number): StepperIo {
+  return {
+    out(line, style): void {
+      const safe = printable(line);
+      // What goes on below a line is set in further than it.
+      const indent = safe.search(/\S|$/) + 4;
+      for (const each of wrapBelow(safe, indent, width)) {
+        terminal.out(style === undefined ? each : terminal.style(style, each));
+      }
+    },
+    ...stepperFiles(),
+    width,
+  };
+}

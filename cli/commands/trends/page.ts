@@ -1,0 +1,132 @@
+/** Trends as one HTML file: no script, nothing loaded from anywhere, light or dark as the reader's system is. */
+import type { FailureTrend } from '../../../campaign/history/failures.ts';
+import type { Trend, Trends } from '../../../campaign/history/trends.ts';
+import type { Version } from '../../../campaign/history/versions.ts';
+import { htmlPage, htmlText as text, wideHtml } from '../../report/html-page.ts';
+import { commandLine, fileTarget } from '../../terminal/commands.ts';
+import { capital, grouped, plural } from '../../terminal/format.ts';
+import { chartOf, type Chart } from './charts.ts';
+import {
+  boundWords,
+  compact,
+  dateWords,
+  foundWords,
+  sightingWords,
+  stateOf,
+  subjectWords,
+  versionName,
+} from './words.ts';
+
+const STYLE = `
+h1 { font-size: 1rem; font-weight: 600; margin: 0; } h2 { font-size: 1rem; margin: 2.2rem 0 .6rem; } h3 { font-size: 1rem; margin: 0; }
+article + article { border-top: 1px solid var(--line); margin-top: 3rem; padding-top: 2rem; }
+.verdict { font-size: 1.5rem; line-height: 1.3; font-weight: 600; margin: .3rem 0 0; }
+p { margin: .2rem 0; overflow-wrap: anywhere; }
+.charts { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 26rem), 1fr)); gap: 1.6rem 2.5rem; margin-top: 2rem; }
+figure { margin: 0; } figcaption { display: flex; justify-content: space-between; }
+svg { display: block; width: 100%; height: 5.5rem; margin-top: .3rem; border-bottom: 1px solid var(--line); }
+rect { fill: var(--bar); } rect.failed { fill: var(--bad); }
+.axis { display: flex; justify-content: space-between; color: var(--faint); font-size: .8rem; }
+ul { list-style: none; margin: 0; padding: 0; } li { border-top: 1px solid var(--line); padding: .7rem 0; }
+code { font-size: .85rem; }
+table { border-collapse: collapse; min-width: min(100%, 38rem); font-variant-numeric: tabular-nums; }
+th, td { border-top: 1px solid var(--line); padding: .35rem clamp(.7rem, 3vw, 1.5rem) .35rem 0; text-align: left; white-space: nowrap; }
+th { border: 0; color: var(--faint); font-weight: 400; } .number { text-align: right; } td:last-child, th:last-child { padding-right: 0; }
+`;
+
+/** Versions that are listed. */
+const MOST_VERSIONS = 10;
+
+/** The text of the file. */
+export function trendsPage({ trends }: Trends): string {
+  return htmlPage({
+    title: ` trends: ${trends.map(({ peer }) => peer)[0] ?? ''}`,
+    style: STYLE,
+    body: trends.map((trend) => article(trend)).join('\n'),
+  });
+}
+
+function article(trend: Trend): string {
+  const { days, versions, failures } = trend;
+  const [open, mended] = [false, true].map((isMended) =>
+    failures.filter(({ gone }) => (gone?.isMended === true) === isMended),
+  );
+  const newest = versions.at(-1)!;
+  const found = foundWords(newest);
+  const bound = boundWords(newest);
+  return `<article>
+<h1>${text(subjectWords(trend))}</h1>
+<p class="verdict ${newest.violations === 0 ? 'good' : 'bad'}">${text(capital(found))}</p>
+<p>${text(capital(bound))}, with 95 % confidence, whenever you look.</p>
+${open!.length === 0 ? '' : `<h2>Failures</h2>\n${list(open!)}`}
+<div class="charts">
+${chartsOf(trend)
+  .map((chart) => chartOf(days, chart))
+  .join('\n')}
+</div>
+${mended!.length === 0 ? '' : `<h2>Mended</h2>\n${list(mended!)}`}
+<h2>Versions</h2>
+${versionTable(versions)}
+</article>`;
+}
+
+function chartsOf({ days, versions }: Trend): readonly Chart[] {
+  const names = new Set([
+    ...days.flatMap(({ reached }) => reached),
+    ...versions.flatMap(({ missing }) => missing),
+  ]);
+  return [
+    { title: 'Seeds a day', valueOf: ({ runs }) => runs, wordsOf: compact, tellsFailures: true },
+    { title: 'Events a day', valueOf: ({ events }) => events, wordsOf: compact },
+    {
+      title: 'Events a second',
+      valueOf: ({ events, elapsedMs }) => events / (Math.max(elapsedMs, 1) / 1_000),
+      wordsOf: compact,
+    },
+    {
+      title: 'Situations reached',
+      valueOf: ({ reached }) => reached.length,
+      wordsOf: (value) => `${value} of ${names.size}`,
+      most: names.size,
+    },
+  ];
+}
+
+function list(failures: readonly FailureTrend[]): string {
+  return `<ul>\n${failures.map((each) => failure(each)).join('\n')}\n</ul>`;
+}
+
+function failure(one: FailureTrend): string {
+  const { property, kind, first, last, gone } = one;
+  const { name, reason } = stateOf(one);
+  // Those that are mended have a heading that says so.
+  const state =
+    gone?.isMended === true
+      ? ''
+      : ` <span class="${gone === null ? 'bad' : 'maybe'}">${name}</span>`;
+  const command = gone === null ? commandLine(`replay ${fileTarget(last.file)}`) : null;
+  return `<li><h3>${text(property)} <span class="faint">(${text(kind)})</span>${state}</h3>
+<p>${text(capital(reason))}.</p>
+<p class="faint">First ${text(sightingWords(first))}, last ${text(sightingWords(last))}</p>
+${command === null ? '' : `<p><code>${text(command)}</code></p>`}</li>`;
+}
+
+function versionTable(versions: readonly Version[]): string {
+  const rows = versions.slice(-MOST_VERSIONS).toReversed();
+  const tellsMissing = rows.some(({ missing }) => missing.length > 0);
+  const others = versions.length - rows.length;
+  const more = others === 0 ? '' : `\n<p class="faint">and ${plural(others, 'version')} before</p>`;
+  const table = `<table>
+<thead><tr><th scope="col">version</th><th scope="col">since</th><th scope="col" class="number">runs</th><th scope="col" class="number">violations</th>${tellsMissing ? '<th scope="col">never reached</th>' : ''}</tr></thead>
+<tbody>
+${rows.map((version) => row(version, tellsMissing)).join('\n')}
+</tbody></table>`;
+  return `${wideHtml('Versions', table)}${more}`;
+}
+
+function row(version: Version, tellsMissing: boolean): string {
+  const { firstMs, runs, violations, missing } = version;
+  const bad = violations > 0 ? ' bad' : '';
+  const never = missing.length > 3 ? plural(missing.length, 'situation') : missing.join(', ');
+  return `<tr><td>${text(versionName(version))}</td><td>${dateWords(firstMs)}</td><td class="number">${grouped(runs)}</td><td class="number${bad}">${grouped(violations)}</td>${tellsMissing ? `<td>${text(never)}</td>` : ''}</tr>`;
+}

@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from '@jest/globals';
+import { leaveResult } from '../../../campaign/history/testing.ts';
+import { run } from '../../../test/command-line.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { boundWords, compact } from './words.ts';
+
+let folder: string;
+let history: string;
+beforeEach(() => {
+  folder = temporaryFolder();
+  history = join(folder, 'results');
+});
+
+const COMMIT = '4f2a91c0'.repeat(5);
+
+test('nights without a violation', async () => {
+  leaveResult(history, { date: '2026-03-01', first: 1, runs: 1_200_000, commit: COMMIT });
+  leaveResult(history, { date: '2026-03-02', first: 1_200_001, runs: 2_000_000, commit: COMMIT });
+  const { code, out } = await run('trends', history);
+  expect(code).toBe(0);
+  expect(out.split('\n')).toEqual([
+    'my-raft, scenario portfolio, 3 to 5 servers',
+    '  no violation in 3,200,000 runs of 4f2a91c0: fewer than 1 run in 1,000,000',
+    '  fails, with 95 % confidence',
+    '',
+    '         day      seeds  events  events/s  situations  violations',
+    '  2026-03-01  1,200,000   600 M    50.0 k      4 of 4           -',
+    '  2026-03-02  2,000,000  1.00 G    50.0 k      4 of 4           -',
+  ]);
+});
+
+test('failures, as page and as data too', async () => {
+  const failures = { '<b>Vote</b>': 40 };
+  leaveResult(history, { date: '2026-03-01', first: 1, runs: 100, commit: COMMIT, failures });
+  leaveResult(history, { date: '2026-03-02', first: 1, runs: 100, commit: 'bbbbbbb2' });
+  const [html, json] = [join(folder, 'a.html'), join(folder, 'a.json')];
+  const { code, out } = await run('trends', history, '--html', html, '--json', json);
+  expect(code).toBe(0);
+  expect(out).toContain('<b>Vote</b> (local): not seen since');
+  expect(out).toContain('100 runs without it since bbbbbbb2; before, met once in 40 runs');
+  const page = readFileSync(html, 'utf8');
+  expect(page).toContain('&lt;b&gt;Vote&lt;/b&gt;');
+  expect(page).not.toMatch(/<b>Vote|<script|https?:/);
+  const data = JSON.parse(readFileSync(json, 'utf8')) as Record<string, unknown>;
+  expect(data).toMatchObject({
+    format: 'raft-sim/trends',
+    trends: [{ results: 2, failures: [{ took: 40, last: { seed: '40' }, gone: { runs: 100 } }] }],
+  });
+});
+
+test('of what fuzz leaves', async () => {
+  await run('fuzz', '--scenario', 'canary@uniform', '--since', history, '--time', '50ms');
+  const { code, out } = await run('trends', history);
+  expect([code, out]).toEqual([0, expect.stringMatching(/violations? in \d+ runs? of /)]);
+  const [, file] = /replay (\S+\.json)/.exec(out)!;
+  expect((await run('replay', file!)).code).toBe(1);
+});
+
+test('without any result there are none', async () => {
+  const { code, err } = await run('trends', history);
+  expect([code, err]).toEqual([3, expect.stringContaining('results of fuzz --since')]);
+});
+
+test.each([
+  [0, '0'],
+  [999, '999'],
+  [999.7, '1.00 k'],
+  [54_487, '54.5 k'],
+  [99_960, '100 k'],
+  [1_234_567_890, '1.23 G'],
+])('%d is written as %s', (value, words) => {
+  expect(compact(value)).toBe(words);
+});
+
+test('a bound is rounded to what is sure', () => {
+  const words = (bound: number): string => boundWords({ bound } as never);
+  expect(words(1 / 167_999)).toBe('fewer than 1 run in 160,000 fails');
+  expect(words(0.0501)).toBe('fewer than 1 run in 19 fails');
+  expect(words(0.423)).toBe('fewer than 43 % of runs fail');
+});

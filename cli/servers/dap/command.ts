@@ -1,0 +1,17 @@
+/** `raft-sim dap`: the debugger in an editor, by the Debug Adapter Protocol. */
+import type { Command } from 'commander';
+import { filled } from '../../options/filled.ts';
+
+const HELP = filled(`
+An editor starts this command and talks to it on stdin and stdout. Its launch configuration names the run. docs/editors.md
+has the set-up for VS Code and Neovim.`);
+
+/** Adds the command to `program`. */
+export function addDapCommand(program: Command): void {
+  program
+    .command('dap')
+    .description('serve the debugger to an editor (Debug Adapter Protocol)')
+    .addHelpText('after', HELP)
+    // Other commands need not wait for the protocol's library to load.
+    .action(async () => (await import('./adapter.ts')).serve());
+}

@@ -1,0 +1,62 @@
+/** The debug console, watches and choices. The console speaks the language of the stepper. */
+import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
+import { ALL_COMMANDS } from '../../../debugger/stepper/help.ts';
+import { jsonText, printable } from '../../../lib/errors.ts';
+import type { Controller } from './controller.ts';
+import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
+import { FIELD, plainOf, valueOf } from './expressions.ts';
+import { shown } from './variables.ts';
+
+const MOST_CHOICES = 40;
+
+export function evaluate(
+  controller: Controller,
+  args: Dap.EvaluateArguments,
+): Dap.EvaluateResponse['body'] {
+  const { debuggee } = controller;
+  const { recording, position } = debuggee.session;
+  const { frameId, context = 'repl' } = args;
+  const text = args.expression.trim();
+  const frame = frameId === undefined ? undefined : debuggee.frameOf(frameId);
+  const isCommand = ALL_COMMANDS.some(({ names }) => names.includes(text.split(/\s/)[0]!));
+  // `term` and `log` are commands, and likely variables as well.
+  if (context === 'repl' && isCommand && !Object.hasOwn(frame?.line?.locals ?? {}, text)) {
+    const lines = execute(controller, text, SCHEDULE_THREAD + (frame?.node ?? 0));
+    return { result: lines.map((line) => printable(line)).join('\n'), variablesReference: 0 };
+  }
+  const found = valueOf(recording, frame ?? { position }, text);
+  if (context === 'clipboard')
+    return { result: jsonText(plainOf(found), 2), variablesReference: 0 };
+  const { value: result, ...handle } = shown(debuggee, found, FIELD.test(text) ? text : undefined);
+  return { result, ...handle };
+}
+
+/** Runs a command of the stepper and returns its lines. The editor follows if it moves or branches. */
+export function execute(controller: Controller, command: string, threadId: number): string[] {
+  const { debuggee, client, editor } = controller;
+  const { session, stepper } = debuggee;
+  const { line, position } = session;
+  const lines = stepper.answer(command);
+  if (stepper.ended) controller.terminate();
+  if (session.line === line && session.position === position) return lines;
+  controller.move('goto', threadId, () => (debuggee.code = null));
+  if (editor.supportsInvalidatedEvent)
+    client.afterwards(() => client.notify('invalidated', { areas: ['all'] }));
+  return lines;
+}
+
+export function completions({ stepper }: Debuggee, typed: string): Dap.CompletionItem[] {
+  const [labels, begun] = stepper.complete(typed);
+  return labels.map((label) => ({ label, length: begun.length }));
+}
+
+/** What could happen next instead, each with the command that branches off for it. */
+export function choicesOf({ session }: Debuggee): { label: string; command: string }[] {
+  const pending = session.recording.canResume ? session.enabled().slice(0, MOST_CHOICES) : [];
+  return pending.flatMap(({ text, message, happensIn }, place) => [
+    { label: printable(text), command: `pick ${place}` },
+    ...(message < 0 || happensIn < 0
+      ? []
+      : [{ label: `drop m${message}`, command: `drop m${message}` }]),
+  ]);
+}

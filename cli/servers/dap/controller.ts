@@ -1,0 +1,140 @@
+/** The life of a debug session: it opens a run, moves, and tells the editor where it has stopped. */
+import { setImmediate as breathe } from 'node:timers/promises';
+import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
+import type { Direction } from '../../../debugger/session.ts';
+import { refuse } from '../../../debugger/stepper/command.ts';
+import { printable } from '../../../lib/errors.ts';
+import { sentenceOf } from '../../../record/format/events.ts';
+import { errorText } from '../../terminal/protocol.ts';
+import { Breakpoints } from './breakpoints.ts';
+import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
+import { launch } from './launch.ts';
+
+/** A run that continues looks for a request to pause after so many events. */
+const SLICE = 500;
+
+/** The way to the editor. */
+export interface Client {
+  /** Sends an event at once. */
+  notify(event: string, body?: object): void;
+  /** Does something after the response to the request under way. */
+  afterwards(act: () => void): void;
+}
+
+export class Controller {
+  readonly client: Client;
+  readonly breakpoints = new Breakpoints();
+  editor: Partial<Dap.InitializeRequestArguments> = {};
+  /** Null before the launch. */
+  opened: Debuggee | null = null;
+  private isConfigured = false;
+  /** Stands for the `continue` under way, which ends when it is replaced. */
+  private running: { readonly threadId: number } | null = null;
+
+  constructor(client: Client) {
+    this.client = client;
+  }
+
+  /** Throws RaftSimError E_USAGE before the launch. */
+  get debuggee(): Debuggee {
+    return this.opened ?? refuse('dap', 'no run', 'a launch request first');
+  }
+
+  async launch(args: unknown): Promise<void> {
+    if (this.opened !== null) refuse('launch', 'a second one', 'one run for each adapter');
+    const { supportsProgressReporting: showsProgress, linesStartAt1 = true } = this.editor;
+    const progressId = 'launch';
+    if (showsProgress)
+      this.client.notify('progressStart', { progressId, title: 'Recording the run' });
+    try {
+      const [debuggee, lines] = await launch(args, Number(linesStartAt1));
+      this.opened = debuggee;
+      this.print(lines);
+    } finally {
+      if (showsProgress) this.client.notify('progressEnd', { progressId });
+    }
+    for (const breakpoint of this.breakpoints.verifyAll(this.debuggee)) {
+      this.client.notify('breakpoint', { reason: 'changed', breakpoint });
+    }
+    this.begin();
+  }
+
+  configured(): void {
+    this.isConfigured = true;
+    this.begin();
+  }
+
+  /** Editors differ in which of the two they send first. */
+  private begin(): void {
+    if (this.isConfigured && this.opened !== null) this.move('entry', SCHEDULE_THREAD, () => {});
+  }
+
+  print(lines: readonly string[], place: object = {}): void {
+    const output = lines.map((line) => `${printable(line)}\n`).join('');
+    this.client.notify('output', { category: 'console', output, ...place });
+  }
+
+  /** Makes a move and stops there. The focus stays with the thread that asked. */
+  move(reason: string, threadId: number, move: (debuggee: Debuggee) => void): void {
+    const { debuggee } = this;
+    const { session, source, firstLine } = debuggee;
+    const { position: from, recording } = session;
+    move(debuggee);
+    this.running = null;
+    if (reason === 'step' && session.recording === recording && session.position > from) {
+      this.print([sentenceOf(recording, from)], { source, line: from + firstLine });
+    }
+    this.client.afterwards(() => this.stopped({ reason, threadId }, session.position < from));
+  }
+
+  /** Runs to the next breakpoint, or to the end in that direction. The session never ends there. */
+  run(threadId: number, direction: Direction): void {
+    const running = { threadId };
+    this.debuggee.code = null;
+    this.running = running;
+    this.client.afterwards(() => {
+      this.client.notify('continued', { threadId, allThreadsContinued: true });
+      this.runOn(running, direction).catch((error: unknown) => {
+        this.print(errorText(error).split('\n'));
+        this.stopped({ reason: 'pause', threadId }, false);
+      });
+    });
+  }
+
+  /** Does nothing unless it is running. */
+  pause(): void {
+    if (this.running !== null) this.move('pause', this.running.threadId, () => {});
+  }
+
+  terminate(): void {
+    this.running = null;
+    this.client.afterwards(() => this.client.notify('terminated'));
+  }
+
+  private async runOn(running: { readonly threadId: number }, direction: Direction): Promise<void> {
+    const { debuggee, breakpoints } = this;
+    const { session } = debuggee;
+    const log = (text: string): void => this.print([text]);
+    for (let count = 1; this.running === running; count++) {
+      const isAtEnd = session.position === session.step(direction);
+      const hits = isAtEnd ? [] : breakpoints.hit(debuggee, log);
+      if (isAtEnd || hits.length > 0) {
+        const hitBreakpointIds = hits.map(({ id }) => id);
+        this.stopped(
+          { ...running, reason: hits[0]?.reason ?? 'step', hitBreakpointIds },
+          direction === -1,
+        );
+      } else if (count % SLICE === 0) await breathe();
+    }
+  }
+
+  private stopped(body: Dap.StoppedEvent['body'], isBack: boolean): void {
+    const { session, frames, values } = this.debuggee;
+    this.running = null;
+    frames.reset();
+    values.reset();
+    // Short, because it shares a row with the name of the thread.
+    const description = `${isBack ? 'back at' : 'at'} #${session.position}`;
+    this.client.notify('stopped', { ...body, description, allThreadsStopped: true });
+  }
+}

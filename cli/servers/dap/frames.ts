@@ -1,0 +1,113 @@
+/** Threads, stacks and sources. A stack is the past: below the next event are the events before it, each with the states of then. */
+import { basename } from 'node:path';
+import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
+import { NONE, type PeerId } from '../../../contract/peer.ts';
+import { refuse } from '../../../debugger/stepper/command.ts';
+import { eventLine } from '../../../debugger/stepper/event-line.ts';
+import { countBelow } from '../../../lib/ascending.ts';
+import { printable } from '../../../lib/errors.ts';
+import type { Recording } from '../../../record/recording.ts';
+import { happenedIn, whoOf } from '../../../record/format/events.ts';
+import { handlerOf, stackOf } from '../code/calls.ts';
+import type { Place } from '../code/scripts.ts';
+import { traceCode, type Call } from '../code/trace.ts';
+import { SCHEDULE_THREAD, type Debuggee, type Frame } from './debuggee.ts';
+
+/** For editors that ask for all frames at once. */
+const MOST_FRAMES = 200;
+
+export function threadsOf({ session: { recording, position } }: Debuggee): Dap.Thread[] {
+  const servers = Array.from({ length: recording.size }, (_, i) => {
+    const view = recording.viewAt(i + 1, position);
+    const standing = view === null ? 'down' : `${view.role} t${view.term} c${view.commitIndex}`;
+    return { id: SCHEDULE_THREAD + i + 1, name: `n${i + 1} ${standing}` };
+  });
+  return [{ id: SCHEDULE_THREAD, name: 'schedule' }, ...servers];
+}
+
+/** `#184 n4 <- n1 RequestVote t3 last 4/1`. */
+export function titleOf({ events }: Recording, position: number): string {
+  const event = events[position];
+  return event === undefined
+    ? 'the end of the run'
+    : printable(`#${position} ${whoOf(event)} ${happenedIn(event)}`);
+}
+
+export function stackTraceOf(
+  debuggee: Debuggee,
+  args: Dap.StackTraceArguments,
+): Dap.StackTraceResponse['body'] {
+  const { threadId, startFrame = 0, levels = 0 } = args;
+  const { recording, position } = debuggee.session;
+  const node = debuggee.serverOf(threadId);
+  const top = topFrames(debuggee, node);
+  const history = node === NONE ? null : recording.historyOf(node);
+  const past = history === null ? position : countBelow(history, position);
+  const totalFrames = top.length + past;
+  const count = Math.min(levels || MOST_FRAMES, totalFrames - startFrame);
+  const stackFrames = Array.from({ length: count }, (_, i) => {
+    const back = totalFrames - 1 - startFrame - i;
+    return top[startFrame + i] ?? eventFrame(debuggee, { position: history?.[back] ?? back, node });
+  });
+  return { stackFrames, totalFrames };
+}
+
+/** The next event: below the calls that the user has stepped into, or in a server's thread above its handler. */
+function topFrames(debuggee: Debuggee, node: PeerId): Dap.StackFrame[] {
+  const { code, session } = debuggee;
+  const frame = { position: session.position, node };
+  const now = eventFrame(debuggee, frame);
+  if (node !== NONE && node !== session.next?.node) return [now];
+  if (code !== null) {
+    const calls = stackOf(code.lines[code.at]!);
+    return [
+      ...calls.map((line) => codeFrame(debuggee, { ...frame, line }, line.call.name, line)),
+      now,
+    ];
+  }
+  const handler = node === NONE ? null : handlerOfNext(debuggee);
+  return handler === null
+    ? [now]
+    : [now, codeFrame(debuggee, frame, `handled by ${handler.name}`, handler)];
+}
+
+function handlerOfNext({ session: { recording, next }, handlers }: Debuggee): Call | null {
+  const { name, node, number, arrived, what, discarded } = next!;
+  if (discarded !== null) return null;
+  const about = arrived?.kind ?? (name === 'timer' || name === 'ask' ? what : '');
+  const key = `${name} ${about} ${recording.viewAt(node, number)?.role}`;
+  if (!handlers.has(key)) handlers.set(key, handlerOf(traceCode(recording, number)));
+  return handlers.get(key)!;
+}
+
+function eventFrame(
+  { frames, session, source, firstLine }: Debuggee,
+  frame: Frame,
+): Dap.StackFrame {
+  const name = titleOf(session.recording, frame.position);
+  return { id: frames.create(frame), name, source, line: frame.position + firstLine, column: 1 };
+}
+
+function codeFrame(
+  { frames, firstLine }: Debuggee,
+  frame: Frame,
+  name: string,
+  { file, line }: Place,
+): Dap.StackFrame {
+  const source = { name: basename(file), path: file };
+  return { id: frames.create(frame), name, source, line: line - 1 + firstLine, column: 1 };
+}
+
+/** The text of {@link Debuggee.source}. */
+export function scheduleText({ session }: Debuggee, sourceReference: number): string {
+  const { recording } =
+    session.lines[sourceReference - 1] ?? refuse('source', String(sourceReference), 'a schedule');
+  const { violation, result, events } = recording;
+  const end =
+    violation === null
+      ? `verdict ${result.verdict}`
+      : `VIOLATION of ${violation.property}: ${violation.message}`;
+  return [...events.map(({ number }) => eventLine(recording, number)), end]
+    .map((line) => printable(line))
+    .join('\n');
+}

@@ -1,0 +1,153 @@
+/** Scopes and variables: the cluster at the position of a frame. Nothing is computed before the editor unfolds it. */
+import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
+import { NONE, type PeerId } from '../../../contract/peer.ts';
+import { pendingAt, sentBefore } from '../../../debugger/pending.ts';
+import { refuse } from '../../../debugger/stepper/command.ts';
+import { printable } from '../../../lib/errors.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
+import type { Recording } from '../../../record/recording.ts';
+import { changesIn, serverAt } from '../../../record/server.ts';
+import { formatMicros } from '../../../record/format/format.ts';
+import { allRules } from '../../../sim/check/invariants/rules.ts';
+import { childrenOf, isLog, LOG_FIELDS, textOf } from '../../../sim/node/values.ts';
+import type { Debuggee, Frame, Unfoldable } from './debuggee.ts';
+
+/** Lost messages are kept among those in flight until so many others have been sent. */
+const RECENT = 40;
+
+export function scopesOf({ session: { recording }, values }: Debuggee, frame: Frame): Dap.Scope[] {
+  const { position, line } = frame;
+  const node = frame.node || (recording.events[position]?.node ?? NONE);
+  const scope = (name: string, read: () => unknown, path?: string): Dap.Scope => {
+    return { name, variablesReference: values.create({ read, path }), expensive: false };
+  };
+  const servers = (): [string, ReturnType<typeof serverAt>][] =>
+    Array.from({ length: recording.size }, (_, i) => [
+      `n${i + 1}`,
+      serverAt(recording, i + 1, position),
+    ]);
+  const timers = (): unknown =>
+    new Map(
+      servers().flatMap(([server, { timers: running = {} }]) =>
+        Object.entries(running).map(([name, dueUs]) => [
+          `${server} ${name}`,
+          `due at ${formatMicros(dueUs)}`,
+        ]),
+      ),
+    );
+  const choices = (): unknown => pendingAt(recording, position).map(({ text }) => text);
+  return [
+    line !== undefined && scope('Locals', () => line.locals),
+    node !== NONE &&
+      scope(`State (n${node})`, () => serverAt(recording, node, position), `n${node}`),
+    position < recording.length &&
+      scope('Changed by this event', () => changed(recording, position)),
+    scope('Servers', () => new Map(servers()), ''),
+    scope('Messages in flight', () => inFlight(recording, position, frame.node)),
+    recording.canResume && scope('Timers', timers),
+    recording.canResume && { ...scope('Pending choices', choices), expensive: true },
+    scope('Invariants', () => invariants(recording, position)),
+  ].filter((each) => each !== false);
+}
+
+function changed(recording: Recording, event: number): unknown {
+  return new Map(
+    changesIn(recording, event).flatMap(({ node, changes }) =>
+      changes.map(({ path, before, after }) => [
+        `n${node}.${path}`,
+        `${before ?? '-'} -> ${after ?? '-'}`,
+      ]),
+    ),
+  );
+}
+
+/** From and to server `node`; NONE: all. */
+function inFlight(recording: Recording, position: number, node: PeerId): unknown {
+  const sent = sentBefore(recording, position);
+  const found = new Map<string, unknown>();
+  for (const { number, from, to, arrivals, message } of recording.messages.slice(0, sent)) {
+    const isOnItsWay =
+      arrivals.length === 0 ? number >= sent - RECENT : arrivals.at(-1)! >= position;
+    if (!isOnItsWay || ![NONE, from, to].includes(node)) continue;
+    const next = arrivals.find((event) => event >= position);
+    found.set(
+      `m${number} n${from} -> n${to} (${next === undefined ? 'never arrives' : `arrives in #${next}`})`,
+      message,
+    );
+  }
+  return found;
+}
+
+function invariants(recording: Recording, position: number): unknown {
+  const { violation, violationAt, result } = recording;
+  const states = new Map<string, unknown>();
+  if (violation !== null) {
+    const { earlier, later, misstep } = conflictOf(recording)!;
+    const verdict = `${position > violationAt ? 'broke' : 'breaks'} in #${violationAt}`;
+    const facts = Object.entries({ earlier, later, cause: misstep }).flatMap(([name, side]) =>
+      side === null ? [] : [[name, `#${side.event} ${side.text}`]],
+    );
+    states.set(violation.property, { verdict, ...Object.fromEntries(facts) });
+  }
+  for (const { name } of allRules()) {
+    const isWatched = !result.unwatched.some((rule) => rule.name === name);
+    if (!states.has(name)) states.set(name, isWatched ? 'holds' : 'not watched');
+  }
+  return states;
+}
+
+export function variablesOf(debuggee: Debuggee, args: Dap.VariablesArguments): Dap.Variable[] {
+  const { variablesReference: reference, filter, start = 0, count = 0 } = args;
+  const parent =
+    debuggee.values.get(reference) ??
+    refuse('variablesReference', String(reference), 'one of this stop');
+  const value = parent.read() as object;
+  const length = lengthOf(value);
+  const named = isLog(value)
+    ? LOG_FIELDS.map((name) => [name, value[name]] as const)
+    : Array.isArray(value)
+      ? []
+      : childrenOf(value);
+  const indexed = Array.from(
+    { length: filter === 'named' ? 0 : Math.min(count || length, length - start) },
+    (_, i) => {
+      const index = start + i + (isLog(value) ? value.snapshotIndex + 1 : 0);
+      return [
+        String(index),
+        isLog(value) ? value.entryAt(index) : (value as unknown[])[index],
+      ] as const;
+    },
+  );
+  return [...(filter === 'indexed' ? [] : named), ...indexed].map(([name, child]) => {
+    const path = pathOf(parent, name);
+    return {
+      name: printable(name),
+      ...shown(debuggee, child, path),
+      ...(path === undefined ? {} : { evaluateName: path }),
+    };
+  });
+}
+
+/** What predicates call the child of this name, if they know it. */
+export function pathOf({ path }: Unfoldable, name: string): string | undefined {
+  if (path === undefined) return undefined;
+  return path === '' ? name : `${path}.${name}`;
+}
+
+/** A value in one line, with a handle if it has parts. */
+export function shown(
+  { values }: Debuggee,
+  value: unknown,
+  path?: string,
+): Pick<Dap.Variable, 'value' | 'variablesReference' | 'indexedVariables'> {
+  const text = printable(textOf(value));
+  if (typeof value !== 'object' || value === null) return { value: text, variablesReference: 0 };
+  const indexedVariables = lengthOf(value);
+  const variablesReference = values.create({ read: () => value, path });
+  return { value: text, variablesReference, ...(indexedVariables > 0 ? { indexedVariables } : {}) };
+}
+
+function lengthOf(value: object): number {
+  if (isLog(value)) return value.lastIndex - value.snapshotIndex;
+  return Array.isArray(value) ? value.length : 0;
+}

@@ -1,0 +1,106 @@
+/** A fixed script takes the place of an agent. It knows the path of a file, and reads the rest from the answers. */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { Client } from '@modelcontextprotocol/client';
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
+import { fileOfBug, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../../test/marked-bugs.ts';
+import { MAIN } from '../../../test/program.ts';
+import { bounded, MOST_BYTES } from './bounded.ts';
+import { sized } from '../../../test/tier.ts';
+import { capital } from '../../terminal/format.ts';
+
+const client = new Client({ name: 'script', version: '1' });
+beforeAll(() =>
+  client.connect(new StdioClientTransport({ command: process.execPath, args: [MAIN, 'mcp'] })),
+);
+afterAll(() => client.close());
+
+async function call(name: string, args: Record<string, unknown> = {}): Promise<string> {
+  const {
+    content: [answer],
+    isError,
+  } = await client.callTool({ name, arguments: args });
+  const text = answer?.type === 'text' ? answer.text : '';
+  if (isError === true) throw new Error(text);
+  return text;
+}
+
+/** The line of a file that an answer names. */
+function sourceAt(place: string): string {
+  const [file, line] = place.split(':');
+  return readFileSync(file!, 'utf8').split('\n')[Number(line) - 1]!;
+}
+
+test('there are twelve tools, which need an open run', async () => {
+  expect((await client.listTools()).tools).toHaveLength(12);
+  await expect(call('servers')).rejects.toThrow('a call of open first');
+});
+
+/** Where a helper does nearly all the work of the handler, or the planted code takes its place. */
+const OTHER_HANDLERS: Readonly<Record<string, string>> = {
+  'request-below-snapshot-refused': 'rejection',
+  'configuration-forgotten': 'initialState',
+  'pre-vote-counted': 'onMessage',
+  'read-at-follower': 'step',
+};
+
+/** The function of our Raft that handles the marked event. */
+function handlerFor(bug: string): string {
+  const { name, arrived, asides } = recordingOfBug(bug).events[MARKS[bug]![2]]!;
+  if (name === 'restart') return 'init';
+  const asked = asides.find((each) => each.kind === 'ask')?.request.type;
+  const input = arrived?.message.type ?? asked ?? (name === 'snapshot' ? 'snapshotTaken' : name);
+  return `on${capital(input)}`;
+}
+
+// The mistake of the last one is in the service, which no step of a peer calls.
+const BUGS = Object.keys(MARKS)
+  .filter((name) => ![...HIDDEN_MISTAKES, 'answer-not-kept'].includes(name))
+  .filter((_, i) => i % sized({ check: 16, nightly: 1 }) === 0);
+
+test.each(BUGS)(
+  '%s: three calls lead to the marked event, its handler and the planted code',
+  async (name) => {
+    const answers = [
+      await call('open', { run: fileOfBug(name) }),
+      await call('changes'),
+      await call('code'),
+    ];
+    const [, event, handler, place] = /^#(\d+) .*\nhandler: (\S+) (\S+)/.exec(answers[2]!)!;
+    expect([Number(event), handler]).toEqual([
+      MARKS[name]![2],
+      OTHER_HANDLERS[name] ?? handlerFor(name),
+    ]);
+    expect(sourceAt(place!)).toContain(handler);
+    expect(answers[2]).toMatch(new RegExp(`scenarios/bugs/\\w+/${name}\\.ts:\\d+`));
+    expect(Buffer.byteLength(answers.join(''))).toBeLessThan(20_000);
+  },
+);
+
+test.each([
+  ['goto', { to: 'violation' }, /=> +#10 /],
+  ['events', { around: 1 }, /#3 .*\n=> +#4 [^\n]*$/],
+  ['find', { predicate: 'elected' }, /^matches: 2\n#8 .*\n#10 /],
+  ['servers', {}, /n2 \?1 +candidate t1 vote n2/],
+  ['print', { name: 'm0' }, /arrives in #4/],
+  ['why', { field: 'n2.votedFor' }, /0 -> 2 in #2 /],
+  ['code', { function: 'onRequestVote' }, /granted = true\n.*voter\.ts:\d+ if \(granted\)/],
+  ['pending', {}, /^ +0 +m0 RequestVote/],
+  ['what_if', { command: 'drop m0' }, /verdict pass: no violation of Election Safety/],
+  ['blame', {}, /Blame +#2 /],
+])('%s', async (tool, args, says) => {
+  await call('open', { run: fileOfBug('double-vote') });
+  expect(await call(tool, args)).toMatch(says);
+});
+
+test('no tool writes a file or loads code', async () => {
+  await call('open', { run: 2, scenario: 'canary' });
+  await expect(call('what_if', { command: ' save x.json' })).rejects.toThrow("found 'save'");
+  await expect(call('open', { run: 2, peer: 'x.ts' })).rejects.toThrow('peer');
+});
+
+test('a long answer is cut, and says so', () => {
+  const text = bounded(Array.from({ length: 100 }, () => 'é'.repeat(9_000)));
+  expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MOST_BYTES);
+  expect(text).toMatch(/\[95 more lines: ask for less\]$/);
+});

@@ -1,0 +1,143 @@
+/** The tools that an agent gets. Most are commands of the stepper, so that people and agents read the same words. */
+import { z } from 'zod';
+import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
+import { Session } from '../../../debugger/session.ts';
+import { BRANCHING } from '../../../debugger/stepper/branching.ts';
+import { commandNamed, refuse } from '../../../debugger/stepper/command.ts';
+import { conflictOf, withLocalRules } from '../../../record/cause/conflict.ts';
+import {
+  parsePredicate,
+  PREDICATE_HELP,
+  requirePlaces,
+} from '../../../record/predicates/predicate.ts';
+import { sentenceOf } from '../../../record/format/events.ts';
+import { blame } from '../../../search/blame/blame.ts';
+import { blameLines } from '../../commands/blame/report.ts';
+import { NamedRun, openNamedRun, warningsOf } from '../../options/open-run.ts';
+import { QuietStepper } from '../../commands/step/io.ts';
+import { callLines, functionLines } from './code.ts';
+
+/** What the tools of one client share. */
+export interface Desk {
+  stepper: QuietStepper | null;
+}
+
+export interface Tool {
+  readonly description: string;
+  readonly input: z.ZodObject;
+  /** Returns lines. Throws RaftSimError. */
+  readonly run: (desk: Desk, args: unknown) => string[] | Promise<string[]>;
+}
+
+/** A tool that works on the open run. */
+function tool<Shape extends z.ZodRawShape>(
+  description: string,
+  shape: Shape,
+  run: (stepper: QuietStepper, args: z.infer<z.ZodObject<Shape>>) => string[],
+): Tool {
+  const input = z.strictObject(shape);
+  return {
+    description,
+    input,
+    run: ({ stepper }, args) =>
+      run(stepper ?? refuse('mcp', 'no run', 'a call of open first'), input.parse(args)),
+  };
+}
+
+const NUMBER = z.int().nonnegative();
+const EVENT = NUMBER.optional().describe('default: the next event');
+const MATCHES_SHOWN = 20;
+
+/** Without those that write files. */
+const WHAT_IFS = BRANCHING.filter(({ names }) => !['ls', 'save', 'export'].includes(names[0]!));
+
+export const TOOLS: Readonly<Record<string, Tool>> = {
+  open: {
+    description:
+      'Opens a run. Tells what broke and the two events that conflict, and goes to the first step that went wrong.',
+    input: NamedRun.strict(),
+    async run(desk, args) {
+      const opened = await openNamedRun('open', NamedRun.parse(args));
+      const { recording } = opened;
+      const stepper = new QuietStepper(new Session(recording.peer, recording.schedule, recording));
+      desk.stepper = stepper;
+      stepper.session.seek(conflictOf(recording)?.cause ?? 0);
+      return [...warningsOf(opened), ...stepper.summary(), ...stepper.answer('next 0')];
+    },
+  },
+  goto: tool(
+    'Goes to a position, forwards or backwards, and shows the event that comes next.',
+    { to: z.union([NUMBER, z.enum(['start', 'end', 'cause', 'violation'])]) },
+    (stepper, { to }) => stepper.answer(to === 'cause' || to === 'violation' ? to : `goto ${to}`),
+  ),
+  events: tool(
+    'Lists the events before and after the position.',
+    { around: z.int().min(1).max(15).default(5) },
+    (stepper, { around }) => stepper.answer(`list ${around}`),
+  ),
+  find: tool(
+    `Lists the events that match a predicate, at most ${MATCHES_SHOWN}.${PREDICATE_HELP}`,
+    { predicate: z.string(), from: NUMBER.default(0).describe('the first event to look at') },
+    ({ session: { recording } }, { predicate: text, from }) => {
+      const predicate = parsePredicate(text, vocabularyOf(recording), 'find');
+      const found = recording.events
+        .slice(from)
+        .filter(({ number }) => predicate.matches(factsOf(recording, number)));
+      if (found.length === 0) requirePlaces(predicate, 'find');
+      return [
+        `matches: ${found.length}`,
+        ...found.slice(0, MATCHES_SHOWN).map(({ number }) => sentenceOf(recording, number)),
+      ];
+    },
+  ),
+  servers: tool(
+    'Shows all servers at the position, and the terms of their logs side by side.',
+    {},
+    (stepper) => [...stepper.answer('servers'), ...stepper.answer('log')],
+  ),
+  print: tool(
+    'Shows a server or a field of it at the position, or a message with its fate.',
+    { name: z.string().describe('n2, n2.log, n2.disk.votedFor, n2.state, m77') },
+    (stepper, { name }) => stepper.answer(`${name.startsWith('m') ? 'message' : 'print'} ${name}`),
+  ),
+  why: tool(
+    'Finds the event that last changed a field before the position, and the messages that led to it.',
+    { field: z.string().describe('n2.commitIndex, n1.log.4') },
+    (stepper, { field }) => stepper.answer(`why ${field}`),
+  ),
+  changes: tool(
+    'Shows each field that an event changes, before and after.',
+    { event: EVENT },
+    (stepper, { event = stepper.session.position }) => stepper.answer(`diff ${event}`),
+  ),
+  code: tool(
+    "Shows the peer's functions that run in an event, with file, line and result. For one function: its executed lines and variables.",
+    { event: EVENT, function: z.string().optional() },
+    ({ session: { recording, position } }, { event = position, function: name }) => {
+      if (event >= recording.length)
+        refuse('code', String(event), `an event below ${recording.length}`);
+      const lines =
+        name === undefined ? callLines(recording, event) : functionLines(recording, event, name);
+      return [sentenceOf(recording, event), ...lines];
+    },
+  ),
+  pending: tool('Lists everything that could happen next, numbered for what_if.', {}, (stepper) =>
+    stepper.answer('ls'),
+  ),
+  what_if: tool(
+    `Branches off at the position, runs on, and tells whether the property still breaks. The other tools then look at the branch.\n${WHAT_IFS.map(({ names, usage, help }) => `${names[0]} ${usage}: ${help}`).join('\n')}`,
+    { command: z.string().describe('drop m77; crash n2; br 0') },
+    (stepper, { command }) => {
+      commandNamed(WHAT_IFS, command.trim().split(/\s/)[0]!);
+      return stepper.answer(command);
+    },
+  ),
+  blame: tool(
+    'Estimates how likely the failure was along the run, and names the event that sealed it. It takes seconds, or a minute if the peer is another program. It is the best start if a cluster does not recover.',
+    {},
+    ({ session }) => {
+      const recording = withLocalRules(session.recording);
+      return blameLines(recording, blame(recording));
+    },
+  ),
+};

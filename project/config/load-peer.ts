@@ -1,0 +1,138 @@
+/** Loads the peer that a user brings along: a pure peer, or for the lab also a class or a function that makes a server. */
+import type { MakeRaft } from '../../lab/api/api.ts';
+import { thrownAt } from '../../sim/peer/thrown.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { checkPeer } from '../../sim/peer/check-peer.ts';
+import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import type { LabClass } from './config.ts';
+import type { LabTest } from '../../lab/report/lab-test.ts';
+import { classSubject, pureSubject, type LabSubject } from './lab-subject.ts';
+import { translate, type UserModule } from './translate.ts';
+
+const A_PEER =
+  'a Peer as contract/peer.ts describes it, or a function or class that makes a LabRaft (lab/api/api.ts)';
+
+/** An export of a module, as `peer.ts` or `peer.ts#mine`. Plain data: it crosses to the workers. */
+export interface Export {
+  readonly module: UserModule;
+  readonly name: string;
+}
+
+/**
+ * Translates the module that `text` names, with the export behind a `#`. Throws RaftSimError: E_FILE if the file cannot be
+ * read, E_SYNTAX if it cannot be translated.
+ */
+export async function exportNamed(text: string): Promise<Export> {
+  const at = text.lastIndexOf('#');
+  const path = at < 0 ? text : text.slice(0, at);
+  return { module: await translate(path), name: at < 0 ? 'default' : text.slice(at + 1) };
+}
+
+/**
+ * Loads a peer, in any thread. Throws RaftSimError: E_SYNTAX if its module does not load, E_SCHEMA if it exports something
+ * else.
+ */
+export async function loadPeer({ module, name }: Export): Promise<LabSubject> {
+  const exported = (await loadModule(module))[name];
+  return subjectOf(exported, module.path, `export ${name}`);
+}
+
+/** What a user's value fills servers with. Throws RaftSimError E_SCHEMA if that is nothing; it stands at `at` in `source`. */
+export function subjectOf(value: unknown, source: string, at: string): LabSubject {
+  const subject =
+    typeof value === 'function'
+      ? classSubject(asMake(value as LabClass | MakeRaft))
+      : pureSubject(asPeer(source, at, value));
+  return guarded(source, subject);
+}
+
+/** The exports of a module. Throws RaftSimError E_SYNTAX if it does not load. */
+export async function loadModule({
+  path,
+  url,
+}: UserModule): Promise<Readonly<Record<string, unknown>>> {
+  // Places are told in the user's own lines.
+  process.setSourceMapsEnabled(true);
+  try {
+    return (await import(url)) as Readonly<Record<string, unknown>>;
+  } catch (error) {
+    throw new RaftSimError('E_SYNTAX', {
+      source: path,
+      found: describeThrown(error),
+      expected: 'an ES module that loads',
+      hint: whereThrown(error),
+    });
+  }
+}
+
+/** A class makes its servers with `new`, a function as it is. */
+function asMake(exported: LabClass | MakeRaft): MakeRaft {
+  // oxlint-disable typescript/no-unsafe-type-assertion -- the language tells them apart by their source only
+  if (!/^class\b/.test(Function.prototype.toString.call(exported))) return exported as MakeRaft;
+  const constructor = exported as LabClass;
+  // oxlint-enable typescript/no-unsafe-type-assertion
+  const { decodeState, keyValue } = constructor;
+  const make: MakeRaft = Object.assign(
+    (...args: Parameters<MakeRaft>) => new constructor(...args),
+    decodeState && { decodeState },
+    keyValue && { keyValue },
+  );
+  return Object.defineProperty(make, 'name', { value: constructor.name });
+}
+
+function asPeer(source: string, path: string, exported: unknown): Peer {
+  if (typeof exported === 'object' && exported !== null) {
+    return checkPeer(exported, source, path);
+  }
+  throw new RaftSimError('E_SCHEMA', {
+    source,
+    path,
+    found: describeValue(exported),
+    expected: A_PEER,
+  });
+}
+
+/** Blames the file for what is thrown where no peer takes a step: a view without a log, for example. */
+function guarded(path: string, subject: LabSubject): LabSubject {
+  const blaming = async <T>({ name }: LabTest, work: () => Promise<T>): Promise<T> => {
+    try {
+      return await work();
+    } catch (error) {
+      if (error instanceof RaftSimError) throw error;
+      throw new RaftSimError('E_SCHEMA', {
+        source: path,
+        found: `${describeThrown(error)} in ${name}`,
+        expected: A_PEER,
+        hint: whereThrown(error),
+      });
+    }
+  };
+  return {
+    name: subject.name,
+    peer: subject.peer,
+    messageKinds: subject.messageKinds,
+    disabled: subject.disabled,
+    without: (names) => guarded(path, subject.without(names)),
+    checkResults: (counts) => subject.checkResults(counts),
+    describe(message): string {
+      try {
+        return subject.describe(message);
+      } catch (error) {
+        return `(describe threw ${describeThrown(error)})`;
+      }
+    },
+    run: (test, request) => blaming(test, () => subject.run(test, request)),
+    record: (test, seed) => blaming(test, () => subject.record(test, seed)),
+  };
+}
+
+/** `TypeError: x is not a function`, on one line. */
+function describeThrown(error: unknown): string {
+  if (!(error instanceof Error)) return describeValue(error);
+  return `${error.name}: ${error.message}`.replaceAll(/\s*\n\s*/g, ' ');
+}
+
+function whereThrown(error: unknown): string {
+  const place = thrownAt(error);
+  return place === '' ? '' : `It was thrown at ${place}.`;
+}

@@ -1,0 +1,58 @@
+/** A run with its hash taken on the way, so that two runs which differ can be told apart to within a thousand events. */
+import type { Peer } from '../../contract/peer.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
+import { summarise, type RunResult } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import type { Expectation, HashCheckpoint } from '../../sim/schedule/file/schedule-file.ts';
+import { simulate } from '../../sim/simulate.ts';
+import type { TraceLines } from '../../record/lines/trace-lines.ts';
+
+const CHECKPOINT_EVERY = 1_000;
+
+export interface RecordedRun {
+  readonly result: RunResult;
+  readonly checkpoints: readonly HashCheckpoint[];
+}
+
+export interface RecordingOptions {
+  readonly trace?: TraceLines;
+  readonly invariants?: readonly Invariant[];
+}
+
+/** Runs `schedule` to its end, with everything frozen that crosses the seam. Deterministic; throws only on errors of the simulator itself. */
+export function recordRun(
+  peer: Peer,
+  schedule: Schedule,
+  options: RecordingOptions = {},
+): RecordedRun {
+  const { trace, invariants } = options;
+  const simulation = simulate({
+    peer,
+    ...schedule,
+    strict: true,
+    ...(trace === undefined ? {} : { observer: trace }),
+    ...(invariants === undefined ? {} : { invariants }),
+  });
+  trace?.attach(simulation);
+  const checkpoints: HashCheckpoint[] = [];
+  for (let next = CHECKPOINT_EVERY; !simulation.ended; next += CHECKPOINT_EVERY) {
+    simulation.runTo(next);
+    if (simulation.position === next) checkpoints.push([next, simulation.hash.digest()]);
+  }
+  return { result: summarise(simulation), checkpoints };
+}
+
+/** What a file says about the outcome of this run. */
+export function expectationOf({ result, checkpoints }: RecordedRun): Expectation {
+  const { verdict, violation, hash, events, simulatedUs } = result;
+  return {
+    verdict,
+    property: violation?.property ?? null,
+    kind: violation?.kind ?? null,
+    peer: violation === null || violation.peer === 0 ? null : violation.peer,
+    position: events,
+    timeUs: simulatedUs,
+    hash,
+    checkpoints,
+  };
+}

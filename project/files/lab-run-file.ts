@@ -1,0 +1,91 @@
+/**
+ * Files that name a run of the 6.824 lab: its test, its seed, whose servers ran, and what came of it. A script decided the
+ * rest, so the run is not in the file but done again. Like a schedule file it is data and nothing else.
+ */
+import { z } from 'zod';
+import { formatSeed, parseSeed, type Seed } from '../../sim/random/choose.ts';
+import { describeValue, didYouMean, jsonText, RaftSimError } from '../../lib/errors.ts';
+import type { LabTest } from '../../lab/report/lab-test.ts';
+import { ALL_LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
+import { checkOutcome } from '../../sim/schedule/file/checks.ts';
+import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
+import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
+import { text } from '../../sim/schedule/file/fields.ts';
+import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
+
+export const LAB_RUN_FORMAT = 'raft-sim/lab-run';
+export const LAB_RUN_VERSION = 2;
+
+export interface LabRunFile extends Pick<ScheduleFile, 'engine' | 'peer'> {
+  readonly test: LabTest;
+  readonly seed: Seed;
+  /** The names of the disabled checks. Version 1 has none. */
+  readonly without?: readonly string[] | undefined;
+  /** Without checkpoints. If only the test was dissatisfied, its name is the property that broke. */
+  readonly expect: Expectation;
+}
+
+const { shape } = scheduleFileSchema;
+
+const schema = z.strictObject({
+  format: shape.format,
+  formatVersion: shape.formatVersion,
+  engine: shape.engine,
+  peer: shape.peer,
+  test: text(100),
+  seed: shape.seed,
+  without: z.array(text(200)).optional(),
+  expect: shape.expect.unwrap().omit({ checkpoints: true }),
+});
+
+/** Whether `start`, the beginning of a file, is that of such a file. */
+export function isLabRun(start: string): boolean {
+  return /^\s*\{\s*"format"\s*:\s*"raft-sim\/lab-run"/.test(start);
+}
+
+/** Reads such a file; `source` names it in errors. Throws RaftSimError as `parseScheduleFile` does, and nothing else. */
+export function parseLabRunFile(input: string, source: string): LabRunFile {
+  const parsed = parseCheckedJson(input, source, 'a run of the lab');
+  checkFormat(parsed, source, LAB_RUN_FORMAT, LAB_RUN_VERSION);
+  const result = schema.safeParse(parsed, { jitless: true });
+  if (!result.success) throw schemaError(parsed, result.error.issues, source);
+  const { data } = result;
+  const test = labTestNamed(data.test);
+  if (test === undefined) {
+    const names = ALL_LAB_TESTS.map(({ name }) => name);
+    throw new RaftSimError('E_SCHEMA', {
+      source,
+      path: 'test',
+      found: describeValue(data.test),
+      expected: 'the name of a test of the lab, as shown by raft-sim list',
+      hint: didYouMean(data.test, names),
+    });
+  }
+  const outcome = { ...data.expect, checkpoints: [] };
+  checkOutcome(outcome, test.servers, source);
+  return {
+    engine: data.engine,
+    peer: data.peer,
+    test,
+    seed: parseSeed(data.seed)!,
+    ...(data.without && { without: data.without }),
+    expect: outcome,
+  };
+}
+
+/** The text of the file, fields in a fixed order. */
+export function printLabRunFile(file: LabRunFile): string {
+  const { checkpoints: _, ...outcome } = file.expect;
+  const fields = {
+    format: LAB_RUN_FORMAT,
+    formatVersion: LAB_RUN_VERSION,
+    engine: file.engine,
+    peer: file.peer,
+    test: file.test.name,
+    seed: formatSeed(file.seed),
+    without: file.without?.length === 0 ? undefined : file.without,
+    expect: outcome,
+  };
+  return `${jsonText(fields, 2)}\n`;
+}

@@ -1,0 +1,83 @@
+/** Reads a schedule file from disk and finds the scenario that it names. */
+import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
+import { raft } from '../../raft/index.ts';
+import {
+  parseScheduleFile,
+  type PeerOrigin,
+  type ScheduleFile,
+} from '../../sim/schedule/file/schedule-file.ts';
+import { isLabRun } from './lab-run-file.ts';
+import { readTextFile } from './read-text.ts';
+
+/** Such a module names its peer among other things. */
+const CONFIG_FILE = /(?:^|[/\\])raft-sim\.config\.[cm]?[jt]s$/;
+
+export interface LoadedSchedule {
+  readonly file: ScheduleFile;
+  readonly scenario: Scenario;
+}
+
+/**
+ * Throws RaftSimError: E_FILE if it cannot be read, E_USAGE if it names a run of the lab, E_UNKNOWN_SCENARIO if this version
+ * does not know its scenario, E_SCHEMA if the scenario runs another peer, and all that parseScheduleFile throws.
+ */
+export function readSchedule(path: string): LoadedSchedule {
+  const loaded = readForAnyPeer(path);
+  checkPeer(loaded, path);
+  return loaded;
+}
+
+/** The same for whoever brings the peer that is to run it. */
+export function readForAnyPeer(path: string): LoadedSchedule {
+  const text = readTextFile(path, 'a schedule file');
+  if (isLabRun(text)) throw notASchedule(path);
+  const file = parseScheduleFile(text, path);
+  const scenario = scenarioNamed(file.schedule.scenario);
+  if (scenario !== undefined) return { file, scenario };
+  const names = scenarios.map((each) => each.name);
+  throw new RaftSimError('E_UNKNOWN_SCENARIO', {
+    source: path,
+    path: 'scenario',
+    found: describeValue(file.schedule.scenario),
+    expected: 'the name of a scenario, as shown by raft-sim list',
+    hint: didYouMean(file.schedule.scenario, names),
+  });
+}
+
+function notASchedule(source: string): RaftSimError {
+  return new RaftSimError('E_USAGE', {
+    source,
+    found: 'a run of the lab that only its seed can repeat',
+    expected: 'a schedule file',
+    hint: 'No part of such a run can be left out or changed. replay, step, explore and export open it.',
+  });
+}
+
+function checkPeer({ file, scenario }: LoadedSchedule, source: string): void {
+  const { name } = file.peer;
+  if (name === scenario.peer.name) return;
+  const expected = `${describeValue(scenario.peer.name)}, which runs in scenario ${scenario.name}`;
+  throw otherPeer(file.peer, expected, source, scenario.planted);
+}
+
+/** The error for a file of a peer that does not run. `isPlanted`: it is none that anybody could bring. */
+export function otherPeer(
+  { name, file }: PeerOrigin,
+  expected: string,
+  source: string,
+  isPlanted = false,
+): RaftSimError {
+  const option = file !== undefined && CONFIG_FILE.test(file) ? '--config' : '--peer';
+  const isOwn = isPlanted || name === raft.name;
+  return new RaftSimError('E_SCHEMA', {
+    source,
+    path: 'peer.name',
+    found: describeValue(name),
+    expected,
+    hint: isOwn
+      ? ''
+      : `A file never loads code by itself: add ${option} ${file ?? 'FILE'}, the module that exports this peer.`,
+  });
+}

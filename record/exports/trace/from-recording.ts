@@ -1,0 +1,183 @@
+/** Makes the trace of a recording. */
+import type { Effect, PeerMessage } from '../../../contract/peer.ts';
+import { sizeOf } from '../../../sim/node/blobs.ts';
+import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { TraceHash } from '../../../sim/engine/trace-hash.ts';
+import { reasonOf } from '../../format/events.ts';
+import type { Recording } from '../../recording.ts';
+import type { RunEvent } from '../../recorder/run-event.ts';
+import type { RunMessage } from '../../recorder/run-message.ts';
+import { describeNote } from '../../format/notes.ts';
+import { windowOf, type ExportOptions } from '../format/options.ts';
+import { plainOf } from '../format/plain.ts';
+import { changesBetween, serverStateOf } from './server-state.ts';
+import {
+  KEYFRAME_EVERY,
+  type Trace,
+  type TraceEffect,
+  type TraceEvent,
+  type TraceKeyframe,
+  type TraceSend,
+  type TraceViolation,
+} from './trace.ts';
+
+/** Throws RaftSimError E_USAGE on a window that is none. */
+export function traceOf<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  options: ExportOptions = {},
+): Trace {
+  const { from, end } = windowOf(recording, options);
+  const { result, length, peer, schedule } = recording;
+  const events: TraceEvent[] = [];
+  const keyframes: TraceKeyframe[] = [];
+  for (let position = from; position < end; position++) {
+    if (position === from || position % KEYFRAME_EVERY === 0) {
+      keyframes.push(keyframeAt(recording, position));
+    }
+    events.push(eventOf(recording, recording.events[position]!));
+  }
+  if (keyframes.length === 0) keyframes.push(keyframeAt(recording, from));
+  const isWhole = end === length;
+  return {
+    header: {
+      engine: { name: 'raft-sim', version: options.version ?? '', semantics: ENGINE_SEMANTICS },
+      peer: { name: peer.name },
+      schedule: withoutPlan(schedule),
+      isWalk: schedule.walk !== undefined,
+      unwatched: result.unwatched,
+      from,
+      sent: from === 0 ? recording.messages.filter(({ sentIn }) => sentIn < 0).map(sendOf) : [],
+    },
+    keyframes,
+    events,
+    violation: isWhole ? violationOf(recording) : null,
+    end: isWhole
+      ? {
+          events: length,
+          timeUs: result.simulatedUs,
+          verdict: result.verdict,
+          hash: result.hash,
+        }
+      : null,
+  };
+}
+
+function withoutPlan({ scenario, seed, config, faults, decisions }: Schedule): Schedule {
+  const drawn = { scenario, seed, config, faults };
+  return decisions === undefined ? drawn : { ...drawn, decisions };
+}
+
+function keyframeAt<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  position: number,
+): TraceKeyframe {
+  const { size, events } = recording;
+  const hash = position === 0 ? new TraceHash().digest() : events[position - 1]!.hash;
+  const servers = Array.from({ length: size }, (_, i) =>
+    serverStateOf(recording.touchAt(i + 1, position)),
+  );
+  return { position, hash, servers };
+}
+
+function eventOf<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  event: RunEvent<S, M>,
+): TraceEvent {
+  const { number, timeUs, name, node, from, message, what, notes, hash } = event;
+  return {
+    number,
+    timeUs,
+    name,
+    node,
+    from,
+    message,
+    what: clipped(what),
+    body: event.arrived === null ? null : plainOf(event.arrived.message),
+    note: reasonOf(event),
+    asides: notes.map((note) => clipped(describeNote(note))),
+    crashes: event.crashes.map(({ node: who, survival: { writes, torn }, cause }) => ({
+      node: who,
+      writes,
+      torn,
+      cause,
+    })),
+    answers: event.answers.map(({ node: server, command }) => [server, plainOf(command)]),
+    effects: event.effects.flatMap((effect) => effectOf(recording, effect)),
+    sends: event.sent.map(sendOf),
+    changes: event.touches.flatMap((touch) =>
+      changesBetween(recording.touchAt(touch.node, number), touch),
+    ),
+    hash,
+  };
+}
+
+function sendOf(sent: RunMessage): TraceSend {
+  const { number, from, to, kind, nth, says, fate, message } = sent;
+  return {
+    message: number,
+    from,
+    to,
+    kind,
+    nth,
+    says: clipped(says),
+    fate,
+    body: plainOf(message),
+  };
+}
+
+/** Readers refuse texts that are far too long to be read. */
+const MOST_WORDS = 1_500;
+
+function clipped(text: string): string {
+  return text.length <= MOST_WORDS ? text : `${text.slice(0, MOST_WORDS)}...`;
+}
+
+function effectOf<S, M extends PeerMessage>(
+  { peer }: Recording<S, M>,
+  effect: Effect<M>,
+): TraceEffect[] {
+  switch (effect.type) {
+    case 'saveHardState':
+      return [[effect.type, effect.token, effect.term, effect.votedFor]];
+    case 'appendEntries':
+      return [[effect.type, effect.token, effect.after, effect.entries.length]];
+    case 'saveSnapshot':
+      return [[effect.type, effect.token, effect.snapshot.index, effect.snapshot.term]];
+    case 'saveBlob': {
+      const { token, key, data, append } = effect;
+      return [[effect.type, token, clipped(key), sizeOf(data), append === true ? 1 : 0]];
+    }
+    case 'send': {
+      const { to, requires, message } = effect;
+      return requires === 0 ? [] : [[effect.type, to, requires, clipped(peer.describe(message))]];
+    }
+    case 'setTimer':
+      return [[effect.type, effect.timer, effect.minUs, effect.maxUs]];
+    case 'cancelTimer':
+      return [[effect.type, effect.timer]];
+    case 'apply':
+      return [[effect.type, effect.first, effect.entries.length]];
+    case 'applySnapshot':
+      return [[effect.type, effect.snapshot.index, effect.snapshot.term]];
+    case 'proposalAccepted':
+      return [[effect.type, effect.index, effect.term]];
+    case 'readReady':
+      return [[effect.type, effect.index]];
+    case 'requestDropped':
+      return [[effect.type, effect.leader]];
+    default:
+      // A peer that breaks the contract may answer anything: the violation tells it.
+      return [];
+  }
+}
+
+function violationOf<S, M extends PeerMessage>({
+  violation,
+  violationAt,
+}: Recording<S, M>): TraceViolation | null {
+  if (violation === null) return null;
+  const { property, kind, statement, source, message, peer } = violation;
+  const words = clipped(message);
+  return { at: violationAt, property, kind, statement, source, message: words, node: peer };
+}

@@ -1,0 +1,64 @@
+/** Invariants of a user's that fail: neither the peer nor the simulator is to blame. */
+import { describe, expect, test } from '@jest/globals';
+import { exitCodeFor } from '../../cli/terminal/exit-codes.ts';
+import { raft } from '../../raft/index.ts';
+import { errorOf } from '../../test/error-of.ts';
+import { runSchedule } from '../run.ts';
+import { CALM_CONFIG } from '../schedule/config.ts';
+import { breach, type Finding } from './finding.ts';
+import type { Invariant } from './invariant.ts';
+
+const schedule = {
+  scenario: 'test',
+  seed: { high: 0, low: 5 },
+  config: { ...CALM_CONFIG, peers: 3 },
+  faults: [],
+};
+
+function failing(hooks: Partial<Invariant>): ReturnType<typeof errorOf> {
+  const own: Invariant = {
+    name: 'Mine',
+    kind: 'local',
+    statement: 'holds',
+    source: 'here',
+    breaches: {
+      silent: breach<Record<string, never>>({
+        words() {
+          throw new Error('no words');
+        },
+      }),
+    },
+    ...hooks,
+  };
+  return errorOf(() => runSchedule(raft, schedule, { invariants: [own] }));
+}
+
+const boom = (): never => {
+  throw new Error('boom');
+};
+
+describe('an invariant ends the run with its name, the seed and the line, if it', () => {
+  test.each<[string, Partial<Invariant>, RegExp]>([
+    ['throws', { onElected: boom }, /onElected, in event \d+ of seed 5: found Error: boom, thrown/],
+    // Here the step of a peer is under way, which is not to blame.
+    ['throws in the midst of a step', { onAppend: boom }, /onAppend, .*accountable\.test\.ts:\d+:/],
+    [
+      'returns nothing',
+      // A user without types.
+      { onStep: (() => undefined) as unknown as () => null },
+      /onStep, .* found TypeError: onStep returned undefined/,
+    ],
+    ['has no breach of that code', { onStep: () => ({ code: 'x', facts: {} }) }, /found 'x'/],
+    [
+      'has a breach without words',
+      { onStep: (): Finding => ({ code: 'silent', facts: {} }) },
+      /found Error: no words/,
+    ],
+  ])('%s', (_name, hooks, words) => {
+    const error = failing(hooks);
+    expect(error.code).toBe('E_INVARIANT');
+    expect(error.message).toMatch(/^invariant Mine: at /);
+    expect(error.message).toMatch(words);
+    expect(exitCodeFor(error)).toBe(3);
+  });
+});

@@ -1,0 +1,54 @@
+/** Each invariant, enabled alone, reports a stored counterexample. */
+import { expect, test } from '@jest/globals';
+import { readSchedule } from '../../../project/files/read-schedule.ts';
+import { runSchedule } from '../../run.ts';
+import { allInvariants } from './index.ts';
+
+/** The planted bug whose schedule in docs/bugs violates the invariant. */
+const COUNTEREXAMPLES = {
+  'Election Safety': 'configuration-not-reverted',
+  'Log Matching': 'entries-appended-not-placed',
+  'Leader Completeness': 'commit-by-counting',
+  'State Machine Safety': 'commit-to-end-of-log',
+  'Replica Agreement': 'commit-to-end-of-log',
+  'Fresh Reads': 'lease-during-transfer',
+  Linearizability: 'answer-not-kept',
+  'Vote Once': 'double-vote',
+  'Commit Durability': 'early-ack',
+  'Match Truth': 'early-ack',
+  'Monotone Term': 'term-from-snapshot',
+  'Monotone Match': 'match-goes-back',
+  'Commit Progress': 'scan-stops-at-old-entry',
+  'Log As Written': 'snapshot-keeps-conflict',
+  'Commit Within Log': 'stale-snapshot-installed',
+  'Committed Never Truncated': 'matching-entry-rewritten',
+  'Acknowledged Kept': 'request-below-snapshot-refused',
+  'Effect Ordering': 'early-ack',
+  'Restart Truth': 'early-ack',
+  'Snapshot Truth': 'snapshot-past-applied',
+  'Configuration Truth': 'configuration-forgotten',
+  'One Change at a Time': 'change-before-own-commit',
+  'Only Voters Lead': 'learner-campaigns',
+};
+
+/** No stored schedule violates these. The unit tests in sim/check script a violation of each. */
+const SCRIPTED = [
+  'Leader Append-Only',
+  'Apply Order',
+  'Monotone Commit',
+  'Monotone Applied',
+  'Next Beyond Match',
+  'Commit Before Apply',
+];
+
+test('no invariant is left out', () => {
+  const names = allInvariants.map(({ name }) => name);
+  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED].toSorted()).toEqual(names.toSorted());
+});
+
+test.each(Object.entries(COUNTEREXAMPLES))('%s reports %s', (property, bug) => {
+  const { file, scenario } = readSchedule(`docs/bugs/${bug}.json`);
+  const invariants = allInvariants.filter(({ name }) => name === property);
+  const { violation } = runSchedule(scenario.peer, file.schedule, { invariants });
+  expect(violation?.property).toBe(property);
+});

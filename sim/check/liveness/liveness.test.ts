@@ -1,0 +1,119 @@
+/** Liveness After Heal with legal configurations that keep a correct cluster from recovering in time. */
+import { describe, expect, test } from '@jest/globals';
+import { raft } from '../../../raft/index.ts';
+import { sized } from '../../../test/tier.ts';
+import { Sequence } from '../../random/choose.ts';
+import { drawSwarm, EVERYTHING } from '../../faults/swarm.ts';
+import { runSchedule, type RunResult } from '../../run.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../schedule/config.ts';
+import { simulate } from '../../simulate.ts';
+import { judgeLiveness, progressOf } from './liveness.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+
+const SECOND = 1_000_000;
+const SHORT = { ...CALM_CONFIG, peers: 3, durationUs: 7 * SECOND, healAtUs: SECOND };
+
+/** A short run in which all servers have just restarted when the faults stop. */
+function restarted(config: Partial<SimulationConfig>): RunResult {
+  const faults = [1, 2, 3].map((node) => ({
+    kind: 'crash' as const,
+    atUs: 900_000,
+    forUs: SECOND,
+    node,
+  }));
+  const seed = { high: 0, low: 1 };
+  return runSchedule(raft, { scenario: 'test', seed, config: { ...SHORT, ...config }, faults });
+}
+
+test('a leader that sends no heartbeats does not last', () => {
+  const silent: typeof raft = {
+    ...raft,
+    step(config, before, input) {
+      const { state, effects } = raft.step(config, before, input);
+      const isHeard = (effect: (typeof effects)[number]): boolean =>
+        effect.type !== 'send' || raft.kind(effect.message) !== 'Heartbeat';
+      return { state, effects: effects.filter(isHeard) };
+    },
+  };
+  const schedule = { scenario: 'test', seed: { high: 0, low: 1 }, config: CALM_CONFIG, faults: [] };
+  expect(runSchedule(silent, schedule).violation).toMatchObject({ code: 'leaders-change' });
+  expect(runSchedule(raft, schedule).violation).toBeNull();
+});
+
+describe('is no failure of the protocol', () => {
+  const waiting = { ...SHORT.clients, retryUs: 60 * SECOND };
+  const slow = { ...SHORT.service, applyMinUs: 150 * SECOND, applyMaxUs: 150 * SECOND };
+
+  test.each([
+    ['a client that comes back after a minute', { clients: waiting }, 'come to ask'],
+    ['a service that applies for minutes', { service: slow }, 'may apply'],
+  ])('%s', (_what, config, reason) => {
+    const { verdict, recovery, recoveryReason } = restarted(config);
+    expect({ verdict, recovery }).toEqual({ verdict: 'pass', recovery: 'legitimately stuck' });
+    expect(recoveryReason).toContain(reason);
+  });
+
+  test('a clock that was eleven times as fast', () => {
+    const clocks = { ratePpm: [10_000_000, -900_000, 0] };
+    expect(restarted({ clocks })).toMatchObject({ verdict: 'pass', recovery: 'recovered' });
+  });
+
+  // If the rule assumed quick clients and services, some of the first sixty runs would raise an alarm.
+  ciTest('any other time that the configuration may hold', () => {
+    const alarms: string[] = [];
+    for (let low = 1; low <= sized({ check: 20, nightly: 20_000 }); low++) {
+      const seed = { high: 7, low };
+      const draw = new Sequence(seed, 'legal');
+      const { config, faults } = drawSwarm(seed, draw.int(1, 7), EVERYTHING);
+      const schedule = { scenario: 'test', seed, faults, config: withExtremes(config, draw) };
+      const { violation } = runSchedule(raft, schedule);
+      if (violation !== null) alarms.push(`${low}: ${violation.message}`);
+    }
+    expect(alarms).toEqual([]);
+  });
+});
+
+/** `config` with some of its times anywhere from a microsecond to minutes, each order of magnitude as likely as the next. */
+function withExtremes(config: SimulationConfig, draw: Sequence): SimulationConfig {
+  const time = (): number => draw.int(1, 1 << draw.int(0, 27));
+  const range = (): readonly [number, number] => {
+    const [a, b] = [time(), time()];
+    return a < b ? [a, b] : [b, a];
+  };
+  const changes: readonly (() => Partial<SimulationConfig>)[] = [
+    () => {
+      const [applyMinUs, applyMaxUs] = range();
+      return { service: { ...config.service, applyMinUs, applyMaxUs } };
+    },
+    () => ({ clients: { ...config.clients, timeoutUs: time(), retryUs: time() } }),
+    () => {
+      const [latencyMinUs, latencyMaxUs] = range();
+      return { network: { ...config.network, latencyMinUs, latencyMaxUs } };
+    },
+    () => {
+      const [writeMinUs, writeMaxUs] = range();
+      return { disk: { ...config.disk, writeMinUs, writeMaxUs } };
+    },
+    () => {
+      const [electionTimeoutMinUs, electionTimeoutMaxUs] = range();
+      const heartbeatUs = time();
+      return { raft: { ...config.raft, electionTimeoutMinUs, electionTimeoutMaxUs, heartbeatUs } };
+    },
+    () => ({ durationUs: config.healAtUs + time() }),
+  ];
+  const chosen = draw.shuffle([...changes]).slice(0, draw.int(1, 2));
+  const limits = { ...config.limits, maxEvents: 20_000 };
+  return Object.assign({ ...config, limits }, ...chosen.map((change) => change())) as never;
+}
+
+test('a server whose log was completed in the last moment gets the time to hear of the commit', () => {
+  const simulation = simulate({ peer: raft, seed: { high: 0, low: 1 }, config: SHORT, faults: [] });
+  simulation.run();
+  const { committedIndex } = simulation.ledger;
+  simulation.nodes[2]!.service.appliedIndex = 0;
+  const now = progressOf(simulation);
+  const closing = (stored: readonly number[]): unknown =>
+    judgeLiveness(simulation, committedIndex, { ...now, stored }, SECOND, 0).closing;
+  expect(closing(now.stored)).toBe(false);
+  expect(closing(now.stored.map((index) => index - 1))).toBe(true);
+});

@@ -1,0 +1,177 @@
+import { describe, expect, test } from '@jest/globals';
+import type { Effect, Peer } from '../../contract/peer.ts';
+import { raft, type RaftMessage } from '../../raft/index.ts';
+import { keyValue } from '../../scenarios/services/key-value.ts';
+import { completePeer } from '../peer/complete-peer.ts';
+import { terse } from '../../test/peers/terse.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import { errorOf } from '../../test/error-of.ts';
+import { runSchedule } from '../run.ts';
+import { CALM_CONFIG, type RuleChoice } from '../schedule/config.ts';
+import { withRules } from '../schedule/rule-choice.ts';
+import type { Schedule } from '../schedule/schedule.ts';
+import { allInvariants, endToEndInvariants } from './invariants/index.ts';
+import { configurationTruth } from './invariants/local/configuration-truth.ts';
+import { freshReads } from './invariants/end-to-end/fresh-reads.ts';
+import { linearizability } from './invariants/end-to-end/linearizability.ts';
+import { oneChangeAtATime } from './invariants/local/one-change-at-a-time.ts';
+import { onlyVotersLead } from './invariants/local/only-voters-lead.ts';
+import { allRules, rulesFor } from './invariants/rules.ts';
+
+const foreign: Peer = { ...raft, rules: undefined };
+const NEXT = 'Next Beyond Match';
+const PROGRESS = 'Commit Progress';
+
+function run(peer: Peer, rules: RuleChoice, changes: Partial<Schedule> = {}) {
+  const config = withRules({ ...CALM_CONFIG, peers: 3, ...changes.config }, rules);
+  const schedule = { scenario: 'test', seed: { high: 0, low: 1 }, faults: [], ...changes, config };
+  return runSchedule(peer, schedule);
+}
+
+/** Our Raft with changed effects. */
+function saying(
+  changed: (effects: readonly Effect<RaftMessage>[]) => readonly Effect<RaftMessage>[],
+): Peer {
+  const peer: typeof raft = {
+    ...raft,
+    step(config, before, input) {
+      const { state, effects } = raft.step(config, before, input);
+      return { state, effects: changed(effects) };
+    },
+  };
+  return peer;
+}
+
+/** Handles all that there are rules about. */
+const reading = completePeer({
+  ...raft,
+  inputs: ['read', 'reconfigure'],
+  service: keyValue,
+});
+
+describe('which rules watch', () => {
+  test('all of them, if the peer asks for those of its books', () => {
+    expect(rulesFor({}, reading)).toEqual({ invariants: allInvariants, unwatched: [] });
+    expect(run(raft, {}).unwatched).toEqual([]);
+  });
+
+  test('a rule about reads, answers or changes is none for a peer that knows nothing of them', () => {
+    const { invariants, unwatched } = rulesFor({}, completePeer(raft));
+    expect(unwatched).toEqual([]);
+    expect(allInvariants.filter((each) => !invariants.includes(each))).toEqual([
+      freshReads,
+      linearizability,
+      configurationTruth,
+      oneChangeAtATime,
+      onlyVotersLead,
+    ]);
+  });
+
+  test('a peer is not held to books that it does not claim to keep, unless the run asks for it', () => {
+    expect(rulesFor({}, completePeer(foreign)).unwatched).toEqual([
+      { name: NEXT, why: 'not-asked-for' },
+      { name: PROGRESS, why: 'not-asked-for' },
+      { name: 'Log As Written', why: 'not-asked-for' },
+      { name: 'Economy After Heal', why: 'not-asked-for' },
+    ]);
+    const asked = { with: [NEXT, PROGRESS, 'Log As Written', 'Economy After Heal'] };
+    expect(rulesFor(asked, completePeer(foreign)).unwatched).toEqual([]);
+    const silent = rulesFor(asked, completePeer(terse)).unwatched;
+    expect(silent.map(({ name, why }) => [name, why])).toEqual(
+      ['Vote Once', 'Acknowledged Kept', 'Effect Ordering'].map((name) => [
+        name,
+        'nothing-claimed',
+      ]),
+    );
+  });
+
+  test('what reads the disk cannot watch a peer that keeps its log in blobs', () => {
+    const { unwatched } = rulesFor({}, completePeer({ ...raft, storage: 'blobs' }));
+    expect(new Set(unwatched.map(({ why }) => why))).toEqual(new Set(['log-in-blobs']));
+    expect(unwatched.map(({ name }) => name)).toContain('Effect Ordering');
+    expect(rulesFor({}, completePeer({ ...raft, storage: 'log' })).unwatched).toEqual([]);
+  });
+
+  test('with promises only, what users are promised and whether they are served', () => {
+    const { invariants, unwatched } = rulesFor({ checks: 'end-to-end' }, reading);
+    expect(invariants).toEqual(endToEndInvariants);
+    expect(unwatched.map(({ name }) => name)).toContain('Effect Consistency');
+    expect(unwatched.map(({ name }) => name)).not.toContain('Liveness After Heal');
+    const one = rulesFor({ checks: 'end-to-end', with: ['Vote Once'] }, completePeer(raft));
+    expect(one.invariants.map(({ name }) => name)).toContain('Vote Once');
+  });
+
+  test.each(allRules())('$name can be left out', ({ name }) => {
+    const { invariants, unwatched } = rulesFor({ without: [name] }, reading);
+    expect(unwatched).toEqual([{ name, why: 'left-out' }]);
+    expect(invariants).toEqual(allInvariants.filter((each) => each.name !== name));
+  });
+
+  test('a name that no rule has is an error that lists them', () => {
+    const error = errorOf(() => run(raft, { without: ['Vote Once', 'Vote Onze'] }));
+    expect(error).toMatchObject({ code: 'E_SCHEMA', path: 'without[1]', found: '"Vote Onze"' });
+    expect(error.expected).toContain('Liveness After Heal');
+    expect(error.hint).toBe("Did you mean 'Vote Once'?");
+    const peer = { ...raft, rules: ['Next Beyond Match', 'Neat Books'] } as never;
+    const ofPeer = errorOf(() => run(peer, {}));
+    expect(ofPeer).toMatchObject({ source: 'the peer raft', path: 'rules[1]' });
+  });
+
+  test('the choice made last counts', () => {
+    const before = { ...CALM_CONFIG, without: ['Vote Once', NEXT], with: ['Match Truth'] };
+    const after = withRules(before, { with: [NEXT], without: ['Match Truth'] });
+    expect(after).toEqual({ ...CALM_CONFIG, without: ['Vote Once', 'Match Truth'], with: [NEXT] });
+  });
+});
+
+describe('a run goes on past a rule that does not watch', () => {
+  test('of the promises', () => {
+    const { peer, draw } = scenarioNamed('canary')!;
+    const seed = { high: 0, low: 2 };
+    const drawn = { seed, ...draw(seed, 5) };
+    const found = run(peer, {}, drawn);
+    expect(found.violation?.property).toBe('Vote Once');
+    const further = run(peer, { without: ['Vote Once'] }, drawn);
+    expect(further.violation?.property).not.toBe('Vote Once');
+    expect(further.events).toBeGreaterThan(found.events);
+  });
+
+  test('of recovery, which is still told', () => {
+    const deaf = saying((effects) => effects.filter(({ type }) => type !== 'send'));
+    expect(run(deaf, {}).violation?.property).toBe('Liveness After Heal');
+    const unwatched = run(deaf, { without: ['Liveness After Heal'] });
+    expect(unwatched).toMatchObject({ verdict: 'pass', violation: null, recovery: 'stuck' });
+  });
+
+  test('of the order of applying, in which a service takes what is next for it', () => {
+    const twice = saying((effects) => [
+      ...effects,
+      ...effects.filter(({ type }) => type === 'apply'),
+    ]);
+    expect(run(twice, {}).violation?.property).toBe('Apply Order');
+    expect(run(twice, { without: ['Apply Order'] })).toMatchObject({ recovery: 'recovered' });
+  });
+
+  test.each([
+    [
+      'sends to a stranger',
+      saying((effects) => [
+        ...effects,
+        { type: 'send', to: 9, message: { type: 'RequestVote' } as never, requires: 0 },
+      ]),
+      /sent a message to n9, which is no other server/,
+    ],
+    [
+      'says nothing to a proposal',
+      saying((effects) => effects.filter(({ type }) => !type.startsWith('proposal'))),
+      /has applied what request c\d+\.1 asked for, and never answered it/,
+    ],
+  ])('of the contract’s finer points: a peer that %s', (_what, peer, message) => {
+    const { violation } = run(peer, {});
+    expect(violation).toMatchObject({ property: 'Effect Consistency', kind: 'contract' });
+    expect(violation!.message).toMatch(message);
+    for (const rules of [{ checks: 'end-to-end' }, { without: ['Effect Consistency'] }] as const) {
+      expect(run(peer, rules).violation?.kind).not.toBe('contract');
+    }
+  });
+});

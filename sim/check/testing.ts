@@ -1,0 +1,228 @@
+/**
+ * A cluster without a protocol, for the tests of invariants: each call makes one server do one thing, right or wrong, and
+ * tells the checker what the simulation would tell it, in the same order. Writes stay in memory until `flush`.
+ */
+import type {
+  Claims,
+  Configuration,
+  LogEntry,
+  LogView,
+  PeerId,
+  PeerMessage,
+  PeerView,
+  ProgressView,
+} from '../../contract/peer.ts';
+import { NONE, votersOnly } from '../../contract/index.ts';
+import { ANY_INCARNATION } from '../node/events.ts';
+import { Step } from '../node/step.ts';
+import { Ledger } from './ledger.ts';
+import { LogImage } from '../node/log-image.ts';
+import { Checker } from './checker.ts';
+import { commitProgress } from './invariants/bookkeeping/commit-progress.ts';
+import { logAsWritten } from './invariants/bookkeeping/log-as-written.ts';
+import { allInvariants } from './invariants/index.ts';
+import { linearizability } from './invariants/end-to-end/linearizability.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import type { NodeFacts } from '../node/node-facts.ts';
+
+/** A message with arbitrary claims. */
+export type FakeMessage = PeerMessage & Claims;
+
+export class FakeNode implements NodeFacts {
+  readonly id: PeerId;
+  up = true;
+  view: PeerView;
+  readonly memory = new LogImage();
+  readonly durable = { term: 0, votedFor: NONE, log: new LogImage(), isOpaque: false };
+
+  private readonly first: Configuration;
+
+  constructor(id: PeerId, first: Configuration) {
+    this.id = id;
+    this.first = first;
+    this.view = follower(0, NONE, this.memory.clone());
+  }
+
+  get configuration(): Configuration {
+    return this.memory.configuration ?? this.first;
+  }
+
+  configurationAt(index: number): Configuration {
+    return this.memory.configurationAt(index) ?? this.first;
+  }
+}
+
+/** What a step writes before it ends. */
+export interface FakeWrite {
+  readonly after: number;
+  readonly entries: readonly LogEntry[];
+}
+
+/** Fake leaders commit in a step of its own, and fake servers do nothing for clients. */
+export const patientInvariants = allInvariants.filter(
+  (each) => each !== commitProgress && each !== logAsWritten && each !== linearizability,
+);
+
+export class FakeCluster implements InvariantContext {
+  ledger: Ledger;
+  readonly nodes: FakeNode[];
+  readonly size: number;
+  readonly checker: Checker;
+
+  constructor(size: number, invariants: readonly Invariant[] = patientInvariants) {
+    this.size = size;
+    this.ledger = new Ledger(size);
+    const everyone = votersOnly(Array.from({ length: size }, (_, i) => i + 1));
+    this.nodes = Array.from({ length: size + 1 }, (_, id) => new FakeNode(id, everyone));
+    this.checker = new Checker(this, invariants);
+  }
+
+  node(id: PeerId): FakeNode {
+    return this.nodes[id]!;
+  }
+
+  /** Name of the property that broke first, or null. */
+  get broken(): string | null {
+    return this.checker.violation?.property ?? null;
+  }
+
+  /** One step: the writes in their order, then the fields that changed. The view's log follows the memory. */
+  step(id: PeerId, change: Partial<PeerView>, ...writes: readonly FakeWrite[]): void {
+    const node = this.node(id);
+    const { memory } = node;
+    const image = memory.clone();
+    for (const { after, entries } of writes) image.append(after, entries, entries.length);
+    const step = become(node, writes.length > 0 ? { log: image, ...change } : change);
+    for (const { after, entries } of writes) {
+      const { lastIndex } = memory;
+      this.checker.append(step, after, entries);
+      if (memory.append(after, entries, entries.length)) step.wrote(after, lastIndex);
+    }
+    this.checker.stepped(step);
+  }
+
+  /** Votes for itself and wins: follower (or anything) to leader of `term`, with term and vote on its disk. */
+  elect(id: PeerId, term: number, ...writes: readonly FakeWrite[]): void {
+    const { durable } = this.node(id);
+    durable.term = term;
+    durable.votedFor = id;
+    const progress = this.progress({});
+    this.step(id, { role: 'leader', term, votedFor: id, leader: id, progress }, ...writes);
+  }
+
+  /** Steps into `term` as a follower of `leader`, with the writes that its AppendEntries causes. */
+  follow(id: PeerId, term: number, leader: PeerId, ...writes: readonly FakeWrite[]): void {
+    const { view } = this.node(id);
+    const votedFor = term === view.term ? view.votedFor : NONE;
+    this.step(id, { role: 'follower', term, leader, votedFor, progress: null }, ...writes);
+  }
+
+  /** All writes of these servers become durable. */
+  flush(...ids: readonly PeerId[]): void {
+    for (const id of ids) {
+      const { view, memory, durable } = this.node(id);
+      durable.term = view.term;
+      durable.votedFor = view.votedFor;
+      durable.log.copyFrom(memory);
+    }
+  }
+
+  commit(id: PeerId, commitIndex: number): void {
+    this.step(id, { commitIndex });
+  }
+
+  send(id: PeerId, to: PeerId, message: FakeMessage): void {
+    const node = this.node(id);
+    const { term, vote = NONE, match = 0 } = message;
+    const name = { fromIncarnation: 1, incarnation: ANY_INCARNATION, kind: 0, nth: 1, number: 0 };
+    this.checker.sent(node, { from: id, to, ...name, message, term, vote, match }, node.view);
+  }
+
+  /** The leader's book-keeping: match by id, next right behind it. */
+  match(id: PeerId, matches: Readonly<Record<PeerId, number>>): void {
+    this.step(id, { progress: this.progress(matches) });
+  }
+
+  /** A client, to which `shown` had been shown before, reads the state at `index`. */
+  read(id: PeerId, index: number, shown: number): void {
+    this.checker.read(this.node(id), { id: 'c1.1', shown, from: index }, index);
+  }
+
+  apply(id: PeerId, index: number, digest: number): void {
+    const node = this.node(id);
+    const held = node.memory.entryAt(index);
+    if (held === undefined) throw new Error(`n${id} has no entry ${index} to apply`);
+    this.checker.handed(node, { type: 'apply', first: index, entries: [held] }, index - 1);
+    this.checker.applied(node, index, held, digest);
+    this.step(id, { lastApplied: index });
+  }
+
+  /** Stores a snapshot, taken or received; `change` is what else the step does. */
+  snapshot(
+    id: PeerId,
+    index: number,
+    term: number,
+    digest?: number,
+    change: Partial<PeerView> = {},
+  ): void {
+    const node = this.node(id);
+    const { memory } = node;
+    const image = memory.clone();
+    image.saveSnapshot(index, term);
+    const step = become(node, { log: image, ...change });
+    this.checker.snapshot(step, { index, term, data: null }, digest);
+    const { lastIndex } = memory;
+    if (lastIndex > index && memory.termAt(index) !== term) step.wrote(index, lastIndex);
+    memory.saveSnapshot(index, term);
+    this.checker.stepped(step);
+  }
+
+  /** Crashes and starts again from its disk, unless `loaded` says that it starts with something else. */
+  restart(id: PeerId, loaded: Partial<PeerView> = {}): void {
+    const node = this.node(id);
+    const { durable, memory } = node;
+    memory.copyFrom(durable.log);
+    const commitIndex = memory.snapshotIndex;
+    const view = follower(durable.term, durable.votedFor, memory.clone());
+    node.view = { ...view, commitIndex, lastApplied: commitIndex, ...loaded };
+    this.checker.restarted(new Step(node, null, null, node.view, []));
+  }
+
+  private progress(matches: Readonly<Record<PeerId, number>>): readonly (ProgressView | null)[] {
+    return this.nodes.map(({ id }) => {
+      if (id === NONE) return null;
+      const matchIndex = matches[id] ?? 0;
+      return { matchIndex, nextIndex: matchIndex + 1 };
+    });
+  }
+}
+
+/** An entry of `term`; without a command it is a no-op. */
+export function entry(term: number, command?: unknown): LogEntry {
+  return command === undefined ? { term, kind: 'noop' } : { term, command };
+}
+
+/** A write of `entries` after index `after`. */
+export function write(after: number, ...entries: readonly LogEntry[]): FakeWrite {
+  return { after, entries };
+}
+
+function follower(term: number, votedFor: PeerId, log: LogView): PeerView {
+  return {
+    role: 'follower',
+    term,
+    votedFor,
+    leader: NONE,
+    commitIndex: 0,
+    lastApplied: 0,
+    log,
+    progress: null,
+  };
+}
+
+/** A step that changes nothing but `change`. The view keeps its log while the memory moves on. */
+function become(node: FakeNode, change: Partial<PeerView>): Step<PeerMessage, FakeNode> {
+  const before = node.view;
+  node.view = { ...before, ...change };
+  return new Step(node, null, null, before, []);
+}

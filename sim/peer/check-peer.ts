@@ -1,0 +1,170 @@
+/** Checks whether a user's value is a peer, as far as that is possible without running it. */
+import {
+  MESSAGE_MEANINGS,
+  NEEDS,
+  OPTIONAL_INPUTS,
+  STATES,
+  STORAGES,
+  type OptionSpec,
+  type Peer,
+  type Service,
+} from '../../contract/index.ts';
+import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
+import { describeThrown } from './thrown.ts';
+
+const REQUIRED = ['init', 'step', 'view'] as const satisfies readonly (keyof Peer)[];
+const OPTIONAL = [
+  'kind',
+  'timer',
+  'claims',
+  'describe',
+  'digest',
+  'save',
+  'restore',
+] as const satisfies readonly (keyof Peer)[];
+
+const A_PEER = 'a peer, as contract/peer.ts describes it';
+
+/** Members of the first version of the contract, and their replacements. */
+const FORMER = {
+  messageKinds: 'kinds',
+  messageKind: 'kinds',
+  claimedVote: 'claims',
+  claimedMatch: 'claims',
+} as const;
+
+/**
+ * Returns `value` if it is a peer. Throws RaftSimError E_SCHEMA at the first member that is missing or has the wrong type;
+ * `source` and `at` name the value's origin and the place in it.
+ */
+export function checkPeer(value: unknown, source: string, at = ''): Peer {
+  let refusal: RaftSimError | null = null;
+  const fail = (member: string, found: string, expected: string, hint = ''): never => {
+    const path = [at, member].filter((each) => each !== '').join(', ');
+    refusal = new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
+    throw refusal;
+  };
+  try {
+    return checkMembers(value, fail);
+  } catch (error) {
+    if (error === refusal) throw error;
+    // A getter, or a proxy.
+    return fail('', `what cannot be read: ${describeThrown(error)}`, A_PEER);
+  }
+}
+
+function checkMembers(value: unknown, fail: Fail): Peer {
+  if (typeof value !== 'object' || value === null) {
+    return fail('', describeValue(value), A_PEER);
+  }
+  const members = value as Readonly<Record<string, unknown>>;
+  for (const name of REQUIRED) {
+    const member = members[name];
+    if (typeof member !== 'function') {
+      fail(name, describeValue(member), 'a function, as in a Peer (contract/peer.ts)');
+    }
+  }
+  const { name, inputs, kinds, needs, options, rules, storage } = members;
+  if (typeof name !== 'string' || name === '') fail('name', describeValue(name), 'a short name');
+  checkFormer(members, fail);
+  for (const member of OPTIONAL) {
+    const found = members[member];
+    if (found !== undefined && typeof found !== 'function') {
+      fail(member, describeValue(found), 'a function, or nothing');
+    }
+  }
+  if (kinds !== undefined) checkKinds(kinds, fail);
+  checkStates(members, fail);
+  checkNames('needs', needs, NEEDS, fail);
+  checkNames('inputs', inputs, OPTIONAL_INPUTS, fail);
+  if (storage !== undefined && !STORAGES.some((each) => each === storage)) {
+    fail('storage', describeValue(storage), `${STORAGES.join(' or ')}, or nothing`);
+  }
+  const isList = Array.isArray(rules) && rules.every((rule) => typeof rule === 'string');
+  if (rules !== undefined && !isList) fail('rules', describeValue(rules), 'a list of names');
+  if (options !== undefined) checkOptions(options, fail);
+  if (members['service'] !== undefined) checkService(members['service'], fail);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- this is as much as can be known of it
+  return value as Peer;
+}
+
+/** A peer of the first contract needs all its members, or invariants would be disabled silently. */
+function checkFormer(members: Readonly<Record<string, unknown>>, fail: Fail): void {
+  if (Object.keys(FORMER).every((member) => members[member] === undefined)) return;
+  const hint = 'This peer uses the first version of the contract: see docs/migrating-peers.md.';
+  for (const [member, replacement] of Object.entries(FORMER)) {
+    const found = members[member];
+    if (found === undefined && members[replacement] !== undefined) continue;
+    if (member === 'messageKinds') {
+      const areNames =
+        Array.isArray(found) && found.length > 0 && found.every((kind) => typeof kind === 'string');
+      if (!areNames) fail(member, describeValue(found), 'a list of at least one name', hint);
+    } else if (typeof found !== 'function') fail(member, describeValue(found), 'a function', hint);
+  }
+}
+
+function checkService(service: unknown, fail: Fail): void {
+  const members = (
+    typeof service === 'object' && service !== null ? service : {}
+  ) as Partial<Service>;
+  const expected = 'a service, as contract/service.ts describes it';
+  if (typeof members.name !== 'string') fail('service.name', describeValue(members.name), expected);
+  for (const name of ['apply', 'request'] as const) {
+    const member: unknown = members[name];
+    if (typeof member !== 'function') fail(`service.${name}`, describeValue(member), expected);
+  }
+}
+
+function checkOptions(options: unknown, fail: Fail): void {
+  if (typeof options !== 'object' || options === null || Array.isArray(options)) {
+    return fail('options', describeValue(options), 'what there is of each option, by its name');
+  }
+  for (const [option, spec] of Object.entries(options)) {
+    const { default: plain, tries } = (spec ?? {}) as Partial<OptionSpec>;
+    if (!['number', 'boolean', 'string'].includes(typeof plain)) {
+      fail(`options.${option}.default`, describeValue(plain), 'a number, a string, true or false');
+    }
+    if (tries !== undefined && (!Array.isArray(tries) || tries.length === 0)) {
+      fail(`options.${option}.tries`, describeValue(tries), 'a list of at least one value');
+    }
+  }
+}
+
+type Fail = (member: string, found: string, expected: string, hint?: string) => never;
+
+/** A list, or nothing, with no names but `known` ones. */
+function checkNames(member: string, found: unknown, known: readonly string[], fail: Fail): void {
+  if (found === undefined) return;
+  const expected = `a list of these: ${known.join(', ')}`;
+  if (!Array.isArray(found)) fail(member, describeValue(found), expected);
+  for (const name of found as readonly unknown[]) {
+    if (!known.some((each) => each === name)) fail(member, describeValue(name), expected);
+  }
+}
+
+function checkStates(members: Readonly<Record<string, unknown>>, fail: Fail): void {
+  const { states = 'immutable', save, restore } = members;
+  if (!STATES.some((known) => known === states)) {
+    const hint = typeof states === 'string' ? didYouMean(states, STATES) : '';
+    fail('states', describeValue(states), `one of: ${STATES.join(', ')}`, hint);
+  }
+  if (save === undefined && restore === undefined) return;
+  if (states !== 'mutable') {
+    fail('states', describeValue(states), "'mutable', as the peer has `save` or `restore`");
+  }
+  const missing = save === undefined ? 'save' : restore === undefined ? 'restore' : null;
+  if (missing !== null) fail(missing, 'nothing', 'a function: `save` and `restore` go together');
+}
+
+function checkKinds(kinds: unknown, fail: Fail): void {
+  const isRecord = typeof kinds === 'object' && kinds !== null && !Array.isArray(kinds);
+  if (!isRecord || Object.keys(kinds).length === 0) {
+    fail('kinds', describeValue(kinds), 'what each kind of message is for, by its name');
+  }
+  for (const [name, meaning] of Object.entries(kinds as Readonly<Record<string, unknown>>)) {
+    if (meaning === null || MESSAGE_MEANINGS.some((known) => known === meaning)) continue;
+    const hint = typeof meaning === 'string' ? didYouMean(meaning, MESSAGE_MEANINGS) : '';
+    const expected = `null or one of: ${MESSAGE_MEANINGS.join(', ')}`;
+    fail(`kinds.${name}`, describeValue(meaning), expected, hint);
+  }
+}

@@ -1,0 +1,51 @@
+import { expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
+import { terse } from '../../test/peers/terse.ts';
+import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
+import { runSchedule } from '../run.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+
+/** A new object each time, as in a new process. */
+function renaming(): Peer<RaftState, RaftMessage> {
+  return { ...terse, kind: (message) => `${message.type}@${message.term}` };
+}
+
+function run(peer: Peer<RaftState, RaftMessage>, low: number) {
+  const seed = { high: 0, low };
+  const { hash, violation } = runSchedule(peer, {
+    scenario: 'kinds',
+    seed,
+    ...drawSwarm(seed, 3, EVERYTHING),
+  });
+  return [low, hash, violation?.code];
+}
+
+ciTest('a verdict does not depend on the undeclared kinds of earlier runs', () => {
+  const used = renaming();
+  const seeds = Array.from({ length: 12 }, (_, i) => i + 1);
+  const results = seeds.map((low) => run(used, low));
+  expect(results).toEqual(seeds.map((low) => run(renaming(), low)));
+  expect(new Set(results.map(([, , code]) => code))).toEqual(
+    new Set([undefined, 'sent-unknown-kind']),
+  );
+});
+
+test('a role that does not exist is found out, not taken for no role', () => {
+  const shouting = {
+    ...terse,
+    view(state: RaftState) {
+      const { role, term, votedFor, leader, commitIndex, lastApplied, log, progress } =
+        raft.view(state);
+      const loud = role === 'leader' ? ('Leader' as typeof role) : role;
+      return { role: loud, term, votedFor, leader, commitIndex, lastApplied, log, progress };
+    },
+  };
+  expect(run(shouting, 1)[2]).toBe('shows-unknown-role');
+});
+
+test('what is no peer is refused', () => {
+  for (const nothing of [undefined, null, 'raft'] as unknown as Peer<RaftState, RaftMessage>[]) {
+    expect(() => run(nothing, 1)).toThrow('expected a peer');
+  }
+});

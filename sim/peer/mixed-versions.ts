@@ -1,0 +1,133 @@
+/**
+ * A cluster whose servers run different versions of a peer, as during a rolling upgrade. Each start of a server chooses its
+ * version. States record their version, so that they can be stored, compared and restored like any others.
+ *
+ * The newest version names, describes and judges all messages, so it must understand those of every other version.
+ * A version is not given an input that it does not handle: it would refuse such a request, as far as clients can tell.
+ * Each version gets whatever any of them needs, and the options of all; the newest version's form of an option counts.
+ */
+import {
+  NONE,
+  OPTIONAL_INPUTS,
+  STATES,
+  type AnyInput,
+  type Durable,
+  type Effect,
+  type Peer,
+  type PeerConfig,
+  type PeerId,
+  type PeerMessage,
+  type PeerView,
+  type StepResult,
+} from '../../contract/index.ts';
+import { completePeer, type CompletePeer } from './complete-peer.ts';
+import { DecoratedPeer } from './decorated-peer.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+
+/** A server's state, and the index of its version in the list. */
+export interface VersionedState {
+  readonly version: number;
+  readonly state: unknown;
+}
+
+/** The version that a server runs from its `incarnation`-th start on, as an index into the list of versions. */
+export type VersionOf = (server: PeerId, incarnation: number) => number;
+
+/**
+ * A peer that runs `versions[versionOf(server, incarnation)]` at each server, with the oldest version first. `versionOf`
+ * must be pure. Throws RangeError if there are no versions.
+ *
+ * @example
+ * // Every server comes back with the new version when it restarts.
+ * const upgrade = mixedVersions([mine, mineNext], (server, incarnation) => (incarnation > 1 ? 1 : 0));
+ * runSchedule(upgrade, schedule);
+ */
+export function mixedVersions<M extends PeerMessage>(
+  versions: readonly Peer<unknown, M>[],
+  versionOf: VersionOf,
+): CompletePeer<VersionedState, M> {
+  argumentsOf('mixedVersions').list('versions', versions).function('versionOf', versionOf);
+  const complete = versions.map((each) => completePeer(each));
+  const newest = complete.at(-1);
+  if (newest === undefined) throw new RangeError('mixedVersions: expected at least one version');
+  return new MixedPeer(newest, complete, versionOf);
+}
+
+class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> {
+  private readonly versions: readonly CompletePeer<unknown, M>[];
+  private readonly versionOf: VersionOf;
+
+  constructor(
+    newest: CompletePeer<unknown, M>,
+    versions: readonly CompletePeer<unknown, M>[],
+    versionOf: VersionOf,
+  ) {
+    const needs = [...new Set(versions.flatMap((version) => version.needs))];
+    // To refuse a write of a version that does not know of that would be to drop it in silence.
+    const inputs = [...new Set(versions.flatMap((version) => version.inputs))].filter(
+      (input) => input !== 'writeFailed' || versions.every((each) => each.inputs.includes(input)),
+    );
+    const options = Object.fromEntries(versions.flatMap(({ options: own }) => Object.entries(own)));
+    const storage = versions.find((version) => version.storage !== undefined)?.storage;
+    const kinds = new Set(versions.map(({ states: kind }) => kind));
+    super(newest as CompletePeer<never, M>, {
+      ...newest,
+      needs,
+      inputs,
+      surelyHandles: inputs.filter((input) =>
+        versions.every((each) => each.inputs.includes(input)),
+      ),
+      options,
+      storage,
+      // Whatever holds for one version's states may happen to any server.
+      states: STATES.findLast((kind) => kinds.has(kind))!,
+      savesStates: versions.every(({ savesStates }) => savesStates),
+    });
+    this.versions = versions;
+    this.versionOf = versionOf;
+  }
+
+  override init(
+    config: PeerConfig,
+    durable: Durable,
+    incarnation = 1,
+  ): StepResult<VersionedState, M> {
+    const version = this.versionOf(config.id, incarnation);
+    const { state, effects } = this.versions[version]!.init(config, durable, incarnation);
+    return { state: { version, state }, effects };
+  }
+
+  override step(
+    config: PeerConfig,
+    { version, state: before }: VersionedState,
+    input: AnyInput<M>,
+  ): StepResult<VersionedState, M> {
+    const peer = this.versions[version]!;
+    if (!handles(peer, input))
+      return { state: { version, state: before }, effects: declined(input) };
+    const { state, effects } = peer.step(config, before, input);
+    return { state: { version, state }, effects };
+  }
+
+  override save({ version, state }: VersionedState): VersionedState {
+    return { version, state: this.versions[version]!.save(state) };
+  }
+
+  override restore(config: PeerConfig, saved: unknown): VersionedState {
+    const { version, state } = saved as VersionedState;
+    return { version, state: this.versions[version]!.restore(config, state) };
+  }
+
+  override view({ version, state }: VersionedState): PeerView {
+    return this.versions[version]!.view(state);
+  }
+}
+
+function handles({ inputs }: { readonly inputs: readonly string[] }, { type }: AnyInput): boolean {
+  return !OPTIONAL_INPUTS.some((optional) => optional === type) || inputs.includes(type);
+}
+
+/** The answer to an input that a version does not know. */
+function declined(input: AnyInput): readonly Effect<never>[] {
+  return 'id' in input ? [{ type: 'requestDropped', id: input.id, leader: NONE }] : [];
+}

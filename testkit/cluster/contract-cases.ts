@@ -1,0 +1,135 @@
+/**
+ * The rules of the contract between a peer and the world, as cases for any test runner. They run the peer in small clusters
+ * under faults and check the effects it asks for. `expectSafe` checks whether its protocol is correct.
+ */
+import type { Peer, PeerMessage } from '../../contract/index.ts';
+import { SafetyViolation } from '../property/expect-safe.ts';
+import { suited } from '../../sim/faults/suited.ts';
+import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
+import type { ContractFinding } from '../../sim/check/contract.ts';
+import { runSchedule, type RunResult } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+
+export interface ContractCase {
+  /** What the peer does if it keeps the rule, worded as a test name. */
+  readonly name: string;
+  /** Throws {@link SafetyViolation} if the peer breaks the rule, or Error if two identical runs differ. */
+  check(): void;
+}
+
+/** Codes of the contract, and of the rules about applying, which are Raft's. */
+type Code = ContractFinding['code'] | 'applied-again' | 'left-out' | 'beyond-commit-index';
+
+const RULES: Readonly<Record<string, readonly Code[]>> = {
+  'throws nothing, and changes nothing that it was given': ['threw'],
+  'asks the world for what there is': [
+    'returned-unknown-effect',
+    'sent-unknown-kind',
+    'claimed-nonsense',
+    'sent-to-nobody',
+  ],
+  'sets a few timers, to delays that can be': ['set-impossible-timer', 'set-too-many-timers'],
+  'numbers its writes upwards, and waits for none that it has not issued': [
+    'numbered-write-out-of-order',
+    'waits-for-unissued-write',
+  ],
+  'writes the log that it shows': ['wrote-outside-log', 'dropped-entries'],
+  'answers each request once': ['answered-unasked', 'answered-something-else', 'left-unanswered'],
+  'hands each committed entry to its service once, in order': [
+    'applied-again',
+    'left-out',
+    'beyond-commit-index',
+  ],
+};
+
+export interface ContractOptions {
+  /** Number of runs, of 3 servers each. Default: 20, which take about a second for a quick peer. */
+  readonly runs?: number;
+}
+
+/**
+ * Cases that any correct peer passes. The first case to be checked executes the runs; all cases share them.
+ *
+ * @example
+ * for (const { name, check } of contractCases(mine)) test(name, check);
+ */
+export function contractCases<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  { runs = 20 }: ContractOptions = {},
+): readonly ContractCase[] {
+  argumentsOf('contractCases').object('peer', peer).integer('runs', runs, 1);
+  let results: readonly RunResult[] | null = null;
+  const run = (low: number): RunResult =>
+    runSchedule(peer, scheduleOf(peer, low), { strict: true });
+  const all = (): readonly RunResult[] =>
+    (results ??= Array.from({ length: runs }, (_, i) => run(i + 1)));
+  const rules = Object.entries(RULES).map(([name, codes]): ContractCase => {
+    const forbids = ({ violation }: RunResult): boolean =>
+      violation !== null && (codes as readonly string[]).includes(violation.code);
+    return {
+      name,
+      check: () => {
+        const broken = all().find(forbids);
+        if (broken !== undefined) throw new SafetyViolation(broken, broken.violation!);
+      },
+    };
+  });
+  const { states = 'immutable' } = peer;
+  // Whatever else has a part in it is not the same again.
+  const repeated: ContractCase[] = [
+    {
+      name: 'does the same again when it is given the same',
+      check: () => {
+        all().forEach(({ hash }, i) => {
+          if (run(i + 1).hash !== hash) {
+            throw new Error(
+              `seed ${i + 1} went another way the second time: ${peer.name} is impure`,
+            );
+          }
+        });
+      },
+    },
+  ];
+  const restored: ContractCase[] = [
+    {
+      name: 'comes back to an earlier state, and goes on from there as it did',
+      check: () => {
+        all().forEach(({ hash, events }, i) => {
+          if (hashBehindReturn(peer, scheduleOf(peer, i + 1), Math.floor(events / 2)) !== hash) {
+            throw new Error(
+              `seed ${i + 1} went another way after a return: \`save\` leaves something out, or \`restore\` does`,
+            );
+          }
+        });
+      },
+    },
+  ];
+  return [
+    ...(states === 'unrepeatable' ? [] : repeated),
+    ...(states === 'mutable' ? restored : []),
+    ...rules,
+  ];
+}
+
+function scheduleOf(peer: Pick<Peer, 'inputs'>, low: number): Schedule {
+  const seed = { high: 0, low };
+  const drawn = suited(peer, seed, drawSwarm(seed, 3, EVERYTHING));
+  return { scenario: 'contract', seed, ...drawn };
+}
+
+/** Runs to the end, returns to `position`, and runs to the end again. */
+function hashBehindReturn<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+  position: number,
+): string {
+  const simulation = simulate({ peer, ...schedule, strict: true });
+  simulation.runTo(position);
+  const checkpoint = simulation.save();
+  simulation.run();
+  simulation.restore(checkpoint);
+  simulation.run();
+  return simulation.hash.digest();
+}

@@ -1,0 +1,220 @@
+/** Correct peers pass, as far as they go, and the outcomes are true. */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/index.ts';
+import { wasmPeer } from '../../host/index.ts';
+import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
+import { sendingWithHeartbeats } from '../../scenarios/bugs/planting/planting.ts';
+import { logShipping } from '../../test/log-shipping-peer.ts';
+import { dicing } from '../../test/peers/dicing.ts';
+import { inBlobs } from '../../test/peers/in-blobs.ts';
+import { inPlace } from '../../test/peers/in-place.ts';
+import { lateAnswers } from '../../test/peers/late-answers.ts';
+import { leasing } from '../../test/peers/leasing.ts';
+import { operated } from '../../test/peers/operated.ts';
+import { preVoting } from '../../test/peers/pre-vote.ts';
+import { recognising } from '../../test/peers/recognising.ts';
+import { retrying } from '../../test/peers/refused-writes.ts';
+import { terse } from '../../test/peers/terse.ts';
+import { timing } from '../../test/peers/timing.ts';
+import { told } from '../../test/peers/told.ts';
+import { tuned } from '../../test/peers/tuned.ts';
+import {
+  conformanceCases,
+  checkConformance,
+  printConformance,
+  testConformance,
+  type ConformanceOptions,
+  type ConformanceOutcome,
+} from './index.ts';
+import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+
+/** All that a modern Raft has, on a network that loses single messages. */
+const modern: typeof modernRaft = { ...modernRaft, inputs: ['read', 'transfer', 'reconfigure'] };
+
+const FACTS = new Set(
+  conformanceCases(modern).flatMap(({ tier, name }) => (tier === 'facts' ? [name] : [])),
+);
+
+/** Facts take a few steps each. The other cases take whole runs. */
+function register(name: string, check: () => void): void {
+  (FACTS.has(name) ? test : ciTest)(name, check);
+}
+
+describe('a modern Raft', () => {
+  testConformance(Object.assign(register, { skip: test.skip }), modern);
+
+  test('skips only the case about refused writes', () => {
+    const skipped = conformanceCases(modern).filter(({ expected }) => expected === 'missing');
+    expect(skipped.map(({ needs }) => needs)).toEqual([['writeFailed']]);
+  });
+});
+
+test('a case that does not apply is registered as skipped', () => {
+  const run: string[] = [];
+  const skipped: string[] = [];
+  const skip = (name: string): number => skipped.push(name);
+  testConformance(
+    Object.assign((name: string) => run.push(name), { skip }),
+    raft,
+  );
+  const names = conformanceCases(raft).map(({ name }) => name);
+  expect(skipped.length).toBeGreaterThan(5);
+  expect(skipped).toEqual(names.filter((name) => name.startsWith('missing')));
+  expect(run).toEqual(names.filter((name) => !name.startsWith('missing')));
+});
+
+test('a missing case skips its own test if the runner passes a context', () => {
+  const { check } = conformanceCases(raft).find(({ expected }) => expected === 'missing')!;
+  let skips = 0;
+  Reflect.apply(check, undefined, [{ skip: () => skips++ }]);
+  expect(skips).toBe(1);
+  // Jest passes no context, and waits for a callback if a parameter is declared.
+  expect(check).not.toThrow();
+  expect(check).toHaveLength(0);
+});
+
+function count(
+  lines: readonly ConformanceOutcome[],
+  outcome: ConformanceOutcome['outcome'],
+): number {
+  return lines.filter((line) => line.outcome === outcome).length;
+}
+
+/** Peers, how many cases they pass at least, and where they differ. */
+const CORRECT: readonly (readonly [string, Peer, number, ConformanceOptions['deviations']?])[] = [
+  ['the paper', raft, 85],
+  ['four members', terse, 70],
+  ['connections', told, 70],
+  ['everything on connections', modernRaft, 100],
+  [
+    'a pre-vote',
+    preVoting,
+    90,
+    {
+      'a server that hears from a leader refuses a pre-vote':
+        'it supports whoever has a log that is new enough',
+    },
+  ],
+  [
+    'reads and transfers',
+    operated,
+    90,
+    {
+      'a successor that lags behind is brought up to date first':
+        'its successor may lose the election',
+    },
+  ],
+  ['leases', leasing, 85],
+  ['files of its own', inBlobs, 85],
+  ['refused writes', retrying, 85],
+  ['a clock', timing, 20],
+  ['a state that changes in place', inPlace(raft, { saves: false }), 85],
+  ['late answers', lateAnswers, 85],
+  ['random numbers', dicing, 85],
+  ['options', tuned, 85],
+  ['requests that it recognises', recognising, 85],
+  ['entries that wait for heartbeats', sendingWithHeartbeats(raft), 85],
+  [
+    'logs compared entry by entry',
+    createRaftPeer({ nextIndexAfterConflict: (_log, reply) => reply.rejectedIndex }),
+    85,
+  ],
+];
+
+nightlyTest.each(CORRECT)('a Raft with %s passes', (_, peer, atLeast, deviations = {}) => {
+  const lines = checkConformance(peer, { deviations });
+  expect(lines.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
+  expect(count(lines, 'passes')).toBeGreaterThanOrEqual(atLeast);
+  expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
+});
+
+ciTest('a module in WebAssembly conforms, but for what it has not', async () => {
+  const peer = await wasmPeer({ module: resolve('examples/wasm/raft.wasm') });
+  const facts = conformanceCases(peer, { lacks: ['snapshots', 'pre-vote'] }).filter(
+    ({ tier, expected }) => tier === 'facts' && expected === 'passes',
+  );
+  expect(facts.length).toBeGreaterThan(45);
+  for (const { check } of facts) expect(check).not.toThrow();
+});
+
+nightlyTest('a protocol with a fixed leader is found out by what it cannot survive', () => {
+  const failures = checkConformance(logShipping).filter(({ outcome }) => outcome === 'fails');
+  expect(failures).toEqual([
+    {
+      title: 'two of five servers never come back',
+      tier: 'scenarios',
+      source: 'Raft §5.5',
+      outcome: 'fails',
+      why: expect.stringMatching(/^Liveness After Heal violated: no leader/),
+    },
+  ]);
+});
+
+describe('the outcome', () => {
+  const title = 'a leader counts its own entries when they are durable';
+
+  test('names what a peer does not declare', () => {
+    const reads = conformanceCases(raft).filter(({ needs }) => needs.includes('read'));
+    expect(reads.map(({ name }) => name)).toEqual([
+      "missing, needs `inputs: ['read']`: a leader that was cut off answers no read from the past (Dissertation §6.4)",
+      "missing, needs `inputs: ['read']`: a follower that was cut off answers no read from the past (Dissertation §6.4)",
+      "missing, needs `inputs: ['read']`: a new leader answers reads with all that is committed (Dissertation §6.4)",
+      "missing, needs `inputs: ['read']`: a leader that hands over answers no read from the past (Dissertation §6.4.1)",
+      "missing, needs `inputs: ['read']`: a leader answers no read from the past although its followers have restarted (Dissertation §6.4.1)",
+    ]);
+  });
+
+  test('believes what a peer says that it lacks', () => {
+    const cases = conformanceCases(raft, { lacks: ['snapshots'] });
+    const [first] = cases.filter(({ needs }) => needs.includes('snapshots'));
+    expect(first).toMatchObject({
+      name: 'missing, has no snapshots: a snapshot takes the place of the log (Raft §7)',
+      expected: 'missing',
+    });
+  });
+
+  test('does not accept a deviation that there is not', () => {
+    const { name, check } = conformanceCases(raft, { deviations: { [title]: 'no time yet' } }).find(
+      (each) => each.title === title,
+    )!;
+    expect(name).toBe(`deviates, no time yet: ${title} (Dissertation §10.2.1)`);
+    expect(check).toThrow(`the peer passes "${title}": remove it from the deviations`);
+  });
+
+  test.each(['a leader counts its own entries', 'a learner gets the log, and applies it'])(
+    'does not accept a deviation from what is not checked: %s',
+    (unchecked) => {
+      const deviations = { [unchecked]: 'whatever' };
+      expect(() => conformanceCases(raft, { deviations })).toThrow(
+        `deviations: found "${unchecked}", expected the title of a case that is checked for raft`,
+      );
+    },
+  );
+
+  test('is printed line by line, with the totals', () => {
+    const line = { title: 'it works', tier: 'facts', source: 'Raft §1' } as const;
+    const text = printConformance([
+      { ...line, outcome: 'passes', why: '' },
+      { ...line, source: 'Raft §10', outcome: 'missing', why: 'needs more' },
+    ]);
+    expect(text.split('\n')).toEqual([
+      'passes    Raft §1   it works',
+      'missing   Raft §10  it works (needs more)',
+      '1 passes, 0 deviates, 1 missing, 0 fails',
+    ]);
+  });
+
+  test('may deviate as the docs say', () => {
+    const page = readFileSync('docs/write-your-own-peer.md', 'utf8');
+    const [, fact, reason] = /deviations = \{\s*'([^']+)':\s*'([^']+)'/.exec(page)!;
+    const cases = conformanceCases(raft, { deviations: { [fact!]: reason! } });
+    expect(cases.filter(({ why }) => why === reason)).toHaveLength(1);
+  });
+
+  test('has no two cases of one title', () => {
+    const titles = conformanceCases(modern).map((each) => each.title);
+    expect(titles).toHaveLength(new Set(titles).size);
+  });
+});

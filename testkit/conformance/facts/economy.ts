@@ -1,0 +1,106 @@
+/**
+ * Facts: what a cluster spends when nothing is the matter. The paper promises nothing about that, and a Raft that spends more is
+ * as safe; those who run it pay.
+ */
+import type { MessageMeaning } from '../../../contract/index.ts';
+import type { DrivenCluster } from '../driven/driven-cluster.ts';
+import type { Fact } from './fact.ts';
+
+const COMMANDS = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'] as const;
+
+/** What carries the log. A Raft may have other messages, such as those of leases. */
+const REPLICATION: readonly (MessageMeaning | null)[] = ['append', 'heartbeat'];
+
+/** n1 leads, and everybody holds its log. */
+function settled(cluster: DrivenCluster): void {
+  cluster.elect(1);
+  cluster.commit(1, 'a');
+  cluster.beat(1);
+}
+
+/** Runs `action` and returns how many messages for such purposes n3 is sent meanwhile. */
+function sentTo3(
+  cluster: DrivenCluster,
+  purposes: readonly (MessageMeaning | null)[],
+  action: () => void,
+): number {
+  return cluster.count(({ to, meaning }) => to === 3 && purposes.includes(meaning), action);
+}
+
+export const ECONOMY_FACTS: readonly Fact[] = [
+  {
+    name: 'nothing is written while nothing happens',
+    source: 'Raft figure 2',
+    play(cluster) {
+      settled(cluster);
+      cluster.stall(...cluster.servers);
+      cluster.beat(1, 5);
+      const writing = cluster.servers.filter((server) => cluster.isWriting(server));
+      cluster.expect(writing.length === 0, 'no writes without commands and elections');
+    },
+  },
+  {
+    name: 'a heartbeat is one message to each follower',
+    source: 'Raft §5.2',
+    needs: ['kinds of message'],
+    play(cluster) {
+      settled(cluster);
+      const sent = sentTo3(cluster, REPLICATION, () => cluster.beat(1, 10));
+      cluster.expect(sent <= 10, `n3 to get 10 messages in 10 heartbeats, not ${sent}`);
+    },
+  },
+  {
+    name: 'a follower that answers gets each entry once',
+    source: 'Raft §5.3',
+    needs: ['kinds of message'],
+    play(cluster) {
+      settled(cluster);
+      const sent = sentTo3(cluster, ['append'], () => {
+        for (const command of COMMANDS) {
+          cluster.propose(1, command);
+          cluster.settle();
+        }
+      });
+      const most = COMMANDS.length;
+      cluster.expect(sent <= most, `n3 to get ${most} entries in as many messages, not ${sent}`);
+    },
+  },
+  {
+    name: 'entries that a follower has missed travel together',
+    source: 'Raft §5.3',
+    needs: ['kinds of message'],
+    cluster: { raft: { maxEntriesPerMessage: 16 } },
+    play(cluster) {
+      settled(cluster);
+      cluster.isolate(3);
+      const missed = 30;
+      for (let i = 0; i < missed; i++) cluster.commit(1, `missed ${i}`);
+      cluster.reunite();
+      // Some of them look for the place where the logs agree, which the paper does one entry at a time.
+      const sent = sentTo3(cluster, ['append'], () => cluster.commit(1, 'z'));
+      cluster.expect(
+        sent <= missed / 2,
+        `n3 to get ${missed} entries in ${missed / 2} messages, not ${sent}`,
+      );
+    },
+  },
+  {
+    name: 'no more messages are sent ahead than the configuration allows',
+    source: 'etcd/raft, MaxInflightMsgs',
+    needs: ['kinds of message'],
+    cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 2 } },
+    play(cluster) {
+      settled(cluster);
+      const letGo = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'append');
+      const sent = sentTo3(cluster, ['append'], () => {
+        for (const command of COMMANDS) {
+          cluster.propose(1, command);
+          cluster.settle();
+        }
+      });
+      cluster.expect(sent <= 2, `n3 to be sent 2 messages before it answers, not ${sent}`);
+      letGo();
+      cluster.commit(1, 'z');
+    },
+  },
+];

@@ -1,0 +1,81 @@
+/** Mistakes that no planted bug makes, for the cases that nothing else would show to be able to fail. */
+import type { Input, Peer, PeerConfig } from '../../../contract/index.ts';
+import {
+  createModernRaftPeer,
+  createRaftPeer,
+  modernRaft,
+  raft,
+  type RaftMessage,
+  type RaftState,
+} from '../../../raft/index.ts';
+import { timeoutNow } from '../../../raft/messages/messages.ts';
+import { configured, rewriting } from '../../../scenarios/bugs/planting/planting.ts';
+import { hasty } from '../../../test/peers/operated.ts';
+import { preVoting } from '../../../test/peers/pre-vote.ts';
+import { ignoring } from '../../../test/peers/refused-writes.ts';
+
+type Modern = typeof modernRaft;
+type Operated = Input<RaftMessage, 'transfer' | 'reconfigure'>;
+
+/** Learners vote for whoever asks, and may lead. */
+const equals = createModernRaftPeer({
+  groupsToWin: ({ voters, learners }) => [[...voters, ...learners]],
+  mayStand: () => true,
+});
+
+/** `peer` that tells anybody to take over at once, if `mayTell`. */
+function handingOver(peer: Modern, mayTell: (config: PeerConfig, to: number) => boolean): Modern {
+  return {
+    ...peer,
+    step(config: PeerConfig, state: RaftState, input: Operated) {
+      if (input.type !== 'transfer') return peer.step(config, state, input);
+      const { to } = input;
+      const tells = state.role === 'leader' && mayTell(config, to);
+      const message = timeoutNow(state.term);
+      return { state, effects: tells ? [{ type: 'send', to, message, requires: 0 }] : [] };
+    },
+  };
+}
+
+/** `modernRaft` whose leaders send nothing to servers that learn. */
+const starving: Modern = {
+  ...modernRaft,
+  step(config, before, input) {
+    const { state, effects } = modernRaft.step(config, before, input);
+    const { learners } = state.configuration;
+    return {
+      state,
+      effects: effects.filter(({ type, ...rest }) => {
+        return type !== 'send' || !('to' in rest) || !learners.includes(rest.to);
+      }),
+    };
+  },
+};
+
+const { options } = modernRaft;
+
+export const MISTAKES: Readonly<Record<string, Peer>> = {
+  'term and vote are written in each step': createRaftPeer({ mustSaveHardState: () => true }),
+  'a snapshot is sent with each heartbeat': createRaftPeer({ resendsSnapshot: () => true }),
+  'heartbeats are sent twice': rewriting(raft, (effect) =>
+    effect.type === 'send' && raft.kind(effect.message) === 'Heartbeat'
+      ? [effect, effect]
+      : [effect],
+  ),
+  'entries are sent ahead without end': configured(raft, () => ({ maxInflight: 1_000 })),
+  'learners get nothing': starving,
+  'learners elect and lead': equals,
+  'anybody is told to take over': handingOver(equals, ({ id }, to) => to !== id),
+  'a leader tells itself to take over': handingOver(modernRaft, () => true),
+  'nobody is told to take over': handingOver(modernRaft, () => false),
+  'a successor is told before it has the log': createModernRaftPeer({
+    isCaughtUp: () => true,
+  }),
+  'pre-votes are never asked for': {
+    ...modernRaft,
+    options: { ...options, preVote: { default: false } },
+  } as Peer,
+  'pre-votes are granted while there is a leader': preVoting,
+  'reads are answered from memory': hasty,
+  'refused writes are taken for done': ignoring,
+};

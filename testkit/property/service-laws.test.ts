@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import type { Service } from '../../contract/index.ts';
+import { sessionsNotCaptured } from '../../scenarios/bugs/sessions/sessions-not-captured.ts';
+import { keyValue } from '../../scenarios/services/key-value.ts';
+import { withExpiringSessions } from '../../sim/clients/expiring-sessions.ts';
+import { serviceLaws } from './service-laws.ts';
+
+const queue: Service<number[], number> = {
+  name: 'queue',
+  initial: [],
+  apply: (items, item) => [items, items.push(item)],
+  request: ({ word }) => word,
+};
+
+test('the key/value store keeps the laws, also if its sessions expire', () => {
+  const expiring = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
+  for (const service of [keyValue, expiring])
+    expect(fc.check(serviceLaws(service)).failed).toBe(false);
+});
+
+test.each<readonly [string, Service]>([
+  ['capture all that answers depend on', sessionsNotCaptured.service!],
+  ['return a new one', queue],
+  ['expected plain data', { ...queue, initial: new Map() }],
+])('one that does not is told: %s', (words, service) => {
+  expect(String(fc.check(serviceLaws(service), { seed: 1 }).errorInstance)).toContain(words);
+});

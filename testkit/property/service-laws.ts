@@ -1,0 +1,72 @@
+/** What a cluster takes for granted of a service, as a property for fast-check. It needs no Raft, so it fails in a few requests. */
+import fc from 'fast-check';
+import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
+import { withSessions } from '../../sim/clients/sessions.ts';
+import { sameCommand, spell, structuralDigest } from '../../sim/node/commands.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+
+/** A client asks for something new, or repeats its last request. Before that, a server may go on from a snapshot. */
+export interface ServiceTurn {
+  readonly client: number;
+  readonly word: number;
+  readonly repeats: boolean;
+  readonly restores: boolean;
+}
+
+/** A service breaks one of the {@link serviceLaws}. */
+export class ServiceLawBroken extends Error {
+  override readonly name = 'ServiceLawBroken';
+}
+
+/**
+ * States are plain data, which neither a request nor a snapshot changes in place. A server that goes on from snapshots answers
+ * as one that never did, also to repeated requests and to reads.
+ *
+ * @example
+ * test('the bank survives snapshots', () => fc.assert(serviceLaws(bank)));
+ */
+export function serviceLaws(service: Service): fc.IProperty<[ServiceTurn[]]> {
+  argumentsOf('serviceLaws').object('service', service, 'apply', 'request');
+  const replica: Replica = service.replica ?? withSessions(service);
+  const turn = fc.record({
+    client: fc.integer({ min: 1, max: 3 }),
+    word: fc.nat(0xffff_ffff),
+    repeats: fc.boolean(),
+    restores: fc.boolean(),
+  });
+  return fc.property(fc.array(turn, { maxLength: 40, size: 'max' }), (turns) => {
+    const newest = new Map<number, ClientRequest>();
+    let [steady, restored] = [replica.initial, replica.initial];
+    for (const { client, word, repeats, restores } of turns) {
+      const last = newest.get(client);
+      const sequence = (last?.sequence ?? 0) + 1;
+      const ask = (reads: boolean): unknown => service.request({ client, sequence, word, reads });
+      const request =
+        repeats && last !== undefined ? last : { client, sequence, input: ask(false) };
+      newest.set(client, request);
+      if (restores) restored = unchanging(restored, (state) => replica.capture?.(state) ?? state);
+      const expected = unchanging(steady, (state) => replica.apply(state, request));
+      const found = replica.apply(restored, request);
+      [steady, restored] = [expected[0], found[0]];
+      requireSame(request, expected[1], found[1]);
+      const read = ask(true);
+      requireSame(read, replica.read(steady, read), replica.read(restored, read));
+    }
+  });
+}
+
+function unchanging<T>(state: unknown, use: (state: unknown) => T): T {
+  const digest = structuralDigest(state);
+  const result = use(state);
+  if (structuralDigest(state) === digest) return result;
+  throw new ServiceLawBroken(
+    `expected a state to stay as it was, found it changed to ${spell(state)}: return a new one`,
+  );
+}
+
+function requireSame(asked: unknown, expected: unknown, found: unknown): void {
+  if (sameCommand(expected, found)) return;
+  throw new ServiceLawBroken(
+    `expected ${spell(expected)} for ${spell(asked)} at every server, found ${spell(found)}: capture all that answers depend on`,
+  );
+}
