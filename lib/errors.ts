@@ -35,6 +35,8 @@ export interface ErrorDetails {
   readonly path?: string;
   readonly found: string;
   readonly expected: string;
+  /** A sentence that replaces `SOURCE: found X, expected Y` as the message. */
+  readonly message?: string;
   /** What to do about it. */
   readonly hint?: string;
   /** The error behind it, for callers who debug. */
@@ -55,7 +57,7 @@ export class RaftSimError extends Error {
     const { source, path = '', found, expected, hint = '' } = details;
     const place = path === '' ? source : `${source}: at ${path}`;
     super(
-      printable(`${place}: found ${found}, expected ${expected}`, 2_000),
+      printable(details.message ?? `${place}: found ${found}, expected ${expected}`, 2_000),
       'cause' in details ? { cause: details.cause } : {},
     );
     this.code = code;

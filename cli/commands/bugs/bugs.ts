@@ -7,13 +7,12 @@ import { writeResult } from '../../../campaign/journal/result.ts';
 import { runHunts } from '../../../campaign/kinds/hunt/hunts.ts';
 import { huntsOf, MAX_REPEAT, MAX_SERIES } from '../../../campaign/kinds/hunt/request.ts';
 import { jobsOption } from '../../options/common.ts';
-import { BUGS_HELP } from '../../options/help.ts';
 import { outputFile } from '../../options/output.ts';
 import { parseInteger, parsePeerRange, usage } from '../../options/parse.ts';
 import { withOption, withoutOption } from '../../options/rules.ts';
 import { resultsOf, resultsOption, shardOption, withShardHelp } from '../../options/shard.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, perSecond, plural } from '../../terminal/format.ts';
+import { grouped, perSecond, plural, invocation } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
 import { concludeHunts } from './conclude.ts';
@@ -27,6 +26,20 @@ import {
   type BugsFlags,
 } from './options.ts';
 import { checkPage } from './page.ts';
+import { filled } from '../../options/filled.ts';
+
+const BUGS_HELP = filled(`
+A hunt is a sequence of runs with one strategy. It ends when one violates a property, or when the events of all of them
+exceed the cap. Strategies know nothing about the bugs. A cell of the table is the number of events within which half of
+the hunts found the bug, and how many hunts found it. Below are the means, in which a hunt that was given up counts with
+the cap, and their ratio to those of 'uniform', if that is measured (below 1: fewer events).
+
+Everything except times depends only on the options, not on --jobs. --series selects the seeds: tune with one series,
+report with another. The exit code is 0 if the first strategy found every bug at least once, otherwise 6.
+
+Examples
+  ${invocation()} bugs double-vote commit-by-counting --repeat 3
+  ${invocation()} bugs --strategy uniform,timed --oracles both --json bugs.json`);
 
 /** Whose runs these are, in the results. */
 const PLANTED = { name: 'planted bugs' };

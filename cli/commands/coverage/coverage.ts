@@ -16,7 +16,6 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
 import { printResumed } from '../fuzz/fuzz.ts';
 import { boundedSeedsOption, jobsOption } from '../../options/common.ts';
-import { COVERAGE_HELP } from '../../options/help.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
 import type { PeerRange } from '../../options/parse.ts';
 import {
@@ -37,10 +36,24 @@ import {
 } from '../../options/shard.ts';
 import { printUnwritten } from '../../report/campaign.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, perSecond } from '../../terminal/format.ts';
+import { grouped, perSecond, invocation } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
 import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
+import { filled } from '../../options/filled.ts';
+
+const COVERAGE_HELP = filled(`
+A cell is a server's role, an event, and for messages a comparison of its term and of its sender's log with the server's
+own. The catalogue declares which cells are impossible. Situations are named by what a Raft expert would ask about. See
+docs/coverage.md.
+
+With --strict the exit code is 6 where that of 'fuzz --strict' would be: if a fault never took effect, or if the campaign
+should have reached a situation or a cell and did not. Violations are counted and written to files and the exit code is 1,
+but the runs continue. Only the progress line depends on --jobs.
+
+Examples
+  ${invocation()} coverage --seeds 1..200 --html coverage.html
+  ${invocation()} coverage --scenario crashes --peers 3..7 --json coverage.json`);
 
 interface CoverageFlags extends RuleFlags, ShardFlags, CoverageFiles {
   readonly seeds: { readonly first: bigint; readonly last: bigint };

@@ -17,8 +17,7 @@ import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import type { Unwatched } from '../../../sim/check/unwatched.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { nowMs } from '../../terminal/clock.ts';
-import { grouped, rateWords } from '../../terminal/format.ts';
-import { CRASH_POINTS_HELP } from '../../options/help.ts';
+import { grouped, rateWords, invocation } from '../../terminal/format.ts';
 import { parseInteger } from '../../options/parse.ts';
 import { concludeCrashSearch, printCrashFailure } from './report.ts';
 import {
@@ -41,6 +40,23 @@ import {
 import { drawnBy, readWatched, runOf, type TargetRun } from '../../options/target.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
+import { filled } from '../../options/filled.ts';
+
+const CRASH_POINTS_HELP = filled(`
+Converts the run to decisions, up to the moment when its faults stop, and finds each point where a crash can make a
+difference: before a decision that writes, during the write (all, some or a torn part of it kept), with the write durable
+but the messages that wait for it unsent, and after it. Points with the same effect count once.
+
+Each crash is tried with several continuations. The server restarts at once, or stays down until the faults stop, and the
+run continues as far as it applies. Or an election and a round of replication follow in a majority with the crashed server,
+led by each server in turn, once as it is and once without what it learnt last. Then the faults stop and the cluster must
+recover. All invariants are checked. A failure is a schedule file of decisions, for 'replay' and 'shrink'.
+
+Everything except the speed depends only on the run and the options, not on --jobs.
+
+Examples
+  ${invocation()} crash-points 1 --scenario calm --peers 3 --decisions 150
+  ${invocation()} crash-points failures/FILE.json --limit 500 --max-failures 10`);
 
 const DEFAULT_LIMIT = 2_000;
 

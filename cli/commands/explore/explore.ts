@@ -17,7 +17,6 @@ import type { ScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { commandsOfRun, fileTarget, ruleOptions, seedTarget } from '../../terminal/commands.ts';
 import { grouped, invocation, label, plural } from '../../terminal/format.ts';
-import { EXPLORE_HELP } from '../../options/help.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { labRunOf } from '../../options/lab-run.ts';
 import { usage } from '../../options/parse.ts';
@@ -30,6 +29,21 @@ import { codeUnderTest } from '../../report/page-code.ts';
 import { engineScript } from '../../../explorer/code/engine-script.ts';
 import { timedFrom } from '../../../explorer/payload.ts';
 import { requireViolation } from '../../options/open-run.ts';
+import { filled } from '../../options/filled.ts';
+
+const EXPLORE_HELP = filled(`
+The page holds the whole run: every event, every message with its fate, every server at every position, the changes of each
+event, and causality (happens-before). It needs neither a server nor a network, and can be kept as an artefact of
+continuous integration. It also holds the code of a pure or WebAssembly peer, and of the configuration file: so it
+replays the run as it opens, and runs branches of it. With --no-code it holds the recording only.
+
+By default it is written to the current directory, as explore-PROPERTY-HASH.html if the run violates a property, otherwise
+as run-SEED.html. As with 'replay', the run of a file must match what the file recorded. The exit code is 0 if the page was
+written, whatever the outcome of the run.
+
+Examples
+  ${invocation()} explore 2 --scenario canary
+  ${invocation()} explore failures/FILE.json -o failure.html`);
 
 interface ExploreFlags extends TargetFlags {
   readonly output?: string;

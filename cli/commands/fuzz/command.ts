@@ -5,7 +5,6 @@ import { MOST_FAILURES } from '../../../campaign/journal/fuzz-part.ts';
 import { findJournal } from '../../../campaign/journal/resume.ts';
 import { isStoredCampaign } from '../../../campaign/journal/stored.ts';
 import { jobsOption } from '../../options/common.ts';
-import { FUZZ_HELP } from '../../options/help.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { parseDuration, parseInteger, parseSeedRange } from '../../options/parse.ts';
 import { endToEndOption, withOption, withoutOption } from '../../options/rules.ts';
@@ -17,6 +16,34 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { fuzz } from './fuzz.ts';
 import { fuzzOptionsOf, type FuzzFlags } from './options.ts';
 import { reportStored } from './stored.ts';
+import { filled } from '../../options/filled.ts';
+import { invocation } from '../../terminal/format.ts';
+
+const FUZZ_HELP = filled(`
+Each seed is one run. In the default scenario most runs are walks: a strategy chooses each next event. Others run by the
+clock: 20 simulated seconds with faults drawn from the seed, then 10 in which the cluster must recover. All invariants are
+checked after every event. One seed in twenty is run twice and must give the same run.
+
+Each failure is run again and explained, and its schedule is written to a file for 'replay'. Apart from the line on speed,
+the report depends only on the seeds, not on --jobs.
+
+--report also writes each failure as a page (see 'explore'), as found and shrunk, with its schedule files and an
+index.html: an artefact for continuous integration.
+
+With both --seeds and --time, the campaign ends with whichever ends first.
+
+From its third second on, a campaign keeps a journal beside its failures. If it is killed or stopped by Ctrl-C, --resume
+continues from there, with the same result in the end. A campaign limited by --time gets the time that was left, or the
+new --time.
+
+Regressions come before the seeds: schedules that once failed with the same peer (see 'save'). They must no longer break
+any property; decisions that no longer apply are skipped and counted. Regressions of a planted bug must still show it.
+
+Examples
+  ${invocation()} fuzz --seeds 1..10000 --strict         for continuous integration
+  ${invocation()} fuzz --time 8h --peers 3..7 --max-failures 20
+  ${invocation()} fuzz --resume                          after a power cut
+  ${invocation()} fuzz --since history --time 10m        each night with new seeds; see 'trends'`);
 
 /** Adds the command to `program`. */
 export function addFuzzCommand(

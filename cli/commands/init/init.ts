@@ -3,12 +3,24 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Argument, type Command } from 'commander';
 import { RaftSimError } from '../../../lib/errors.ts';
-import { INIT_HELP } from '../../options/help.ts';
 import { usage } from '../../options/parse.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation, label, shellQuote } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { KINDS, writeSkeleton, type Kind } from './skeleton.ts';
+import { filled } from '../../options/filled.ts';
+
+const INIT_HELP = filled(`
+  pure  a peer of pure functions, for every command. Leader election works, replication is yours to write. One mistake is
+        planted, and the first 'fuzz' finds it.
+  lab   the skeleton of MIT's 6.824 lab, name by name, for 'lab'.
+
+Writes the peer, a first test, raft-sim.config.ts, tsconfig.json and a workflow for GitHub, and adds scripts to package.json.
+No file is replaced: if one is in the way, nothing is written and the exit code is 2. Without a kind it asks, at a terminal.
+
+Examples
+  ${invocation()} init pure
+  ${invocation()} init lab --directory my-lab`);
 
 interface InitFlags {
   readonly directory: string;

@@ -9,7 +9,6 @@ import { ALL_LAB_TESTS, LAB_TESTS, labTestNamed } from '../../../lab/suite/index
 import { didYouMean } from '../../../lib/errors.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation } from '../../terminal/format.ts';
-import { LAB_HELP } from '../../options/help.ts';
 import { labMany } from './many.ts';
 import { labOnce, labTrace } from './once.ts';
 import { parseInteger, parseSeedRange, usage, type SeedRange } from '../../options/parse.ts';
@@ -25,6 +24,26 @@ import {
 } from '../../options/shard.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { withoutOption } from '../../options/rules.ts';
+import { filled } from '../../options/filled.ts';
+
+const LAB_HELP = filled(`
+With one seed the tests run one after the other and print what the lab prints: virtual seconds, servers, RPCs, bytes,
+commands, and the real time that the run took. With a range of seeds every test runs with every seed, on all cores, and a
+table shows the results of each test. One seed in twenty is run twice and must give the same run.
+
+All invariants are checked as well, and a violation fails the test. A failing run is repeated, explained, and printed with
+the command that shows it event by event. It is also written to a file that replay, step, explore, export and shrink open;
+of servers in the lab's own style --failures writes the trace. Apart from times, the report depends only on the seeds, not
+on --jobs.
+
+--peer tests your own code: a JavaScript or TypeScript file that exports a Peer (see contract/peer.ts), or a function or class
+that makes servers in the lab's own style (see lab/api/api.ts). FILE takes the default export, FILE#NAME another.
+
+Examples
+  ${invocation()} lab 2A                                 a part of the lab
+  ${invocation()} lab TestBackup2B --seeds 17 --trace    watch one run, event by event
+  ${invocation()} lab --seeds 1..1000                    the whole lab, a thousand times
+  ${invocation()} lab 2A 2B --peer my-raft.ts --seeds 1..100`);
 
 const PARTS: readonly string[] = [
   '2A',

@@ -4,11 +4,15 @@ import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
 import { scenarios } from '../../../scenarios/index.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
-import { LIST_HELP } from '../../options/help.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { allChecks, type Check } from '../../../sim/check/invariants/catalogue.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
+import { filled } from '../../options/filled.ts';
+
+const LIST_HELP = filled(`
+A planted bug is a deliberate mistake in a copy of Raft. Scenarios with one show what violations look like, and prove that
+the checks can find them.`);
 
 /** Adds the command to `program`. */
 export function addListCommand(

@@ -6,12 +6,23 @@ import { saveRegression, type SavedRegression } from '../../../campaign/corpus/s
 import { runnerFor } from '../../../campaign/corpus/test-file.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { printable } from '../../../lib/errors.ts';
-import { grouped, label, plural, shellQuote } from '../../terminal/format.ts';
-import { SAVE_HELP } from '../../options/help.ts';
+import { grouped, label, plural, shellQuote, invocation } from '../../terminal/format.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { commandLine } from '../../terminal/commands.ts';
+import { filled } from '../../options/filled.ts';
+
+const SAVE_HELP = filled(`
+Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test that replays it. From then on the test,
+and every 'fuzz' of the same peer, which replays the corpus first, fails while the schedule breaks any property. Save
+before you fix: once the code changes, a drawn schedule leads to another run. Shrink before you save: a small schedule is
+a story, and keeps its meaning for longer.
+
+The schedule of a scenario with a planted bug must keep failing with it, and must pass with the correct peer.
+
+Examples
+  ${invocation()} save failures/FILE.shrunk.json --as two-votes`);
 
 /** Nobody reads more decisions than these. */
 const SMALL = 100;

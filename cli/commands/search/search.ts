@@ -17,8 +17,7 @@ import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import { withRules } from '../../../sim/schedule/rule-choice.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { nowMs } from '../../terminal/clock.ts';
-import { grouped, perSecond, plural } from '../../terminal/format.ts';
-import { SEARCH_HELP } from '../../options/help.ts';
+import { grouped, perSecond, plural, invocation } from '../../terminal/format.ts';
 import { outputFile } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
 import {
@@ -32,6 +31,20 @@ import { scenarioOfRuns } from '../../options/scenario.ts';
 import { printSearch, type SearchBounds } from './report.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
+import { filled } from '../../options/filled.ts';
+
+const SEARCH_HELP = filled(`
+Tries all orders of decisions, breadth first, and merges equal states. A violation that it finds has the fewest decisions
+possible; if it finds none, there is none within these bounds. A message may arrive at any time or never. Disks and
+services complete at once unless they are --slow; only --depth bounds the heartbeats of a leader. Servers that have not
+taken part yet are considered interchangeable. Of a scenario only its peer is used, not how it draws runs.
+
+The states of a cluster of 3 grow about threefold with each decision: a million are reached within about 12. Each takes
+about 400 bytes. Exit code 5 if --limit is reached.
+
+Examples
+  ${invocation()} search --depth 9 --timeouts 3
+  ${invocation()} search --scenario bug-double-vote --end-to-end --peers 2`);
 
 const MAX_PEERS = 5;
 const DEFAULT_PEERS = 3;

@@ -1,12 +1,24 @@
 /** The command `raft-sim shrink` and its options. */
 import type { Command } from 'commander';
-import { SHRINK_HELP } from '../../options/help.ts';
 import { outputFile } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
 import { drawnBy, readWatched, withTarget, type TargetFlags } from '../../options/target.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { shrinkFile, shrinkSeed } from './shrink.ts';
+import { filled } from '../../options/filled.ts';
+import { invocation } from '../../terminal/format.ts';
+
+const SHRINK_HELP = filled(`
+Converts the run to decisions: what happens, in which order. Removes what it can: decisions, kinds of decisions, servers,
+delays of disks and services; then searches around the result for other orders that need fewer. Every candidate must break
+the same property in the same way. The best result so far is always in the file: Ctrl-C keeps it, --resume continues from
+it. Finally it tells the story of the result, and which steps are necessary.
+
+Examples
+  ${invocation()} shrink failures/FILE.json
+  ${invocation()} shrink 2 --scenario canary --markdown story.md
+  ${invocation()} shrink 2 --scenario canary --runs 10000 --resume`);
 
 const DEFAULT_SHRINK_RUNS = 2_500;
 

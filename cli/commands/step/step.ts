@@ -10,7 +10,6 @@ import { printable } from '../../../lib/errors.ts';
 import { wrapBelow } from '../../../lib/wrap.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Expectation } from '../../../sim/schedule/file/schedule-file.ts';
-import { STEP_HELP } from '../../options/help.ts';
 import { openRun, requireViolation, warningsOf } from '../../options/open-run.ts';
 import { parseInteger, usage } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
@@ -19,6 +18,20 @@ import { converse, type StepInput } from './conversation.ts';
 import { historyFile } from './history.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { stepperFiles } from './io.ts';
+import { filled } from '../../options/filled.ts';
+import { invocation } from '../../terminal/format.ts';
+
+const STEP_HELP = filled(`
+Records the run, then reads commands: 'help' lists them. Position k means that events 0 to k-1 have been executed and event
+k comes next. Going back is as cheap as going forwards. What-if commands (drop, pick, crash, ...) make branches: the run
+itself never changes, and 'save' writes a branch as a schedule file.
+
+A terminal has completion (Tab) and a history, also of earlier sessions, and an empty line repeats the last command. From a
+pipe, commands are executed line by line; mistakes are told on stderr, and the exit code is that of the first one.
+
+Examples
+  ${invocation()} step failures/FILE.json --at-cause
+  printf 'v\\nd\\nwhy n1.term\\n' | ${invocation()} step 3 --scenario bug-double-vote`);
 
 interface StepFlags extends TargetFlags {
   readonly at?: number;
