@@ -7,7 +7,7 @@ import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import type { LabClass } from './config.ts';
 import type { LabTest } from '../../lab/report/lab-test.ts';
 import { classSubject, pureSubject, type LabSubject } from './lab-subject.ts';
-import { translate, type UserModule } from './translate.ts';
+import { translate, type UserModule } from './transpile.ts';
 
 const A_PEER =
   'a Peer as contract/peer.ts describes it, or a function or class that makes a LabRaft (lab/api/api.ts)';

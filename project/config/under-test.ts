@@ -6,7 +6,7 @@ import { checkConfig, registerAll, withDefaults, projectOf, type Config } from '
 import { pureSubject, type LabSubject } from './lab-subject.ts';
 import { loadModule, loadPeer, subjectOf, type Export } from './load-peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { UserModule } from './translate.ts';
+import type { UserModule } from './transpile.ts';
 import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 
 /** What the user has named. Plain data: it crosses to the workers. */

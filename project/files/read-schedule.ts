@@ -1,8 +1,11 @@
 /** Reads a schedule file from disk and finds the scenario that it names. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/system-error.ts';
+import { raft } from '../../raft/index.ts';
 import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
-import { raft } from '../../raft/index.ts';
 import {
   parseScheduleFile,
   type PeerOrigin,
@@ -80,4 +83,22 @@ export function otherPeer(
       ? ''
       : `A file never loads code by itself: add ${option} ${file ?? 'FILE'}, the module that exports this peer.`,
   });
+}
+
+/** Which schedule files a directory holds. */
+
+/**
+ * The paths of the `.json` files in `directory` (not below it) in order of their names, hidden ones apart. `expected` says
+ * in errors what it should be. Throws RaftSimError E_FILE if it cannot be listed.
+ */
+export function scheduleFilesIn(directory: string, expected: string): readonly string[] {
+  try {
+    return readdirSync(directory)
+      .filter((name) => name.endsWith('.json') && !name.startsWith('.'))
+      .toSorted((a, b) => (a < b ? -1 : 1))
+      .map((name) => join(directory, name));
+  } catch (error) {
+    const found = describeSystemError(error);
+    throw new RaftSimError('E_FILE', { source: directory, found, expected });
+  }
 }

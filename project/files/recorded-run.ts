@@ -1,10 +1,20 @@
 /** A recorded run and its file. Running it is a module of its own, which needs nothing of Node: pages do that too. */
 import type { Peer } from '../../contract/peer.ts';
-import type { HashCheckpoint, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { formatSeed } from '../../sim/random/choose.ts';
+import {
+  ENGINE_SEMANTICS,
+  printScheduleFile,
+  type HashCheckpoint,
+  type ScheduleFile,
+} from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { expectationOf, type RecordedRun } from './checkpointed-run.ts';
+import { writeDown } from '../../sim/write-down.ts';
 import { originOf } from '../config/under-test.ts';
-import { thisEngine } from './version.ts';
+import { writeArtefactTo } from './artefact.ts';
+import { expectationOf, type RecordedRun } from './checkpointed-run.ts';
+import { packageVersion } from './package-version.ts';
 
 export * from './checkpointed-run.ts';
 
@@ -40,4 +50,53 @@ export function firstDifference(
     after = left[0];
   }
   return { after, before: null };
+}
+
+/** The name, version and semantics of this engine, as stored files record them. */
+
+/** What files say of who wrote them. */
+export function thisEngine(): ScheduleFile['engine'] {
+  return { name: 'raft-sim', version: packageVersion(), semantics: ENGINE_SEMANTICS };
+}
+
+/** A run as a schedule file can hold it. */
+
+export interface DecidedRun {
+  readonly schedule: Schedule;
+  readonly recorded: RecordedRun;
+}
+
+/**
+ * A walk is written down as the decisions that it came to, which mean the same when the strategies have changed; any other
+ * run stays as it is. Throws RaftSimError E_TIMING if the decisions do not come to the same verdict.
+ */
+export function decidedRun(peer: Peer, schedule: Schedule, recorded: RecordedRun): DecidedRun {
+  if (schedule.walk === undefined) return { schedule, recorded };
+  const decided = writeDown(peer, schedule).schedule;
+  const again = recordRun(peer, decided);
+  const { violation } = recorded.result;
+  const { violation: other } = again.result;
+  if (other?.property === violation?.property) return { schedule: decided, recorded: again };
+  throw new RaftSimError('E_TIMING', {
+    source: `seed ${formatSeed(schedule.seed)}`,
+    found: wordsOf(other),
+    expected: `${wordsOf(violation)} when the walk is written down as decisions`,
+    hint: 'This failure depends on how long things take after the faults stop; replay it by its seed.',
+  });
+}
+
+function wordsOf(violation: Violation | null): string {
+  return violation === null ? 'no violation' : `a violation of ${violation.property}`;
+}
+
+/** Writes any run to a schedule file. */
+
+/**
+ * Runs `schedule`, writes it to `path` with what came of it, and returns the path. Throws RaftSimError E_WRITE if that is
+ * not possible, E_TIMING if it is a walk whose decisions do not come to the same.
+ */
+export function saveRun(peer: Peer, schedule: Schedule, path: string): string {
+  const run = decidedRun(peer, schedule, recordRun(peer, schedule));
+  const text = printScheduleFile(fileOfRun(peer, run.schedule, run.recorded));
+  return writeArtefactTo(path, text, 'save');
 }

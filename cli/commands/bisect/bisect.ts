@@ -1,9 +1,11 @@
 /** `raft-sim bisect`: tells `git bisect run` whether the checked-out code has the bug of a schedule file. */
 import type { Command } from 'commander';
 import { replay } from '../../../campaign/failures/replay.ts';
-import { readForAnyPeer, readSchedule } from '../../../project/files/read-schedule.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import { readForAnyPeer, readSchedule } from '../../../project/files/read-schedule.ts';
+import { completePeer, type CompletePeer } from '../../../sim/peer/complete-peer.ts';
+import type { RunResult } from '../../../sim/run.ts';
+import type { Decision } from '../../../sim/schedule/decision.ts';
 import { filled } from '../../options/filled.ts';
 import { usage } from '../../options/parse.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
@@ -11,7 +13,6 @@ import { invocation } from '../../terminal/format.ts';
 import { printError } from '../../terminal/print-error.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { BISECT } from './exit-code.ts';
-import { verdictOf } from './verdict.ts';
 
 const HELP = filled(`
 Shrink the failure first: a short list of decisions means the same on most versions of a peer. Keep the file untracked, so
@@ -71,4 +72,41 @@ function propertyIn(path: string): string {
   if (schedule.decisions !== undefined) return expect.property;
   const hint = `Other code makes another run of a timeline, which may pass by luck. Run ${invocation()} shrink on it first.`;
   throw usage(BISECT, path, 'a schedule of decisions', hint);
+}
+
+/** What a run of a failing schedule says about the commit that it ran on. */
+
+export interface Verdict {
+  /** In the words of git. */
+  readonly commit: 'good' | 'bad' | 'skip';
+  readonly because: string;
+}
+
+/**
+ * `property` is what the schedule broke. Correct code often leaves the end of a schedule without effect: no second leader, so
+ * none of its messages. So a pass counts, unless the schedule does not even get going or names messages that the peer lacks.
+ */
+export function verdictOf(
+  property: string,
+  decisions: readonly Decision[],
+  { declaresKinds, messageKinds }: CompletePeer,
+  { verdict, violation, inapplicable }: RunResult,
+): Verdict {
+  if (violation?.property === property)
+    return { commit: 'bad', because: `${property} is violated` };
+  if (violation !== null)
+    return { commit: 'skip', because: `${violation.property} is violated first` };
+  if (verdict === 'limit') return { commit: 'skip', because: 'the run reached a limit' };
+  const kinds = decisions.flatMap((each) => (each.do === 'deliver' ? each.kind : []));
+  const unknown = kinds.find((kind) => !messageKinds.includes(kind));
+  if (declaresKinds && unknown !== undefined) {
+    return { commit: 'skip', because: `the peer has no message ${unknown}` };
+  }
+  const applied = `${decisions.length - inapplicable.length} of ${decisions.length} decisions apply`;
+  if (2 * inapplicable.length > decisions.length)
+    return { commit: 'skip', because: `only ${applied}` };
+  return {
+    commit: 'good',
+    because: `${property} holds${inapplicable.length === 0 ? '' : `; ${applied}`}`,
+  };
 }

@@ -5,7 +5,7 @@ import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { recordingOfBug } from '../../../test/marked-bugs.ts';
-import { verdictOf } from './verdict.ts';
+import { verdictOf } from './bisect.ts';
 import { leading } from '../../../test/tier.ts';
 
 function verdict(bug: string, peer: Peer): string {

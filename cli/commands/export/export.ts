@@ -1,27 +1,53 @@
-/** `raft-sim export`: a recorded run for other programs to show, and for people to keep. */
+/** The help of `export`. It lists the formats, which no other command should have to load. */
 import { Option, type Command } from 'commander';
+import { describeValue, didYouMean, printable, RaftSimError } from '../../../lib/errors.ts';
 import { isReplaceable, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
+import {
+  windowOf,
+  type ExportFormat,
+  type ExportOptions,
+  type ExportWindow,
+} from '../../../record/exports/format/options.ts';
 import { allExports, type ExportFormat, type ExportTime } from '../../../record/exports/index.ts';
-import { windowOf } from '../../../record/exports/format/options.ts';
+import { traceOf } from '../../../record/exports/trace/from-recording.ts';
 import { parseTrace } from '../../../record/exports/trace/parse.ts';
+import { printTrace } from '../../../record/exports/trace/print.ts';
+import { recordingOfTrace } from '../../../record/exports/trace/stored/recording.ts';
 import { TRACE_FORMAT, type Trace } from '../../../record/exports/trace/trace.ts';
 import { compareTrace, scheduleOfTrace } from '../../../record/exports/trace/verify.ts';
-import { Recording } from '../../../record/recording.ts';
 import { describeUnwatched } from '../../../record/format/rules.ts';
+import { Recording } from '../../../record/recording.ts';
 import { scenarioNamed, scenarios } from '../../../scenarios/index.ts';
+import { ownRaft } from '../../../scenarios/subject.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { describeValue, didYouMean, printable, RaftSimError } from '../../../lib/errors.ts';
-import { grouped, label, plural } from '../../terminal/format.ts';
-import { EXPORT_HELP } from './help.ts';
-import { outputFile, requireOther } from '../../options/output.ts';
+import { filled } from '../../options/filled.ts';
 import { labRunOf } from '../../options/lab-run.ts';
+import { outputFile, requireOther } from '../../options/output.ts';
 import { parseInteger, usage } from '../../options/parse.ts';
 import { runOf, withTarget, type TargetFlags, type TargetRun } from '../../options/target.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
+import { invocation, grouped, label, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { exportText, parseFormat } from './format.ts';
-import { exportStored, type Exported } from './stored.ts';
+
+const command = invocation();
+
+export const EXPORT_HELP = filled(`
+Formats
+${allExports()
+  .map(({ name, description }) => `  ${name.padEnd(10)}  ${description}`)
+  .join('\n')}
+
+FILE is a schedule file or a trace. The run is repeated; a run that differs from the trace is an error. The same run gives
+the same bytes everywhere. See docs/exports.md for what each format is good for.
+
+Examples
+  ${command} export trace 42 -o run.jsonl
+  ${command} export perfetto 2 --scenario canary --time virtual -o run.json
+  ${command} export shiviz run.jsonl --from 100 --to 300`);
+
+/** `raft-sim export`: a recorded run for other programs to show, and for people to keep. */
 
 interface ExportFlags extends TargetFlags {
   readonly output?: string;
@@ -180,4 +206,69 @@ function requireSame(trace: Trace, recording: Recording, source: string): void {
     expected: `hash ${recorded ?? 'none'} and the same steps, as the trace recorded`,
     hint: 'The peer or the simulator has changed since, or the trace was edited.',
   });
+}
+
+/** Exports a trace that this engine cannot run again, from the events that it stores. */
+
+export interface Exported {
+  readonly recording: Recording;
+  readonly window: ExportWindow;
+  readonly text: string;
+}
+
+/** Throws RaftSimError: E_USAGE for a range outside the trace, and what `recordingOfTrace` throws. */
+export function exportStored(
+  terminal: Terminal,
+  trace: Trace,
+  source: string,
+  format: ExportFormat,
+  options: ExportOptions,
+): Exported {
+  const { engine, schedule, from: first } = trace.header;
+  for (const name of ['from', 'to'] as const) {
+    const value = options[name] ?? first;
+    if (value < first)
+      throw usage(`--${name}`, String(value), `${first} or more, where the trace starts`);
+  }
+  const recording = recordingOfTrace(
+    trace,
+    scenarioNamed(schedule.scenario)?.peer ?? ownRaft,
+    source,
+  );
+  const from = Math.max(first, windowOf(recording, options, format.mostEvents).from);
+  const range = { ...options, from };
+  const window = windowOf(recording, range);
+  const text =
+    format.name === 'trace'
+      ? printTrace(sliceOf(trace, recording, range))
+      : exportText(recording, format, range);
+  const why =
+    engine.semantics === ENGINE_SEMANTICS
+      ? `is from version ${printable(engine.version)}, and its run now takes other steps`
+      : `has engine semantics ${engine.semantics}, this version has ${ENGINE_SEMANTICS}`;
+  terminal.err(
+    `raft-sim: ${printable(source)} ${why}: exporting from its ${plural(trace.events.length, 'stored event')}, without a replay.`,
+  );
+  if (first > 0 || trace.end === null) terminal.err('The trace does not cover the whole run.');
+  const hasReads = trace.events.some(
+    ({ name, what }) => name === 'ask' && what.startsWith('read '),
+  );
+  if (hasReads && ['history', 'porcupine'].includes(format.name)) {
+    terminal.err('Reads are omitted, because a trace does not store their replies.');
+  }
+  return { recording, window, text };
+}
+
+/** The header keeps naming the engine that produced the events. */
+function sliceOf(trace: Trace, recording: Recording, range: ExportOptions): Trace {
+  const { header, events, violation, end } = trace;
+  const window = windowOf(recording, range);
+  const reachesEnd = window.end === recording.length;
+  return {
+    header: { ...header, from: window.from, sent: window.from === 0 ? header.sent : [] },
+    keyframes: traceOf(recording, range).keyframes,
+    events: events.slice(window.from - header.from, window.end - header.from),
+    violation: reachesEnd ? violation : null,
+    end: reachesEnd ? end : null,
+  };
 }

@@ -1,8 +1,16 @@
 /** `raft-sim replay` with a debugger of JavaScript: the run once more, stopped before the events that were asked for. */
-import type { RecordedRun } from '../../../project/files/recorded-run.ts';
+import inspector from 'node:inspector';
 import type { TraceSink } from '../../../campaign/failures/replay.ts';
-import { lookAt } from '../../../debugger/event-facts.ts';
+import { NONE, type Peer, type PeerId } from '../../../contract/peer.ts';
+import { lookAt, factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
+import { RaftSimError, printable } from '../../../lib/errors.ts';
+import type { RecordedRun } from '../../../project/files/recorded-run.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
 import { wordsOf } from '../../../record/format/events.ts';
+import { formatMicros } from '../../../record/format/format.ts';
+import { TraceLines } from '../../../record/lines/trace-lines.ts';
+import { parsePredicate, requirePlaces } from '../../../record/predicates/predicate.ts';
+import { Recording } from '../../../record/recording.ts';
 import {
   beforeWorldEvent,
   HALTS,
@@ -10,16 +18,12 @@ import {
   type Gate,
   type Stop,
 } from '../../../sim/peer/inspectable.ts';
-import { Recording } from '../../../record/recording.ts';
-import { NONE, type Peer, type PeerId } from '../../../contract/peer.ts';
-import { RaftSimError } from '../../../lib/errors.ts';
+import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { simulate } from '../../../sim/simulate.ts';
-import { TraceLines } from '../../../record/lines/trace-lines.ts';
-import { formatMicros } from '../../../record/format/format.ts';
-import { label, plural } from '../../terminal/format.ts';
-import { stopsOf, type InspectOptions, type Stops } from './inspect-stops.ts';
-import { openInspector, type OpenInspector } from './inspector.ts';
+import { usage } from '../../options/parse.ts';
+import { breakOnCall } from '../../servers/code/own-inspector.ts';
+import { label, plural, grouped, invocation } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** A schedule that has been replayed without stops. */
@@ -206,4 +210,144 @@ function announce(
   err('', `VS Code: attach to port ${port}; docs/inspector.md has a launch.json`);
   err('Then', 'step into leads into the code of the peer, continue to the next stop or the report');
   err('Waiting', 'for a debugger; Ctrl-C gives up');
+}
+
+/** Where `replay` is to stop for a debugger: the options, and the events of a run that they mean. */
+
+/** The options; all that are given hold. */
+export interface InspectOptions {
+  readonly inspectAt?: number;
+  readonly breakAtCause?: true;
+  readonly breakAtViolation?: true;
+  readonly breakOn?: string;
+}
+
+/** By event, ascending: the options for which the run stops before it. */
+export type Stops = ReadonlyMap<number, readonly string[]>;
+
+export function wantsInspector(options: InspectOptions): boolean {
+  const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
+  return (inspectAt ?? breakAtCause ?? breakAtViolation ?? breakOn) !== undefined;
+}
+
+/** Throws RaftSimError E_USAGE if an option means no event of this run, or the predicate nothing at all. */
+export function stopsOf(recording: Recording, options: InspectOptions): Stops {
+  const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
+  const stops = new Map<number, string[]>();
+  const add = (number: number, reason: string): void => {
+    const reasons = stops.get(number);
+    if (reasons === undefined) stops.set(number, [reason]);
+    else reasons.push(reason);
+  };
+  if (inspectAt !== undefined) add(checkNumber(recording, inspectAt), `--inspect-at ${inspectAt}`);
+  if (breakAtCause === true) add(causeIn(recording), '--break-at-cause');
+  if (breakAtViolation === true)
+    add(violationIn(recording, '--break-at-violation'), '--break-at-violation');
+  if (breakOn !== undefined) {
+    for (const number of matchesOf(recording, breakOn)) add(number, `--break-on ${breakOn}`);
+  }
+  return new Map([...stops].sort(([a], [b]) => a - b));
+}
+
+function checkNumber(recording: Recording, number: number): number {
+  const last = recording.length - 1;
+  if (number <= last) return number;
+  throw usage('--inspect-at', String(number), `an event of this run, 0 to ${last}`);
+}
+
+function causeIn(recording: Recording): number {
+  const cause = conflictOf(recording)?.cause ?? Infinity;
+  return cause < recording.length ? cause : violationIn(recording, '--break-at-cause');
+}
+
+function violationIn(recording: Recording, option: string): number {
+  const { violation, violationAt } = recording;
+  if (violation === null) {
+    const hint = 'To stop elsewhere: --inspect-at K, or --break-on PREDICATE.';
+    throw usage(option, recording.result.verdict, 'a run that violates a property', hint);
+  }
+  const { property, kind } = violation;
+  if (kind === 'liveness') {
+    const hint = `A liveness violation is no single event: try --break-on heal, or --inspect-at ${recording.length - 1} for the last event.`;
+    throw usage(option, `${property} (liveness)`, 'a property that an event can violate', hint);
+  }
+  if (violationAt >= 0) return violationAt;
+  throw usage(option, property, 'a property that an event violates', 'Nothing had happened yet.');
+}
+
+function matchesOf(recording: Recording, text: string): readonly number[] {
+  const { events } = recording;
+  const predicate = parsePredicate(text, vocabularyOf(recording), '--break-on');
+  const numbers = events.map(({ number }) => number);
+  const matches = numbers.filter((number) => predicate.matches(factsOf(recording, number)));
+  if (matches.length > 0) return matches;
+  requirePlaces(predicate, '--break-on');
+  const hint = `'${invocation()} replay ... --trace' shows all ${grouped(events.length)} of this run.`;
+  throw usage('--break-on', printable(text), 'a predicate that some event matches', hint);
+}
+
+/** Node's own inspector, opened from inside: no flag is needed, and any debugger of JavaScript can attach. */
+
+const HOST = '127.0.0.1';
+
+export interface OpenInspector {
+  readonly url: string;
+  /** Whether it was open already, so that a debugger may be there. */
+  readonly wasOpen: boolean;
+  /** Returns when a debugger has attached; at once if the inspector was open already. A signal still ends the process. */
+  waitForDebugger(): void;
+  close(): void;
+}
+
+/**
+ * Opens the inspector at its usual port if that is free, else at any, and has it stop at the first statement of each of
+ * `functions`, just before that is executed. While it stops, the tripwires of the simulator do not bite.
+ */
+export function openInspector(functions: readonly unknown[]): OpenInspector {
+  const wasOpen = inspector.url() !== undefined;
+  if (!wasOpen) {
+    inspector.open(process.debugPort, HOST, false);
+    // Somebody else is there, as Node has told.
+    if (inspector.url() === undefined) inspector.open(0, HOST, false);
+  }
+  const session = new inspector.Session();
+  session.connect();
+  breakAt(session, functions);
+  return {
+    url: inspector.url() ?? '',
+    wasOpen,
+    waitForDebugger(): void {
+      if (!wasOpen) inspector.waitForDebugger();
+    },
+    close(): void {
+      session.disconnect();
+      if (!wasOpen) inspector.close();
+    },
+  };
+}
+
+/**
+ * A session of this very thread cannot resume it, but it can set breakpoints at which all sessions stop. Without another
+ * session nothing stops.
+ */
+function breakAt(session: inspector.Session, functions: readonly unknown[]): void {
+  suspendTripwires(session);
+  session.post('Debugger.enable');
+  for (const each of functions) breakOnCall(session, each);
+}
+
+/**
+ * Whoever types `Date.now()` or `console.log(...)` where a step is under way means no harm. The calls are answered at once,
+ * on this thread, as it stops and before it goes on.
+ */
+function suspendTripwires(session: inspector.Session): void {
+  let step: ReturnType<typeof stepUnderWay> = null;
+  session.on('Debugger.paused', () => {
+    step = stepUnderWay();
+    leaveStep();
+  });
+  session.on('Debugger.resumed', () => {
+    if (step !== null) enterStep(step.peer, step.input);
+    step = null;
+  });
 }

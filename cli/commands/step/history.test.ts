@@ -7,7 +7,7 @@ import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { drawn } from '../../../record/testing.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
-import { converse } from './conversation.ts';
+import { converse } from './step.ts';
 import { historyFile, keepHistory, MOST_LINES, readHistory } from './history.ts';
 import { leading } from '../../../test/tier.ts';
 

@@ -1,6 +1,6 @@
 /** What the stepper needs from outside, wherever it is typed at. */
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { saveRun } from '../../../project/files/save-run.ts';
+import { saveRun } from '../../../project/files/recorded-run.ts';
 import { allExports } from '../../../record/exports/index.ts';
 import { exportText, parseFormat } from '../export/format.ts';
 import type { Session } from '../../../debugger/session.ts';

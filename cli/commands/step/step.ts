@@ -1,25 +1,26 @@
 /** `raft-sim step`: walks over a run at the terminal, or by commands from a pipe. */
+import { createInterface, type Interface } from 'node:readline';
 import { Option, type Command } from 'commander';
+import type { Peer, PeerMessage } from '../../../contract/peer.ts';
 import { Session } from '../../../debugger/session.ts';
-import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import type { StepperIo } from '../../../debugger/stepper/command.ts';
-import type { Recording } from '../../../record/recording.ts';
-import type { Peer } from '../../../contract/peer.ts';
-import type { ExitCode } from '../../terminal/exit-codes.ts';
-import { printable } from '../../../lib/errors.ts';
+import { Stepper } from '../../../debugger/stepper/stepper.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { wrapBelow } from '../../../lib/wrap.ts';
-import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
+import type { Recording } from '../../../record/recording.ts';
 import type { Expectation } from '../../../sim/schedule/file/schedule-file.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { filled } from '../../options/filled.ts';
 import { openRun, requireViolation, warningsOf } from '../../options/open-run.ts';
 import { parseInteger, usage } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { columnsOf, type Terminal } from '../../terminal/terminal.ts';
-import { converse, type StepInput } from './conversation.ts';
-import { historyFile } from './history.ts';
-import { conflictOf } from '../../../record/cause/conflict.ts';
-import { stepperFiles } from './io.ts';
-import { filled } from '../../options/filled.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation } from '../../terminal/format.ts';
+import { printError } from '../../terminal/print-error.ts';
+import { columnsOf, type Terminal } from '../../terminal/terminal.ts';
+import { historyFile, keepHistory, MOST_LINES, readHistory } from './history.ts';
+import { stepperFiles } from './io.ts';
 
 const STEP_HELP = filled(`
 Records the run, then reads commands: 'help' lists them. Position k means that events 0 to k-1 have been executed and event
@@ -127,4 +128,105 @@ function ioOf(terminal: Terminal, width: number): StepperIo {
     ...stepperFiles(),
     width,
   };
+}
+
+/** Reads commands for the stepper, line by line, from a person or from a pipe. */
+
+/** Where commands come from. */
+export interface StepInput {
+  readonly stream: NodeJS.ReadableStream;
+  /** Where a person sees the prompt, and what they type; null: commands come from a pipe. */
+  readonly screen: NodeJS.WritableStream | null;
+  /** The file that keeps what a person typed for the next session; null: none. */
+  readonly history?: string | null;
+}
+
+/** Carries out commands until `input` ends or says so. Returns the exit code: that of the first mistake from a pipe. */
+export async function converse(
+  terminal: Terminal,
+  stepper: Stepper<unknown, PeerMessage>,
+  { stream, screen, history = null }: StepInput,
+): Promise<ExitCode> {
+  const reader = createInterface({
+    input: stream,
+    ...(screen === null ? {} : { output: screen }),
+    terminal: screen !== null,
+    ...(screen === null || history === null ? {} : { history: readHistory(history) }),
+    historySize: MOST_LINES,
+    removeHistoryDuplicates: true,
+    completer: (line: string) => stepper.complete(line),
+  });
+  let interrupted = false;
+  reader.on('SIGINT', () => {
+    interrupted = true;
+    terminal.out('');
+    reader.close();
+  });
+  try {
+    if (screen === null) return await obey(terminal, stepper, reader);
+    await answer(terminal, stepper, reader, history);
+    return interrupted ? ExitCode.Interrupted : ExitCode.Pass;
+  } finally {
+    reader.close();
+  }
+}
+
+/** A person's commands: an empty line repeats the last move. */
+async function answer(
+  terminal: Terminal,
+  stepper: Stepper<unknown, PeerMessage>,
+  reader: Interface,
+  history: string | null,
+): Promise<void> {
+  let last = '';
+  const ask = (): void => {
+    reader.setPrompt(stepper.prompt);
+    reader.prompt();
+  };
+  ask();
+  for await (const line of reader) {
+    const text = line.trim() === '' ? last : line;
+    // At once: most sessions end with their window.
+    if (history !== null && line.trim() !== '') keepHistory(history, line.trim());
+    try {
+      stepper.execute(text);
+      last = text;
+    } catch (error) {
+      if (!(error instanceof RaftSimError)) throw error;
+      terminal.out(terminal.style('red', error.message));
+      if (error.hint !== '') terminal.out(`  ${error.hint}`);
+    }
+    if (stepper.ended) return;
+    ask();
+  }
+}
+
+/** A script's commands. One that is wrong is told, and the others are carried out: they may have taken long to get there. */
+async function obey(
+  terminal: Terminal,
+  stepper: Stepper<unknown, PeerMessage>,
+  reader: Interface,
+): Promise<ExitCode> {
+  let code: ExitCode = ExitCode.Pass;
+  let number = 0;
+  for await (const line of reader) {
+    number++;
+    const text = line.trim();
+    if (text !== '') terminal.out(terminal.style('dim', `${stepper.prompt}${printable(text)}`));
+    try {
+      stepper.execute(text);
+    } catch (error) {
+      if (!(error instanceof RaftSimError)) throw error;
+      const found = printError(terminal, inLine(error, number));
+      if (code === ExitCode.Pass) code = found;
+    }
+    if (stepper.ended) break;
+  }
+  return code;
+}
+
+/** The same error, which says in which line of the input it is. */
+function inLine(error: RaftSimError, line: number): RaftSimError {
+  const { code, source, path, found, expected, hint } = error;
+  return new RaftSimError(code, { source: `line ${line}: ${source}`, path, found, expected, hint });
 }

@@ -2,9 +2,24 @@
 import { DebugSession, Event, Response } from '@vscode/debugadapter';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { refuse } from '../../../debugger/stepper/command.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
+import { sentenceOf } from '../../../record/format/events.ts';
 import { endOfInput, errorText, keepStdoutClean } from '../../terminal/protocol.ts';
+import { NO_CODE } from '../code/trace.ts';
+import {
+  atLine,
+  exceptionFilters,
+  whenChanged,
+  whenFiltered,
+  whenTrue,
+  type Wanted,
+} from './breakpoints.ts';
+import { choicesOf, completions, evaluate, execute } from './console.ts';
 import { Controller, type Client } from './controller.ts';
-import { REQUESTS } from './requests.ts';
+import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
+import { scheduleText, stackTraceOf, threadsOf, titleOf } from './frames.ts';
+import { stepIn, stepOut, stepOver } from './moves.ts';
+import { FIELD, pathOf, scopesOf, variablesOf } from './variables.ts';
 
 /** Serves one editor on stdin and stdout. Resolves when it has gone. */
 export async function serve(): Promise<void> {
@@ -53,4 +68,175 @@ class Adapter extends DebugSession implements Client {
     for (const act of this.later.splice(0)) act();
     if (command === 'disconnect') this.shutdown();
   }
+}
+
+/** The requests of the Debug Adapter Protocol, each with the body of its response. */
+
+/**
+ * Left out on purpose: setting variables, which would break replay; single threads, as the focus already says whose step it
+ * is; and restart, so that the editor's button starts a new adapter, which loads the code that the user has just changed.
+ */
+const CAPABILITIES: Dap.Capabilities = {
+  supportsBreakpointLocationsRequest: true,
+  supportsCancelRequest: true,
+  supportsClipboardContext: true,
+  supportsCompletionsRequest: true,
+  supportsConditionalBreakpoints: true,
+  supportsConfigurationDoneRequest: true,
+  supportsDataBreakpoints: true,
+  supportsDelayedStackTraceLoading: true,
+  supportsEvaluateForHovers: true,
+  supportsExceptionFilterOptions: true,
+  supportsExceptionInfoRequest: true,
+  supportsFunctionBreakpoints: true,
+  supportsGotoTargetsRequest: true,
+  supportsHitConditionalBreakpoints: true,
+  supportsLogPoints: true,
+  supportsStepBack: true,
+  supportsStepInTargetsRequest: true,
+  supportsTerminateRequest: true,
+};
+
+/** Throws RaftSimError or ZodError to refuse. */
+type Handler = (controller: Controller, args: never) => unknown;
+
+export const REQUESTS: Readonly<Record<string, Handler>> = {
+  initialize(controller, args: Dap.InitializeRequestArguments) {
+    controller.editor = args;
+    controller.client.afterwards(() => controller.client.notify('initialized'));
+    return { ...CAPABILITIES, exceptionBreakpointFilters: exceptionFilters() };
+  },
+  launch: (controller, args) => controller.launch(args),
+  attach: (controller, args) => controller.launch(args),
+  configurationDone: (controller) => controller.configured(),
+  restart(controller) {
+    controller.breakpoints.verifyAll(controller.debuggee);
+    controller.move('entry', SCHEDULE_THREAD, (debuggee) => jump(debuggee, 0, 0));
+  },
+  terminate: (controller) => controller.terminate(),
+  disconnect: () => undefined,
+
+  setBreakpoints(controller, { source, breakpoints = [] }: Dap.SetBreakpointsArguments) {
+    const wanted = breakpoints.map((each) => ({ ...each, make: atLine(source, each.line) }));
+    return set(controller, 'breakpoint', wanted, `${source.sourceReference || source.path}`);
+  },
+  setFunctionBreakpoints(controller, { breakpoints }: Dap.SetFunctionBreakpointsArguments) {
+    const wanted = breakpoints.map((each) => ({ ...each, make: whenTrue(each.name) }));
+    return set(controller, 'function breakpoint', wanted);
+  },
+  setDataBreakpoints(controller, { breakpoints }: Dap.SetDataBreakpointsArguments) {
+    const wanted = breakpoints.map((each) => ({ ...each, make: whenChanged(each.dataId) }));
+    return set(controller, 'data breakpoint', wanted);
+  },
+  setExceptionBreakpoints(controller, args: Dap.SetExceptionBreakpointsArguments) {
+    const options = [
+      ...args.filters.map((filterId) => ({ filterId })),
+      ...(args.filterOptions ?? []),
+    ];
+    const wanted = options.map((each) => ({ ...each, make: whenFiltered(each.filterId) }));
+    return set(controller, 'exception', wanted);
+  },
+  dataBreakpointInfo({ debuggee }, { variablesReference, name }: Dap.DataBreakpointInfoArguments) {
+    const parent = debuggee.values.get(variablesReference ?? 0);
+    const dataId = (parent === undefined ? name : pathOf(parent, name)) ?? '';
+    if (!FIELD.test(dataId)) return { dataId: null, description: 'not a field of a server' };
+    return { dataId, description: dataId, accessTypes: ['write'], canPersist: true };
+  },
+  breakpointLocations(
+    { opened },
+    { source, line, endLine = line }: Dap.BreakpointLocationsArguments,
+  ) {
+    const run = opened?.session.lines[(source.sourceReference ?? 0) - 1];
+    const last =
+      run === undefined ? -1 : Math.min(endLine, run.recording.length + opened!.firstLine);
+    return { breakpoints: Array.from({ length: last - line + 1 }, (_, i) => ({ line: line + i })) };
+  },
+
+  threads: ({ opened }) => ({ threads: opened === null ? [] : threadsOf(opened) }),
+  stackTrace: ({ debuggee }, args) => stackTraceOf(debuggee, args),
+  scopes: ({ debuggee }, { frameId }: Dap.ScopesArguments) => ({
+    scopes: scopesOf(debuggee, debuggee.frameOf(frameId)),
+  }),
+  variables: ({ debuggee }, args) => ({ variables: variablesOf(debuggee, args) }),
+  source: ({ debuggee }, { source, sourceReference }: Dap.SourceArguments) => ({
+    content: scheduleText(debuggee, source?.sourceReference ?? sourceReference),
+  }),
+  exceptionInfo: ({ debuggee }) => ({ ...exceptionAt(debuggee), breakMode: 'always' }),
+  evaluate,
+  completions({ debuggee, editor }, { text, column }: Dap.CompletionsArguments) {
+    const typed = text.slice(0, editor.columnsStartAt1 === false ? column : column - 1);
+    return { targets: completions(debuggee, typed) };
+  },
+
+  continue(controller, { threadId }: Dap.ContinueArguments) {
+    controller.run(threadId, 1);
+    return { allThreadsContinued: true };
+  },
+  reverseContinue: (controller, { threadId }: Dap.ContinueArguments) =>
+    controller.run(threadId, -1),
+  pause: (controller) => controller.pause(),
+  // Requests are answered in turn, so whichever one is meant has its response already.
+  cancel: () => undefined,
+  next: (controller, { threadId }: Dap.NextArguments) =>
+    controller.move('step', threadId, (it) => stepOver(it, it.serverOf(threadId), 1)),
+  stepBack: (controller, { threadId }: Dap.StepBackArguments) =>
+    controller.move('step', threadId, (it) => stepOver(it, it.serverOf(threadId), -1)),
+  stepOut: (controller, { threadId }: Dap.StepOutArguments) =>
+    controller.move('step', threadId, (it) => stepOut(it, it.serverOf(threadId))),
+  stepIn(controller, { threadId, targetId }: Dap.StepInArguments) {
+    if (targetId === undefined) {
+      return controller.move('step', threadId, (it) => {
+        if (!stepIn(it, it.serverOf(threadId))) controller.print([`Stepped over: ${NO_CODE}.`]);
+      });
+    }
+    const { command } =
+      choicesOf(controller.debuggee)[targetId - 1] ??
+      refuse('targetId', String(targetId), 'a target');
+    controller.print(execute(controller, command, threadId));
+  },
+  stepInTargets: ({ debuggee }) => ({
+    targets: choicesOf(debuggee).map(({ label }, i) => ({ id: i + 1, label })),
+  }),
+  gotoTargets({ debuggee }, { source, line }: Dap.GotoTargetsArguments) {
+    const { recording } = debuggee.session;
+    const id = line - debuggee.firstLine;
+    const isThere =
+      source.sourceReference === debuggee.source.sourceReference &&
+      id >= 0 &&
+      id <= recording.length;
+    return { targets: isThere ? [{ id, label: titleOf(recording, id), line }] : [] };
+  },
+  goto: (controller, { threadId, targetId }: Dap.GotoArguments) =>
+    controller.move('goto', threadId, (it) => jump(it, it.session.line.number, targetId)),
+};
+
+function set(
+  { breakpoints, opened }: Controller,
+  reason: Wanted['reason'],
+  all: readonly Omit<Wanted, 'reason'>[],
+  group: string = reason,
+): Dap.SetBreakpointsResponse['body'] {
+  const wanted = all.map((each) => ({ ...each, reason }));
+  return { breakpoints: breakpoints.set(group, wanted, opened) };
+}
+
+function jump(debuggee: Debuggee, line: number, position: number): void {
+  if (!Number.isInteger(position)) refuse('targetId', String(position), 'a target');
+  debuggee.code = null;
+  debuggee.session.switchTo(line);
+  debuggee.session.seek(position);
+}
+
+/** What the editor shows below the line of the next event. */
+function exceptionAt({ session }: Debuggee): { exceptionId: string; description: string } {
+  const { recording, position, next } = session;
+  const { violation, violationAt } = recording;
+  const { misstep, earlier, later } = conflictOf(recording) ?? {};
+  const side = [misstep, earlier, later].find((each) => each?.event === position);
+  const words = position === violationAt ? violation!.message : side?.text;
+  if (words !== undefined) return { exceptionId: violation!.property, description: words };
+  return {
+    exceptionId: titleOf(recording, position),
+    description: next === null ? '' : sentenceOf(recording, position),
+  };
 }

@@ -4,8 +4,7 @@ import { ALL_COMMANDS } from '../../../debugger/stepper/help.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import type { Controller } from './controller.ts';
 import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
-import { FIELD, plainOf, valueOf } from './expressions.ts';
-import { shown } from './variables.ts';
+import { FIELD, plainOf, valueOf, shown } from './variables.ts';
 
 const MOST_CHOICES = 40;
 

@@ -7,8 +7,7 @@ import { printable } from '../../../lib/errors.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
 import { errorText } from '../../terminal/protocol.ts';
 import { Breakpoints } from './breakpoints.ts';
-import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
-import { launch } from './launch.ts';
+import { SCHEDULE_THREAD, launch, type Debuggee } from './debuggee.ts';
 
 /** A run that continues looks for a request to pause after so many events. */
 const SLICE = 500;

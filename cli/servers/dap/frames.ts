@@ -8,9 +8,8 @@ import { countBelow } from '../../../lib/ascending.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { happenedIn, whoOf } from '../../../record/format/events.ts';
-import { handlerOf, stackOf } from '../code/calls.ts';
+import { handlerOf, stackOf, traceCode, type Call } from '../code/trace.ts';
 import type { Place } from '../code/scripts.ts';
-import { traceCode, type Call } from '../code/trace.ts';
 import { SCHEDULE_THREAD, type Debuggee, type Frame } from './debuggee.ts';
 
 /** For editors that ask for all frames at once. */

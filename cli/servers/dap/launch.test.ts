@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { Launch } from './launch.ts';
+import { Launch } from './debuggee.ts';
 
 test('the extension for VS Code describes the options that the adapter takes', () => {
   const { required, properties } = Launch.toJSONSchema();

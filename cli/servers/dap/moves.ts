@@ -3,8 +3,7 @@ import { NONE, type PeerId } from '../../../contract/peer.ts';
 import type { Direction } from '../../../debugger/session.ts';
 import { countBelow } from '../../../lib/ascending.ts';
 import { decidedIn } from '../../../record/cause/references.ts';
-import { handlerOf, stackOf } from '../code/calls.ts';
-import { traceCode, type Line } from '../code/trace.ts';
+import { handlerOf, stackOf, traceCode, type Line } from '../code/trace.ts';
 import type { Debuggee } from './debuggee.ts';
 
 /** To the next or previous event of server `node`, or of any for NONE. In code: over a line and what it calls. */

@@ -1,15 +1,18 @@
 /** Scopes and variables: the cluster at the position of a frame. Nothing is computed before the editor unfolds it. */
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { NONE, type PeerId } from '../../../contract/peer.ts';
+import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { pendingAt, sentBefore } from '../../../debugger/pending.ts';
-import { refuse } from '../../../debugger/stepper/command.ts';
+import { refuse, fieldIn } from '../../../debugger/stepper/command.ts';
 import { printable } from '../../../lib/errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
+import { formatMicros } from '../../../record/format/format.ts';
+import { valueAt } from '../../../record/paths.ts';
+import { parsePredicate } from '../../../record/predicates/predicate.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { changesIn, serverAt } from '../../../record/server.ts';
-import { formatMicros } from '../../../record/format/format.ts';
 import { allRules } from '../../../sim/check/invariants/rules.ts';
-import { childrenOf, isLog, LOG_FIELDS, textOf } from '../../../sim/node/values.ts';
+import { childrenOf, isLog, LOG_FIELDS, textOf, DEPTH_LIMIT } from '../../../sim/node/values.ts';
 import type { Debuggee, Frame, Unfoldable } from './debuggee.ts';
 
 /** Lost messages are kept among those in flight until so many others have been sent. */
@@ -150,4 +153,44 @@ export function shown(
 function lengthOf(value: object): number {
   if (isLog(value)) return value.lastIndex - value.snapshotIndex;
   return Array.isArray(value) ? value.length : 0;
+}
+
+/** What watches, hovers and log messages may name. */
+
+/** A server or a field of it. */
+export const FIELD = /^n[0-9]+(?:\.\w+)*$/;
+
+/** The value of a variable of the code, a field of a server, a message or a predicate. Throws RaftSimError E_USAGE. */
+export function valueOf(
+  recording: Recording,
+  { position, line }: Omit<Frame, 'node'>,
+  text: string,
+): unknown {
+  const parts = text.split('.');
+  if (/^[\w$.]+$/.test(text) && Object.hasOwn(line?.locals ?? {}, parts[0]!))
+    return valueAt(line!.locals, parts);
+  if (FIELD.test(text)) {
+    const { node, path } = fieldIn('evaluate', text, recording.size);
+    return valueAt(serverAt(recording, node, position), path);
+  }
+  if (/^m[0-9]+$/.test(text)) return recording.messages[Number(text.slice(1))]?.message;
+  const predicate = parsePredicate(text, vocabularyOf(recording), 'evaluate');
+  if (position === recording.length) refuse('evaluate', 'the end of the run', 'an event to test');
+  return predicate.matches(factsOf(recording, position));
+}
+
+/** A value of any make as JSON can hold it, for the clipboard. */
+export function plainOf(value: unknown, within: readonly unknown[] = []): unknown {
+  if (typeof value !== 'object' || value === null)
+    return typeof value === 'bigint' ? String(value) : (value ?? null);
+  if (within.length === DEPTH_LIMIT || within.includes(value)) return '...';
+  const plain = (child: unknown): unknown => plainOf(child, [...within, value]);
+  if (Array.isArray(value)) return value.map(plain);
+  if (!isLog(value))
+    return Object.fromEntries(childrenOf(value).map(([name, child]) => [name, plain(child)]));
+  const { snapshotIndex, snapshotTerm, lastIndex } = value;
+  const entries = Array.from({ length: lastIndex - snapshotIndex }, (_, i) =>
+    plain(value.entryAt(snapshotIndex + 1 + i)),
+  );
+  return { snapshotIndex, snapshotTerm, entries };
 }

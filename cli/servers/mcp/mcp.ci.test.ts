@@ -5,7 +5,7 @@ import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { fileOfBug, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../../test/marked-bugs.ts';
 import { MAIN } from '../../../test/program.ts';
-import { bounded, MOST_BYTES } from './bounded.ts';
+import { bounded, MOST_BYTES } from './server.ts';
 import { sized } from '../../../test/tier.ts';
 import { capital } from '../../terminal/format.ts';
 

@@ -1,9 +1,9 @@
 /** Serves the tools on stdin and stdout, and keeps their answers short. */
 import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
+import { printable } from '../../../lib/errors.ts';
 import { packageVersion } from '../../../project/files/package-version.ts';
 import { endOfInput, errorText, keepStdoutClean } from '../../terminal/protocol.ts';
-import { bounded } from './bounded.ts';
 import { TOOLS, type Desk } from './tools.ts';
 
 const INSTRUCTIONS = `Debugs a run of a Raft cluster that raft-sim simulates. Start with open, which goes to the likely cause of the failure, then ask for code.
@@ -38,4 +38,25 @@ function createServer(): McpServer {
     });
   }
   return server;
+}
+
+/** An agent pays for each byte that it reads, and a peer may put anything into a state. */
+
+export const MOST_BYTES = 6_000;
+const LONGEST_LINE = 500;
+/** Room for the remark on what is left out. */
+const REMARK_BYTES = 60;
+
+/** The lines as a text of at most {@link MOST_BYTES}, which says what it leaves out. */
+export function bounded(lines: readonly string[]): string {
+  const kept: string[] = [];
+  let room = MOST_BYTES - REMARK_BYTES;
+  for (const line of lines) {
+    const safe = printable(line, LONGEST_LINE);
+    room -= Buffer.byteLength(safe) + 1;
+    if (room < 0)
+      return [...kept, `[${lines.length - kept.length} more lines: ask for less]`].join('\n');
+    kept.push(safe);
+  }
+  return kept.join('\n');
 }

@@ -1,0 +1,181 @@
+/**
+ * Translates a module of the user's, JavaScript or TypeScript, into one file that any Node runs, in any thread. esbuild does
+ * it: Node 20 knows no TypeScript, later versions not all of it.
+ *
+ * This library stays outside, so that the user's code and ours share one copy of it; so do packages from node_modules.
+ */
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
+import { RaftSimError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/system-error.ts';
+import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
+
+/** Plain data: it crosses to the workers. */
+export interface UserModule {
+  /** As the user wrote it. */
+  readonly path: string;
+  /** What to import. */
+  readonly url: string;
+  /** Digest of all the user's sources in it, the same on every machine. */
+  readonly code: string;
+}
+
+/** Throws RaftSimError: E_FILE if the file cannot be read, E_SYNTAX if it cannot be translated. */
+export async function translate(path: string): Promise<UserModule> {
+  checkFile(path);
+  const file = resolve(path);
+  const folder = temporaryFolder();
+  const output = join(folder, `${basename(file).replace(/\.[^.]*$/, '')}.mjs`);
+  const { build } = await import('esbuild');
+  try {
+    const { outputFiles, metafile } = await build({
+      entryPoints: [file],
+      absWorkingDir: dirname(file),
+      bundle: true,
+      write: false,
+      metafile: true,
+      outfile: output,
+      format: 'esm',
+      platform: 'node',
+      target: 'node20',
+      keepNames: true,
+      sourcemap: 'inline',
+      sourcesContent: false,
+      define: { 'import.meta.url': JSON.stringify(pathToFileURL(file).href) },
+      plugins: [outside, ownUrls(file)],
+      logLevel: 'silent',
+    });
+    writeFileSync(output, outputFiles[0]!.contents);
+    const sources = Object.keys(metafile.inputs)
+      .filter((input) => !input.startsWith(`${SHARED}:`))
+      .sort();
+    return { path, url: pathToFileURL(output).href, code: digestOf(dirname(file), sources) };
+  } catch (error) {
+    throw asError(path, error);
+  }
+}
+
+function checkFile(path: string): void {
+  let found = 'a directory or device';
+  try {
+    if (statSync(path).isFile()) return;
+  } catch (error) {
+    found = describeSystemError(error);
+  }
+  const expected = 'a JavaScript or TypeScript module that exports a peer';
+  throw new RaftSimError('E_FILE', { source: path, found, expected });
+}
+
+let folder: string | null = null;
+let files = 0;
+
+/** A folder for one file, which goes when the process ends. */
+function temporaryFolder(): string {
+  if (folder === null) {
+    const made = mkdtempSync(join(tmpdir(), 'raft-sim-'));
+    process.once('exit', () => rmSync(made, { recursive: true, force: true }));
+    folder = made;
+  }
+  const own = join(folder, String(files++));
+  mkdirSync(own);
+  return own;
+}
+
+function digestOf(directory: string, sources: readonly string[]): string {
+  const hash = createHash('sha256');
+  for (const source of sources) {
+    hash.update(`${source}\0`).update(readFileSync(resolve(directory, source)));
+  }
+  return hash.digest('hex').slice(0, 16);
+}
+
+const SHARED = 'raft-sim-module';
+
+/** Leaves everything outside that is not the user's own code. */
+const outside: Plugin = {
+  name: 'outside',
+  setup(build) {
+    build.onResolve({ filter: /./ }, (wanted): OnResolveResult | undefined => {
+      if (wanted.kind === 'entry-point' || isBuiltin(wanted.path)) return undefined;
+      if (wanted.namespace === SHARED) return { external: true };
+      const file = locate(wanted);
+      if (file === null) return undefined;
+      const running = runningFile(file);
+      if (running !== null) return external(running);
+      if (isBundledModule(file)) return { path: file, namespace: SHARED };
+      return /^(?:[./]|file:)/.test(wanted.path) ? { path: file } : external(file);
+    });
+    build.onLoad({ filter: /./, namespace: SHARED }, ({ path }) => ({ contents: reexport(path) }));
+  },
+};
+
+function external(file: string): OnResolveResult {
+  return { path: pathToFileURL(file).href, external: true };
+}
+
+/** Gives each module besides `entry` its own `import.meta.url`, so it finds the files next to it. */
+function ownUrls(entry: string): Plugin {
+  return {
+    name: 'own-urls',
+    setup(build) {
+      build.onLoad({ filter: /\.m?[jt]s$/, namespace: 'file' }, async ({ path }) => {
+        const text = readFileSync(path, 'utf8');
+        if (path === entry || !text.includes('import.meta.url')) return undefined;
+        // A build of the one file, unlike a transform, obeys the user's tsconfig.json.
+        const { outputFiles } = await build.esbuild.build({
+          entryPoints: [path],
+          outfile: `${path}.js`,
+          write: false,
+          sourcemap: 'inline',
+          define: { 'import.meta.url': JSON.stringify(pathToFileURL(path).href) },
+          logLevel: 'silent',
+        });
+        return { contents: outputFiles[0]!.text };
+      });
+    },
+  };
+}
+
+/** The file that an import means; null: esbuild finds it. */
+function locate({ path, importer, resolveDir }: OnResolveArgs): string | null {
+  if (path.startsWith('file:')) return fileURLToPath(path);
+  if (/^[./]/.test(path)) {
+    const file = resolve(resolveDir, path);
+    return existsSync(file) && statSync(file).isFile() ? file : null;
+  }
+  if (/^raft-sim(?:\/|$)/.test(path)) return entryOf(path);
+  try {
+    return createRequire(importer).resolve(path);
+  } catch {
+    // A package for ES modules only.
+    return null;
+  }
+}
+
+function asError(source: string, error: unknown): unknown {
+  if (typeof error !== 'object' || error === null || !('errors' in error)) return error;
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else throws these
+  const [first] = (error as BuildFailure).errors;
+  if (first === undefined) return error;
+  const { text, location } = first;
+  const path = location === null ? '' : `${location.file}:${location.line}:${location.column + 1}`;
+  return new RaftSimError('E_SYNTAX', {
+    source,
+    path,
+    found: text.replaceAll(/\s*\n\s*/g, ' '),
+    expected: 'an ES module that loads',
+  });
+}
