@@ -1,6 +1,6 @@
 /** Runs a schedule from beginning to end and sums up what happened. */
 import type { Peer, PeerMessage, StateMachine, Us } from '../contract/index.ts';
-import type { Inapplicable } from './world/reason.ts';
+import type { Inapplicable } from './world/scheduler.ts';
 import type { Violation } from './check/violation.ts';
 import type { Unwatched } from './check/unwatched.ts';
 import { unwatchedBy } from './check/invariants/rules.ts';
@@ -11,7 +11,7 @@ import type { Schedule } from './schedule/schedule.ts';
 import type { LimitReached } from './engine/run-limits.ts';
 import { simulate } from './simulate.ts';
 import type { Simulation } from './engine/simulation.ts';
-import { decisionsOf } from './scheduler/decisions/decision-order.ts';
+import { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
 import type { TallyReport } from './coverage/tally.ts';
 import { type CheckCounts, type CheckResult, checkResults } from './check/invariants/catalogue.ts';
 import { effectConsistency, peerContract } from './check/contract.ts';

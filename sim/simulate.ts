@@ -1,11 +1,10 @@
 /** Makes the simulation of a schedule: whoever decides what happens in it - the clock, decisions, a walker - goes with it. */
 import type { PeerMessage } from '../contract/peer.ts';
-import { DecisionOrder } from './scheduler/decisions/decision-order.ts';
-import type { Lineage } from './scheduler/decisions/lineage.ts';
-import { WalkOrder } from './scheduler/walk/walk-order.ts';
+import { DecisionOrder } from './scheduler/decisions/decision-scheduler.ts';
+import type { Lineage } from './scheduler/decisions/message-pool.ts';
+import { WalkOrder } from './scheduler/walk/walk-scheduler.ts';
 import type { Schedule } from './schedule/schedule.ts';
-import type { MakeOrder, SimulationOptions } from './engine/simulation-options.ts';
-import { Simulation } from './engine/simulation.ts';
+import { Simulation, type MakeOrder, type SimulationOptions } from './engine/simulation.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 export interface SimulateOptions<S, M extends PeerMessage>

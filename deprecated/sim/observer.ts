@@ -2,8 +2,12 @@
 import type { Effect, PeerMessage } from '../../contract/index.ts';
 import { describeDiscarded, describeNote } from '../../record/format/notes.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
-import type { Discarded } from '../../sim/world/note.ts';
-import { type Happening, type Observer, observers } from '../../sim/world/observer.ts';
+import {
+  observers,
+  type Discarded,
+  type Happening,
+  type Observer,
+} from '../../sim/world/observer.ts';
 import { proposalDropped } from '../contract/built-in.ts';
 
 /** The old fields are getters, so they do not appear when a happening is compared or serialised. */

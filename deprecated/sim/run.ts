@@ -3,9 +3,11 @@
  * the engine directly and do not pay for the adapters.
  */
 import { NONE, type Peer, type PeerMessage } from '../../contract/index.ts';
-import type { SimulationOptions as EngineOptions } from '../../sim/engine/simulation-options.ts';
-import { Simulation as Engine } from '../../sim/engine/simulation.ts';
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import {
+  Simulation as Engine,
+  type SimulationOptions as EngineOptions,
+} from '../../sim/engine/simulation.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import {
   runSchedule as runCurrent,
   summarise,

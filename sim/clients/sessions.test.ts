@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { Service } from '../../contract/index.ts';
-import { withExpiringSessions } from './expiring-sessions.ts';
-import { withSessions } from './sessions.ts';
+import { withExpiringSessions, withSessions } from './sessions.ts';
 
 /** Adds up, and answers with the sum. */
 const sum: Service<number, number, number> = {

@@ -9,14 +9,13 @@ import {
   type RequestId,
   type Us,
 } from '../../contract/peer.ts';
-import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
-import { EventKind, worldEvent } from '../node/events.ts';
+import { situation } from '../coverage/tally.ts';
 import { Client, commandOf, MOST_CLIENTS, ownerOf, requestOf } from '../node/clients.ts';
+import { EventKind, worldEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import type { ProposalOutcome } from '../node/step.ts';
+import { between, draw, streamKey, happens, threshold, type StreamKey } from '../random/choose.ts';
 import type { World } from '../world/world.ts';
-import { situation } from '../coverage/tally.ts';
-import { drawsRead, leaves } from './habits.ts';
 
 const PROPOSAL_TO_STALE_LEADER = situation('proposal-to-stale-leader');
 const COMMAND_REPEATED = situation('command-repeated');
@@ -251,4 +250,29 @@ export class Workload<S, M extends PeerMessage> {
     const event = worldEvent(EventKind.Client, atUs, client.number - 1, client.plan);
     world.queue.push(event, client.number);
   }
+}
+
+/** What clients do by chance. Each draw is named by the operation, so that no other depends on it. */
+
+/** Reads among the operations of clients, where a schedule does not say. */
+const READ_PPM = 250_000;
+
+/** Whether a client's next operation is a read. */
+export function drawsRead<S, M extends PeerMessage>(
+  { config, peer, seed }: World<S, M>,
+  { number, sequence, asks }: Client,
+): boolean {
+  const { readPpm = READ_PPM } = config.clients;
+  if (asks !== 'either' || !peer.inputs.includes('read')) return asks === 'reads';
+  return happens(draw(streamKey(seed, 'client-read', number), sequence), threshold(readPpm));
+}
+
+/** Whether a client leaves that has had no answer in time. */
+export function leaves<S, M extends PeerMessage>(
+  { config, seed }: World<S, M>,
+  { number, sequence, asks }: Client,
+): boolean {
+  const { leavePpm = 0 } = config.clients;
+  if (asks !== 'either' || leavePpm === 0) return false;
+  return happens(draw(streamKey(seed, 'client-leaves', number), sequence), threshold(leavePpm));
 }

@@ -14,7 +14,7 @@ import { leading, sized } from '../../test/tier.ts';
 import { draw, streamKey } from '../random/choose.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { RpcNetwork } from '../network/rpc-network.ts';
-import { writeDown } from '../write-down.ts';
+import { writeDown } from '../to-decisions.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';

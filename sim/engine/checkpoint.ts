@@ -1,7 +1,7 @@
 /** The world at one position. Opaque: `Simulation.save` creates it for `Simulation.restore`. */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import type { Adversaries } from '../faults/adversaries.ts';
-import type { Order } from '../world/order.ts';
+import type { Order } from '../world/scheduler.ts';
 import type { InjectorImage } from '../faults/injector.ts';
 import type { FindingsImage } from '../check/findings.ts';
 import type { Ledger } from '../check/ledger.ts';

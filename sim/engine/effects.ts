@@ -17,7 +17,7 @@ import type { Step } from '../node/step.ts';
 import type { Outbox } from './outbox.ts';
 import type { Answer, Requests } from './requests.ts';
 import type { Timekeeper } from './timekeeper.ts';
-import type { WholeWorld } from './whole-world.ts';
+import type { WholeWorld } from './engine-world.ts';
 import { upgradeAnswer } from '../../deprecated/contract/peer.ts';
 
 const SNAPSHOT_INSTALLED = situation('snapshot-installed');

@@ -13,27 +13,27 @@ import {
   type PeerView,
 } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
-import type { StreamKey } from '../random/choose.ts';
-import type { Node } from '../node/node.ts';
-import type { Envelope } from '../node/envelope.ts';
 import { contractViolation, type Blame, type ContractFinding } from '../check/contract.ts';
-import { Effects } from './effects.ts';
-import { inputKey } from './input-key.ts';
-import { Outbox } from './outbox.ts';
+import { ServiceRunner, type ServiceRunnerImage } from '../clients/service-runner.ts';
+import { countInput, countMessage, countOther, RESTART } from '../coverage/count.ts';
+import { restarted, roleChanged } from '../coverage/situations.ts';
+import { committed, messageHandled } from '../coverage/step-situations.ts';
+import { faultNamed } from '../coverage/tally.ts';
+import type { Envelope } from '../node/envelope.ts';
+import type { Node } from '../node/node.ts';
+import { Step } from '../node/step.ts';
 import type { CompletePeer } from '../peer/complete-peer.ts';
 import { enterStep, leaveStep } from '../peer/purity-guard.ts';
 import { checkAll, checkChanged, trapIn } from '../peer/shapes.ts';
-import { ServiceRunner, type ServiceRunnerImage } from '../clients/service-runner.ts';
-import { restarted, roleChanged } from '../coverage/situations.ts';
-import { countInput, countMessage, countOther, RESTART } from '../coverage/count.ts';
-import { committed, messageHandled } from '../coverage/step-situations.ts';
-import { faultNamed } from '../coverage/tally.ts';
+import { streamKey, type StreamKey, type Seed } from '../random/choose.ts';
+import { hashName, mix32 } from '../random/mix.ts';
+import type { Host as HostOfWorld } from '../world/world.ts';
+import { Effects } from './effects.ts';
+import type { WholeWorld } from './engine-world.ts';
+import { Outbox } from './outbox.ts';
 import { Requests } from './requests.ts';
 import type { Supplies } from './supplies.ts';
 import { Timekeeper } from './timekeeper.ts';
-import { Step } from '../node/step.ts';
-import type { Host as HostOfWorld } from '../world/world.ts';
-import type { WholeWorld } from './whole-world.ts';
 
 const WRITE_REFUSED = faultNamed('write-refused');
 
@@ -239,5 +239,43 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   /** Reports that the peer broke the contract; `place`: where in its code, if that is known. */
   blame(peer: PeerId, finding: ContractFinding, place = ''): void {
     this.world.checker.report(contractViolation(peer, finding, place));
+  }
+}
+
+/** Names the input of a step, as a key for draws: "the 3rd Heartbeat from n1", "n2's 7th setting of its election timer". */
+
+/** `input` is null when the server starts, `envelope` has the message that it is about. `kinds` are the names of the message kinds, by number. */
+export function inputKey<S, M extends PeerMessage>(
+  seed: Seed,
+  { id, incarnation, timers }: Node<S, M>,
+  input: AnyInput<M> | null,
+  envelope: Envelope<M> | null,
+  kinds: readonly string[],
+): StreamKey {
+  const server = streamKey(seed, 'step', id, incarnation);
+  if (input === null) return server;
+  const kind = mix32(server, hashName(input.type));
+  switch (input.type) {
+    case 'message':
+    case 'sendFailed': {
+      // Use the name: if the peer declares no kinds, their numbers depend on which came first.
+      const { from, to, nth, kind: number } = envelope!;
+      const other = input.type === 'message' ? from : to;
+      return mix32(mix32(mix32(kind, other), hashName(kinds[number]!)), nth);
+    }
+    case 'timer':
+      return mix32(mix32(kind, hashName(input.timer)), timers.timesSet(input.timer));
+    case 'propose':
+    case 'read':
+    case 'reconfigure':
+      return mix32(kind, hashName(input.id));
+    case 'transfer':
+      return mix32(kind, input.to);
+    case 'persisted':
+    case 'writeFailed':
+      return mix32(kind, input.token);
+    case 'applied':
+    case 'snapshot':
+      return mix32(kind, input.index);
   }
 }

@@ -24,7 +24,7 @@ import type { Blame } from '../check/contract.ts';
 import { enterStep, leaveStep, reenterStep, stepUnderWay } from '../peer/purity-guard.ts';
 import { isCount } from '../peer/shapes.ts';
 import type { Observer } from '../world/observer.ts';
-import type { WholeWorld } from './whole-world.ts';
+import type { WholeWorld } from './engine-world.ts';
 
 const RELEASE_STALE = faultNamed('release-stale');
 

@@ -17,10 +17,9 @@ import type {
 import { countInput, countOther, PROPOSE } from '../coverage/count.ts';
 import type { Blame } from '../check/contract.ts';
 import { ownerOf, requestOf } from '../node/clients.ts';
-import type { Node } from '../node/node.ts';
-import { afterAnswer } from '../node/requests.ts';
+import { afterAnswer, type Node } from '../node/node.ts';
 import type { ProposalOutcome, Step } from '../node/step.ts';
-import type { WholeWorld } from './whole-world.ts';
+import type { WholeWorld } from './engine-world.ts';
 
 /** What a peer answers with. */
 export type Answer = Extract<

@@ -1,44 +1,217 @@
-/**
- * The simulation: one virtual clock, one queue of pending events, one loop. It runs pure peers, injects faults, and has the
- * invariants judge every event. Given the same peer, configuration, faults and seed, it takes the same steps on every
- * machine. It reads no clock, draws no ambient randomness and does no I/O.
- *
- * Position k of a run means: events 0 .. k-1 have been executed.
- */
-import { NONE, type PeerMessage, type Us } from '../../contract/peer.ts';
-import { draw, streamKey, type StreamKey } from '../random/choose.ts';
-import { situation } from '../coverage/tally.ts';
-import { hookFailed } from '../peer/hook-failed.ts';
-import { leaveStep, stepUnderWay, withTripwires, type StepUnderWay } from '../peer/purity-guard.ts';
+/** The options of a simulation. */
+import type { Peer, StateMachine } from '../../contract/index.ts';
+import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
+import { upgradeInvariants } from '../../deprecated/invariants/invariants.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { RaftSimError } from '../../lib/errors.ts';
 import { asHookError } from '../check/accountable.ts';
+import { violationIn } from '../check/broken-rule.ts';
+import { Checker } from '../check/checker.ts';
+import { contractViolation } from '../check/contract.ts';
+import { History } from '../check/history.ts';
+import type { Invariant } from '../check/invariant.ts';
+import { rulesFor } from '../check/invariants/rules.ts';
+import { Ledger } from '../check/ledger.ts';
+import type { LivenessReport } from '../check/liveness/liveness.ts';
+import type { Violation } from '../check/violation.ts';
+import { inputOf, Replicated, guardService } from '../clients/replicated.ts';
+import { Workload } from '../clients/workload.ts';
+import { Arrivals } from '../coverage/arrivals.ts';
+import { catalogueOf } from '../coverage/catalogue.ts';
+import {
+  APPLIED,
+  countInput,
+  countOther,
+  countTimer,
+  PERSISTED,
+  SNAPSHOT,
+} from '../coverage/count.ts';
+import { electionSplit } from '../coverage/situations.ts';
+import { Tally, situation } from '../coverage/tally.ts';
+import { Adversaries } from '../faults/adversaries.ts';
+import { FaultInjector } from '../faults/injector.ts';
+import { Recovery } from '../faults/recovery.ts';
+import { ConnectionNetwork } from '../network/connection-network.ts';
+import { Network } from '../network/network.ts';
 import { structuralDigest } from '../node/commands.ts';
+import type { Envelope } from '../node/envelope.ts';
 import {
   ANY_INCARNATION,
   EventKind,
   interventionEvent,
   worldEvent,
+  failedWrite,
+  rescheduled,
   type SimEvent,
 } from '../node/events.ts';
+import { Node } from '../node/node.ts';
+import { Service } from '../node/service.ts';
 import type { ProposalOutcome } from '../node/step.ts';
+import { Timers } from '../node/timers.ts';
+import { completePeer, type CompletePeer } from '../peer/complete-peer.ts';
+import { FrozenPeer } from '../peer/frozen.ts';
+import { GuardedPeer } from '../peer/guarded.ts';
+import { keepState, withValues } from '../peer/mutable/replaying-peer.ts';
+import { optionsOf } from '../peer/peer-options.ts';
+import { leaveStep, stepUnderWay, withTripwires, type StepUnderWay } from '../peer/purity-guard.ts';
+import { asShapeError } from '../peer/shapes.ts';
+import { describeThrown, thrownAt } from '../peer/thrown.ts';
+import {
+  streamKey,
+  seedOf,
+  draw,
+  formatSeed,
+  type SeedLike,
+  type Seed,
+  type StreamKey,
+} from '../random/choose.ts';
+import { checkSimulationConfig } from '../schedule/arguments.ts';
+import { bootstrapOf } from '../schedule/bootstrap.ts';
+import { clocksStray, driftPpmOf } from '../schedule/clocks.ts';
+import { peerConfigOf, uniformConfig } from '../schedule/config-shape.ts';
+import type { SimulationConfig } from '../schedule/config.ts';
+import type { Fault } from '../schedule/fault.ts';
+import { EventQueue } from '../scheduler/event-queue.ts';
 import { perform, placeOf, type Intervention } from '../world/interventions.ts';
-import type { Discarded } from '../world/note.ts';
-import { reportThrown } from '../world/report-thrown.ts';
-import { asDiskTakesIt, happens } from './happens.ts';
-import { SimulatedWorld } from './simulated-world.ts';
-import type { SimulationOptions } from './simulation-options.ts';
-import { highWord } from './trace-hash.ts';
+import type { Observer, Discarded } from '../world/observer.ts';
+import type { Order } from '../world/scheduler.ts';
+import type { ServiceListener, World } from '../world/world.ts';
+import type { Checkpoint } from './checkpoint.ts';
+import { Host } from './host.ts';
+import { RunLimits, type LimitReached } from './run-limits.ts';
+import { checkNeeds, Supplies } from './supplies.ts';
+import { TraceHash, highWord } from './trace-hash.ts';
+
+/** Creates the order of one run, after its servers exist and before the first event. */
+export type MakeOrder<S, M extends PeerMessage> = (world: World<S, M>) => Order;
+
+export interface SimulationOptions<S, M extends PeerMessage> {
+  readonly peer: Peer<S, M>;
+  readonly config: SimulationConfig;
+  readonly faults: readonly Fault[];
+  readonly seed: SeedLike;
+  /** Chooses each next event until the heal phase. Default: the clock. */
+  readonly order?: MakeOrder<S, M> | undefined;
+  /** Unset, because `simulate` (see ../simulate.ts) creates the order for a schedule's decisions. */
+  readonly decisions?: undefined;
+  readonly walk?: undefined;
+  /** The invariants to check. Default: those that the configuration selects. */
+  readonly invariants?: readonly Invariant[] | undefined;
+  /**
+   * Freezes every state, effect, message and entry that crosses the seam, so that a peer that mutates one throws at once.
+   * This doubles the run time. A pure peer takes the same steps either way.
+   */
+  readonly strict?: boolean | undefined;
+  /** Receives every event. */
+  readonly observer?: Observer<M> | undefined;
+  /** Replaces the configured network; must be new for this run. */
+  readonly network?: Network | undefined;
+  /** Interprets the committed entries. Default: the peer's service. null: nobody does, so nobody judges what clients are told. */
+  readonly machine?: StateMachine | null | undefined;
+  /** A service outside the simulator that receives the applied entries. */
+  readonly service?: ServiceListener | undefined;
+  /** Starts no server; each one waits for an intervention. */
+  readonly startDown?: boolean | undefined;
+}
+
+/**
+ * All that there is in one run: servers, network, disks, clients, faults, judge. It can be copied and restored at any position.
+ * What makes it move is the {@link Simulation}.
+ */
 
 const DEAD_INCARNATION = situation('dead-incarnation');
 
-export class Simulation<S, M extends PeerMessage> extends SimulatedWorld<S, M> {
-  private readonly wakeKey: StreamKey;
+export class Simulation<S, M extends PeerMessage> implements World<S, M> {
+  readonly config: SimulationConfig;
+  readonly seed: Seed;
+  readonly peer: CompletePeer<S, M>;
+  /** Number of servers. */
+  readonly size: number;
+  /** By peer id; slot 0 is a placeholder. */
+  readonly nodes: Node<S, M>[];
+  readonly checker: Checker;
+  readonly host: Host<S, M>;
+  readonly workload: Workload<S, M>;
+  readonly injector: FaultInjector<S, M>;
+  readonly observer: Observer<M> | null;
+  readonly service: ServiceListener | null;
+  readonly replicated: Replicated | null;
+  ledger: Ledger;
+  network: Network;
+  queue: Order;
+  adversaries: Adversaries;
+  arrivals: Arrivals;
+  tally: Tally;
+  hash = new TraceHash();
+  nowUs: Us = 0;
+  /** Number of events executed: the position. */
+  position = 0;
+  /** What a peer threw, if it did, for people who debug it. The violation has it as text. */
+  thrown: unknown = undefined;
 
-  /** Builds the world at position 0. A peer that throws at its start has broken its contract, and the run has ended. */
+  readonly recovery: Recovery<S, M>;
+  protected limits: RunLimits;
+  /** The number of the `wakeAt` moment that has come; -1 if none has. */
+  protected woken = -1;
+  protected interrupted = false;
+  private readonly wakeKey: StreamKey;
+  /** The event that is being executed; null between events. */
+  underWay: SimEvent<M> | null = null;
+
+  /** Nothing runs yet, and no server has started. */
   constructor(options: SimulationOptions<S, M>) {
-    super(options);
+    const seed = seedOf(options.seed, 'Simulation');
+    checkSimulationConfig(options.config, 'Simulation');
+    argumentsOf('Simulation').list('faults', options.faults);
+    if (options.invariants !== undefined)
+      argumentsOf('Simulation').list('invariants', options.invariants);
+    const complete = completePeer(options.peer);
+    const code = withValues(options.strict === true ? new FrozenPeer(complete) : complete);
+    const peer = new GuardedPeer(code);
+    const config = uniformConfig(options.config);
+    this.peer = peer;
+    this.tally = new Tally(catalogueOf(peer));
+    this.config = config;
+    this.seed = seed;
+    this.size = config.peers;
+    this.observer = options.observer ?? null;
+    this.service = options.service ?? null;
+    this.limits = new RunLimits(config.limits);
+    const supplies = peer.needs.length > 0 ? new Supplies(peer.needs, config.clocks) : null;
+    const given = options.machine === undefined ? peer.service : undefined;
+    const service = given && guardService(given);
+    this.replicated = service === undefined ? null : new Replicated(service);
+    this.nodes = this.createNodes(options.machine ?? this.replicated, supplies);
+    this.queue = options.order?.(this) ?? new EventQueue();
+    const { timed } = this.queue;
+    checkNeeds(peer, timed);
+    const isConnected = config.network.transport === 'connections';
+    this.network =
+      options.network ??
+      (isConnected
+        ? new ConnectionNetwork(this)
+        : new Network(config.network, config.peers, peer, seed));
+    this.ledger = new Ledger(
+      config.peers,
+      service && new History(service, (asked) => inputOf(service, asked)),
+    );
+    this.arrivals = new Arrivals(config.peers);
+    this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
+    const { invariants, unwatched } = rulesFor(config, complete);
+    const chosen = options.invariants && upgradeInvariants(options.invariants);
+    this.checker = new Checker(this, chosen ?? invariants, unwatched, () => this.leasesAreUnsafe());
+    this.host = new Host(this, code, supplies);
+    this.workload = new Workload(this);
+    this.injector = new FaultInjector(this, options.faults);
+    this.recovery = new Recovery(this, timed ? config.durationUs : Infinity);
+    this.wakeKey = streamKey(seed, 'wake');
+    this.start(options.startDown === true);
+  }
+
+  /** Boots the servers and schedules the first fault, heal and client events. */
+  private start(startDown: boolean): void {
     const { healAtUs, durationUs } = this.config;
-    this.wakeKey = streamKey(this.seed, 'wake');
-    if (options.startDown !== true) {
+    if (!startDown) {
       this.guarded(() => {
         for (let id = 1; id <= this.size; id++) this.host.boot(this.nodes[id]!);
       });
@@ -46,6 +219,57 @@ export class Simulation<S, M extends PeerMessage> extends SimulatedWorld<S, M> {
     this.injector.start();
     if (healAtUs < durationUs) this.queue.push(worldEvent(EventKind.Heal, healAtUs, 0), 0);
     this.workload.start();
+  }
+
+  private createNodes(machine: StateMachine | null, supplies: Supplies | null): Node<S, M>[] {
+    const { config, peer, seed } = this;
+    const knobs = optionsOf(peer, config.options);
+    const hasKnobs = Object.keys(knobs).length > 0;
+    const ids = Array.from({ length: config.peers }, (_, i) => i + 1);
+    const bootstrap = bootstrapOf(config);
+    const hidesLog = peer.storage !== undefined && peer.storage !== 'log';
+    return [NONE, ...ids].map((id) => {
+      // Most peers have no options and need nothing; their configurations should all have the same object shape.
+      const told = peerConfigOf(id, ids, bootstrap, config.raft, driftPpmOf(config));
+      const tuned = hasKnobs ? { ...told, options: knobs } : told;
+      const more = peer.isAudited === true ? { ...tuned, disabledChecks: config.without } : tuned;
+      const peerConfig = supplies === null ? more : { ...more, ...supplies.members };
+      const timers = new Timers(streamKey(seed, 'timer', id), (name) => peer.timer(name));
+      const node = new Node<S, M>(peerConfig, timers, new Service(machine), hidesLog);
+      node.ratePpm = config.clocks.ratePpm[id - 1] ?? 0;
+      return node;
+    });
+  }
+
+  /** Whether peers hold leases although clocks leave their bounds. */
+  private leasesAreUnsafe(): boolean {
+    const hasLeases = this.nodes.some(({ timers }) => timers.meanings.includes('lease'));
+    return hasLeases && clocksStray(this.config, this.injector.faults);
+  }
+
+  get violation(): Violation | null {
+    return this.checker.violation;
+  }
+
+  /** Why the run stopped early, or null. */
+  get limit(): LimitReached | null {
+    return this.limits.reached;
+  }
+
+  get healed(): boolean {
+    return this.recovery.healed;
+  }
+
+  /** How the recovery went; null unless the run completed its heal phase. */
+  get liveness(): LivenessReport | null {
+    return this.recovery.liveness;
+  }
+
+  /** Whether the run is over: its time is up, a property broke, or it reached a limit. */
+  get ended(): boolean {
+    return (
+      this.recovery.finished || this.checker.violation !== null || this.limits.reached !== null
+    );
   }
 
   /** Runs to the end. */
@@ -237,4 +461,168 @@ export class Simulation<S, M extends PeerMessage> extends SimulatedWorld<S, M> {
     this.limits.note(event.timeUs, this.position, pending);
     this.observer?.onEvent({ number, event, discarded });
   }
+
+  /**
+   * An independent copy of the whole world at this position; for {@link restore}. Throws RaftSimError E_USAGE if the peer has
+   * no way back to an earlier state.
+   */
+  save(): Checkpoint {
+    for (const { state } of this.nodes) keepState(state);
+    return {
+      nowUs: this.nowUs,
+      position: this.position,
+      thrown: this.thrown,
+      woken: this.woken,
+      interrupted: this.interrupted,
+      limits: this.limits.clone(),
+      recovery: this.recovery.save(),
+      nodes: this.nodes.map((node) => node.clone()),
+      queue: this.queue.clone(),
+      network: this.network.clone(),
+      ledger: this.ledger.clone(),
+      adversaries: this.adversaries.clone(),
+      arrivals: this.arrivals.clone(),
+      tally: this.tally.clone(),
+      hash: this.hash.clone(),
+      checker: this.checker.save(),
+      workload: this.workload.save(),
+      injector: this.injector.save(),
+      host: this.host.save(),
+    };
+  }
+
+  /**
+   * Restores a checkpoint of this same simulation, earlier or later; it can be restored any number of times. The observer is
+   * not restored: it receives the events again.
+   */
+  restore(checkpoint: Checkpoint): void {
+    this.nowUs = checkpoint.nowUs;
+    this.position = checkpoint.position;
+    this.thrown = checkpoint.thrown;
+    this.underWay = null;
+    this.woken = checkpoint.woken;
+    this.interrupted = checkpoint.interrupted;
+    this.limits = checkpoint.limits.clone();
+    this.recovery.load(checkpoint.recovery);
+    checkpoint.nodes.forEach((node, id) => (this.nodes[id] = node.clone() as Node<S, M>));
+    this.queue = checkpoint.queue.clone();
+    this.network = checkpoint.network.clone();
+    this.ledger = checkpoint.ledger.clone();
+    this.adversaries = checkpoint.adversaries.clone();
+    this.arrivals = checkpoint.arrivals.clone();
+    this.tally = checkpoint.tally.clone();
+    this.hash = checkpoint.hash.clone();
+    this.checker.load(checkpoint.checker);
+    this.workload.load(checkpoint.workload);
+    this.injector.load(checkpoint.injector);
+    this.host.load(checkpoint.host);
+  }
+}
+
+/** What happens at a running server, other than messages. */
+
+/** Executes any event at a running node except a message. Returns false if it was stale. */
+function happens<S, M extends PeerMessage>(
+  world: Simulation<S, M>,
+  node: Node<S, M>,
+  event: SimEvent,
+): boolean {
+  switch (event.kind) {
+    case EventKind.Timer: {
+      const slot = event.ordinal;
+      const again = node.timers.expire(slot, event.timeUs);
+      if (again > 0) world.queue.push(rescheduled(event, again), node.timers.tie(slot));
+      if (again !== 0) return false;
+      const meaning = node.timers.meanings[slot]!;
+      if (node.view.role === 'candidate' && meaning === 'election') {
+        electionSplit(world.tally, node, world.nodes);
+      }
+      countTimer(world.tally, node, meaning);
+      world.host.fireTimer(node, slot);
+      return true;
+    }
+    case EventKind.WriteFailed:
+    case EventKind.Persisted:
+      // The disk has refused it since, together with an earlier one.
+      if (event.ordinal <= node.disk.refusedToken) return false;
+      if (event.kind === EventKind.WriteFailed) {
+        world.host.writeFailed(node, event.payload as DiskError);
+        return true;
+      }
+      countOther(world.tally, node, PERSISTED);
+      world.host.persisted(node);
+      return true;
+    case EventKind.Applied:
+      countOther(world.tally, node, APPLIED);
+      world.host.services.apply(node);
+      return true;
+    case EventKind.SendFailed:
+      countInput(world.tally, node, 'sendFailed');
+      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what failed is what was sent
+      world.host.sendFailed(node, event.payload as Envelope<M>);
+      return true;
+    default:
+      countOther(world.tally, node, SNAPSHOT);
+      world.host.services.compact(node, event);
+      return true;
+  }
+}
+
+/** The event as it happens: a write that would be durable now fails if the disk of its node refuses writes. */
+function asDiskTakesIt<M extends PeerMessage>(
+  event: SimEvent<M>,
+  nodes: readonly { readonly disk: { readonly refuses: DiskError | null } }[],
+): SimEvent<M> {
+  if (event.kind !== EventKind.Persisted) return event;
+  const { refuses } = nodes[event.node]!.disk;
+  return refuses === null ? event : failedWrite(event, refuses);
+}
+
+/** What it means that something was thrown in a peer's step. */
+
+/** Reports it as a breach of the contract, or of the rule that it names. */
+function reportThrown<S, M extends PeerMessage>(
+  { checker, observer }: World<S, M>,
+  { peer, input: during }: StepUnderWay,
+  error: unknown,
+): void {
+  const misshapen = asShapeError(error);
+  const broken = violationIn(error);
+  if (broken !== null) {
+    checker.report(broken);
+  } else if (misshapen === null) {
+    const facts = { error: describeThrown(error), during };
+    const place = thrownAt(error);
+    checker.report(contractViolation(peer, { code: 'threw', facts }, place));
+    observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
+  } else {
+    const { path, found, expected } = misshapen;
+    const facts = { path, found, expected, during };
+    checker.report(contractViolation(peer, { code: 'returned-misshapen', facts }));
+  }
+}
+
+/** An invariant of the user's that fails, as the user is told. */
+
+interface FailedHook {
+  readonly invariant: string;
+  readonly hook: string;
+  /** What it threw. */
+  readonly cause?: unknown;
+}
+
+/** E_INVARIANT, with the line that threw. `position`: the number of the event that it was to judge. */
+function hookFailed(
+  { invariant, hook, cause }: FailedHook,
+  seed: Seed,
+  position: number,
+): RaftSimError {
+  const place = thrownAt(cause);
+  return new RaftSimError('E_INVARIANT', {
+    source: `invariant ${invariant}`,
+    path: `${hook}, in event ${position} of seed ${formatSeed(seed)}`,
+    found: `${describeThrown(cause)}${place === '' ? '' : `, thrown at ${place}`}`,
+    expected: 'null, or a finding that its breaches describe',
+    cause,
+  });
 }

@@ -11,7 +11,7 @@ import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { Blame } from '../check/contract.ts';
-import type { WholeWorld } from './whole-world.ts';
+import type { WholeWorld } from './engine-world.ts';
 
 const LOCKSTEP = faultNamed('lockstep');
 

@@ -2,17 +2,16 @@
  * Strikes the world with faults and takes them back: the timeline's, and those of adversaries. A fault that finds nothing
  * to act on (a node that is down cannot crash) is counted as attempted only, and its end does nothing either.
  */
+import type { Us, PeerRequest } from '../../contract/index.ts';
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import { draw, streamKey } from '../random/choose.ts';
-import type { Survival } from '../schedule/survival.ts';
-import { EventKind, rescheduled, worldEvent } from '../node/events.ts';
-import type { Node } from '../node/node.ts';
 import { crashed } from '../coverage/situations.ts';
 import { faultNamed, type FaultName } from '../coverage/tally.ts';
-import type { World } from '../world/world.ts';
+import { EventKind, rescheduled, worldEvent } from '../node/events.ts';
+import type { Node } from '../node/node.ts';
+import { draw, streamKey } from '../random/choose.ts';
 import type { Fault } from '../schedule/fault.ts';
-import { jump } from './jump.ts';
-import { operate } from './operators.ts';
+import type { Survival } from '../schedule/survival.ts';
+import type { World } from '../world/world.ts';
 
 const WRITE_LOST = faultNamed('write-lost');
 const WRITE_TORN = faultNamed('write-torn');
@@ -236,4 +235,49 @@ export class FaultInjector<S, M extends PeerMessage> {
     this.faults = image.faults.slice();
     this.active = image.active.slice();
   }
+}
+
+/** Clocks that leap. */
+
+/** Running timers come due earlier, or later if `byUs` is negative. False if none is running. */
+export function jump<S, M extends PeerMessage>(
+  { nowUs, host }: World<S, M>,
+  node: Node<S, M>,
+  byUs: Us,
+): boolean {
+  if (!node.up) return false;
+  let moved = false;
+  for (let slot = 0; slot < node.timers.names.length; slot++) {
+    const deadline = node.timers.deadline(slot);
+    if (deadline === undefined) continue;
+    moved = true;
+    const atUs = Math.max(nowUs, deadline - byUs);
+    if (node.timers.set(slot, atUs)) host.timekeeper.queue(node, slot, atUs);
+  }
+  return moved;
+}
+
+/** Operators: who moves the leadership, or changes the cluster, in the middle of everything else. */
+
+type Operation = Extract<Fault, { readonly kind: PeerRequest['type'] }>;
+
+/**
+ * An operator asks every server that takes itself for the leader: which of them is one, nobody can tell. False if there is
+ * none, or if the peer does not handle the request.
+ */
+export function operate<S, M extends PeerMessage>(
+  { nodes, peer, host }: World<S, M>,
+  operation: Operation,
+): boolean {
+  const request = requestOf(operation);
+  if (!peer.inputs.includes(request.type)) return false;
+  const leaders = nodes.filter(({ up, paused, view }) => up && !paused && view.role === 'leader');
+  for (const leader of leaders) host.requests.ask(leader, request);
+  return leaders.length > 0;
+}
+
+function requestOf(operation: Operation): PeerRequest {
+  if (operation.kind === 'transfer') return { type: 'transfer', to: operation.node };
+  const { voters, learners, atUs } = operation;
+  return { type: 'reconfigure', id: `operator ${atUs}`, voters, learners };
 }

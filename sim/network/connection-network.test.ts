@@ -6,14 +6,14 @@ import { sized } from '../../test/tier.ts';
 import { describeReason } from '../../record/format/reasons.ts';
 import type { Envelope } from '../node/envelope.ts';
 import { EventKind } from '../node/events.ts';
-import { decisionsOf } from '../scheduler/decisions/decision-order.ts';
+import { decisionsOf } from '../scheduler/decisions/decision-scheduler.ts';
 import { AT_ONCE, deliver, timeout } from '../scheduler/decisions/testing.ts';
 import type { Decision } from '../schedule/decision.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { runSchedule } from '../run.ts';
 import { simulate } from '../simulate.ts';
 import type { Happening, Observer } from '../world/observer.ts';
-import { withDecisions } from '../write-down.ts';
+import { withDecisions } from '../to-decisions.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 10, nightly: 5_000 });

@@ -10,11 +10,11 @@ import {
   type PeerMessage,
   type PeerView,
   type WriteToken,
+  type Command,
+  type RequestId,
 } from '../../contract/peer.ts';
 import { Disk } from './disk.ts';
 import type { SimEvent } from './events.ts';
-import type { Accepted, OpenRequest, Read } from './requests.ts';
-import type { NodeFacts } from './node-facts.ts';
 import { LogImage } from './log-image.ts';
 import { Service } from './service.ts';
 import type { Timers } from './timers.ts';
@@ -137,4 +137,75 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
     copy.snapshotMessage = this.snapshotMessage;
     return copy;
   }
+}
+
+/** What judges and counters may know of a node. */
+
+/** What the world knows of a node without asking its peer. */
+export interface NodeFacts {
+  readonly id: PeerId;
+  readonly up: boolean;
+  /** The newest view of the peer (of its last incarnation, while it is down). */
+  readonly view: PeerView;
+  /** The log the peer believes to have written, rebuilt from its effects. */
+  readonly memory: LogImage;
+  /** The configuration in effect here: the newest in its log, written or not, else the cluster's first. */
+  readonly configuration: Configuration;
+  /** The same, as of a place in its log. */
+  configurationAt(index: number): Configuration;
+  /** What its disk holds for good. */
+  readonly durable: {
+    readonly term: number;
+    readonly votedFor: PeerId;
+    readonly log: LogImage;
+    /** Whether the peer keeps all of this in files that the world cannot read. */
+    readonly isOpaque: boolean;
+  };
+}
+
+/**
+ * What a server has been asked for and has yet to answer. A client that had no answer asks again under the same name. A
+ * server may answer each time it was asked, or once for all of them.
+ */
+
+export interface OpenRequest {
+  readonly id: RequestId;
+  /** How many steps the server had taken when it was asked. Infinity: it has answered this name since, and owes nothing more. */
+  readonly sinceStep: number;
+  readonly asks: 'entry' | 'state';
+  /** What a client has proposed. */
+  readonly command?: Command;
+}
+
+/** A client waits for the state of a server's service. */
+export interface Read {
+  readonly id: RequestId;
+  /** When it began, at whichever server, clients had seen the effect of everything up to this index. */
+  readonly shown: number;
+  /** The service must have applied everything up to this index; Infinity: the peer has yet to say. */
+  readonly from: number;
+  /**
+   * The oldest term in which a lease that could have allowed the read was running while the read
+   * waited for the peer; Infinity if there was none. Tracked only if clocks leave their bounds.
+   */
+  readonly leaseTerm?: number;
+}
+
+/** An entry that a server accepted from a client, and whose application is the answer. */
+export interface Accepted {
+  readonly index: number;
+  readonly term: number;
+  /** What the client proposed. A faulty server may have something else at that place. */
+  readonly command: Command;
+}
+
+/** What is open after an answer to `answered`. If it may have been for another, none is closed. */
+export function afterAnswer(
+  open: readonly OpenRequest[],
+  answered: OpenRequest,
+  isAmbiguous = false,
+): OpenRequest[] {
+  const { id } = answered;
+  const rest = isAmbiguous ? open : open.toSpliced(open.lastIndexOf(answered), 1);
+  return rest.map((request) => (request.id === id ? { ...request, sinceStep: Infinity } : request));
 }

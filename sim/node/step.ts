@@ -4,7 +4,7 @@
  */
 import type { AnyInput, Effect, PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
 import type { Envelope } from './envelope.ts';
-import type { NodeFacts } from './node-facts.ts';
+import type { NodeFacts } from './node.ts';
 
 /** What a peer answered to a proposal. */
 export interface ProposalOutcome {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeFields } from '../peer/describe-fields.ts';
+import { describeFields } from '../peer/complete-peer.ts';
 import { commandOf } from './clients.ts';
 import { textOf } from './values.ts';
 

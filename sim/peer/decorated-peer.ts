@@ -11,8 +11,7 @@ import type {
   StepResult,
   TimerMeaning,
 } from '../../contract/index.ts';
-import type { CompletePeer } from './complete-peer.ts';
-import { Traits } from './traits.ts';
+import { Traits, type CompletePeer } from './complete-peer.ts';
 
 export class DecoratedPeer<S, M extends PeerMessage> extends Traits implements CompletePeer<S, M> {
   protected readonly peer: CompletePeer<S, M>;

@@ -7,7 +7,7 @@ import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { runSchedule, type RunResult } from '../run.ts';
 import { parseScheduleFile, printScheduleFile } from '../schedule/file/schedule-file.ts';
 import type { Schedule } from '../schedule/schedule.ts';
-import { drawOptions } from '../faults/suited.ts';
+import { drawOptions } from '../faults/adapt-to-peer.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 function drawn(low: number, options?: OptionValues): Schedule {

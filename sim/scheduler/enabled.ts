@@ -11,7 +11,7 @@ import type { Decision } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import { isDecision, type Choice, type LocalDecision } from './choice.ts';
 import { requestsOf } from './requests.ts';
-import { refusal, refusalAt } from './refusal.ts';
+import { refusal, refusalAt } from './preconditions.ts';
 import { outcomesOf } from './survivals.ts';
 
 /**

@@ -8,8 +8,13 @@
  */
 import type { SimEvent } from '../node/events.ts';
 import type { MessageName } from '../schedule/decision.ts';
-import { arrivalsAmong, findAmong, type Order, type Waiting } from '../world/order.ts';
-import type { Reason } from '../world/reason.ts';
+import {
+  arrivalsAmong,
+  findAmong,
+  type Order,
+  type Waiting,
+  type Reason,
+} from '../world/scheduler.ts';
 
 const TIES = 65_536;
 

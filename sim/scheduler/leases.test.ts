@@ -4,7 +4,7 @@ import { NONE, type Effect, type Peer, type PeerId } from '../../contract/index.
 import { lonelyWalk } from '../../test/peers/lonely-walker.ts';
 import { Timers } from '../node/timers.ts';
 import { runSchedule } from '../run.ts';
-import { writeDown } from '../write-down.ts';
+import { writeDown } from '../to-decisions.ts';
 import { leaseBefore, timerFired, timerSet, type Lessee } from './leases.ts';
 
 /** Two servers whose timers are set and fired by hand, `lease` being one at n1. */

@@ -25,7 +25,7 @@ import type { ProposalOutcome } from '../node/step.ts';
 import type { SimulationConfig } from '../schedule/config.ts';
 import type { Survival } from '../schedule/survival.ts';
 import type { Observer } from './observer.ts';
-import type { Order } from './order.ts';
+import type { Order } from './scheduler.ts';
 
 /** What may be asked of the servers. */
 export interface Host<S, M extends PeerMessage> {

@@ -4,7 +4,7 @@ import { withClients } from '../../scenarios/subject.ts';
 import { onConnections } from '../../scenarios/recipes/connections.ts';
 import { portfolio } from '../../search/strategies/portfolio.ts';
 import { Sequence } from '../../sim/random/choose.ts';
-import { suited } from '../../sim/faults/suited.ts';
+import { suited } from '../../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { outcomeOf, runToEnd } from '../../sim/run.ts';
 import { wrapped } from './wrappers.ts';

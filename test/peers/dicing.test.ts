@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { Observer } from '../../sim/world/observer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/write-down.ts';
+import { writeDown } from '../../sim/to-decisions.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
 import { dicing, type DicingState } from './dicing.ts';

@@ -16,7 +16,7 @@ import type { Observer } from '../../sim/world/observer.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/write-down.ts';
+import { writeDown } from '../../sim/to-decisions.ts';
 import { Cluster } from '../../testkit/cluster/cluster.ts';
 import { sized } from '../tier.ts';
 import { leasing } from './leasing.ts';

@@ -6,11 +6,10 @@ import type { PeerId, PeerMessage } from '../../contract/index.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
 import type { Dice } from '../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../sim/scheduler/walk/moves.ts';
-import type { Walker } from '../../sim/scheduler/walk/walker.ts';
-import { registerWalker } from '../../sim/scheduler/walk/walkers.ts';
+import { registerWalker, type Walker } from '../../sim/scheduler/walk/walker.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { STEP_US } from '../../sim/world/order.ts';
+import { STEP_US } from '../../sim/world/scheduler.ts';
 
 /** A server is cut off for so many events. */
 const SPELL = 200;

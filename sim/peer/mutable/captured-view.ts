@@ -1,7 +1,12 @@
 /** What a mutable peer showed, as immutable data. Parts that have not changed are shared with the copy before. */
-import type { Configuration, PeerView, ProgressView } from '../../../contract/index.ts';
-import { sameCommand } from '../../node/commands.ts';
-import { CapturedLog } from './captured-log.ts';
+import type {
+  Configuration,
+  PeerView,
+  ProgressView,
+  LogEntry,
+  LogView,
+} from '../../../contract/index.ts';
+import { sameCommand, sameEntry } from '../../node/commands.ts';
 
 export interface CapturedView extends PeerView {
   readonly log: CapturedLog;
@@ -54,4 +59,87 @@ function captureConfiguration(
   if (now === undefined || sameCommand(now, last)) return now === undefined ? undefined : last;
   const { voters, outgoing, learners } = now;
   return { voters: voters.slice(), outgoing: outgoing.slice(), learners: learners.slice() };
+}
+
+/**
+ * A log as it was: a copy of what a mutable peer shows, which shares its entries with the copies before and after. A copy
+ * costs what has changed at the end of the log. An entry that is the same as before is taken to have the same ones before it,
+ * as Log Matching has it (Raft §5.3); a peer that changes only an entry far from the end is not found out here.
+ */
+
+/** A peer that shows more entries has lost its wits. */
+const MOST_ENTRIES = 1_000_000;
+
+export class CapturedLog implements LogView {
+  readonly snapshotIndex: number;
+  readonly snapshotTerm: number;
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+  /** The first one has index `#origin` + 1. A later copy may have added some: each knows its own end. */
+  readonly #entries: (LogEntry | undefined)[];
+  readonly #origin: number;
+
+  /** Copies `log`; returns `last`, the copy before, if nothing has changed since. */
+  static of(log: LogView, last: CapturedLog | null): CapturedLog {
+    if (last === null) return new CapturedLog(log, [], log.snapshotIndex, log.snapshotIndex);
+    const kept = last.#commonWith(log);
+    return kept === last.lastIndex && last.#endsLike(log) ? last : last.#followedBy(log, kept);
+  }
+
+  private constructor(
+    log: LogView,
+    entries: (LogEntry | undefined)[],
+    origin: number,
+    kept: number,
+  ) {
+    this.snapshotIndex = log.snapshotIndex;
+    this.snapshotTerm = log.snapshotTerm;
+    this.lastIndex = log.lastIndex;
+    this.lastTerm = log.lastTerm;
+    this.#entries = entries;
+    this.#origin = origin;
+    const end = Math.min(log.lastIndex, log.snapshotIndex + MOST_ENTRIES);
+    for (let index = kept + 1; index <= end; index++) entries.push(log.entryAt(index));
+  }
+
+  entryAt(index: number): LogEntry | undefined {
+    if (index <= this.snapshotIndex || index > this.lastIndex) return undefined;
+    return this.#entries[index - this.#origin - 1];
+  }
+
+  #endsLike({ snapshotIndex, snapshotTerm, lastIndex, lastTerm }: LogView): boolean {
+    return (
+      this.lastIndex === lastIndex &&
+      this.lastTerm === lastTerm &&
+      this.snapshotIndex === snapshotIndex &&
+      this.snapshotTerm === snapshotTerm
+    );
+  }
+
+  /** The last index at which both have the same entry; that before the first entry if there is none. */
+  #commonWith(log: LogView): number {
+    const first = Math.max(this.snapshotIndex, log.snapshotIndex);
+    let index = Math.min(this.lastIndex, log.lastIndex);
+    while (index > first && !isSame(this.entryAt(index), log.entryAt(index))) index--;
+    return index;
+  }
+
+  /** A copy of `log`, which has the same entries up to `kept`. */
+  #followedBy(log: LogView, kept: number): CapturedLog {
+    const { snapshotIndex } = log;
+    if (snapshotIndex < this.snapshotIndex || kept < snapshotIndex) {
+      return new CapturedLog(log, [], snapshotIndex, snapshotIndex);
+    }
+    const used = kept - this.#origin;
+    const compacted = snapshotIndex - this.#origin;
+    // What was cut off, or compacted, belongs to earlier copies only.
+    if (used === this.#entries.length && compacted <= used / 2) {
+      return new CapturedLog(log, this.#entries, this.#origin, kept);
+    }
+    return new CapturedLog(log, this.#entries.slice(compacted, used), snapshotIndex, kept);
+  }
+}
+
+function isSame(a: LogEntry | undefined, b: LogEntry | undefined): boolean {
+  return a === b || (a !== undefined && b !== undefined && sameEntry(a, b));
 }

@@ -27,7 +27,7 @@ import { sized } from '../../../test/tier.ts';
 import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
-import { writeDown } from '../../write-down.ts';
+import { writeDown } from '../../to-decisions.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 3_000 });

@@ -12,11 +12,10 @@ import type {
 } from '../../../contract/peer.ts';
 import type { Survival } from '../../schedule/survival.ts';
 import { endsOf, EventKind } from '../../node/events.ts';
-import type { Happening, Observer } from '../../world/observer.ts';
+import type { Happening, Observer, Note } from '../../world/observer.ts';
 import type { FaultName } from '../../coverage/tally.ts';
 import type { Decision, MessageName } from '../../schedule/decision.ts';
 import { nameOf, type Described, type Envelope } from '../../node/envelope.ts';
-import type { Note } from '../../world/note.ts';
 
 /** What a recorder reads of the simulation that it watches. */
 export interface RecorderSource {

@@ -1,5 +1,5 @@
 import { describeReason } from '../../../record/format/reasons.ts';
-import { decisionsOf } from './decision-order.ts';
+import { decisionsOf } from './decision-scheduler.ts';
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
@@ -10,7 +10,7 @@ import { simulate } from '../../simulate.ts';
 import type { Decision } from '../../schedule/decision.ts';
 import { describeDecision, ordinal } from '../../../record/format/decisions.ts';
 import { AT_ONCE, deliver, drawn, timeout } from './testing.ts';
-import { withDecisions, writeDown } from '../../write-down.ts';
+import { withDecisions, writeDown } from '../../to-decisions.ts';
 import { leading, sized } from '../../../test/tier.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 

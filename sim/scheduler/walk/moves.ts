@@ -4,10 +4,29 @@
  *
  * A message waits on its link until a move delivers or loses it; what has arrived may arrive once more.
  */
-import type { DiskError, OptionalInput, PeerId, PeerMessage, Us } from '../../../contract/peer.ts';
+import type {
+  DiskError,
+  OptionalInput,
+  PeerId,
+  PeerMessage,
+  Us,
+  Command,
+  PeerRequest,
+} from '../../../contract/peer.ts';
 import { takeOut } from '../../../lib/take-out.ts';
-import { Offers } from './offers.ts';
+import { commandOf, requestOf } from '../../node/clients.ts';
+import {
+  ANY_INCARNATION,
+  disconnectEvent,
+  EventKind,
+  rescheduled,
+  type SimEvent,
+} from '../../node/events.ts';
+import type { Node } from '../../node/node.ts';
+import { below, draw, streamKey, another } from '../../random/choose.ts';
 import type { Intervention } from '../../world/interventions.ts';
+import { STEP_US, type Waiting } from '../../world/scheduler.ts';
+import type { World } from '../../world/world.ts';
 import {
   applyOf,
   canCapture,
@@ -17,18 +36,7 @@ import {
   persistOf,
   timeoutOf,
 } from '../named-events.ts';
-import { STEP_US, type Waiting } from '../../world/order.ts';
-import {
-  ANY_INCARNATION,
-  disconnectEvent,
-  EventKind,
-  rescheduled,
-  type SimEvent,
-} from '../../node/events.ts';
-import type { Node } from '../../node/node.ts';
-import type { World } from '../../world/world.ts';
-import type { Takeover } from './takeover.ts';
-import { below, draw, streamKey } from '../../random/choose.ts';
+import { requestsOf } from '../requests.ts';
 
 /** So many of the messages that arrived last can arrive again. */
 const REMEMBERED = 64;
@@ -265,3 +273,97 @@ export class Moves<S, M extends PeerMessage> {
 }
 
 const NOTHING: readonly SimEvent[] = [];
+
+/** What clients and operators ask for in a walk. */
+
+export class Offers<S, M extends PeerMessage> {
+  private readonly world: World<S, M>;
+  /** Operations so far. */
+  private count: number;
+
+  constructor(world: World<S, M>, count = 0) {
+    this.count = count;
+    this.world = world;
+  }
+
+  /** A client offers a command; one time in four it, or an operator, asks for something else that the peer handles. */
+  command(node: PeerId): Intervention {
+    const { inputs } = this.world.peer;
+    const word = this.next();
+    if (inputs.length > 0 && below(word, 4) === 0) {
+      const asked = this.drawn(node, inputs[below(another(word), inputs.length)]!, another(word));
+      if (asked !== null) return asked;
+    }
+    const age = drawAge(this.world, this.count, another(word));
+    return { kind: 'propose', node, command: commandOf(1, this.count - age) };
+  }
+
+  /** A new command of `client`, to be offered later and as often as one likes. */
+  reserve(client: number): Command {
+    return commandOf(client, ++this.count);
+  }
+
+  /** An operator, or a client, asks for something of this kind; null: there is nothing of it to ask for. */
+  request(node: PeerId, type: OptionalInput): Intervention | null {
+    return this.drawn(node, type, this.next());
+  }
+
+  private next(): number {
+    return draw(streamKey(this.world.seed, 'walk-request'), ++this.count);
+  }
+
+  private drawn(node: PeerId, type: OptionalInput, word: number): Intervention | null {
+    const request = drawRequest(type, this.world, node, commandOf(1, this.count), another(word));
+    return request && { kind: 'ask', node, request };
+  }
+
+  clone(): Offers<S, M> {
+    return new Offers(this.world, this.count);
+  }
+}
+
+/** One of the requests of a type that a walk may come to, or any configuration; null: nobody asks for that. */
+function drawRequest<S, M extends PeerMessage>(
+  type: OptionalInput,
+  world: Pick<World<S, M>, 'size'>,
+  id: PeerId,
+  operation: Command,
+  word: number,
+): PeerRequest | null {
+  if (type !== 'reconfigure') {
+    const requests = requestsOf(type, world, id, operation);
+    return requests[below(word, requests.length)] ?? null;
+  }
+  const servers = Array.from({ length: world.size }, (_, i) => i + 1);
+  // Two bits for each server: half of them vote, a quarter learns.
+  const part = (server: PeerId): number => (word >>> (2 * (server - 1))) & 3;
+  const voters = servers.filter((server) => part(server) < 2);
+  const learners = servers.filter((server) => part(server) === 2);
+  return voters.length === 0 ? null : { type, id: requestOf(operation), voters, learners };
+}
+
+/**
+ * How many commands ago the next one was first offered: a client that had no answer asks again. That matters only if the cluster
+ * does something for its clients.
+ */
+function drawAge<S, M extends PeerMessage>(
+  { ledger }: World<S, M>,
+  offered: number,
+  word: number,
+): number {
+  if (ledger.history === null || below(word, 3) > 0) return 0;
+  return Math.min(offered - 1, 1 + below(another(word), 3));
+}
+
+/** What a walk must know to continue a run from its middle. Timers, writes and services are known from the nodes. */
+
+export interface Takeover {
+  /** Walks from the same place differ by this number. */
+  readonly variant: number;
+  /** Messages on their way, oldest first, and what servers are about to be told. */
+  readonly pending: readonly SimEvent[];
+  /** Messages that may arrive again, oldest first. */
+  readonly arrived: readonly SimEvent[];
+  /** The walk's client numbers its commands from here on. */
+  readonly offered: number;
+}

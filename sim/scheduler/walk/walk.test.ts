@@ -7,7 +7,7 @@ import { onConnections } from '../../../scenarios/recipes/connections.ts';
 import { logStreaming } from '../../../test/peers/log-streaming.ts';
 import { told } from '../../../test/peers/told.ts';
 import { logShipping } from '../../../test/log-shipping-peer.ts';
-import { writeDown } from '../../write-down.ts';
+import { writeDown } from '../../to-decisions.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { parseSeed } from '../../random/choose.ts';
 import { runSchedule, summarise } from '../../run.ts';

@@ -7,7 +7,7 @@ import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { shrink } from '../../../search/shrink/shrink.ts';
 import { signatureOf } from '../../check/signature.ts';
-import { writeDown } from '../../write-down.ts';
+import { writeDown } from '../../to-decisions.ts';
 import { onConnections } from '../../../scenarios/recipes/connections.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 

@@ -7,7 +7,7 @@ import { runSchedule } from '../run.ts';
 import type { Drawn } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import type { Observer } from '../world/observer.ts';
-import { suited } from './suited.ts';
+import { suited } from './adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

@@ -9,8 +9,7 @@ import type { MessageName } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import { EventQueue } from './event-queue.ts';
 import { leaseEndBefore } from './named-events.ts';
-import { findAmong, type Order, type Waiting } from '../world/order.ts';
-import type { Reason } from '../world/reason.ts';
+import { findAmong, type Order, type Waiting, type Reason } from '../world/scheduler.ts';
 
 export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
   protected readonly world: World<S, M>;

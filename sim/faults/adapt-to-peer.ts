@@ -1,0 +1,113 @@
+/**
+ * What only some peers can take: options of their own, disks that refuse writes, operators who move the leadership or change
+ * the cluster. It is drawn beside all else, which stays as it is.
+ */
+import type { OptionalInput, OptionSpecs, OptionValues } from '../../contract/index.ts';
+import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
+import type { AdversaryConfig } from '../schedule/adversary.ts';
+import type { Bootstrap, SimulationConfig } from '../schedule/config.ts';
+import type { FaultKind } from '../schedule/fault.ts';
+import { lostProblem, withLost } from '../schedule/lost-for-good.ts';
+import type { Drawn } from '../schedule/schedule.ts';
+import { drawMembers, drawTimeline } from './swarm.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+
+/** What a peer says of itself. */
+interface Abilities {
+  readonly inputs?: readonly OptionalInput[];
+  readonly options?: OptionSpecs;
+}
+
+/** How often a walk tries to have a write refused, in a million events; as elsewhere, none or one of two strengths. */
+const WALK_PPM = [0, 0, 0, 30_000, 30_000, 150_000] as const;
+
+/** What happens only to peers with an input for it. */
+const KINDS: readonly (readonly [OptionalInput, FaultKind])[] = [
+  ['writeFailed', 'disk-error'],
+  ['transfer', 'transfer'],
+  ['reconfigure', 'reconfigure'],
+];
+
+/**
+ * The same run with all that `peer` handles besides, by the clock or in a walk. In a walk, operators ask as often as clients
+ * do.
+ *
+ * @example
+ * const drawn = suited(mine, seed, drawSwarm(seed, 5, EVERYTHING));
+ * runSchedule(mine, { scenario: 'mine', seed, ...drawn });
+ */
+export function suited(peer: Abilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
+  const seed = seedOf(givenSeed, 'suited');
+  argumentsOf('suited').object('peer', peer).object('drawn', drawn, 'config');
+  const { inputs = [], options } = peer;
+  if (inputs.length === 0 && options === undefined) return drawn;
+  const config = suitedConfig(peer, seed, drawn.config);
+  const { faults, walk } = drawn;
+  if (walk !== undefined) {
+    if (!inputs.includes('writeFailed')) return { ...drawn, config };
+    const refusedWritePpm = new Sequence(seed, 'refused writes').pick(WALK_PPM);
+    return { ...drawn, config, walk: { ...walk, refusedWritePpm } };
+  }
+  const kinds = KINDS.filter(([input]) => inputs.includes(input)).map(([, kind]) => kind);
+  const more = drawTimeline(seed, config, { faults: kinds });
+  const adversaries = inputs.includes('reconfigure') ? drawMidChange(seed) : [];
+  return {
+    ...drawn,
+    config: { ...config, adversaries: [...config.adversaries, ...adversaries] },
+    faults: [...faults, ...more].sort((a, b) => a.atUs - b.atUs),
+  };
+}
+
+/** In a third of the runs somebody waits for changes of the cluster. */
+function drawMidChange(seed: Seed): AdversaryConfig[] {
+  const draw = new Sequence(seed, 'mid-change');
+  if (!draw.chance(333_333)) return [];
+  const name = draw.pick(['isolate-mid-change', 'crash-mid-change'] as const);
+  return [{ name, chancePpm: draw.pick([50_000, 300_000]), forUs: draw.int(50_000, 1_500_000) }];
+}
+
+function suitedConfig(
+  { inputs = [], options }: Abilities,
+  seed: Seed,
+  config: SimulationConfig,
+): SimulationConfig {
+  const leavePpm = new Sequence(seed, 'leaving clients').pick([undefined, undefined, 300_000]);
+  const clients = { ...config.clients, leavePpm };
+  const tuned = {
+    ...config,
+    clients,
+    ...(options && { options: { ...drawOptions({ options }, seed), ...config.options } }),
+  };
+  if (!inputs.includes('reconfigure') || config.bootstrap !== undefined) return tuned;
+  const bootstrap = drawBootstrap(seed, config.peers);
+  if (bootstrap === null) return tuned;
+  const smaller = { ...tuned, bootstrap };
+  return lostProblem(smaller) === null ? smaller : withLost(smaller, []);
+}
+
+/** In a third of the runs the cluster begins as it could become later; null: all servers vote. */
+function drawBootstrap(seed: Seed, peers: number): Bootstrap | null {
+  const draw = new Sequence(seed, 'bootstrap');
+  return draw.chance(333_333) ? drawMembers(draw, peers) : null;
+}
+
+/**
+ * Draws options for a campaign. Each draw depends on the option's name, so adding an option changes no other.
+ *
+ * @example
+ * const config = { ...CALM_CONFIG, options: drawOptions(mine, seed) };
+ */
+export function drawOptions(
+  peer: { readonly options?: OptionSpecs },
+  givenSeed: SeedLike,
+): OptionValues {
+  argumentsOf('drawOptions').object('peer', peer);
+  const { options = {} } = peer;
+  const seed = seedOf(givenSeed, 'drawOptions');
+  return Object.fromEntries(
+    Object.entries(options).map(([option, { default: plain, tries = [plain] }]) => [
+      option,
+      new Sequence(seed, `option ${option}`).pick(tries),
+    ]),
+  );
+}

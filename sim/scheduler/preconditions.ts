@@ -1,0 +1,166 @@
+/** Whether something can happen now: the one place that knows, whoever decides. */
+import { NONE, type PeerMessage } from '../../contract/peer.ts';
+import { ANY_INCARNATION, EventKind } from '../node/events.ts';
+import type { Node } from '../node/node.ts';
+import { placeOfDecision, type Decision, type MessageName } from '../schedule/decision.ts';
+import type { World } from '../world/world.ts';
+import type { Choice } from './choice.ts';
+import { leaseBefore } from './leases.ts';
+import { canCapture } from './named-events.ts';
+import type { Waiting, Reason } from '../world/scheduler.ts';
+
+/** Finds the message that is meant, or says why it cannot arrive. */
+export type FindMessage = (name: MessageName, again: boolean) => Waiting | Reason;
+
+/** The message of this name in a world. */
+export function messageIn<S, M extends PeerMessage>(
+  { queue, peer }: World<S, M>,
+  name: MessageName,
+  again: boolean,
+): Waiting | Reason {
+  return queue.find(name, again, peer.messageKinds.indexOf(name.kind));
+}
+
+/**
+ * Why `choice` cannot happen now; null: it can. `find` finds messages in another way than by their names.
+ *
+ * @example
+ * refusal(simulation, { do: 'persist', node: 2 }); // { code: 'no-write', node: 2 }
+ */
+export function refusal<S, M extends PeerMessage>(
+  world: World<S, M>,
+  choice: Choice,
+  find: FindMessage = (name, again) => messageIn(world, name, again),
+): Reason | null {
+  switch (choice.do) {
+    case 'client':
+      return hasTurn(world, choice.client) ? null : { code: 'no-turn', client: choice.client };
+    case 'fault':
+      return isDue(world, choice) ? null : { code: 'no-fault', fault: choice.fault };
+    case 'heal':
+      return canHeal(world) ? null : { code: 'no-heal' };
+    case 'discard':
+      return refusalOfDiscard(world, find(choice, false));
+    default:
+      return refusalOfDecision(world, choice, find);
+  }
+}
+
+function refusalOfDecision<S, M extends PeerMessage>(
+  world: World<S, M>,
+  decision: Decision,
+  find: FindMessage,
+): Reason | null {
+  const { nodes, network, peer } = world;
+  const place = placeOfDecision(decision);
+  const node = nodes[place];
+  if (node === undefined || place === NONE) return { code: 'no-server', node: place };
+  if (decision.do === 'disconnect') return refusalOfDisconnect(world, decision);
+  if (decision.do === 'ask' && !peer.inputs.includes(decision.request.type)) {
+    return { code: 'not-handled', input: decision.request.type };
+  }
+  if (decision.do === 'fail-write' && !peer.inputs.includes('writeFailed')) {
+    return { code: 'not-handled', input: 'writeFailed' };
+  }
+  const reason = refusalAt(node, decision);
+  if (reason !== null || decision.do !== 'deliver') return reason;
+  const message = find(decision, decision.again === true);
+  if ('code' in message) return message;
+  const { envelope } = message.event;
+  const inFlight = network.connections?.inFlight;
+  if (inFlight?.isNext(envelope!) === false) {
+    return { code: inFlight.has(envelope!) ? 'behind-another' : 'not-on-its-way' };
+  }
+  return isHeard(message, node) ? null : { code: 'earlier-incarnation', node: place };
+}
+
+/** A connection that has carried nothing yet cannot break, as nobody would notice. */
+function refusalOfDisconnect<S, M extends PeerMessage>(
+  { nodes, network }: World<S, M>,
+  { node, other }: Extract<Decision, { do: 'disconnect' }>,
+): Reason | null {
+  if (nodes[other] === undefined || other === NONE) return { code: 'no-server', node: other };
+  const still = [node, other].find((end) => nodes[end]!.paused);
+  if (still !== undefined) return { code: 'paused', node: still };
+  const isUsed = network.connections?.inFlight.isUsed(node, other) === true;
+  return isUsed ? null : { code: 'not-connected', node, other };
+}
+
+/** The same as far as it is up to the server at which it happens. */
+export function refusalAt<S, M extends PeerMessage>(
+  node: Node<S, M>,
+  decision: Exclude<Decision, { do: 'disconnect' }>,
+): Reason | null {
+  const { id, up, paused, timers, disk, service } = node;
+  if (decision.do === 'restart') return up ? { code: 'up', node: id } : null;
+  if (!up) return { code: 'down', node: id };
+  if (decision.do === 'crash') return null;
+  if (paused) return { code: 'paused', node: id };
+  const timed = decision.do === 'timeout' ? timers.names.indexOf(decision.timer) : -1;
+  const lease = leaseBefore(node, timed);
+  if (lease >= 0) return { code: 'lease-over', node: id, timer: timers.names[lease]! };
+  switch (decision.do) {
+    case 'timeout': {
+      const { timer } = decision;
+      const slot = timers.names.indexOf(timer);
+      const runs = slot >= 0 && timers.isRunning(slot);
+      return runs ? null : { code: 'timer-stopped', node: id, timer };
+    }
+    case 'persist':
+    case 'fail-write':
+      if (disk.oldestToken === 0) return { code: 'no-write', node: id };
+      return decision.do === 'persist' && disk.refuses !== null
+        ? { code: 'refuses-writes', node: id }
+        : null;
+    case 'apply':
+      return service.busy ? null : { code: 'idle', node: id };
+    case 'snapshot':
+      return canCapture(node) ? null : { code: 'nothing-new', node: id };
+    case 'deliver':
+    case 'propose':
+    case 'ask':
+      return null;
+  }
+}
+
+/** Whether the receiver is the incarnation that a message is meant for. */
+function isHeard({ event }: Waiting, { incarnation }: { readonly incarnation: number }): boolean {
+  return event.incarnation === ANY_INCARNATION || event.incarnation === incarnation;
+}
+
+function refusalOfDiscard<S, M extends PeerMessage>(
+  { nodes, queue, network }: World<S, M>,
+  message: Waiting | Reason,
+): Reason | null {
+  if ('code' in message) return message;
+  // Without a clock a message waits until it can be heard; on a connection, until that breaks.
+  if (!queue.timed || network.connections !== null) return { code: 'not-on-its-way' };
+  const node = nodes[message.event.node]!;
+  return node.up && isHeard(message, node) ? { code: 'heard' } : null;
+}
+
+function hasTurn<S, M extends PeerMessage>(
+  { queue, workload }: World<S, M>,
+  client: number,
+): boolean {
+  const plan = workload.clients[client]?.plan;
+  return queue
+    .pending()
+    .some(
+      ({ kind, ordinal, payload }) =>
+        kind === EventKind.Client && ordinal === client && payload === plan,
+    );
+}
+
+function isDue<S, M extends PeerMessage>(
+  { queue, healed, injector }: World<S, M>,
+  { fault, ends }: { readonly fault: number; readonly ends: boolean },
+): boolean {
+  if (healed || (ends && !injector.isActive(fault))) return false;
+  const code = fault * 2 + (ends ? 1 : 0);
+  return queue.pending().some(({ kind, ordinal }) => kind === EventKind.Fault && ordinal === code);
+}
+
+function canHeal<S, M extends PeerMessage>({ healed, config }: World<S, M>): boolean {
+  return !healed && config.healAtUs < config.durationUs;
+}
