@@ -1,11 +1,10 @@
 /** Interrupted campaigns, for tests that resume them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { inThisThread } from '../campaign/engine/workers.ts';
-import { Journal } from '../campaign/journal/journal.ts';
-import type { CampaignRequest } from '../campaign/journal/fuzz-part.ts';
-import { runFuzz, type FuzzOutcome } from '../campaign/kinds/fuzz/fuzz.ts';
+import { Journal } from '../campaign/kinds/fuzz/journal.ts';
+import type { CampaignRequest } from '../campaign/kinds/fuzz/definition.ts';
+import { runFuzz, type FuzzOutcome, type FuzzState } from '../campaign/kinds/fuzz/fuzz.ts';
 import { fuzz } from '../campaign/kinds/fuzz/runs.ts';
-import type { FuzzState } from '../campaign/kinds/fuzz/state.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { RaftSimError } from '../lib/errors.ts';
 import { temporaryFolder } from './temporary-folder.ts';

@@ -15,7 +15,7 @@ function createThreads(): Threads<Task, object> {
     async perform(task): Promise<object> {
       // Yields to others, such as signals.
       await breathe();
-      const { deliver, unpack } = await import('../campaign/engine/delivery.ts');
+      const { deliver, unpack } = await import('../campaign/engine/errors.ts');
       const { perform } = await import('../campaign/kinds/index.ts');
       return unpack(structuredClone(await deliver(() => perform(task))));
     },

@@ -1,5 +1,5 @@
 /** Jobs that consist of a few runs, some of which are done again to see that they come out the same. */
-import { beginRun } from '../watchdog/desk.ts';
+import { beginRun } from '../watchdog/status.ts';
 import {
   isSame,
   type Divergence,
@@ -7,8 +7,8 @@ import {
   type LimitNote,
   type News,
   type RunId,
+  type Without,
 } from './kind.ts';
-import { NO_HASH, withoutRuns } from './lost-runs.ts';
 import { isFrozen, isRepeated, type FirstSeed } from './seeds.ts';
 
 /** Runs that a worker gets at once: enough to make the message cheap (a run takes 10 to 100 times as long), few enough to stop soon. */
@@ -182,4 +182,35 @@ function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
       divergences.push({ ...runs[at]!, first, second: hash });
   }
   return { ...result, totals, failures, divergences, repeats: result.repeats + again.length };
+}
+
+/** Chunks of runs some of which were lost with their workers: the others are done without them, and none is forgotten. */
+
+/** In place of the hash of a run that was lost. */
+export const NO_HASH = 'dead'.repeat(4);
+
+export function withoutRuns<I extends RunId, F extends RunId, T>({
+  lose,
+}: Pick<RunsKind<FirstSeed, I, F, T>, 'lose'>): Without<Chunk<I>, ChunkResult<F, T>> {
+  return {
+    idAt: ({ runs }, place) => runs[place]!,
+    leaveOut: ({ runs }, place) => ({ runs: runs.toSpliced(place, 1) }),
+    merge({ runs }, result, lost, isMissing) {
+      const hashes = [...result.hashes];
+      const limits = [...result.limits];
+      let { totals } = result;
+      runs.forEach((id, at) => {
+        const note = lost.find((each) => isSame(each, id));
+        // What is known of it already counts for more.
+        const isKnown = [...result.failures, ...result.limits].some((each) => isSame(each, id));
+        if (note === undefined || isKnown) return;
+        if (isMissing) hashes.splice(at, 0, NO_HASH);
+        totals = lose(totals, id, at, isMissing);
+        limits.push(note);
+      });
+      const placeOf = (note: RunId): number => runs.findIndex((id) => isSame(id, note));
+      limits.sort((a, b) => placeOf(a) - placeOf(b));
+      return { ...result, hashes, totals, limits };
+    },
+  };
 }

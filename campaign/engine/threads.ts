@@ -1,11 +1,9 @@
 /** Worker threads, and what it means that one of them gives up. */
 import { Piscina } from 'piscina';
 import { workerUrl } from '../../project/config/library.ts';
-import { unpack, type Delivery } from './delivery.ts';
-import { lookAt, newDesk, type Desk } from '../watchdog/desk.ts';
-import { WorkerLost, type Loss } from '../watchdog/lost-run.ts';
-import { strayError } from './stray-errors.ts';
-import { keepVigil } from '../watchdog/vigil.ts';
+import { unpack, strayError, type Delivery } from './errors.ts';
+import { lookAt, newDesk, type Desk } from '../watchdog/status.ts';
+import { WorkerLost, keepVigil, type Loss } from '../watchdog/watchdog.ts';
 
 const WORKER_HEAP_MB = 2_048;
 

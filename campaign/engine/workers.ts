@@ -2,7 +2,7 @@
 import { setImmediate as breathe } from 'node:timers/promises';
 import { currentSetup, type Setup } from '../../project/config/under-test.ts';
 import { isSame, type Kind, type LimitNote } from './kind.ts';
-import { lossWords, WorkerLost } from '../watchdog/lost-run.ts';
+import { lossWords, WorkerLost } from '../watchdog/watchdog.ts';
 import { createThreads, type Threads } from './threads.ts';
 
 export interface Workers<J, R> {

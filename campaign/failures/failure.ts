@@ -2,25 +2,26 @@
  * Looks into a failing run: runs it again with recording, says what happened just before the end and which faults were
  * in effect, finds out whether a local finding leads to an end-to-end one, and writes the schedule file.
  */
-import { completePeer } from '../../sim/peer/complete-peer.ts';
-import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { formatSeed } from '../../sim/random/choose.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
+import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { Violation } from '../../sim/check/violation.ts';
-import type { RunResult } from '../../sim/run.ts';
-import type { Fault } from '../../sim/schedule/fault.ts';
-import { withRules } from '../../sim/schedule/rule-choice.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { TraceLines } from '../../record/lines/trace-lines.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { decidedRun } from '../../project/files/decided-run.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
+import { conflictOf, type Conflict } from '../../record/cause/conflict.ts';
+import { TraceLines } from '../../record/lines/trace-lines.ts';
+import { Recording } from '../../record/recording.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { formatSeed } from '../../sim/random/choose.ts';
+import type { RunResult } from '../../sim/run.ts';
+import type { SimulationConfig } from '../../sim/schedule/config.ts';
+import type { Fault } from '../../sim/schedule/fault.ts';
+import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { withRules } from '../../sim/schedule/rule-choice.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toSeed } from '../engine/seeds.ts';
 import { partingIn, unrepeated } from './nondeterminism.ts';
-import type { Conflict } from '../../record/cause/conflict.ts';
-import { conflictOfRun } from './conflict.ts';
 
 const LINES_KEPT = 12;
 
@@ -176,4 +177,17 @@ function conditionsOf(config: SimulationConfig): readonly string[] {
 
 function share(ppm: number): string {
   return `${ppm / 10_000} %`;
+}
+
+/** The conflict behind a failure, for reports, which have no recording at hand. */
+
+/** A recording holds every state. A report must not run out of memory for it. */
+const MOST_EVENTS = 200_000;
+
+/** Records the run that ended in `result`. Null if no two events are at odds in it, or if it cannot be recorded. */
+export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult): Conflict | null {
+  const kind = result.violation?.kind;
+  if (kind !== 'local' && kind !== 'end-to-end') return null;
+  if (result.events > MOST_EVENTS || peer.states === 'unrepeatable') return null;
+  return conflictOf(new Recording(peer, schedule, { strict: false }));
 }

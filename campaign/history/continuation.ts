@@ -4,14 +4,13 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { thisEngine } from '../../project/files/version.ts';
-import { checkFuzz } from '../journal/checks.ts';
-import { isCompatibleVersion } from '../journal/compatible.ts';
+import { checkFuzz, fuzzPart } from '../kinds/fuzz/definition.ts';
+import { isCompatibleVersion } from '../journal/compatibility.ts';
 import { parseJournal } from '../journal/file.ts';
-import { fuzzPart } from '../journal/fuzz-part.ts';
-import { testedPeer } from '../journal/result.ts';
-import { isAlive } from '../journal/process-id.ts';
+import { testedPeer } from '../journal/writer.ts';
+import { isAlive } from '../journal/ownership.ts';
 import type { FuzzSpec } from '../kinds/fuzz/runs.ts';
-import { rulesKey, type History, type PastResult } from './past.ts';
+import { rulesKey, type History, type PastResult } from './history.ts';
 
 export interface Continuation {
   readonly firstSeed: bigint;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { failureBound } from './bound.ts';
-import { readHistory } from './past.ts';
+import { readHistory } from './history.ts';
 import { leaveResult, type Made } from './testing.ts';
 import { trendsOf, type Trend } from './trends.ts';
 

@@ -9,9 +9,9 @@ import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { hex } from './fields.ts';
-import { isOldJournal, migrateJournal, addCheckFields } from './migrate.ts';
-import { PART_NAMES, type PartKind, type PartName } from './part-kind.ts';
-import type { ProcessId } from './process-id.ts';
+import { isOldJournal, migrateJournal, addCheckFields } from './compatibility.ts';
+import { PART_NAMES, type PartKind, type PartName } from './campaign-kind.ts';
+import type { ProcessId } from './ownership.ts';
 
 export const JOURNAL_FORMAT = 'raft-sim/campaign';
 export const JOURNAL_VERSION = 4;

@@ -8,11 +8,11 @@ import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
-import { checkEngine } from './checks.ts';
-import { isCompatibleVersion } from './compatible.ts';
+import { checkEngine } from '../kinds/fuzz/definition.ts';
+import { isCompatibleVersion } from './compatibility.ts';
 import { kindOf, parseJournal, withoutBigints, type JournalFile } from './file.ts';
-import type { PartKind, PartName } from './part-kind.ts';
-import { JOURNAL_ENDING } from './result.ts';
+import type { PartKind, PartName } from './campaign-kind.ts';
+import { JOURNAL_ENDING } from './writer.ts';
 
 const RESULT = 'the result of a campaign, as --results leaves it';
 

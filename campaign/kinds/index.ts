@@ -9,9 +9,9 @@ type Doer = Pick<Kind<never, never, object>, 'run' | 'frozen'>;
 const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   fuzz: async () => (await import('./fuzz/runs.ts')).fuzz,
   lab: async () => (await import('./lab/runs.ts')).lab,
-  hunt: async () => (await import('./hunt/hunt.ts')).hunts,
+  hunt: async () => (await import('./bugs/trial.ts')).hunts,
   ask: async () => (await import('./ask/runs.ts')).ask,
-  'crash-points': async () => (await import('./crash-points/trials.ts')).crashPoints,
+  'crash-points': async () => (await import('./crash-points/runs.ts')).crashPoints,
 };
 
 /** In a worker: does a job, or what of it is to be done once more with everything frozen. */

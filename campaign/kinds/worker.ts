@@ -3,7 +3,7 @@
  * otherwise get everything translated to CommonJS, where each use of an import is a getter call (measured: two to three
  * times slower), and its thread does not know the loader of the main one.
  */
-import type { Delivery } from '../engine/delivery.ts';
+import type { Delivery } from '../engine/errors.ts';
 import type { AtDesk } from '../engine/threads.ts';
 import type { Task } from '../engine/workers.ts';
 
@@ -23,8 +23,8 @@ const prepared = prepare();
 export default async function work({ task, desk }: AtDesk<Task>): Promise<Delivery<object>> {
   await prepared;
   const [{ deliver }, { sitDownAt }, { perform }] = await Promise.all([
-    import('../engine/delivery.ts'),
-    import('../watchdog/desk.ts'),
+    import('../engine/errors.ts'),
+    import('../watchdog/status.ts'),
     import('./index.ts'),
   ]);
   sitDownAt(desk);

@@ -10,8 +10,8 @@
 import { closeSync, writeSync } from 'node:fs';
 import { url } from 'node:inspector';
 import { Worker } from 'node:worker_threads';
-import { lossWords, PATIENCE_HINT } from '../../campaign/watchdog/lost-run.ts';
-import { whereaboutsAt, type Whereabouts } from '../../campaign/watchdog/whereabouts.ts';
+import { lossWords, PATIENCE_HINT } from '../../campaign/watchdog/watchdog.ts';
+import { whereaboutsAt, type Whereabouts } from '../../campaign/watchdog/status.ts';
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { closeTasks, countStepsIn, leaveStep } from '../../sim/peer/purity-guard.ts';

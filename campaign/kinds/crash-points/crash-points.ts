@@ -16,7 +16,7 @@ import type { News, Plan, Progress } from '../../engine/kind.ts';
 import { partOf, type Shard } from '../../engine/shard.ts';
 import { inThisThread, startThreads } from '../../engine/workers.ts';
 import { reportFailure, type FailureReport } from '../../failures/failure.ts';
-import { crashPoints, type CrashResult } from './trials.ts';
+import { crashPoints, type CrashResult } from './runs.ts';
 
 /** Points in one task: enough for the way to the first of them not to count, few enough for all workers to end together. */
 const POINTS_PER_TASK = 25;

@@ -3,24 +3,29 @@
  * that other commands open: a schedule, or if it cannot be one, the test and the seed.
  */
 import { createHash } from 'node:crypto';
-import { NONE, type PeerMessage } from '../../../contract/peer.ts';
-import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
-import type { LabTest } from '../../../lab/report/lab-test.ts';
+import { NONE, type PeerMessage, type Peer } from '../../../contract/peer.ts';
+import { LAB_RAFT, labConfig } from '../../../lab/cluster/simulated-cluster.ts';
 import { violationIn } from '../../../lab/record.ts';
+import type { LabTest } from '../../../lab/report/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
-import { signatureOf } from '../../../sim/check/signature.ts';
-import { toSeed } from '../../engine/seeds.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
+import { originOf } from '../../../project/config/under-test.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
 import { printLabRunFile } from '../../../project/files/lab-run-file.ts';
+import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import { thisEngine } from '../../../project/files/version.ts';
+import { signatureOf } from '../../../sim/check/signature.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import { runSchedule } from '../../../sim/run.ts';
+import type { Decision } from '../../../sim/schedule/decision.ts';
+import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
+import { withRules } from '../../../sim/schedule/rule-choice.ts';
+import { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
+import { takingTime, withDecisions, writeDown } from '../../../sim/write-down.ts';
+import { toSeed } from '../../engine/seeds.ts';
 import { registeredTest, type LabFinding, type LabRunId } from './runs.ts';
-import type { LabSubject } from '../../../project/config/lab-subject.ts';
-import { sameRun } from './same-run.ts';
-import { originOf } from '../../../project/config/under-test.ts';
-import { labScheduleFile } from './schedule.ts';
-import { traceLab, type LabTraceSink } from './trace.ts';
+import { sameRun, traceLab, type LabTraceSink } from './trace.ts';
 
 /** Events before a failure that are told. */
 const EVENTS_KEPT = 12;
@@ -157,4 +162,53 @@ export function labSignatureOf({ test, run }: LabFinding): string {
   if (run.violation !== null) return signatureOf(run.violation);
   const words = (run.report.failure ?? '').replaceAll(/"[^"]*"/g, '#').replaceAll(/[0-9]+/g, '#');
   return `${test}: ${words}`;
+}
+
+/**
+ * A run of the lab as a schedule file, which every command for recorded runs opens. The test's script is no part of it:
+ * what it did to the servers, and what became of all messages, is there as decisions.
+ *
+ * Only runs of pure peers can be written down so. Time is lost, as in all decisions: a test that failed because something
+ * took too long becomes a run that ends where the test gave up.
+ */
+
+/** The scenario whose servers are the peer under test, and in which nothing else happens. */
+const SCENARIO = 'calm';
+
+/**
+ * The text of the file. A service of the lab may capture a snapshot in the middle of what it applies; in the file it does so
+ * behind that. Throws RaftSimError E_TIMING if the run hangs on the difference.
+ */
+export function labScheduleFile(
+  peer: Peer,
+  test: LabTest,
+  seed: bigint,
+  run: LabRun,
+  decisions: readonly Decision[],
+  without: readonly string[] = [],
+): string {
+  const config = withRules(takingTime(labConfig(test.servers, LAB_RAFT)), { without });
+  const world = { scenario: SCENARIO, seed: toSeed(seed), config, faults: [] };
+  const told = withDecisions(world, decisions, false);
+  const { violation, inapplicable } = runSchedule(peer, told);
+  const isSame = violation?.property === run.violation?.property;
+  if (
+    !isSame ||
+    (violation === null && !inapplicable.every(({ decision }) => isOfDisk(decision)))
+  ) {
+    throw new RaftSimError('E_TIMING', {
+      source: `${test.name}, seed ${seed}`,
+      found: `${violation?.property ?? 'no violation'}, and ${inapplicable.length} decisions that do not apply`,
+      expected: `${run.violation?.property ?? 'no violation'} when the run is written down as decisions`,
+      hint: 'This failure depends on when services take snapshots; run the test again to see it.',
+    });
+  }
+  // Without the decisions that did not apply.
+  const { schedule } = writeDown(peer, told);
+  return printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
+}
+
+/** A snapshot that has nothing to add is not taken, and not written. */
+function isOfDisk(decision: Decision): boolean {
+  return decision.do === 'snapshot' || decision.do === 'persist';
 }

@@ -19,6 +19,7 @@ import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { investigateLab, labSignatureOf } from './failure.ts';
 import {
   runLabCampaign,
+  spreadOf,
   type LabOutcome,
   type LabRequest,
   type LabResult,
@@ -33,7 +34,6 @@ import {
   type LabRunId,
   type LabSpec,
 } from './runs.ts';
-import { spreadOf } from './totals.ts';
 import { traceLab } from './trace.ts';
 
 /** The quickest tests. */

@@ -6,15 +6,20 @@ import { setImmediate as breathe } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
-import { huntAt, huntCount, type HuntRequest } from '../../../campaign/kinds/hunt/request.ts';
-import { summarise, type Cell } from '../../../campaign/kinds/hunt/summary.ts';
-import { registeredBug, type Hunt } from '../../../campaign/kinds/hunt/hunt.ts';
+import {
+  huntAt,
+  huntCount,
+  registeredBug,
+  type HuntRequest,
+  type Hunt,
+} from '../../../campaign/kinds/bugs/trial.ts';
+import { summarise, type Cell } from '../../../campaign/kinds/bugs/summary.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { parseSeed } from '../../../sim/random/choose.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import { printTables } from './page.ts';
-import { bestOf } from './words.ts';
+import { bestOf } from './format.ts';
 import { printBugs } from './report.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runProgramAlone } from '../../../test/program.ts';

@@ -2,31 +2,37 @@
 import { Option, type Command } from 'commander';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { sizeOf } from '../../../campaign/engine/shard.ts';
-import { huntsPart, huntsState } from '../../../campaign/journal/hunts-part.ts';
-import { writeResult } from '../../../campaign/journal/result.ts';
-import { runHunts } from '../../../campaign/kinds/hunt/hunts.ts';
-import { huntsOf, MAX_REPEAT, MAX_SERIES } from '../../../campaign/kinds/hunt/request.ts';
+import { writeResult } from '../../../campaign/journal/writer.ts';
+import { huntsPart, huntsState, runHunts } from '../../../campaign/kinds/bugs/definition.ts';
+import {
+  huntsOf,
+  MAX_REPEAT,
+  MAX_SERIES,
+  type HuntRequest,
+  type OracleSet,
+} from '../../../campaign/kinds/bugs/trial.ts';
+import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
+import { didYouMean } from '../../../lib/errors.ts';
+import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
+import { allStrategies, strategyNamed } from '../../../search/strategies/index.ts';
 import { jobsOption } from '../../options/common.ts';
+import { filled } from '../../options/filled.ts';
 import { outputFile } from '../../options/output.ts';
-import { parseInteger, parsePeerRange, usage } from '../../options/parse.ts';
-import { withOption, withoutOption } from '../../options/rules.ts';
-import { resultsOf, resultsOption, shardOption, withShardHelp } from '../../options/shard.ts';
+import { parseInteger, parsePeerRange, usage, type PeerRange } from '../../options/parse.ts';
+import { withOption, withoutOption, choiceOf, type RuleFlags } from '../../options/rules.ts';
+import {
+  resultsOf,
+  resultsOption,
+  shardOption,
+  withShardHelp,
+  type ShardFlags,
+} from '../../options/shard.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, perSecond, plural, invocation } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
-import { concludeHunts } from './conclude.ts';
-import {
-  DEFAULT_CAP,
-  defaultStrategies,
-  huntRequestOf,
-  MAX_CAP,
-  ORACLES,
-  parseStrategies,
-  type BugsFlags,
-} from './options.ts';
 import { checkPage } from './page.ts';
-import { filled } from '../../options/filled.ts';
+import { concludeHunts } from './report.ts';
 
 const BUGS_HELP = filled(`
 A hunt is a sequence of runs with one strategy. It ends when one violates a property, or when the events of all of them
@@ -140,4 +146,78 @@ async function bugs(
     const end = { work: plural(jobs, 'worker'), missing: null };
     return concludeHunts(terminal, outcome, { ...end, json, update: update === true });
   });
+}
+
+/** The options of `raft-sim bugs`, and what they ask for. */
+
+export const DEFAULT_CAP = 300_000;
+/** A worker must come to the end of a hunt before it is taken for one in an endless loop. */
+export const MAX_CAP = 5_000_000;
+
+/** The values of --oracles. */
+export const ORACLES: Readonly<Record<string, readonly OracleSet[]>> = {
+  all: ['all'],
+  'end-to-end': ['end-to-end'],
+  both: ['all', 'end-to-end'],
+};
+
+export interface BugsFlags extends RuleFlags, ShardFlags {
+  readonly strategy: readonly string[];
+  readonly oracles: string;
+  readonly repeat: number;
+  readonly cap: number;
+  readonly peers: PeerRange;
+  readonly series: number;
+  readonly jobs: number;
+  readonly json?: string;
+  readonly update?: true;
+}
+
+/** What hunts are asked for. Throws RaftSimError E_USAGE if a bug is not known. */
+export function huntRequestOf(words: readonly string[], flags: BugsFlags): HuntRequest {
+  const { strategy, oracles, repeat, cap, peers, series, shard } = flags;
+  return {
+    bugs: parseBugs(words),
+    strategies: strategy,
+    oracles: ORACLES[oracles]!,
+    repeat,
+    cap,
+    peersMin: peers.min,
+    peersMax: peers.max,
+    series,
+    rules: choiceOf(flags),
+    shard,
+  };
+}
+
+/** The planted bugs that are meant, each once and in the order of the catalogue. Throws RaftSimError E_USAGE. */
+function parseBugs(words: readonly string[]): readonly string[] {
+  if (words.length === 0) return PLANTED_BUGS.map(({ name }) => name);
+  const names = [...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name);
+  const wanted = words.map((word) => word.replace(/^bug-/, ''));
+  words.forEach((word, i) => {
+    if (names.includes(wanted[i]!)) return;
+    const hint = didYouMean(wanted[i]!, names, `See ${invocation()} list.`);
+    throw usage('bugs', word, 'the name of a planted bug', hint);
+  });
+  return names.filter((name) => wanted.includes(name));
+}
+
+/** Names with commas between them, each taken once. Throws RaftSimError E_USAGE. */
+export function parseStrategies(text: string): readonly string[] {
+  const words = text.split(',');
+  const names = allStrategies().map(({ name }) => name);
+  for (const word of words) {
+    if (strategyNamed(word) !== undefined) continue;
+    const hint = didYouMean(word, names, `There are: ${names.join(', ')}.`);
+    throw usage('--strategy', word, 'the name of a strategy', hint);
+  }
+  return [...new Set(words)];
+}
+
+/** The best and the baseline, if they are there; all of them otherwise. */
+export function defaultStrategies(): readonly string[] {
+  const preferred = ['portfolio', 'uniform'];
+  const isThere = preferred.every((name) => strategyNamed(name) !== undefined);
+  return isThere ? preferred : allStrategies().map(({ name }) => name);
 }

@@ -1,8 +1,12 @@
 /** Keeps the tables of docs/bug-finding.md: what `raft-sim bugs --update` has measured, between two marks in the text. */
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { BASELINE } from '../../../campaign/kinds/hunt/comparison.ts';
-import type { HuntRequest } from '../../../campaign/kinds/hunt/request.ts';
-import type { BugSummary, Cell, OracleSummary } from '../../../campaign/kinds/hunt/summary.ts';
+import {
+  BASELINE,
+  type BugSummary,
+  type Cell,
+  type OracleSummary,
+} from '../../../campaign/kinds/bugs/summary.ts';
+import type { HuntRequest } from '../../../campaign/kinds/bugs/trial.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import {
@@ -13,7 +17,7 @@ import {
   formatRatio,
   ORACLE_WORDS,
   rounded,
-} from './words.ts';
+} from './format.ts';
 import { grouped } from '../../terminal/format.ts';
 
 /** From where the command is run: from a checkout of this project. */

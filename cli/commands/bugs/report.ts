@@ -1,17 +1,29 @@
 /** Prints how soon strategies find planted bugs. All but times depends on the request alone. */
-import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import { BASELINE } from '../../../campaign/kinds/hunt/comparison.ts';
-import { registeredBug } from '../../../campaign/kinds/hunt/hunt.ts';
-import type { HuntsOutcome } from '../../../campaign/kinds/hunt/hunts.ts';
-import type { HuntRequest, OracleSet } from '../../../campaign/kinds/hunt/request.ts';
-import type {
-  BugSummary,
-  OracleSummary,
-  StrategySummary,
-} from '../../../campaign/kinds/hunt/summary.ts';
-import type { Unwatched } from '../../../sim/check/unwatched.ts';
+import type { HuntsOutcome } from '../../../campaign/kinds/bugs/definition.ts';
+import {
+  BASELINE,
+  summarise,
+  type BugSummary,
+  type OracleSummary,
+  type StrategySummary,
+} from '../../../campaign/kinds/bugs/summary.ts';
+import {
+  registeredBug,
+  type HuntRequest,
+  type OracleSet,
+} from '../../../campaign/kinds/bugs/trial.ts';
+import { printable } from '../../../lib/errors.ts';
+import { writeArtefactTo } from '../../../project/files/artefact.ts';
+import { thisEngine } from '../../../project/files/version.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import type { Unwatched } from '../../../sim/check/unwatched.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import { printError } from '../../report/campaign.ts';
+import { printMissing } from '../../report/missing.ts';
+import { printUnwatched } from '../../report/unwatched.ts';
+import { ExitCode, exitCodeFor } from '../../terminal/exit-codes.ts';
+import { formatDuration, grouped, label, perSecond, plural } from '../../terminal/format.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
 import {
   bestOf,
   describeRequest,
@@ -20,12 +32,8 @@ import {
   formatRatio,
   ORACLE_WORDS,
   rounded,
-} from './words.ts';
-import { formatDuration, grouped, label, perSecond, plural } from '../../terminal/format.ts';
-import { printError } from '../../report/campaign.ts';
-import { printMissing } from '../../report/missing.ts';
-import { printUnwatched } from '../../report/unwatched.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+} from './format.ts';
+import { updatePage } from './page.ts';
 
 /** Wider tables are cut into several, with some of the strategies each. */
 const WIDTH = 120;
@@ -220,4 +228,45 @@ function printList(terminal: Terminal, title: string, names: readonly string[]):
     const end = i < lines.length - 1 ? ',' : '';
     terminal.out(`${label(i === 0 ? title : '')}${line}${end}`);
   });
+}
+
+/** The end of hunts, wherever they were done: what is printed and written. */
+
+export interface HuntsConclusion extends HuntsEnd {
+  /** A file for all of it. */
+  readonly json?: string | undefined;
+  /** Whether the tables go into the page of the docs. */
+  readonly update?: boolean;
+}
+
+/** Returns the exit code. Throws RaftSimError if a file cannot be written. */
+export function concludeHunts(
+  terminal: Terminal,
+  outcome: HuntsOutcome,
+  { json, update = false, ...end }: HuntsConclusion,
+): ExitCode {
+  const { request, hunts, error } = outcome;
+  const tables = summarise(request, hunts);
+  const code = printBugs(terminal, outcome, tables, end);
+  if (json !== undefined) {
+    writeArtefactTo(json, jsonOf(outcome, tables), '--json');
+    terminal.out(`${label('JSON')}${printable(json)}`);
+  }
+  if (update && outcome.isComplete) {
+    terminal.out(`${label('Updated')}${updatePage(request, tables)}`);
+  }
+  return error === null ? code : exitCodeFor(error);
+}
+
+/** Everything that was asked for and measured; seeds as decimal strings, as in schedule files. */
+function jsonOf(
+  { request, hunts, isComplete }: HuntsOutcome,
+  tables: readonly OracleSummary[],
+): string {
+  const text = JSON.stringify(
+    { engine: thisEngine(), request, unwatched: unwatchedIn(request), isComplete, tables, hunts },
+    (_, value: unknown) => (typeof value === 'bigint' ? value.toString() : value),
+    2,
+  );
+  return `${text}\n`;
 }

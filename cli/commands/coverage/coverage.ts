@@ -2,14 +2,13 @@
 import type { Command } from 'commander';
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
-import { NO_CORPUS } from '../../../campaign/journal/checks.ts';
 import {
+  NO_CORPUS,
   coveragePart,
   MOST_FAILURES,
   type CampaignRequest,
-} from '../../../campaign/journal/fuzz-part.ts';
-import { Journal } from '../../../campaign/journal/journal.ts';
-import { openResult } from '../../../campaign/journal/resume.ts';
+} from '../../../campaign/kinds/fuzz/definition.ts';
+import { Journal, openResult } from '../../../campaign/kinds/fuzz/journal.ts';
 import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { runCount, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';

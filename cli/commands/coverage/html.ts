@@ -10,7 +10,7 @@ import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { ROLES } from '../../../contract/index.ts';
 import { matrixOf } from '../../../sim/coverage/matrix.ts';
 import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
-import { LEGEND, markOf, short } from './marks.ts';
+import { LEGEND, markOf, short } from './table.ts';
 import { htmlPage, wideHtml } from '../../report/html-page.ts';
 import { grouped } from '../../terminal/format.ts';
 

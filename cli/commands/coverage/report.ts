@@ -1,23 +1,25 @@
 /** Prints and writes what a campaign has reached, wherever its runs were done. */
 import { NO_REGRESSIONS } from '../../../campaign/corpus/round.ts';
-import { gapsOf, hasGaps, checksOf } from '../../../campaign/coverage/gaps.ts';
-import { writeArtefactTo } from '../../../project/files/artefact.ts';
+import { gapsOf, hasGaps, checksOf, rulesOf } from '../../../campaign/coverage/gaps.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { printable } from '../../../lib/errors.ts';
+import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { printFuzzProblems } from '../fuzz/problems.ts';
-import { printGaps } from '../fuzz/report-gaps.ts';
-import { coverageWords, fuzzExitCode, headline, printFuzzVerdict } from '../fuzz/report.ts';
+import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
+import { situationsOf } from '../../../sim/coverage/tally.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { requireOther } from '../../options/output.ts';
+import { printCheckSummary } from '../../report/checks.ts';
 import { printMissing } from '../../report/missing.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, label } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { printExcused, excusedIn } from '../fuzz/excused.ts';
+import { printFuzzProblems } from '../fuzz/problems.ts';
+import { printGaps } from '../fuzz/report-gaps.ts';
+import { coverageWords, fuzzExitCode, headline, printFuzzVerdict } from '../fuzz/report.ts';
 import { coverageHtml } from './html.ts';
-import { coverageJson } from './json.ts';
 import { printCoverage } from './table.ts';
-import { printCheckSummary } from '../../report/checks.ts';
-import { printExcused } from '../fuzz/excused.ts';
 
 /** Files that the tables are written to, beside the terminal. */
 export interface CoverageFiles {
@@ -80,4 +82,38 @@ function write(
 ): void {
   writeArtefactTo(path, text, option);
   terminal.out(`${label(title)}${printable(path)}`);
+}
+
+/** The coverage of a campaign as JSON, for other programs. */
+
+export const COVERAGE_FORMAT = 'raft-sim/coverage';
+export const COVERAGE_VERSION = 2;
+
+/** The text of the file: every cell and every situation of the catalogue, with how often it was reached. */
+export function coverageJson(outcome: FuzzOutcome, scenario: Scenario): string {
+  const { spec, lastSeed, totals } = outcome;
+  const { peer } = scenario;
+  const { cells, situations, faults } = totals.tally;
+  const file = {
+    format: COVERAGE_FORMAT,
+    formatVersion: COVERAGE_VERSION,
+    scenario: spec.scenario,
+    peersMin: spec.peersMin,
+    peersMax: spec.peersMax,
+    firstSeed: spec.firstSeed.toString(),
+    // null: parts are missing.
+    lastSeed: lastSeed === null ? null : String(lastSeed),
+    runs: totals.runs,
+    events: totals.events,
+    unwatched: rulesOf(scenario).unwatched,
+    catalogue: checksOf(scenario, totals),
+    excused: excusedIn(outcome, scenario),
+    cells: catalogueOf(completePeer(peer)).cells.map((cell) => ({
+      ...cell,
+      count: cells[cell.name] ?? 0,
+    })),
+    situations: situationsOf(peer).map((name) => ({ name, count: situations[name] })),
+    faults,
+  };
+  return `${JSON.stringify(file, null, 1)}\n`;
 }

@@ -1,5 +1,8 @@
 /** The coverage of a campaign on a terminal, in 100 columns. */
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
+import { ROLES } from '../../../contract/index.ts';
+import { printable } from '../../../lib/errors.ts';
+import { wrap } from '../../../lib/wrap.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import {
   catalogueOf,
@@ -7,13 +10,9 @@ import {
   type Cell,
   type TermRelation,
 } from '../../../sim/coverage/catalogue.ts';
-import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import { ROLES } from '../../../contract/index.ts';
 import { matrixOf } from '../../../sim/coverage/matrix.ts';
-import { printable } from '../../../lib/errors.ts';
-import { wrap } from '../../../lib/wrap.ts';
 import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
-import { LEGEND, markOf, short, type Mark } from './marks.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import type { Style, Terminal } from '../../terminal/terminal.ts';
 
 const WIDTH = 100;
@@ -116,3 +115,36 @@ function fit(name: string, width: number): string {
   const safe = printable(name);
   return safe.length <= width ? safe : `${safe.slice(0, width - 1)}…`;
 }
+
+/** What a table of coverage shows for one cell, on a terminal and in HTML alike. */
+
+/** What a cell shows: how often it was reached, and how that is to be taken. */
+export interface Mark {
+  readonly text: string;
+  readonly kind: 'reached' | 'missing' | 'impossible' | 'contradicted';
+}
+
+/** `counts`: how often each cell was reached, by name; those that were not may be left out. */
+export function markOf({ name, status }: Cell, counts: Readonly<Record<string, number>>): Mark {
+  const count = counts[name] ?? 0;
+  if (status === 'impossible') {
+    if (count === 0) return { text: '·', kind: 'impossible' };
+    return { text: `!${short(count)}`, kind: 'contradicted' };
+  }
+  return count === 0 ? { text: '-', kind: 'missing' } : { text: short(count), kind: 'reached' };
+}
+
+/** `7`, `12`, `3k`, `2M`: rounded down, so that four characters do up to a trillion. */
+export function short(count: number): string {
+  if (count < 1_000) return String(count);
+  if (count < 1_000_000) return `${Math.floor(count / 1_000)}k`;
+  if (count < 1_000_000_000) return `${Math.floor(count / 1_000_000)}M`;
+  return `${Math.floor(count / 1_000_000_000)}G`;
+}
+
+/** What the marks mean, and what the columns compare. */
+export const LEGEND: readonly string[] = [
+  'A number: so often (3k: 3,000 and more). -: never. ·: cannot be; a number behind ! would be a bug.',
+  'term: that of the message, beside the receiver’s. behind, equal, ahead, confl: the sender’s log',
+  'when the message arrives, beside the receiver’s; confl(ict): neither is a prefix of the other.',
+];

@@ -8,8 +8,8 @@ import {
   crashPart,
   crashPartState,
   type CrashPartRequest,
-} from '../../../campaign/journal/crash-part.ts';
-import { isOver, writeResult } from '../../../campaign/journal/result.ts';
+} from '../../../campaign/kinds/crash-points/definition.ts';
+import { isOver, writeResult } from '../../../campaign/journal/writer.ts';
 import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-points.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';

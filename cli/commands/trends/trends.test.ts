@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { leaveResult } from '../../../campaign/history/testing.ts';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { boundWords, compact } from './words.ts';
+import { boundWords, compact } from './report.ts';
 
 let folder: string;
 let history: string;

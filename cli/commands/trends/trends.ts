@@ -1,16 +1,15 @@
 /** `raft-sim trends`: what a history of campaigns comes to. */
 import type { Command } from 'commander';
-import { readHistory } from '../../../campaign/history/past.ts';
-import { trendsOf } from '../../../campaign/history/trends.ts';
+import { readHistory } from '../../../campaign/history/history.ts';
+import { trendsOf, type Trends } from '../../../campaign/history/trends.ts';
+import { printable, RaftSimError, jsonText } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { filled } from '../../options/filled.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { printUnread } from '../../options/since.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation, label } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { trendsJson } from './json.ts';
 import { trendsPage } from './page.ts';
 import { printTrends } from './report.ts';
 
@@ -77,4 +76,28 @@ function write(
 ): void {
   writeArtefactTo(path, contents, option);
   terminal.out(`${label(title)}${printable(path)}`);
+}
+
+/** Trends as JSON, for other programs. */
+
+export const TRENDS_FORMAT = 'raft-sim/trends';
+export const TRENDS_VERSION = 1;
+
+/** The text of the file. Seeds are texts: JSON numbers are too small for them. */
+export function trendsJson({ trends, unread }: Trends): string {
+  const file = {
+    format: TRENDS_FORMAT,
+    formatVersion: TRENDS_VERSION,
+    trends: trends.map(({ asked, ...rest }) => ({
+      ...rest,
+      asked: { ...asked, rules: JSON.parse(asked.rules) as unknown },
+    })),
+    unread: unread.map(({ code, message }) => ({ code, message })),
+  };
+  const plain: unknown = JSON.parse(
+    JSON.stringify(file, (_, value: unknown) =>
+      typeof value === 'bigint' ? String(value) : value,
+    ),
+  );
+  return `${jsonText(plain, 1)}\n`;
 }

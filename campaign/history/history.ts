@@ -1,0 +1,170 @@
+/**
+ * What the results that are kept say of past campaigns. A history outlives versions of raft-sim: only what all of them write is
+ * read, and what cannot be read is told, not thrown, as one bad file must not end what runs each night.
+ */
+import { statSync, existsSync } from 'node:fs';
+import { z } from 'zod';
+import { jsonText, RaftSimError } from '../../lib/errors.ts';
+import { parseSeed } from '../../sim/random/choose.ts';
+import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
+import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
+import { int, text } from '../../sim/schedule/file/fields.ts';
+import { isCommit } from '../../project/files/commit.ts';
+import { readTextFile } from '../../project/files/read-text.ts';
+import { JOURNAL_FORMAT } from '../journal/file.ts';
+import { isOldJournal, migrateJournal } from '../journal/compatibility.ts';
+import { resultsAt } from '../journal/merge.ts';
+
+const count = int(0, Number.MAX_SAFE_INTEGER);
+const seed = z
+  .custom<string>((value) => typeof value === 'string' && parseSeed(value) !== undefined, {
+    error: 'a seed, in quotes',
+  })
+  .transform((value) => BigInt(value));
+const date = z
+  .custom<string>((value) => typeof value === 'string' && !Number.isNaN(Date.parse(value)), {
+    error: 'a date',
+  })
+  .transform((value) => Date.parse(value));
+
+/** Other fields may be there, and are passed over. */
+const schema = z.object({
+  engine: z.object({ name: text(100), version: text(100), semantics: count }),
+  peer: z.object({ name: text(100), code: text(100).optional() }),
+  owner: z.object({ pid: count, started: text(100) }),
+  written: date.optional(),
+  commit: z.custom<string>((value) => isCommit(value), { error: 'a commit' }).optional(),
+  request: z.object({
+    scenario: text(100),
+    peersMin: count,
+    peersMax: count,
+    firstSeed: seed,
+    lastSeed: seed,
+    rules: z.unknown().optional(),
+  }),
+  ended: z.boolean(),
+  done: z.object({
+    lastSeed: seed,
+    elapsedMs: count,
+    totals: z.object({
+      runs: count,
+      violations: count,
+      limits: count,
+      events: count,
+      tally: z.object({ situations: z.record(text(100), count) }),
+    }),
+    failures: z.array(
+      z.object({
+        seed,
+        property: text(100),
+        kind: text(100),
+        hash: text(100),
+        signature: text(100),
+      }),
+    ),
+  }),
+});
+
+type Raw = z.infer<typeof schema>;
+
+/** A campaign, or a part of one, as far as it came. */
+export interface PastResult extends Pick<Raw, 'engine' | 'peer' | 'owner' | 'ended' | 'commit'> {
+  readonly path: string;
+  readonly writtenMs: number;
+  /** Which runs a seed draws, and who judges them. */
+  readonly runs: RunsAsked;
+  /** As it was asked for: of all parts. */
+  readonly request: { readonly firstSeed: bigint; readonly lastSeed: bigint };
+  /** The seeds done here, one behind the other. */
+  readonly firstSeed: bigint;
+  readonly lastSeed: bigint;
+  readonly elapsedMs: number;
+  readonly totals: Raw['done']['totals'];
+  readonly failures: Raw['done']['failures'];
+}
+
+/** What two campaigns have in common if a seed means the same in both. */
+export interface RunsAsked {
+  readonly scenario: string;
+  readonly peersMin: number;
+  readonly peersMax: number;
+  /** Which rules watch, as JSON. */
+  readonly rules: string;
+}
+
+export interface History {
+  /** The oldest first. */
+  readonly results: readonly PastResult[];
+  /** Files that cannot be read, and why. */
+  readonly unread: readonly RaftSimError[];
+}
+
+/** All results below `directory`; none if it is not there. */
+export function readHistory(directory: string): History {
+  const results: ReadResult[] = [];
+  const unread: RaftSimError[] = [];
+  for (const path of pathsIn(directory)) {
+    try {
+      const result = readResult(path);
+      if (result !== null) results.push(result);
+    } catch (error) {
+      if (!(error instanceof RaftSimError)) throw error;
+      unread.push(error);
+    }
+  }
+  return { results: dated(results).toSorted((a, b) => a.writtenMs - b.writtenMs), unread };
+}
+
+type ReadResult = Omit<PastResult, 'writtenMs'> & { readonly writtenMs: number | undefined };
+
+/**
+ * Journals before version 3 have no date, so they get their modification time. Copying resets that,
+ * so it is capped at the first dated result: old code must not pass for the newest version.
+ */
+function dated(results: readonly ReadResult[]): PastResult[] {
+  const firstMs = results.reduce((min, { writtenMs }) => Math.min(min, writtenMs ?? min), Infinity);
+  return results.map((result) => ({
+    ...result,
+    writtenMs: result.writtenMs ?? Math.min(statSync(result.path).mtime.getTime(), firstMs - 1),
+  }));
+}
+
+/** Throws RaftSimError E_FILE if `directory` exists and cannot be read. */
+function pathsIn(directory: string): readonly string[] {
+  return existsSync(directory) ? resultsAt(directory).toSorted() : [];
+}
+
+/** Null: the journal of a campaign whose outcome is not kept, or of another kind of campaign. Throws RaftSimError. */
+function readResult(path: string): ReadResult | null {
+  const what = 'the result of a campaign';
+  const parsed = migrateJournal(parseCheckedJson(readTextFile(path, what), path, what));
+  if (fieldOf(parsed, 'format') !== JOURNAL_FORMAT) return null;
+  if (fieldOf(parsed, 'kind') !== 'fuzz') return null;
+  if (fieldOf(parsed, 'written') === undefined && !isOldJournal(parsed)) return null;
+  const { success, data, error } = schema.safeParse(parsed, { jitless: true });
+  if (!success) throw schemaError(parsed, error.issues, path);
+  const { engine, peer, owner, ended, commit, written, request, done } = data;
+  const { scenario, peersMin, peersMax, rules, firstSeed, lastSeed } = request;
+  const { totals, elapsedMs, failures } = done;
+  return {
+    path,
+    engine,
+    peer,
+    owner,
+    ended,
+    commit,
+    writtenMs: written,
+    runs: { scenario, peersMin, peersMax, rules: rulesKey(rules) },
+    request: { firstSeed, lastSeed },
+    firstSeed: done.lastSeed - BigInt(totals.runs) + 1n,
+    lastSeed: done.lastSeed,
+    elapsedMs,
+    totals,
+    failures,
+  };
+}
+
+/** The same text for the same choice of rules. */
+export function rulesKey(rules: unknown): string {
+  return jsonText(rules ?? {});
+}

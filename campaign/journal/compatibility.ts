@@ -1,0 +1,96 @@
+/** Which package versions may share a campaign. */
+import { packageVersion } from '../../project/files/package-version.ts';
+import { NO_CHECK_COUNTS } from '../../sim/check/invariants/catalogue.ts';
+import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
+
+/**
+ * Earlier versions whose seeds give the same runs and verdicts as this one, except where a wrong
+ * verdict was corrected, oldest first. They are listed because equal engine semantics are not
+ * enough: a version may add an invariant.
+ */
+const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0', '0.2.0'];
+
+/** Whether results of package `version` can be continued, given the same engine semantics. */
+export function isCompatibleVersion(version: string): boolean {
+  return version === packageVersion() || COMPATIBLE_VERSIONS.includes(version);
+}
+
+/** Maps all compatible versions to the oldest one, and any other version to itself. */
+export function campaignVersion(version: string): string {
+  return isCompatibleVersion(version) ? (COMPATIBLE_VERSIONS[0] ?? version) : version;
+}
+
+/** Upgrades the layout of older journals in memory. The files are never rewritten. */
+
+/** Whether a parsed journal has format version 1 or 2, which only older engine semantics wrote. */
+export function isOldJournal(parsed: unknown): boolean {
+  const version = fieldOf(parsed, 'formatVersion');
+  return version === 1 || version === 2;
+}
+
+/**
+ * Returns a parsed journal in the layout of version 3, without validating it. Older versions were
+ * only written by `fuzz`. Their counters keep the names of their time, and the hash chain of
+ * version 1 cannot be added to other digests, so the result can be read but not continued.
+ */
+export function migrateJournal(parsed: unknown): unknown {
+  if (!isOldJournal(parsed) || !isRecord(parsed)) return parsed;
+  const { draws, corpus, done, ...rest } = parsed;
+  return {
+    kind: 'fuzz',
+    ended: false,
+    basis: { draws, corpus },
+    ...rest,
+    done: isRecord(done) ? { digest: done['chain'], ...done } : done,
+  };
+}
+
+/**
+ * Upgrades a parsed journal of version 3 to version 4, without validating it; returns any other
+ * unchanged. Version 3 counted invariants only, and none in the lab.
+ */
+export function addCheckFields(parsed: unknown): unknown {
+  if (!isRecord(parsed) || parsed['formatVersion'] !== 3) return parsed;
+  const { done } = parsed;
+  if (!isRecord(done)) return { ...parsed, formatVersion: 4 };
+  const { totals, sums } = done;
+  const added = {
+    ...(isRecord(totals) && { totals: fuzzTotals(totals, fieldOf(parsed, 'request')) }),
+    ...(parsed['kind'] === 'lab' &&
+      isRecord(sums) && { sums: { ...sums, ...NO_CHECK_COUNTS, isUncounted: true } }),
+  };
+  return { ...parsed, formatVersion: 4, done: { ...done, ...added } };
+}
+
+function fuzzTotals(totals: Readonly<Record<string, unknown>>, request: unknown): object {
+  const { runs, events, judged, legitimatelyStuck, evaluations, tally } = totals;
+  const without = fieldOf(fieldOf(request, 'rules'), 'without');
+  const isEndToEnd = fieldOf(fieldOf(request, 'rules'), 'checks') === 'end-to-end';
+  const derived = Object.entries({
+    'Liveness After Heal': Number(judged) - Number(legitimatelyStuck),
+    'Peer Contract': events,
+    ...(!isEndToEnd && { 'Effect Consistency': events }),
+  }).filter(([name]) => !(Array.isArray(without) && without.includes(name)));
+  return {
+    ...totals,
+    excused: 0,
+    excusedSeed: null,
+    undecided: mayHideViolations(evaluations, fieldOf(tally, 'faults')) ? runs : 0,
+    evaluations: isRecord(evaluations)
+      ? { ...evaluations, ...Object.fromEntries(derived) }
+      : evaluations,
+    lacks: [],
+  };
+}
+
+/**
+ * Version 3 dropped Linearizability violations if a peer had leases and clocks left their bounds.
+ * It did not record leases, so any peer that served reads may have been affected.
+ */
+function mayHideViolations(evaluations: unknown, faults: unknown): boolean {
+  const isApplied = (name: string): boolean =>
+    Number(fieldOf(fieldOf(faults, name), 'applied')) > 0;
+  return (
+    Number(fieldOf(evaluations, 'Fresh Reads')) > 0 && ['jump-clock', 'skew-clock'].some(isApplied)
+  );
+}

@@ -1,0 +1,137 @@
+/** Campaigns of the lab: what is in the files of their parts, and how these add up. */
+import { z } from 'zod';
+import { describeValue, RaftSimError } from '../../../lib/errors.ts';
+import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
+import { int, oneOf, text, bool } from '../../../sim/schedule/file/fields.ts';
+import type { LimitNote, RunId } from '../../engine/kind.ts';
+import { otherPeer } from '../../../project/files/read-schedule.ts';
+import {
+  investigateLab,
+  labNoteOf,
+  type LabFailureNote,
+  type LabFailureReport,
+} from './failure.ts';
+import { addLabSums, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
+import { labRunCount, labRunnerOf, verdictOf, type LabSpec } from './runs.ts';
+import { subjectUnderTest } from '../../../project/config/under-test.ts';
+import { changed, MOST_FAILURES } from '../fuzz/definition.ts';
+import type { JournalFile } from '../../journal/file.ts';
+import { amount, count, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
+import { bySeed, firstLimits, firstOfEach, type PartKind } from '../../journal/campaign-kind.ts';
+
+export interface LabPartRequest extends LabSpec {
+  readonly maxFailures: number;
+}
+
+export interface LabPartState {
+  readonly sums: LabSums;
+  readonly found: readonly LabFailureNote[];
+  /** The first runs that were cut short. */
+  readonly limits: readonly LimitNote[];
+  readonly elapsedMs: number;
+}
+
+const test = oneOf(ALL_LAB_TESTS.map(({ name }) => name));
+const amounts = z.array(amount);
+
+export const labPart: PartKind<LabPartRequest, LabPartState> = {
+  name: 'lab',
+  request: z.strictObject({
+    tests: z.array(test).min(1),
+    firstSeed: seed,
+    lastSeed: seed,
+    shard: shard.optional(),
+    without: z.array(text(200)).optional(),
+    maxFailures: int(1, MOST_FAILURES),
+  }),
+  done: z.strictObject({
+    sums: z.strictObject({
+      repeats: count,
+      events: count,
+      seconds: amount,
+      digest: hex(64),
+      ...checkCounts,
+      isUncounted: bool.optional(),
+      tests: z.array(
+        z.strictObject({
+          test,
+          runs: count,
+          failed: count,
+          limits: count,
+          seconds: amounts,
+          rpcs: amounts,
+          bytes: amounts,
+        }),
+      ),
+    }),
+    found: z.array(z.strictObject({ test, seed, hash: hex(16), signature: hex(16) })),
+    limits,
+    elapsedMs: amount,
+  }),
+  check(request, { sums, found }, source) {
+    const { tests, firstSeed, lastSeed } = request;
+    const require = (ok: boolean, path: string, value: unknown, expected: string): void => {
+      if (ok) return;
+      throw new RaftSimError('E_SCHEMA', { source, path, found: describeValue(value), expected });
+    };
+    const last = String(lastSeed);
+    require(firstSeed <= lastSeed, 'request.lastSeed', last, `${firstSeed} or more`);
+    sums.tests.forEach(({ test: name, runs, failed, limits: cut, ...passed }, i) => {
+      const path = `done.sums.tests[${i}]`;
+      const isNew = sums.tests.findIndex((each) => each.test === name) === i;
+      require(isNew && tests.includes(name), `${path}.test`, name, 'each test of the request once');
+      for (const [field, { length }] of Object.entries(passed)) {
+        const ok = length === runs - failed - cut;
+        require(ok, `${path}.${field}`, passed.seconds, `one for each of ${runs - failed - cut} runs`);
+      }
+    });
+    const runs = sums.tests.reduce((all, each) => all + each.runs, 0);
+    const most = labRunCount(request);
+    require(BigInt(runs) <= most, 'done.sums.tests', runs, `${most} runs or less`);
+    found.forEach(({ test: name, seed: value }, i) => {
+      const ok = tests.includes(name) && value >= firstSeed && value <= lastSeed;
+      require(ok, `done.found[${i}]`, `${name}, seed ${value}`, 'a run of the request');
+    });
+  },
+  shardOf: (request) => request.shard,
+  withShard: (request, part) => ({ ...request, shard: part }),
+  sizeOf: labRunCount,
+  nothing: { sums: NO_LAB_RUNS, found: [], limits: [], elapsedMs: 0 },
+  add(sum, more, { request: { tests }, directory }) {
+    // All tests run with one seed before they do with the next.
+    const order = (a: RunId, b: RunId): number =>
+      bySeed(a, b) || tests.indexOf(a.test ?? '') - tests.indexOf(b.test ?? '');
+    return {
+      sums: addLabSums(sum.sums, more.sums),
+      found: firstOfEach(sum.found, more.found, directory, order),
+      limits: firstLimits(sum.limits, more.limits, order),
+      elapsedMs: sum.elapsedMs + more.elapsedMs,
+    };
+  },
+};
+
+/** What is kept of a campaign that has come to its end. */
+export function labPartState({ sums, failures, limits: cut, elapsedMs }: LabOutcome): LabPartState {
+  return { sums, found: failures.map((each) => labNoteOf(each)), limits: cut, elapsedMs };
+}
+
+/** Throws RaftSimError E_SCHEMA if the servers were others than those that run here. */
+export function requireSubject({ peer }: JournalFile<unknown, unknown>, source: string): void {
+  const { name } = subjectUnderTest();
+  if (peer.name === name) return;
+  throw otherPeer(peer, `${describeValue(name)}, the peer under test`, source);
+}
+
+/** Looks into a failure of which only this is left. Throws RaftSimError: E_DIVERGED if it does not come again. */
+export async function labFailureAt(
+  { test: name, seed: value, hash, directory = '.' }: LabFailureNote,
+  without?: readonly string[],
+): Promise<LabFailureReport> {
+  const subject = subjectUnderTest().without(without);
+  const finding = await labRunnerOf(subject).again({ test: name, seed: value }, false);
+  const source = `${name}, seed ${value}`;
+  if (verdictOf(finding.run) !== 'failed') throw changed(source, 'no failure', hash);
+  const report = await investigateLab(subject, finding, directory);
+  if (report.run.hash !== hash) throw changed(source, `hash ${report.run.hash}`, hash);
+  return report;
+}
