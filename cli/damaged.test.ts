@@ -5,7 +5,7 @@ import { expect } from '@jest/globals';
 import { mutantOf } from '../test/mutate.ts';
 import { validScheduleFiles } from '../test/schedule-files.ts';
 import { runProgram } from './program.ts';
-import type { Terminal } from './terminal/terminal.ts';
+import type { Terminal } from './output/terminal.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { ciTest } from '../test/tiered-test.ts';
 

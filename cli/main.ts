@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** Entry point of the command line. It answers `--version` without loading the simulator. */
 import { packageVersion } from '../project/files/package-version.ts';
-import { createTerminal } from './terminal/terminal.ts';
+import { createTerminal } from './output/terminal.ts';
 
 const args = process.argv.slice(2);
 

@@ -2,8 +2,8 @@
 import { BISECT } from './commands/bisect/exit-code.ts';
 import { patienceMsOf } from './options/setup.ts';
 import { runProgram } from './program.ts';
-import { ExitCode, exitCodeFor } from './terminal/exit-codes.ts';
-import { createTerminal, outputLost } from './terminal/terminal.ts';
+import { ExitCode, exitCodeFor } from './output/exit-codes.ts';
+import { createTerminal, outputLost } from './output/terminal.ts';
 import { watchForHangs } from './terminal/watchdog.ts';
 import { strayError } from '../campaign/engine/stray-errors.ts';
 import { printable, printableLines } from '../lib/errors.ts';

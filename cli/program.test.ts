@@ -10,7 +10,7 @@ import {
 } from '../sim/schedule/file/schedule-file.ts';
 import { run, runIn } from '../test/command-line.ts';
 import { runProgram } from './program.ts';
-import type { Terminal } from './terminal/terminal.ts';
+import type { Terminal } from './output/terminal.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { ciTest } from '../test/tiered-test.ts';
 

@@ -1,17 +1,16 @@
 /** The command line: loads a command and the user's modules, then parses and runs it. */
 import { Command } from 'commander';
 import { packageVersion } from '../project/files/package-version.ts';
-import { ExitCode } from './terminal/exit-codes.ts';
+import { ExitCode } from './output/exit-codes.ts';
 import { printableLines } from '../lib/errors.ts';
 import { COLUMNS } from '../lib/wrap.ts';
 import { BISECT, forGit } from './commands/bisect/exit-code.ts';
 import { loadCommands } from './commands.ts';
-import { checkEnvironment } from './environment.ts';
-import { addSetupOptions, useSetupOf } from './options/setup.ts';
-import { printError } from './terminal/print-error.ts';
-import type { Terminal } from './terminal/terminal.ts';
-import { filled } from './options/filled.ts';
-import { invocation } from './terminal/format.ts';
+import { checkEnvironment, addSetupOptions, useSetupOf } from './options/setup.ts';
+import { printError } from './output/errors.ts';
+import type { Terminal } from './output/terminal.ts';
+import { filled } from './output/help.ts';
+import { invocation } from './output/format.ts';
 
 const MAIN_HELP = filled(`
 Examples

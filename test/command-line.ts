@@ -2,7 +2,7 @@
 // oxlint-disable-next-line import/no-unassigned-import -- all that it does is to replace a module
 import './without-threads.ts';
 import { runProgram } from '../cli/program.ts';
-import type { Terminal } from '../cli/terminal/terminal.ts';
+import type { Terminal } from '../cli/output/terminal.ts';
 
 export interface Outcome {
   readonly code: number;

@@ -1,5 +1,7 @@
 /** Reads the values of options. Each parser throws RaftSimError E_USAGE that says what it found and what it expected. */
 import { createHash } from 'node:crypto';
+import { availableParallelism } from 'node:os';
+import { Option } from 'commander';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 
@@ -87,4 +89,24 @@ export function parseInteger(option: string, text: string, min: number, max: num
 
 export function usage(source: string, found: string, expected: string, hint = ''): RaftSimError {
   return new RaftSimError('E_USAGE', { source, found: describeValue(found), expected, hint });
+}
+
+/** Options that several commands have. */
+
+/** `--jobs N`: 1..256, by default one for each processor. */
+export function jobsOption(description = 'worker threads'): Option {
+  return new Option('--jobs <N>', description)
+    .argParser((text) => parseInteger('--jobs', text, 1, 256))
+    .default(availableParallelism());
+}
+
+/** `--seeds A..B` for commands that run them all, by default the first thousand. */
+export function boundedSeedsOption(): Option {
+  return new Option('--seeds <A..B>', 'the seeds to run, both ends included')
+    .argParser((text) => {
+      const { first, last } = parseSeedRange(text);
+      if (last !== undefined) return { first, last };
+      throw usage('--seeds', `${first}..`, 'a range that ends, such as 1..1000');
+    })
+    .default({ first: 1n, last: 1_000n }, '1..1000');
 }

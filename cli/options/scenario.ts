@@ -5,7 +5,7 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { didYouMean } from '../../lib/errors.ts';
 import { allStrategies, strategyNamed } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
-import { invocation } from '../terminal/format.ts';
+import { invocation } from '../output/format.ts';
 import { parsePeerRange, parsePeers, usage } from './parse.ts';
 
 const DEFAULT_SCENARIO = 'portfolio';

@@ -5,8 +5,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/vigil.ts';
 import { isLabRunFile } from '../../campaign/kinds/lab/open.ts';
+import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/vigil.ts';
+import { RaftSimError } from '../../lib/errors.ts';
 import { exportNamed } from '../../project/config/load-peer.ts';
 import { translate } from '../../project/config/translate.ts';
 import {
@@ -16,7 +17,7 @@ import {
   subjectUnderTest,
   useSetup,
 } from '../../project/config/under-test.ts';
-import { invocation } from '../terminal/format.ts';
+import { invocation } from '../output/format.ts';
 import { parseDuration, usage } from './parse.ts';
 
 const PEER = '--peer';
@@ -134,4 +135,22 @@ function prepare(command: Command): void {
     if (path === undefined || !isOpen(option)) continue;
     command.setOptionValue(option, relative(process.cwd(), resolve(folder, path)) || '.');
   }
+}
+
+/** raft-sim reads no variables of its own; one that looks like its own is a mistake that must not pass in silence. */
+
+const PREFIX = 'RAFT_SIM_';
+
+/** Throws RaftSimError E_USAGE if a variable begins with `RAFT_SIM_`. */
+export function checkEnvironment(environment: Readonly<Record<string, string | undefined>>): void {
+  const name = Object.keys(environment)
+    .sort((a, b) => (a < b ? -1 : 1))
+    .find((each) => each.startsWith(PREFIX));
+  if (name === undefined) return;
+  throw new RaftSimError('E_USAGE', {
+    source: 'environment',
+    found: `the variable ${name}`,
+    expected: `no variable that begins with ${PREFIX}`,
+    hint: 'Options alone configure raft-sim; see raft-sim --help.',
+  });
 }

@@ -5,7 +5,7 @@
 import { Option, type Command } from 'commander';
 import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
 import { MOST_FAILURES } from '../../campaign/journal/fuzz-part.ts';
-import { filled } from './filled.ts';
+import { filled } from '../output/help.ts';
 import { outputDirectory } from './output.ts';
 import { usage } from './parse.ts';
 

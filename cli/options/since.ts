@@ -6,8 +6,8 @@ import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../lib/errors.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { grouped, plural } from '../terminal/format.ts';
-import type { Terminal } from '../terminal/terminal.ts';
+import { grouped, plural } from '../output/format.ts';
+import type { Terminal } from '../output/terminal.ts';
 import { usage } from './parse.ts';
 
 export interface Since extends Continuation {

@@ -1,26 +1,35 @@
 /** `raft-sim fuzz`: runs a campaign and prints what it came to. */
+import {
+  CORPUS_DIRECTORY,
+  readRegressions,
+  regressionsFor,
+  watchedRegression,
+  type Regression,
+} from '../../../campaign/corpus/regressions.ts';
 import { replayRegressions } from '../../../campaign/corpus/round.ts';
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
+import { corpusDigest } from '../../../campaign/journal/checks.ts';
 import type { CampaignRequest } from '../../../campaign/journal/fuzz-part.ts';
 import { Journal } from '../../../campaign/journal/journal.ts';
 import type { ResumableCampaign } from '../../../campaign/journal/resume.ts';
 import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { runCount } from '../../../campaign/kinds/fuzz/runs.ts';
-import { printSince, type Since } from '../../options/since.ts';
-import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { printable, type RaftSimError } from '../../../lib/errors.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { formatDuration, grouped, plural, rateWords } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import type { RuleChoice } from '../../../sim/schedule/config.ts';
+import { usage } from '../../options/parse.ts';
+import { Reporters, type ReporterChoice } from '../../options/reporters.ts';
+import { printSince, type Since } from '../../options/since.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, plural, rateWords } from '../../output/format.ts';
+import type { Pages } from '../../output/page-code.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
-import { Reporters, type ReporterChoice } from '../../reporters/reporters.ts';
 import { conclude, type FuzzConclusion } from './conclude.ts';
-import { corpusFor, requireCorpus } from './corpus.ts';
-import { printFailure } from './report-failure.ts';
-import type { Pages } from '../../report/page-code.ts';
+import { printFailure } from './failure.ts';
 
 export interface FuzzOptions {
   readonly scenario: Scenario;
@@ -138,4 +147,29 @@ function describe(progress: Progress, elapsedMs: number): string {
     `${grouped(progress.faultsApplied)} faults applied`,
     `${grouped(progress.found)} failures`,
   ].join(', ');
+}
+
+/** The regressions that a campaign begins with. */
+
+export interface Corpus {
+  readonly regressions: readonly Regression[];
+  readonly digest: string;
+}
+
+/** `directory` as the user has named it; undefined: where it usually is, if there is one. Throws RaftSimError if a file is bad. */
+export function corpusFor(
+  scenario: Scenario,
+  directory: string | undefined,
+  rules: RuleChoice = {},
+): Corpus {
+  const all = readRegressions(directory ?? CORPUS_DIRECTORY, directory === undefined);
+  const regressions = regressionsFor(scenario, all).map((each) => watchedRegression(each, rules));
+  return { regressions, digest: corpusDigest(regressions) };
+}
+
+/** What the corpus found belongs to the outcome. Throws RaftSimError E_USAGE if it is another one than `before`. */
+export function requireCorpus({ digest }: Corpus, before: string, directory?: string): void {
+  if (digest === before) return;
+  const expected = 'the regressions that the campaign started with';
+  throw usage('--regressions', directory ?? CORPUS_DIRECTORY, expected);
 }

@@ -5,7 +5,7 @@ import type { CampaignReport } from '../../../project/config/reporter.ts';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { decodeRun } from '../../../explorer/decode.ts';
 import { HOSTILE } from '../../../explorer/testing.ts';
-import { fuzzReportIndex } from './pages-index.ts';
+import { fuzzReportIndex } from './pages.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 

@@ -5,7 +5,7 @@ import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { FuzzState } from '../../../campaign/kinds/fuzz/state.ts';
 import { cutOff, edit, halfWay } from '../../../test/journals.ts';
 import { runProgram } from '../../program.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 

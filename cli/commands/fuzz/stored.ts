@@ -6,9 +6,9 @@ import { failureFileName } from '../../../campaign/failures/failure.ts';
 import { readStoredCampaign, type StoredCampaign } from '../../../campaign/journal/stored.ts';
 import { printable } from '../../../lib/errors.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { formatDuration, grouped, label, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, label, plural } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 interface StoredFlags {
   readonly verbose?: true;

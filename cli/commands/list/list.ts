@@ -3,12 +3,12 @@ import { Argument, type Command } from 'commander';
 import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
 import { scenarios } from '../../../scenarios/index.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { allChecks, type Check } from '../../../sim/check/invariants/catalogue.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 
 const LIST_HELP = filled(`
 A planted bug is a deliberate mistake in a copy of Raft. Scenarios with one show what violations look like, and prove that

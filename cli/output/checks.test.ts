@@ -13,7 +13,7 @@ import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { summaryOf } from '../reporters/github.ts';
+import { summaryOf } from './github.ts';
 import { staleLeases } from '../../test/stale-leases.ts';
 
 afterEach(() => useProject(EMPTY_PROJECT));

@@ -6,9 +6,9 @@ import { readRegressions, regressionsFor } from '../../../campaign/corpus/regres
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
-import { printFailure } from './report-failure.ts';
-import { printEndedByRegressions, printRegressions } from './report-regressions.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { printFailure } from './failure.ts';
+import { printEndedByRegressions, printRegressions } from './summary.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 
 const chaos = scenarioNamed('chaos')!;

@@ -1,7 +1,7 @@
 /** Help has to be read where it is asked for. */
 import { expect, test } from '@jest/globals';
-import { run } from '../../test/command-line.ts';
-import { invocation } from '../terminal/format.ts';
+import { run } from '../test/command-line.ts';
+import { invocation } from './output/format.ts';
 
 test('no line of any help is wider than a terminal', async () => {
   const main = await run('--help');

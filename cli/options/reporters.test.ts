@@ -5,8 +5,8 @@ import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/
 import type { CampaignReport, ReportedFailure } from '../../project/config/reporter.ts';
 import { run, type Outcome } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { annotationOf, summaryOf } from './github.ts';
-import { junitOf } from './junit.ts';
+import { annotationOf, summaryOf } from '../output/github.ts';
+import { junitOf } from '../output/junit.ts';
 import { Reporters } from './reporters.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

@@ -1,0 +1,436 @@
+/** Prints what a campaign came to. All lines but the one about speed depend on the request alone. */
+import type { RegressionOutcome, RegressionTotals } from '../../../campaign/corpus/round.ts';
+import { hasGaps, checksOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
+import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
+import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import { seedsOf, drawRun, registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
+import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
+import { printable } from '../../../lib/errors.ts';
+import { wrapRow } from '../../../lib/wrap.ts';
+import { type CampaignReport, describeExcused } from '../../../project/config/reporter.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
+import { countCells } from '../../../sim/coverage/matrix.ts';
+import {
+  situationsOf,
+  FAULT_NAMES,
+  SITUATION_NAMES,
+  SITUATIONS,
+} from '../../../sim/coverage/tally.ts';
+import { completePeer } from '../../../sim/peer/complete-peer.ts';
+import {
+  ENDINGS,
+  exitCodeOf,
+  hashWords,
+  repeatWords,
+  speedWords,
+  verdictLine,
+  verdictOf,
+  printMissing,
+  printCheckSummary,
+  printCheckTable,
+  printProblems,
+  printError,
+  printVerdict,
+  type Counts,
+  type VerdictWords,
+} from '../../output/campaign.ts';
+import { commandLine, ruleOptions, seedTarget } from '../../output/command-lines.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import {
+  formatDuration,
+  grouped,
+  invocation,
+  label,
+  plural,
+  shellQuote,
+} from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
+
+export interface SummaryOptions {
+  readonly scenario: Scenario;
+  /** Who has done it: `2 workers`. */
+  readonly work: string;
+  readonly gaps: Gaps;
+  readonly strict: boolean;
+  /** Whether tables of all faults, situations and invariants are asked for. */
+  readonly verbose: boolean;
+  readonly regressions: RegressionOutcome;
+  /** From where the campaign can be resumed, if it was cut off. */
+  readonly journal: string | null;
+  /** Parts without a result, in words; null: none are missing. */
+  readonly missing: string | null;
+  readonly goesOn?: boolean;
+}
+
+/** The verdict comes last, where it is seen. Tables fill pages: only if they are asked for, or if something is missing in them. */
+export function printSummary(
+  terminal: Terminal,
+  outcome: FuzzOutcome,
+  options: SummaryOptions,
+): void {
+  const { totals } = outcome;
+  const { scenario, gaps, strict, verbose, regressions } = options;
+  terminal.out('');
+  terminal.out(terminal.style('bold', headline(outcome, scenario)));
+  const checks = checksOf(scenario, totals);
+  if (totals.runs > 0) printCheckSummary(terminal, checks);
+  printExcused(terminal, outcome, scenario);
+  printRegressions(terminal, regressions, scenario);
+  if (totals.runs > 0) {
+    printNumbers(terminal, outcome, options);
+    if (verbose) {
+      printTables(terminal, totals);
+      printCheckTable(terminal, checks);
+    }
+    if (verbose || strict) printGaps(terminal, options);
+    else if (hasGaps(gaps)) {
+      terminal.out(
+        `${label('Not tested')}${countGaps(gaps)}; --verbose names them, --strict fails`,
+      );
+      const lacks =
+        gaps.features.length > 0 ? wrapRow(label(''), featureWords(gaps, scenario.name)) : [];
+      for (const line of lacks) terminal.out(line);
+    }
+  }
+  printNextSteps(terminal, outcome, options);
+  printMissing(terminal, options.missing);
+  const isUntested = (strict && hasGaps(gaps)) || options.missing !== null;
+  printFuzzVerdict(terminal, outcome, regressions.totals, isUntested);
+  printFuzzProblems(terminal, outcome);
+}
+
+export function headline(outcome: FuzzOutcome, scenario: Scenario): string {
+  const { spec, totals, endedBy } = outcome;
+  const peers =
+    scenario.size !== undefined || spec.peersMin === spec.peersMax
+      ? plural(scenario.size ?? spec.peersMin, 'server')
+      : `${spec.peersMin} to ${spec.peersMax} servers`;
+  return `Scenario ${scenario.name}, ${peers}, ${seedWords(outcome)}: ${plural(totals.runs, 'run')}${ENDINGS[endedBy]}`;
+}
+
+/** `seeds 1..400`, `seeds 1..100 (part 1 of 4)`; of a campaign whose parts are not all done, how many are. */
+function seedWords({ spec, lastSeed, parts }: FuzzOutcome): string {
+  const { firstSeed, shard } = spec;
+  if (lastSeed !== null) {
+    const part = shard === undefined ? '' : ` (part ${shard.index} of ${shard.count})`;
+    return `seeds ${seedsOf(spec).first}..${lastSeed}${part}`;
+  }
+  if (parts === undefined) return 'no seeds';
+  const end = spec.lastSeed === MAX_SEED ? '' : spec.lastSeed;
+  return `seeds from ${firstSeed}..${end} in ${parts.done} of ${plural(parts.count, 'part')}`;
+}
+
+/** How many runs there were, those of the corpus included. */
+function countsOf({ totals }: FuzzOutcome, regressions: RegressionTotals): Counts {
+  return {
+    runs: totals.runs,
+    failed: totals.violations + regressions.violations,
+    limited: totals.limits + regressions.limits,
+  };
+}
+
+const UNTESTED = 'INCOMPLETE: no property was violated, but something was not tested';
+
+/** The verdict as it is printed, and how it is coloured. */
+export function fuzzVerdict(
+  outcome: FuzzOutcome,
+  regressions: RegressionTotals,
+  isUntested: boolean,
+): ReturnType<typeof verdictLine> {
+  const counts = countsOf(outcome, regressions);
+  const verdict = verdictOf(counts, outcome);
+  if (verdict === 'passed' && isUntested) return ['yellow', UNTESTED];
+  const words = wordsOf(regressions.violations, outcome.totals.violations);
+  return verdictLine(verdict, counts, words);
+}
+
+export function printFuzzVerdict(terminal: Terminal, ...of: Parameters<typeof fuzzVerdict>): void {
+  const [style, text] = fuzzVerdict(...of);
+  terminal.out(`${label('Verdict')}${terminal.style(style, text)}`);
+}
+
+export function fuzzExitCode(
+  outcome: FuzzOutcome,
+  regressions: RegressionTotals,
+  gaps: Gaps,
+  strict: boolean,
+): ExitCode {
+  const code = exitCodeOf(verdictOf(countsOf(outcome, regressions), outcome), outcome);
+  return code === ExitCode.Pass && strict && hasGaps(gaps) ? ExitCode.Untested : code;
+}
+
+function printNumbers(
+  terminal: Terminal,
+  outcome: FuzzOutcome,
+  { scenario, work }: Pick<SummaryOptions, 'scenario' | 'work'>,
+): void {
+  const { totals, hash } = outcome;
+  const line = (name: string, text: string): void => {
+    for (const each of wrapRow(label(name), text)) terminal.out(each);
+  };
+  const { runs, events, simulatedUs } = totals;
+  line(
+    'Simulated',
+    `${formatDuration(simulatedUs / 1_000)} of cluster time, ${plural(events, 'event')}`,
+  );
+  line(
+    'Committed',
+    `${grouped(totals.committed)} log entries; ${grouped(totals.answered)} commands answered to clients`,
+  );
+  const stuck = totals.legitimatelyStuck;
+  const excused = stuck === 0 ? '' : `; ${grouped(stuck)} could not be expected to`;
+  line(
+    'Recovered',
+    `${grouped(totals.recovered)} of the ${plural(totals.judged, 'run')} that completed, after the faults stopped${excused}`,
+  );
+  line('Repeated', repeatWords(totals.repeats, outcome));
+  line('Reached', coverageWords(totals, scenario));
+  line('Hash', hashWords(hash, outcome));
+  line('Speed', speedWords(outcome, work, { runs, events }, simulatedUs));
+}
+
+/** `situations 41 of 42, cells 223 of 262`. */
+export function coverageWords({ tally }: Totals, { peer }: Scenario): string {
+  const named = situationsOf(peer);
+  const situations = named.filter((name) => tally.situations[name] > 0).length;
+  const { reached, possible } = countCells(catalogueOf(completePeer(peer)), tally.cells);
+  return `situations ${situations} of ${named.length}, cells ${reached} of ${possible}`;
+}
+
+/** What to try next: the rest of the seeds, or for somebody who is new to this a look at a failure. */
+function printNextSteps(
+  terminal: Terminal,
+  { spec, lastSeed, endedBy, found }: FuzzOutcome,
+  { scenario, journal, goesOn }: SummaryOptions,
+): void {
+  if (goesOn === true) {
+    terminal.out(`${label('Next')}the same command goes on behind these seeds`);
+  } else if (journal !== null) {
+    const words = commandLine(`fuzz --resume ${shellQuote(journal)}`);
+    terminal.out(`${label('Next')}${words} continues where this ended`);
+  } else if (
+    lastSeed !== null &&
+    spec.shard === undefined &&
+    lastSeed < spec.lastSeed &&
+    (endedBy === 'time' || endedBy === 'interrupt')
+  ) {
+    const end = spec.lastSeed === MAX_SEED ? '' : spec.lastSeed;
+    const peers =
+      spec.peersMin === spec.peersMax ? spec.peersMin : `${spec.peersMin}..${spec.peersMax}`;
+    const rules = ruleOptions(spec.rules ?? {});
+    const seeds = `${lastSeed + 1n}..${end}`;
+    const words = commandLine(
+      `fuzz --scenario ${scenario.name} --peers ${peers}${rules} --seeds ${seeds}`,
+    );
+    terminal.out(`${label('Next')}${words} continues where this ended`);
+  }
+  if (found.length === 0 && lastSeed !== null && !scenario.planted) {
+    terminal.out(
+      `${label('Failures')}${invocation()} fuzz --scenario canary shows what they look like`,
+    );
+  }
+}
+
+/** Reports the violations that a campaign excused. */
+
+/** Null if no violation was excused. */
+export function excusedIn(
+  { spec, totals }: FuzzOutcome,
+  scenario: Scenario,
+): CampaignReport['excused'] {
+  const { excused: count, excusedSeed: seed } = totals;
+  if (seed === null) return null;
+  const { config } = drawRun(scenario, spec, seed).schedule;
+  const replay = commandLine(`replay ${seedTarget(seed, scenario.name, config)}`);
+  return { count, seed: String(seed), replay };
+}
+
+export function printExcused(terminal: Terminal, outcome: FuzzOutcome, scenario: Scenario): void {
+  const excused = excusedIn(outcome, scenario);
+  if (excused == null) return;
+  for (const line of wrapRow(label('Excused'), describeExcused(excused))) terminal.out(line);
+  terminal.out(`${label('')}${excused.replay}`);
+}
+
+/** What a campaign found, in a line each, and how to look into what was cut short. */
+
+export function printFuzzProblems(terminal: Terminal, outcome: FuzzOutcome): void {
+  for (const { property, kind, seed, artefact } of outcome.found) {
+    const where = artefact === null ? '' : `, see ${printable(artefact)}`;
+    terminal.out(`    ${printable(property)} (${kind}), seed ${seed}${where}`);
+  }
+  const { spec } = outcome;
+  const scenario = registeredScenario(spec.scenario);
+  printProblems(terminal, outcome, 'kinds', ({ seed }) => {
+    const { schedule } = drawRun(scenario, spec, seed);
+    return [commandLine(`replay ${seedTarget(seed, scenario.name, schedule.config)}`)];
+  });
+}
+
+/** Prints what a campaign should have tested and has not. */
+
+/** How many cells a gap names; the others are counted. */
+const CELLS_NAMED = 5;
+
+function cellNames(names: readonly string[]): string {
+  const rest = names.length - CELLS_NAMED;
+  const more = rest > 0 ? ` and ${grouped(rest)} more` : '';
+  return `${names
+    .slice(0, CELLS_NAMED)
+    .map((name) => printable(name))
+    .join(', ')}${more}`;
+}
+
+/** Says which features of the scenario the peer lacks. */
+export function featureWords({ features }: Gaps, scenario: string): string {
+  const inputs = features.filter((feature) => feature !== 'snapshots');
+  const lacks = [
+    ...(inputs.length > 0 ? [`the peer must have ${inputs.join(', ')} in its inputs`] : []),
+    ...(features.includes('snapshots') ? ['no server installed a snapshot'] : []),
+  ];
+  return `scenario ${scenario} was not exercised in full: ${lacks.join('; ')}`;
+}
+
+/** A sentence for each kind of gap. */
+export function gapWords(gaps: Gaps, { name }: Pick<Scenario, 'name'>): readonly string[] {
+  const words: string[] = [];
+  const add = (text: string, names: readonly string[], list = names.join(', ')): void => {
+    if (names.length > 0) words.push(`${text}: ${list}`);
+  };
+  if (gaps.features.length > 0) words.push(featureWords(gaps, name));
+  if (gaps.plantedBugMissed) words.push(`the planted bug of scenario ${name} was not found`);
+  const blind = gaps.blindRegressions.map((each) => printable(each));
+  add('regressions that no longer show the planted bug', blind);
+  add('faults that never took effect', gaps.faults);
+  add('situations never reached', gaps.situations);
+  const { cells, contradicted, invariants } = gaps;
+  add('cells that this many runs should reach and did not', cells, cellNames(cells));
+  add('cells declared impossible that were reached', contradicted, cellNames(contradicted));
+  add('invariants never evaluated', invariants);
+  if (gaps.undecided > 0) {
+    words.push(
+      `runs whose client history may not have been checked completely: ${grouped(gaps.undecided)}`,
+    );
+  }
+  return words;
+}
+
+export function printGaps(
+  terminal: Terminal,
+  { gaps, strict, scenario }: Pick<SummaryOptions, 'gaps' | 'strict' | 'scenario'>,
+): void {
+  if (!hasGaps(gaps)) return;
+  terminal.out('');
+  const effect = strict
+    ? 'with --strict this fails the campaign'
+    : 'more seeds may help; --strict fails on this';
+  terminal.out(`  ${terminal.style('yellow', 'Not tested')} (${effect})`);
+  for (const words of gapWords(gaps, scenario)) {
+    terminal.out(`    ${terminal.style('yellow', words)}`);
+  }
+}
+
+/** `2 faults, 5 cells`: what a campaign missed, in numbers. */
+export function countGaps(gaps: Gaps): string {
+  const { faults, situations, cells, contradicted, invariants, blindRegressions } = gaps;
+  const counts = [
+    plural(gaps.features.length, 'feature'),
+    plural(faults.length, 'fault'),
+    plural(situations.length, 'situation'),
+    plural(cells.length + contradicted.length, 'cell'),
+    plural(invariants.length, 'invariant'),
+    plural(blindRegressions.length, 'regression'),
+    `${gaps.undecided} client ${gaps.undecided === 1 ? 'history' : 'histories'}`,
+    ...(gaps.plantedBugMissed ? ['the planted bug'] : []),
+  ];
+  return counts.filter((words) => !words.startsWith('0 ')).join(', ');
+}
+
+/** Prints what the corpus came to, which a campaign replays before its seeds. */
+
+/** The lines of the summary about the corpus; none without one. */
+export function printRegressions(
+  terminal: Terminal,
+  { totals, failures }: RegressionOutcome,
+  { planted }: Scenario,
+): void {
+  if (totals.replayed === 0) return;
+  terminal.out(`${label('Corpus')}${describeTotals(totals, planted)}`);
+  for (const { violation, regression, artefact } of failures) {
+    const where = artefact === null ? '' : `, see ${printable(artefact)}`;
+    const name = printable(regression ?? '?');
+    terminal.out(`    ${violation.property} (${violation.kind}), regression ${name}${where}`);
+  }
+}
+
+function describeTotals(totals: RegressionTotals, planted: boolean): string {
+  const { replayed, decisions, inapplicable, violations, limits, blind } = totals;
+  const kept = replayed - violations - limits - blind.length;
+  const verbs = planted ? ['shows the planted bug', 'show the planted bug'] : ['passes', 'pass'];
+  const words = `${plural(replayed, 'regression')} replayed first, of which ${grouped(kept)} ${verbs[kept === 1 ? 0 : 1]}`;
+  if (inapplicable === 0) return words;
+  return `${words}; ${grouped(inapplicable)} of ${plural(decisions, 'decision')} no longer apply`;
+}
+
+/** The summary of a campaign that ended before its seeds. Returns the exit code. */
+export function printEndedByRegressions(
+  terminal: Terminal,
+  outcome: RegressionOutcome,
+  scenario: Scenario,
+): ExitCode {
+  const { totals, failures, error } = outcome;
+  const out = (text: string): void => terminal.out(text);
+  const counts = { runs: totals.replayed, failed: totals.violations, limited: totals.limits };
+  const verdict = verdictOf(counts, { divergences: [], limits: [], error });
+  out('');
+  out(
+    terminal.style('bold', `Scenario ${scenario.name}, no seeds: ended by failures of the corpus`),
+  );
+  printVerdict(terminal, verdict, counts, wordsOf(totals.violations, 0));
+  printRegressions(terminal, outcome, scenario);
+  if (error === null) {
+    const more = failures.length + 1;
+    out(
+      `${label('Next')}${commandLine(`fuzz --scenario ${scenario.name} --max-failures ${more}`)} continues with the seeds`,
+    );
+  } else printError(terminal, error);
+  return exitCodeOf(verdict, outcome);
+}
+
+/** What a verdict says of so many regressions and runs that violated a property. */
+export function wordsOf(regressions: number, runs: number): VerdictWords {
+  const violated = [
+    ...(regressions > 0 ? [plural(regressions, 'regression')] : []),
+    ...(runs > 0 ? [plural(runs, 'run')] : []),
+  ];
+  return {
+    same: 'schedule',
+    failed: `VIOLATED: ${violated.join(' and ')} violated a property`,
+    passed: 'no property was violated',
+  };
+}
+
+/** The tables of a campaign: how often each fault and situation had its turn. */
+
+/** What never had its turn is left out. */
+export function printTables(terminal: Terminal, { tally }: Totals): void {
+  const { faults, situations } = tally;
+  terminal.out('');
+  terminal.out(`  ${'Faults'.padEnd(30)}${'attempted'.padStart(14)}${'applied'.padStart(14)}`);
+  for (const name of FAULT_NAMES) {
+    const { attempted, applied } = faults[name];
+    if (attempted > 0) terminal.out(row(name, attempted) + grouped(applied).padStart(14));
+  }
+  terminal.out('');
+  terminal.out(`  ${'Raft situations'.padEnd(30)}${'reached'.padStart(14)}`);
+  for (const name of SITUATION_NAMES) {
+    if (situations[name] === 0) continue;
+    const lines = wrapRow(`${row(name, situations[name])}  `, SITUATIONS[name]);
+    for (const line of lines) terminal.out(line);
+  }
+}
+
+function row(name: string, count: number): string {
+  return `    ${name.padEnd(28)}${grouped(count).padStart(14)}`;
+}

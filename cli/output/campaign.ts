@@ -1,0 +1,246 @@
+/** What the reports of all kinds of campaigns have in common: the verdict, what stood in its way, how to tell both. */
+import type { Ending, Outcome } from '../../campaign/engine/campaign.ts';
+import type { RunId } from '../../campaign/engine/kind.ts';
+import { placeOf } from '../../campaign/failures/nondeterminism.ts';
+import type { Merged } from '../../campaign/journal/merge.ts';
+import { printable, type RaftSimError } from '../../lib/errors.ts';
+import { COLUMNS, wrapBelow, wrapRow } from '../../lib/wrap.ts';
+import { exportUnderTest } from '../../project/config/under-test.ts';
+import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
+import type { Parting } from '../../record/parting.ts';
+import { CHECK_STATUSES, type CheckResult } from '../../sim/check/invariants/catalogue.ts';
+import { ExitCode, exitCodeFor } from './exit-codes.ts';
+import { formatDuration, label, perSecond, plural, grouped } from './format.ts';
+import type { Style, Terminal } from './terminal.ts';
+
+/** What is said of a campaign beside how much it ran. */
+export const ENDINGS: Readonly<Record<Ending, string>> = {
+  done: '',
+  time: '',
+  failures: '; ended by its failures',
+  divergence: '; ended by a run that could not be repeated',
+  error: '; ended by an error',
+  interrupt: '; interrupted',
+};
+
+/** How many runs there were, how many failed, and how many were cut short. */
+export interface Counts {
+  readonly runs: number;
+  readonly failed: number;
+  readonly limited: number;
+}
+
+/** What the runs of a campaign say of the code under test; the worst comes first. */
+export type Verdict = 'diverged' | 'failed' | 'error' | 'lost' | 'limited' | 'nothing' | 'passed';
+
+type Problems = Pick<Outcome<unknown>, 'divergences' | 'error' | 'limits'>;
+
+export function verdictOf(
+  { runs, failed, limited }: Counts,
+  { divergences, error, limits }: Problems,
+): Verdict {
+  if (divergences.length > 0 || isDivergence(error)) return 'diverged';
+  if (failed > 0) return 'failed';
+  if (error !== null) return 'error';
+  if (limits.some(({ isLost }) => isLost)) return 'lost';
+  if (limited > 0) return 'limited';
+  return runs === 0 ? 'nothing' : 'passed';
+}
+
+export function exitCodeOf(verdict: Verdict, { error }: Pick<Problems, 'error'>): ExitCode {
+  if (verdict === 'diverged') return ExitCode.Divergence;
+  if (verdict === 'failed') return ExitCode.Violation;
+  if (error !== null) return exitCodeFor(error);
+  return verdict === 'limited' || verdict === 'lost' ? ExitCode.Limit : ExitCode.Pass;
+}
+
+/** Whether the error is that something did not come out the same again. */
+export function isDivergence(error: RaftSimError | null): boolean {
+  return error !== null && exitCodeFor(error) === ExitCode.Divergence;
+}
+
+/** What each kind of campaign calls that which is to be the same again, failures, and a pass. */
+export interface VerdictWords {
+  readonly same: string;
+  readonly failed: string;
+  readonly passed: string;
+}
+
+/** The verdict in words, and how it is coloured. */
+export function verdictLine(
+  verdict: Verdict,
+  { limited }: Pick<Counts, 'limited'>,
+  words: VerdictWords,
+): readonly [Style, string] {
+  const limits = `${plural(limited, 'run')} reached a limit, so nothing is known about them`;
+  const lines = {
+    diverged: ['red', `NOT DETERMINISTIC: the same ${words.same} ran in two ways`],
+    failed: ['red', words.failed],
+    error: ['yellow', 'UNKNOWN: the campaign could not continue'],
+    lost: ['red', 'FAILED: the code under test never came back, or ran out of memory'],
+    limited: ['yellow', `UNKNOWN: ${limits}`],
+    nothing: ['yellow', 'UNKNOWN: no run was finished'],
+    passed: ['green', `PASS: ${words.passed}`],
+  } as const;
+  return lines[verdict];
+}
+
+/** The line about the verdict. */
+export function printVerdict(terminal: Terminal, ...of: Parameters<typeof verdictLine>): void {
+  const [style, text] = verdictLine(...of);
+  terminal.out(`${label('Verdict')}${terminal.style(style, text)}`);
+}
+
+/** What a campaign found beside its reported failures. `others` are failures of another kind; `more` follows a run cut short. */
+export function printProblems(
+  terminal: Terminal,
+  { furtherFailures, limits, divergences, error, endedBy }: Omit<Outcome<unknown>, 'failures'>,
+  others: string,
+  more: (run: RunId) => readonly string[] = () => [],
+): void {
+  const out = (text: string): void => terminal.out(`    ${text}`);
+  if (furtherFailures > 0) {
+    const hint =
+      endedBy === 'failures' ? `; --max-failures N shows other ${others}, if there are any` : '';
+    out(`and ${plural(furtherFailures, 'further run')}${hint}`);
+  }
+  for (const { first, second, parting = null, ...run } of divergences) {
+    out(`${nameOf(run)}: hash ${first}, then ${second}`);
+    if (parting !== null) for (const line of partingLines(parting)) out(`  ${line}`);
+  }
+  for (const { message, ...run } of limits) {
+    for (const line of wrapBelow(`${nameOf(run)}: ${printable(message)}`, 2, COLUMNS - 4))
+      out(line);
+    for (const line of more(run)) out(`  ${line}`);
+  }
+  if (error !== null) printError(terminal, error);
+}
+
+/** The same as plain sentences. */
+export function problemWords({ limits, divergences, error }: Problems): readonly string[] {
+  return [
+    ...divergences.map(
+      ({ first, second, ...run }) => `${nameOf(run)}: hash ${first}, then ${second}`,
+    ),
+    ...limits.map(({ message, ...run }) => `${nameOf(run)}: ${printable(message)}`),
+    ...(error === null ? [] : [`${error.code}: ${error.message}`]),
+  ];
+}
+
+function partingLines(parting: Parting): readonly string[] {
+  const [first, second] = [parting.first, parting.second].map((text) =>
+    printable(text ?? 'nothing', 100),
+  );
+  const words = `first different at ${printable(placeOf(parting))}: ${first}, then ${second}`;
+  return [
+    ...wrapBelow(words, 2, COLUMNS - 6),
+    'Something outside the seed decides: a clock, chance, or state between runs.',
+  ];
+}
+
+/** An error that ended the campaign, within its report. */
+export function printError(terminal: Terminal, { code, message, hint }: RaftSimError): void {
+  terminal.out(`    ${code}: ${message}`);
+  if (hint !== '') terminal.out(`    ${hint}`);
+}
+
+/** Something could not be written, which is no verdict. */
+export function printUnwritten(
+  terminal: Terminal,
+  what: string,
+  { code, message, hint }: RaftSimError,
+): void {
+  terminal.err(`raft-sim: the ${what} was not written (${code}): ${message}`);
+  if (hint !== '') terminal.err(`  ${hint}`);
+}
+
+function nameOf({ test, seed }: RunId): string {
+  return test === undefined ? `seed ${seed}` : `${test}, seed ${seed}`;
+}
+
+/** `12 runs run twice, with the same hash`. */
+export function repeatWords(
+  repeats: number,
+  { divergences }: Pick<Problems, 'divergences'>,
+): string {
+  const same =
+    divergences.length === 0 ? 'with the same hash' : 'with another hash in some, see above';
+  return `${plural(repeats, 'run')} run twice, ${same}`;
+}
+
+/** What is known of the hash over all runs. Only what is ours is compared on other machines, again and again. */
+export function hashWords(hash: string, { divergences }: Pick<Problems, 'divergences'>): string {
+  if (divergences.length > 0) return `${hash}: of no use, as runs do not repeat`;
+  return exportUnderTest() === null
+    ? `${hash}: the same seeds give the same hash on any machine`
+    : `${hash}: the same on any machine, if the peer is pure`;
+}
+
+/** `1.5 s with 2 workers: 10 runs/s, ..., 300 times real time`. */
+export function speedWords(
+  { elapsedMs }: Pick<Outcome<unknown>, 'elapsedMs'>,
+  work: string,
+  counts: Readonly<Record<string, number>>,
+  simulatedUs: number,
+): string {
+  const rates = Object.entries(counts).map(
+    ([name, count]) => `${perSecond(count, elapsedMs)} ${name}/s`,
+  );
+  const factor = perSecond(simulatedUs / 1_000_000, elapsedMs);
+  const time = `${formatDuration(elapsedMs)} with ${work}`;
+  return `${time}: ${[...rates, `${factor} times real time`].join(', ')}`;
+}
+
+/** Parts of a campaign that have left no result, as `merge` tells them. */
+
+const NO_RESULT = 'no result, or none that has come to its end';
+
+/** How many parts are named; the others are counted. */
+const PARTS_NAMED = 10;
+
+/** `parts 3, 7 of 16`; null: none are missing. */
+export function missingWords({
+  missing,
+  parts,
+}: Pick<Merged<unknown, unknown>, 'missing' | 'parts'>): string | null {
+  if (missing.length === 0) return null;
+  const names = missing.slice(0, PARTS_NAMED).join(', ');
+  const rest = missing.length - PARTS_NAMED;
+  const more = rest > 0 ? ` and ${rest} more` : '';
+  return `${missing.length === 1 ? 'part' : 'parts'} ${names}${more} of ${parts}`;
+}
+
+/** Prints nothing if none are missing. */
+export function printMissing(terminal: Terminal, missing: string | null): void {
+  if (missing === null) return;
+  terminal.out(`${label('Missing')}${terminal.style('yellow', missing)}: ${NO_RESULT}`);
+}
+
+/** The same for reporters. */
+export function missingProblems(missing: string | null): readonly string[] {
+  return missing === null ? [] : [`${missing}: ${NO_RESULT}`];
+}
+
+/** Prints what became of the checks: one line, or a table of all of them. */
+
+export function printCheckSummary(terminal: Terminal, checks: readonly CheckResult[]): void {
+  terminal.out(`${label('Checks')}${printable(summariseChecks(checks))}`);
+}
+
+/** The evaluated checks with their counts, then the others, grouped by reason. */
+export function printCheckTable(terminal: Terminal, checks: readonly CheckResult[]): void {
+  const sorted = CHECK_STATUSES.flatMap((status) =>
+    checks.filter((each) => each.status === status),
+  );
+  terminal.out('');
+  terminal.out(`  ${'Checks'.padEnd(30)}${'evaluated'.padStart(14)}`);
+  for (const { name, times } of sorted.filter((check) => check.times > 0)) {
+    terminal.out(`    ${printable(name).padEnd(28)}${grouped(times).padStart(14)}`);
+  }
+  const skipped = sorted.filter((check) => check.times === 0);
+  for (const why of new Set(skipped.map(describeSkipped))) {
+    const names = skipped.filter((check) => describeSkipped(check) === why).map(({ name }) => name);
+    for (const line of wrapRow('  ', why)) terminal.out(line);
+    for (const line of wrapRow('    ', printable(names.join(', ')))) terminal.out(line);
+  }
+}

@@ -1,0 +1,26 @@
+/** The rows of a report that name the conflict and its cause. */
+import { printable } from '../../lib/errors.ts';
+import { COLUMNS } from '../../lib/wrap.ts';
+import { describeCause, printSides } from '../../record/cause/card.ts';
+import type { Conflict } from '../../record/cause/conflict.ts';
+import { describeUnwatched } from '../../record/format/rules.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
+import { label } from './format.ts';
+import type { Terminal } from './terminal.ts';
+
+export function printConflict(terminal: Terminal, conflict: Conflict | null): void {
+  if (conflict === null) return;
+  printSides(conflict, COLUMNS - label('').length).forEach((line, i) => {
+    terminal.out(`${label(i === 0 ? 'Conflict' : '')}${line}`);
+  });
+  const cause = describeCause(conflict);
+  if (cause !== null) terminal.out(`${label('Cause')}${cause}`);
+}
+
+/** The line about rules that did not watch. */
+
+/** Prints nothing if all rules watched. */
+export function printUnwatched(terminal: Terminal, unwatched: readonly Unwatched[]): void {
+  if (unwatched.length === 0) return;
+  terminal.out(`${label('Unwatched')}${printable(describeUnwatched(unwatched))}`);
+}
