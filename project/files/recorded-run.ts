@@ -13,7 +13,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { writeDown } from '../../sim/write-down.ts';
 import { originOf } from '../config/under-test.ts';
 import { writeArtefactTo } from './artefact.ts';
-import { expectationOf, type RecordedRun } from './checkpointed-run.ts';
+import { expectationOf, type RecordedRun, recordRun } from './checkpointed-run.ts';
 import { packageVersion } from './package-version.ts';
 
 export * from './checkpointed-run.ts';

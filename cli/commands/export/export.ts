@@ -5,7 +5,6 @@ import { isReplaceable, writeArtefactTo } from '../../../project/files/artefact.
 import { readTextFile } from '../../../project/files/read-text.ts';
 import {
   windowOf,
-  type ExportFormat,
   type ExportOptions,
   type ExportWindow,
 } from '../../../record/exports/format/options.ts';
