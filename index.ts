@@ -1,4 +1,13 @@
-/** raft-sim: a deterministic discrete-event simulator for Raft, and a Raft to run in it. */
+/**
+ * raft-sim: a deterministic discrete-event simulator for Raft, and a Raft to run in it. Start with
+ * `run` and `fuzz`. Peers import this module in pages and realms, so it must not depend on Node.
+ */
+export { run } from './api/run.ts';
+export type { ScenarioOptions, SeedOptions, SeedResult } from './api/run.ts';
+export { fuzz } from './api/fuzz.ts';
+export type { Counterexample, FuzzFailure, FuzzOptions, FuzzResult } from './api/fuzz.ts';
+export { RaftSimError } from './lib/errors.ts';
+export type { ErrorCode, ErrorDetails } from './lib/errors.ts';
 export * from './raft/index.ts';
 export * from './simulator.ts';
 export { defineConfig } from './project/config/config.ts';

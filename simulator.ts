@@ -1,4 +1,4 @@
-/** The door of `raft-sim/sim`: build a schedule, run it, watch it; look for schedules that fail, and cut them down. */
+/** `raft-sim/sim`: build, run and observe schedules; search for failing ones and shrink them. */
 export * from './search/index.ts';
 export * from './sim/index.ts';
 export { describeFault, describeNote } from './record/format/notes.ts';

@@ -1,0 +1,268 @@
+/**
+ * `fuzz`: a campaign in the calling thread. It has the runs, the totals and the determinism checks
+ * of `raft-sim fuzz`, but no workers, files or clock, so it also works in a browser.
+ */
+import { isFrozen, isRepeated } from '../campaign/engine/seeds.ts';
+import { RunningTotals } from '../campaign/kinds/fuzz/totals.ts';
+import type { Peer, PeerMessage } from '../contract/index.ts';
+import { argumentsOf, isObject } from '../lib/arguments.ts';
+import { printable, RaftSimError } from '../lib/errors.ts';
+import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
+import { printStory } from '../record/counterexample/print/text.ts';
+import { tellStory } from '../record/counterexample/story.ts';
+import type { Scenario } from '../scenarios/recipes/scenario.ts';
+import { shrink } from '../search/shrink/shrink.ts';
+import { checkResults, type CheckResult } from '../sim/check/invariants/catalogue.ts';
+import { rulesFor } from '../sim/check/invariants/rules.ts';
+import { signatureOf } from '../sim/check/signature.ts';
+import type { Violation } from '../sim/check/violation.ts';
+import { completePeer } from '../sim/peer/complete-peer.ts';
+import { formatSeed, seedOf, type SeedLike } from '../sim/random/choose.ts';
+import { outcomeOf, runToEnd, type RunOutcome } from '../sim/run.ts';
+import type { Schedule } from '../sim/schedule/schedule.ts';
+import {
+  checkOptions,
+  DEFAULT_SERVERS,
+  generateSchedule,
+  withScenario,
+  type ScenarioOptions,
+} from './run.ts';
+
+export interface FuzzOptions extends ScenarioOptions {
+  /** Runs the seeds 1 to `runs`. Default: 100. Cannot be combined with `seeds`. */
+  readonly runs?: number | undefined;
+  /** The seeds to run: a list, or a range that includes both ends. It must not be empty. */
+  readonly seeds?:
+    | readonly SeedLike[]
+    | { readonly first: SeedLike; readonly last: SeedLike }
+    | undefined;
+  /** Stops after this many distinct failures. Default: 1. */
+  readonly maxFailures?: number | undefined;
+  /** Whether to shrink failures, or the most runs to spend on each. Default: 400 runs. */
+  readonly shrink?: boolean | number | undefined;
+}
+
+export interface FuzzResult {
+  /** `limit`: no violation was found, but some runs were cut short and prove nothing. */
+  readonly verdict: 'pass' | 'violation' | 'limit';
+  /** The runs executed: `passed + violations + limits.length`. */
+  readonly runs: number;
+  readonly passed: number;
+  /** The runs with a violation, including duplicates of a failure. */
+  readonly violations: number;
+  /** The runs that reached a limit. */
+  readonly limits: readonly { readonly seed: bigint; readonly message: string }[];
+  /** The distinct failures, in the order in which they were found. */
+  readonly failures: readonly FuzzFailure[];
+  /** The checks that no run evaluated, each with the reason. A pass says nothing about them. */
+  readonly notChecked: readonly CheckResult[];
+  /** Violations that do not count, because a clock drifted beyond the bound of a lease. */
+  readonly excused: number;
+  /** The runs whose client history was not checked completely for linearizability. */
+  readonly undecided: number;
+  readonly events: number;
+  /** All of the above as text of 80 columns, for the message of an assertion. */
+  readonly summary: string;
+}
+
+export interface FuzzFailure {
+  /** Pass it to `run`, with the same options, to repeat the run. */
+  readonly seed: bigint;
+  readonly violation: Violation;
+  readonly schedule: Schedule;
+  /** Null if shrinking is off, or if the failure does not survive as an order of events. */
+  readonly shrunk: Counterexample | null;
+}
+
+/** A shrunk run that violates the same invariant in the same way. */
+export interface Counterexample {
+  readonly schedule: Schedule;
+  /** It may name other servers and terms than the violation of the original run. */
+  readonly violation: Violation;
+  /** The run step by step, as `raft-sim shrink` prints it. */
+  readonly text: string;
+}
+
+const DEFAULT_RUNS = 100;
+const DEFAULT_SHRINK_RUNS = 400;
+
+/**
+ * Runs `peer` with many seeds, each as `run` does, and shrinks the failures. It is synchronous and
+ * has no timeout: a peer that loops forever hangs the caller.
+ *
+ * Violations are returned, not thrown. Throws RaftSimError as `run` does, and E_NONDETERMINISM if a
+ * repeated run has another hash.
+ *
+ * @example
+ * const { verdict, summary } = fuzz(raft, { runs: 1000 });
+ * assert.equal(verdict, 'pass', summary);
+ */
+export function fuzz<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  options: FuzzOptions = {},
+): FuzzResult {
+  checkOptions('fuzz', options, ['runs', 'seeds', 'maxFailures', 'shrink']);
+  const { maxFailures = 1, shrink: budget = true } = options;
+  const check = argumentsOf('fuzz').integer('maxFailures', maxFailures, 1);
+  const isBudget = typeof budget === 'boolean' || (Number.isInteger(budget) && budget >= 1);
+  check.that('shrink', budget, isBudget, 'true, false or an integer of at least 1');
+  const shrinkRuns = budget === true ? DEFAULT_SHRINK_RUNS : Number(budget);
+  const seeds = chosenSeeds(options);
+  return withScenario('fuzz', peer, options, (scenario) => {
+    const result = runSeeds(scenario, options, { seeds, maxFailures, shrinkRuns });
+    return { ...result, summary: formatSummary(result, scenario, options) };
+  });
+}
+
+/** Validates `runs` and `seeds`. The result has at least one seed. */
+function chosenSeeds({ runs, seeds }: FuzzOptions): Iterable<bigint> {
+  const check = argumentsOf('fuzz');
+  if (seeds === undefined) {
+    const count = runs === undefined ? DEFAULT_RUNS : runs;
+    check.integer('runs', count, 1, Number.MAX_SAFE_INTEGER);
+    return range(1n, BigInt(count));
+  }
+  check.that('runs', runs, runs === undefined, 'either runs or seeds');
+  if (isObject(seeds) && 'first' in seeds) {
+    const [first, last] = [seedValue(seeds.first), seedValue(seeds.last)];
+    check.that('seeds', `${first}..${last}`, first <= last, 'a range that is not empty');
+    return range(first, last);
+  }
+  const isList = Array.isArray(seeds) && seeds.length > 0;
+  check.that('seeds', seeds, isList, 'a list of at least one seed, or { first, last }');
+  return Array.from(seeds, seedValue);
+}
+
+function seedValue(seed: SeedLike): bigint {
+  return BigInt(formatSeed(seedOf(seed, 'fuzz')));
+}
+
+function* range(first: bigint, last: bigint): Generator<bigint> {
+  for (let seed = first; seed <= last; seed++) yield seed;
+}
+
+interface Campaign {
+  readonly seeds: Iterable<bigint>;
+  readonly maxFailures: number;
+  /** 0 disables shrinking. */
+  readonly shrinkRuns: number;
+}
+
+type Findings = Omit<FuzzResult, 'summary'>;
+
+function runSeeds(
+  scenario: Scenario,
+  options: ScenarioOptions,
+  { seeds, maxFailures, shrinkRuns }: Campaign,
+): Findings {
+  const { peer } = scenario;
+  const running = new RunningTotals();
+  const failures = new Map<string, FuzzFailure>();
+  const limits: FuzzResult['limits'][number][] = [];
+  let violations = 0;
+  let first: { readonly firstSeed: bigint; readonly schedule: Schedule } | undefined;
+  for (const seed of seeds) {
+    const schedule = generateSchedule(scenario, seedOf(seed), options);
+    first ??= { firstSeed: seed, schedule };
+    const simulation = runToEnd(peer, schedule);
+    const outcome = outcomeOf(simulation);
+    running.add(simulation, outcome);
+    const repeated = isRepeated(first, seed) ? repeat(peer, schedule, outcome, false) : null;
+    const frozen = isFrozen(first, seed) ? repeat(peer, schedule, outcome, true) : null;
+    const violation = outcome.violation ?? repeated ?? frozen;
+    if (violation === null) {
+      if (outcome.limit !== null) limits.push({ seed, message: outcome.limit.message });
+      continue;
+    }
+    violations++;
+    const signature = signatureOf(violation);
+    if (failures.has(signature)) continue;
+    const canShrink = shrinkRuns > 0 && outcome.violation !== null;
+    const shrunk = canShrink ? shrinkFailure(peer, schedule, shrinkRuns) : null;
+    failures.set(signature, { seed, violation, schedule, shrunk });
+    if (failures.size >= maxFailures) break;
+  }
+  const totals = running.totals();
+  const { runs, events, excused, undecided } = totals;
+  const { config } = first!.schedule;
+  const complete = completePeer(peer);
+  const { unwatched: disabled } = rulesFor(config, complete);
+  const checks = checkResults(complete, totals, disabled, config.without);
+  return {
+    verdict: violations > 0 ? 'violation' : limits.length > 0 ? 'limit' : 'pass',
+    runs,
+    passed: runs - violations - limits.length,
+    violations,
+    limits,
+    failures: [...failures.values()],
+    notChecked: checks.filter(({ status }) => status !== 'evaluated'),
+    excused,
+    undecided,
+    events,
+  };
+}
+
+/**
+ * Repeats a run to detect an impure peer. With `strict`, states and messages are frozen, so that
+ * mutating one violates the peer contract. Returns such a violation, or null if the run is the same.
+ */
+function repeat(
+  peer: Peer,
+  schedule: Schedule,
+  first: RunOutcome,
+  strict: boolean,
+): Violation | null {
+  const { hash, violation } = outcomeOf(runToEnd(peer, schedule, { strict }));
+  if (violation?.kind === 'contract') return violation;
+  if (hash === first.hash) return null;
+  const source = `seed ${formatSeed(schedule.seed)}`;
+  throw new RaftSimError('E_NONDETERMINISM', {
+    source,
+    found: `hash ${hash}`,
+    expected: `hash ${first.hash}`,
+    message: `${source} gave two different runs: peer ${peer.name} is not deterministic`,
+    hint: 'Look for state that the peer keeps outside the state that it returns.',
+  });
+}
+
+function shrinkFailure(peer: Peer, failing: Schedule, maxRuns: number): Counterexample | null {
+  try {
+    const result = shrink(peer, failing, maxRuns);
+    if (result === null) return null;
+    const { schedule, violation } = result.best;
+    return { schedule, violation, text: printStory(tellStory(peer, schedule)).join('\n') };
+  } catch (error) {
+    // The violation must be reported even if it cannot be shrunk.
+    if (error instanceof RaftSimError) return null;
+    throw error;
+  }
+}
+
+function formatSummary(result: Findings, scenario: Scenario, options: ScenarioOptions): string {
+  const { verdict, runs, passed, violations, limits, failures, notChecked } = result;
+  const servers = scenario.size ?? options.servers ?? DEFAULT_SERVERS;
+  const title = { pass: 'PASS', violation: 'FAIL', limit: 'INCONCLUSIVE' }[verdict];
+  const row = (label: string, text: string): string[] =>
+    wrapBelow(`  ${label.padEnd(12)}${printable(text)}`, 14, COLUMNS);
+  const rowIf = (count: number, label: string, text: string): string[] =>
+    count > 0 ? row(label, text) : [];
+  const skipped = (label: string, status: CheckResult['status']): string[] => {
+    const names = notChecked.filter((each) => each.status === status).map(({ name }) => name);
+    return rowIf(names.length, label, names.join(', '));
+  };
+  return [
+    `${title}: ${passed} of ${runs} runs passed, ${violations} failed, ${limits.length} reached a limit`,
+    ...row('Tested', `${scenario.peer.name}, scenario ${scenario.name}, servers: ${servers}`),
+    ...skipped('Not reached', 'never triggered'),
+    ...skipped('Disabled', 'disabled'),
+    ...rowIf(result.excused, 'Excused', `${result.excused} violations, due to clock drift`),
+    ...rowIf(result.undecided, 'Undecided', `${result.undecided} client histories`),
+    ...limits.slice(0, 3).flatMap(({ seed, message }) => row('Limit', `seed ${seed}: ${message}`)),
+    ...failures.flatMap(({ seed, violation: { property, message }, shrunk }) => [
+      '',
+      ...(shrunk === null
+        ? wrapBelow(printable(`Seed ${seed} violates ${property}: ${message}`), 2, COLUMNS)
+        : [`Seed ${seed}, shrunk:`, shrunk.text]),
+    ]),
+  ].join('\n');
+}
