@@ -10,40 +10,62 @@ export type AddCommand = (
   finish: (code: ExitCode) => void,
 ) => void;
 
-/** In the order of the help. */
-const LOADERS: Readonly<Record<string, () => Promise<AddCommand>>> = {
-  fuzz: async () => (await import('./commands/fuzz/command.ts')).addFuzzCommand,
-  merge: async () => (await import('./commands/merge/merge.ts')).addMergeCommand,
-  trends: async () => (await import('./commands/trends/trends.ts')).addTrendsCommand,
-  replay: async () => (await import('./commands/replay/command.ts')).addReplayCommand,
-  lab: async () => (await import('./commands/lab/lab.ts')).addLabCommand,
-  'check-history': async () =>
-    (await import('./commands/check-history/check-history.ts')).addCheckHistoryCommand,
-  shrink: async () => (await import('./commands/shrink/command.ts')).addShrinkCommand,
-  step: async () => (await import('./commands/step/step.ts')).addStepCommand,
-  blame: async () => (await import('./commands/blame/blame.ts')).addBlameCommand,
-  diff: async () => (await import('./commands/diff/diff.ts')).addDiffCommand,
-  bisect: async () => (await import('./commands/bisect/bisect.ts')).addBisectCommand,
-  ask: async () => (await import('./commands/ask/ask.ts')).addAskCommand,
-  dap: async () => (await import('./servers/dap/command.ts')).addDapCommand,
-  mcp: async () => (await import('./servers/mcp/command.ts')).addMcpCommand,
-  export: async () => (await import('./commands/export/export.ts')).addExportCommand,
-  explore: async () => (await import('./commands/explore/explore.ts')).addExploreCommand,
-  save: async () => (await import('./commands/save/save.ts')).addSaveCommand,
-  search: async () => (await import('./commands/search/search.ts')).addSearchCommand,
-  'crash-points': async () =>
-    (await import('./commands/crash-points/crash-points.ts')).addCrashPointsCommand,
-  bugs: async () => (await import('./commands/bugs/bugs.ts')).addBugsCommand,
-  coverage: async () => (await import('./commands/coverage/coverage.ts')).addCoverageCommand,
-  list: async () => (await import('./commands/list/list.ts')).addListCommand,
-  init: async () => (await import('./commands/init/init.ts')).addInitCommand,
+type Loader = () => Promise<AddCommand>;
+
+/** The commands under their headings, in the order of the help. */
+const GROUPS: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
+  Start: {
+    init: async () => (await import('./commands/init/init.ts')).addInitCommand,
+    fuzz: async () => (await import('./commands/fuzz/command.ts')).addFuzzCommand,
+    replay: async () => (await import('./commands/replay/command.ts')).addReplayCommand,
+    step: async () => (await import('./commands/step/step.ts')).addStepCommand,
+  },
+  Find: {
+    lab: async () => (await import('./commands/lab/lab.ts')).addLabCommand,
+    search: async () => (await import('./commands/search/search.ts')).addSearchCommand,
+    'crash-points': async () =>
+      (await import('./commands/crash-points/crash-points.ts')).addCrashPointsCommand,
+    ask: async () => (await import('./commands/ask/ask.ts')).addAskCommand,
+    'check-history': async () =>
+      (await import('./commands/check-history/check-history.ts')).addCheckHistoryCommand,
+  },
+  Debug: {
+    shrink: async () => (await import('./commands/shrink/command.ts')).addShrinkCommand,
+    explore: async () => (await import('./commands/explore/explore.ts')).addExploreCommand,
+    blame: async () => (await import('./commands/blame/blame.ts')).addBlameCommand,
+    diff: async () => (await import('./commands/diff/diff.ts')).addDiffCommand,
+    bisect: async () => (await import('./commands/bisect/bisect.ts')).addBisectCommand,
+    export: async () => (await import('./commands/export/export.ts')).addExportCommand,
+  },
+  CI: {
+    save: async () => (await import('./commands/save/save.ts')).addSaveCommand,
+    merge: async () => (await import('./commands/merge/merge.ts')).addMergeCommand,
+    trends: async () => (await import('./commands/trends/trends.ts')).addTrendsCommand,
+    coverage: async () => (await import('./commands/coverage/coverage.ts')).addCoverageCommand,
+  },
+  Advanced: {
+    list: async () => (await import('./commands/list/list.ts')).addListCommand,
+    bugs: async () => (await import('./commands/bugs/bugs.ts')).addBugsCommand,
+    dap: async () => (await import('./servers/dap/command.ts')).addDapCommand,
+    mcp: async () => (await import('./servers/mcp/command.ts')).addMcpCommand,
+  },
 };
+
+const LOADERS = new Map(Object.values(GROUPS).flatMap((group) => Object.entries(group)));
 
 /**
  * Imports the command called `name`. Any other word imports all commands, because the help and the
  * suggestion for a misspelt command list them.
  */
 export function loadCommands(name = ''): Promise<readonly AddCommand[]> {
-  const loaders = Object.hasOwn(LOADERS, name) ? [LOADERS[name]!] : Object.values(LOADERS);
-  return Promise.all(loaders.map((load) => load()));
+  const loader = LOADERS.get(name);
+  return Promise.all(
+    (loader === undefined ? [...LOADERS.values()] : [loader]).map((load) => load()),
+  );
+}
+
+/** The heading under which the help lists a command. */
+export function helpHeading(name: string): string {
+  const group = Object.entries(GROUPS).find(([, commands]) => Object.hasOwn(commands, name));
+  return `${group?.[0] ?? 'Advanced'}:`;
 }

@@ -26,7 +26,7 @@ export async function runProcess(args: readonly string[]): Promise<void> {
     if (verdict !== null || OWN.includes(code)) return;
     process.exitCode = ExitCode.Limit;
     process.stderr.write(
-      `raft-sim: ${printable(command)}: there is no verdict. The code under test ended the process, or awaits what never comes.\n`,
+      `raft-sim: ${printable(command)}: there is no verdict. The code under test ended the process, or awaits a promise that never settles.\n`,
     );
   });
 

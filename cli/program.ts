@@ -5,35 +5,26 @@ import { ExitCode } from './output/exit-codes.ts';
 import { printableLines } from '../lib/errors.ts';
 import { COLUMNS } from '../lib/wrap.ts';
 import { BISECT, forGit } from './commands/bisect/exit-code.ts';
-import { loadCommands } from './commands.ts';
+import { helpHeading, loadCommands, type AddCommand } from './commands.ts';
 import { checkEnvironment, addSetupOptions, useSetupOf } from './options/setup.ts';
 import { printError } from './output/errors.ts';
-import type { Terminal } from './output/terminal.ts';
+import { createTerminal, type Terminal } from './output/terminal.ts';
 import { filled } from './output/help.ts';
 import { invocation } from './output/format.ts';
 
 const MAIN_HELP = filled(`
 Examples
-  ${invocation()} fuzz --time 30s              fuzz for half a minute
-  ${invocation()} fuzz --scenario canary       see what a failure looks like (a planted bug)
-  ${invocation()} replay 42 --trace            watch one run, event by event
-  ${invocation()} replay failures/FILE.json    repeat a failure
-  ${invocation()} step failures/FILE.json      step through it, forwards and backwards
-  ${invocation()} explore failures/FILE.json   look at it in a browser
-  ${invocation()} export FORMAT FILE           write it for another program
-  ${invocation()} shrink failures/FILE.json    make it small
-  ${invocation()} save FILE --as NAME          keep it as a regression test
-  ${invocation()} crash-points 1               crash the servers of one run at every moment that matters
-  ${invocation()} bugs                         measure how soon planted bugs are found
-  ${invocation()} coverage                     see which situations runs reach
-  ${invocation()} lab                          run the tests of MIT's 6.824 Raft lab
-  ${invocation()} init                         start a project with a Raft of your own
-  ${invocation()} fuzz --peer FILE             test your own Raft; all commands that run one take --peer
+  ${invocation()} init pure                start a project with a Raft
+  ${invocation()} fuzz --time 30s          look for violations
+  ${invocation()} fuzz --scenario canary   see a failure (a planted bug)
+  ${invocation()} replay 42 --trace        print every event of one run
+  ${invocation()} step 42                  step through it
+  ${invocation()} fuzz --help              see the options of a command
 
-A seed decides everything about a run: the same seed gives the same run, event for event, on every machine.
+A seed determines the whole run: the same seed gives the same events on every machine.
 
---peer FILE#NAME tests that export of a JavaScript or TypeScript module in place of our own Raft. The nearest
-raft-sim.config.ts can name it for all commands, and say more. See docs/your-own-raft.md.
+Commands test the peer named by --peer FILE[#NAME] or by the nearest raft-sim.config.ts, and otherwise the built-in
+Raft. See docs/tutorial.md.
 
 Exit codes
   0  everything passed
@@ -44,7 +35,7 @@ Exit codes
   5  a limit was reached, so the result is unknown
   6  with --strict: something that should have been tested was not; 'bugs': a planted bug was not found
   70  raft-sim itself failed
-  125, 128  'bisect': git is to skip this commit, or to give up
+  125, 128  'bisect': git should skip this commit, or abort
   130, 143  stopped by SIGINT or SIGTERM, after printing the summary so far`);
 
 /** Runs the command line `args` and returns the exit code. Errors are printed, never thrown. */
@@ -56,15 +47,13 @@ export async function runProgram(
   let exitCode: ExitCode = ExitCode.Pass;
   try {
     const commands = await loadCommands(args[0]);
-    // Whoever asks for help with it must get some.
+    // Help must work even if the environment or the configuration file is broken.
     const asksForHelp = args.some((arg) => /^(-h|--help|-V|--version|help)$/.test(arg));
     if (!asksForHelp) {
       checkEnvironment(environment);
       await useSetupOf(args);
     }
-    const program = createProgram(terminal);
-    for (const add of commands) add(program, terminal, (code) => (exitCode = code));
-    addSetupOptions(program);
+    const program = assembleProgram(terminal, commands, (code) => (exitCode = code));
     await program.parseAsync(args, { from: 'user' });
     return exitCode;
   } catch (error) {
@@ -73,21 +62,40 @@ export async function runProgram(
   }
 }
 
-function createProgram(terminal: Terminal): Command {
-  return (
-    new Command('raft-sim')
-      .description(
-        'Deterministic simulator for Raft: runs whole clusters from a seed, under faults, and checks them.',
-      )
-      .version(packageVersion(), '-V, --version', 'print the version')
-      .helpOption('-h, --help', 'print this help')
-      .addHelpText('after', MAIN_HELP)
-      // The names of commands leave their descriptions less room than it wants by default.
-      .configureHelp({ helpWidth: COLUMNS, minWidthToWrap: 20 })
-      .exitOverride()
-      .configureOutput({
-        writeOut: (text) => terminal.out(text.trimEnd()),
-        writeErr: (text) => terminal.err(printableLines(text.trimEnd())),
-      })
-  );
+/** Returns the program with all its commands, for tools that inspect it instead of running it. */
+export async function createProgram(terminal: Terminal = createTerminal()): Promise<Command> {
+  return assembleProgram(terminal, await loadCommands(), () => {});
+}
+
+function assembleProgram(
+  terminal: Terminal,
+  commands: readonly AddCommand[],
+  finish: (code: ExitCode) => void,
+): Command {
+  const program = new Command('raft-sim')
+    .description(
+      'Deterministic simulator for Raft: runs whole clusters from a seed, under faults, and checks them.',
+    )
+    .version(packageVersion(), '-V, --version', 'print the version')
+    .helpOption('-h, --help', 'print this help')
+    .addHelpText('after', MAIN_HELP)
+    .configureHelp({
+      helpWidth: COLUMNS,
+      // By default, commander stops wrapping when long options leave fewer than 40 columns.
+      minWidthToWrap: 20,
+      // Arguments would take half of each line. The help of each command shows them.
+      subcommandTerm: (command) => command.name(),
+    })
+    .exitOverride()
+    .configureOutput({
+      writeOut: (text) => terminal.out(text.trimEnd()),
+      writeErr: (text) => terminal.err(printableLines(text.trimEnd())),
+    });
+  for (const add of commands) add(program, terminal, finish);
+  for (const command of program.commands) command.helpGroup(helpHeading(command.name()));
+  program
+    .commandsGroup(helpHeading('help'))
+    .helpCommand('help [command]', 'print the help of a command');
+  addSetupOptions(program);
+  return program;
 }

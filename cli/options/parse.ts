@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Option } from 'commander';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
-import { describeValue, RaftSimError } from '../../lib/errors.ts';
+import { describeValue, RaftSimError, type ErrorDetails } from '../../lib/errors.ts';
 
 const MAX_PEERS = 15;
 const MAX_TIME_MS = 30 * 24 * 3_600_000;
@@ -87,14 +87,23 @@ export function parseInteger(option: string, text: string, min: number, max: num
   throw usage(option, text, `an integer from ${min} to ${max}`);
 }
 
+/** An E_USAGE error for a malformed value: `SOURCE: found X, expected Y`. */
 export function usage(source: string, found: string, expected: string, hint = ''): RaftSimError {
   return new RaftSimError('E_USAGE', { source, found: describeValue(found), expected, hint });
+}
+
+/** An E_USAGE error whose message is a sentence, such as one about options that conflict. */
+export function usageError(
+  message: string,
+  { found, ...details }: Pick<ErrorDetails, 'source' | 'found' | 'expected' | 'hint'>,
+): RaftSimError {
+  return new RaftSimError('E_USAGE', { ...details, found: describeValue(found), message });
 }
 
 /** Options that several commands have. */
 
 /** `--jobs N`: 1..256, by default one for each processor. */
-export function jobsOption(description = 'worker threads'): Option {
+export function jobsOption(description = 'number of worker threads'): Option {
   return new Option('--jobs <N>', description)
     .argParser((text) => parseInteger('--jobs', text, 1, 256))
     .default(availableParallelism());

@@ -2,7 +2,7 @@
 import { Option } from 'commander';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import type { CampaignReport, Reporter } from '../../project/config/reporter.ts';
-import { jsonText, RaftSimError } from '../../lib/errors.ts';
+import { jsonText, printable, RaftSimError } from '../../lib/errors.ts';
 import { outputFile } from './output.ts';
 import { usage } from './parse.ts';
 import { printUnwritten } from '../output/campaign.ts';
@@ -35,6 +35,17 @@ const BUILT_IN: Readonly<Record<string, (file: string | null, terminal: Terminal
 /** The console is none of them: it is told all the time. */
 const NAMES = [CONSOLE, ...Object.keys(BUILT_IN)];
 
+const VERDICTS: Readonly<Record<CampaignReport['verdict'], string>> = {
+  passed: 'PASS',
+  failed: 'FAILED',
+  diverged: 'NOT DETERMINISTIC',
+  lost: 'FAILED (the code under test hung or ran out of memory)',
+  error: 'UNKNOWN (the campaign could not continue)',
+  limited: 'UNKNOWN (a limit was reached)',
+  nothing: 'UNKNOWN (no run was finished)',
+  untested: 'INCOMPLETE (something was not tested)',
+};
+
 function writing(
   file: string | null,
   terminal: Terminal,
@@ -55,7 +66,7 @@ export type ReporterChoice = string | Reporter;
 export function reporterOption(): Option {
   return new Option(
     `${OPTION} <name[=file]>`,
-    `who is told of it: ${NAMES.join(', ')}; may be repeated (default: console, and github in its actions)`,
+    `report format: ${NAMES.join(', ')}; may be repeated (default: console, plus github in GitHub Actions)`,
   ).argParser<readonly string[] | undefined>((text, before) => {
     checkReporter(text);
     return [...(before ?? []), text];
@@ -80,18 +91,24 @@ function split(text: string): { readonly name: string; readonly file: string | n
 export class Reporters {
   /** Where the report for people goes; nowhere if nobody wants it. */
   readonly console: Terminal;
+  readonly hasConsole: boolean;
   private readonly terminal: Terminal;
+  /** The files that built-in reporters write. */
+  private readonly files: string[] = [];
   private readonly reporters: readonly Reporter[];
 
   /** Throws RaftSimError as {@link checkReporter} does. */
   constructor(terminal: Terminal, choices: readonly ReporterChoice[] = byDefault()) {
     this.terminal = terminal;
-    this.console = choices.includes(CONSOLE) ? terminal : { ...terminal, out: () => undefined };
+    this.hasConsole = choices.includes(CONSOLE);
+    this.console = this.hasConsole ? terminal : { ...terminal, out: () => undefined };
     this.reporters = choices.flatMap((choice) => {
       if (typeof choice !== 'string') return [choice];
       checkReporter(choice);
       const { name, file } = split(choice);
-      return name === CONSOLE ? [] : [BUILT_IN[name]!(file, terminal)];
+      if (name === CONSOLE) return [];
+      if (file !== null && name !== 'github') this.files.push(file);
+      return [BUILT_IN[name]!(file, terminal)];
     });
   }
 
@@ -106,23 +123,29 @@ export class Reporters {
 
   /** Tells them all. Returns `exitCode`, or another if that is a pass and one of them has failed. */
   async conclude(report: CampaignReport, exitCode: ExitCode): Promise<ExitCode> {
-    const isTold = await this.end(report);
-    return isTold || exitCode !== ExitCode.Pass ? exitCode : ExitCode.Usage;
+    const succeeded = await this.end(report);
+    if (!this.hasConsole) {
+      // Without the console, nothing else explains the exit code.
+      const files = succeeded ? this.files.map((file) => printable(file)) : [];
+      const see = files.length === 0 ? '' : `; see ${files.join(', ')}`;
+      this.terminal.err(`raft-sim: ${VERDICTS[report.verdict]}${see}`);
+    }
+    return succeeded || exitCode !== ExitCode.Pass ? exitCode : ExitCode.Usage;
   }
 
   /** False: one of them has failed, which is printed. */
   async end(report: CampaignReport): Promise<boolean> {
-    let isTold = true;
+    let succeeded = true;
     for (const reporter of this.reporters) {
       try {
         await reporter.onEnd(report);
       } catch (error) {
-        isTold = false;
+        succeeded = false;
         if (error instanceof RaftSimError) printUnwritten(this.terminal, 'report', error);
         else this.terminal.err(`raft-sim: a reporter failed: ${String(error)}`);
       }
     }
-    return isTold;
+    return succeeded;
   }
 }
 

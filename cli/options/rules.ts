@@ -2,7 +2,7 @@
 import { Option } from 'commander';
 import { didYouMean } from '../../lib/errors.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
-import { usage } from './parse.ts';
+import { usage, usageError } from './parse.ts';
 import { optionalCheckNames } from '../../sim/check/invariants/rules.ts';
 import { peerContract } from '../../sim/check/contract.ts';
 
@@ -13,20 +13,20 @@ export interface RuleFlags {
 }
 
 export function endToEndOption(): Option {
-  const text = 'check only the promises of Raft, not the rules for single servers';
+  const text = 'check only end-to-end invariants, not those of single servers';
   return new Option('--end-to-end', text);
 }
 
 export function withoutOption(): Option {
-  return ruleOption('--without', 'leave out this rule; may be repeated');
+  return ruleOption('--without', 'disable this check; may be repeated');
 }
 
 export function withOption(): Option {
-  return ruleOption('--with', 'check this rule although it is off by default; may be repeated');
+  return ruleOption('--with', 'enable this optional check; may be repeated');
 }
 
 function ruleOption(name: string, text: string): Option {
-  return new Option(`${name} <rule>`, text).argParser(
+  return new Option(`${name} <check>`, text).argParser(
     (given: string, earlier: readonly string[] | undefined): readonly string[] => [
       ...(earlier ?? []),
       parseRule(name, given),
@@ -43,13 +43,19 @@ function parseRule(option: string, text: string): string {
     text.toLowerCase() === peerContract.name.toLowerCase()
       ? 'Peer Contract is always checked: a run cannot continue once it is broken.'
       : didYouMean(text, names);
-  throw usage(option, text, `the name of a rule: ${names.join(', ')}`, hint);
+  throw usage(option, text, `the name of a check: ${names.join(', ')}`, hint);
 }
 
 /** What was chosen. Throws RaftSimError E_USAGE if a rule is both left out and asked for. */
 export function choiceOf({ endToEnd, without = [], with: asked = [] }: RuleFlags): RuleChoice {
   const both = asked.find((name) => without.includes(name));
-  if (both !== undefined) throw usage('--with', both, 'a rule that --without does not name');
+  if (both !== undefined) {
+    throw usageError(`--with and --without both name '${both}'`, {
+      source: '--with',
+      found: both,
+      expected: 'a check that --without does not name',
+    });
+  }
   return {
     ...(endToEnd === true ? { checks: 'end-to-end' } : {}),
     ...(without.length === 0 ? {} : { without }),

@@ -6,19 +6,19 @@ import { didYouMean } from '../../lib/errors.ts';
 import { allStrategies, strategyNamed } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { invocation } from '../output/format.ts';
-import { parsePeerRange, parsePeers, usage } from './parse.ts';
+import { parsePeerRange, parsePeers, usage, usageError } from './parse.ts';
 
 const DEFAULT_SCENARIO = 'portfolio';
 export const DEFAULT_PEERS = 5;
 
 export function scenarioOfRuns(): Option {
-  return new Option('--scenario <name>', 'what to run (see raft-sim list)')
+  return new Option('--scenario <name>', "the scenario to run (see 'list')")
     .argParser(parseScenario)
     .default(defaultScenario(), DEFAULT_SCENARIO);
 }
 
 export function peersOfRuns(): Option {
-  const text = 'servers in the cluster; each seed takes its own from a range';
+  const text = 'number of servers; with a range, the seed chooses it';
   return new Option('--peers <N|A..B>', text)
     .argParser(parsePeerRange)
     .default({ min: DEFAULT_PEERS, max: DEFAULT_PEERS }, String(DEFAULT_PEERS));
@@ -30,12 +30,12 @@ export function scenarioOfSeed(): Option {
 }
 
 export function peersOfSeed(): Option {
-  const text = `servers in the cluster of the seed (default ${DEFAULT_PEERS})`;
+  const text = `number of servers for the seed (default ${DEFAULT_PEERS})`;
   return new Option('--peers <N>', text).argParser(parsePeers);
 }
 
 export function strategyOption(): Option {
-  const text = 'how runs are drawn (see raft-sim list); short for --scenario NAME@STRATEGY';
+  const text = "how runs are generated (see 'list'); short for --scenario NAME@STRATEGY";
   return new Option('--strategy <name>', text).argParser(parseStrategy);
 }
 
@@ -43,7 +43,14 @@ export function strategyOption(): Option {
 export function chosen(scenario: Scenario, strategy: Strategy | undefined): Scenario {
   if (strategy === undefined) return scenario;
   if (scenario.name.includes('@')) {
-    throw usage('--strategy', strategy.name, `nothing beside --scenario ${scenario.name}`);
+    throw usageError(
+      `--strategy cannot be used with --scenario ${scenario.name}, which already names a strategy`,
+      {
+        source: '--strategy',
+        found: strategy.name,
+        expected: `no strategy with --scenario ${scenario.name}`,
+      },
+    );
   }
   return withStrategy(scenario, strategy);
 }

@@ -17,8 +17,8 @@ import {
   subjectUnderTest,
   useSetup,
 } from '../../project/config/under-test.ts';
-import { invocation } from '../output/format.ts';
-import { parseDuration, usage } from './parse.ts';
+import { commandLine } from '../output/command-lines.ts';
+import { parseDuration, usageError } from './parse.ts';
 
 const PEER = '--peer';
 const CONFIG = '--config';
@@ -92,7 +92,7 @@ export function addSetupOptions(program: Command): void {
     command.addOption(
       new Option(
         `${PATIENCE} <duration>`,
-        'give up code under test that is stuck in one step for so long (default 30s; 0s: never)',
+        'timeout for one step of the code under test (default 30s; 0s: none)',
       ).argParser(parseDuration),
     );
     if (WITHOUT_PEER.includes(command.name())) continue;
@@ -111,12 +111,16 @@ function prepare(command: Command): void {
   const name = command.name();
   if (name === INIT) return;
   setPatience((command.getOptionValue('patience') as number | undefined) ?? DEFAULT_PATIENCE_MS);
-  const text = nameUnderTest() ?? 'the peer of the configuration file';
+  const text = nameUnderTest() ?? 'the peer in the configuration file';
   const needsPure = !LAB.includes(name) && !WITHOUT_PEER.includes(name);
   // Files of the lab's own runs say themselves who opens them.
   if (subjectUnderTest().peer === null && needsPure && !isLabRunFile(command.args.at(-1) ?? '')) {
-    const hint = `Servers in the style of the lab run in the lab: ${invocation()} lab ${PEER} FILE`;
-    throw usage(PEER, text, `a pure peer (contract/peer.ts) for ${name}`, hint);
+    throw usageError(`'${name}' needs a pure peer, but ${text} is a lab-style server`, {
+      source: PEER,
+      found: text,
+      expected: `a pure peer (contract/peer.ts) for ${name}`,
+      hint: `Lab-style servers run in the lab: ${commandLine('lab')}`,
+    });
   }
   const config = configUnderTest();
   const folder = dirname(currentSetup().config?.path ?? '.');
@@ -148,9 +152,10 @@ export function checkEnvironment(environment: Readonly<Record<string, string | u
     .find((each) => each.startsWith(PREFIX));
   if (name === undefined) return;
   throw new RaftSimError('E_USAGE', {
+    message: `the variable ${name} is set, but raft-sim reads no ${PREFIX} variables`,
     source: 'environment',
     found: `the variable ${name}`,
     expected: `no variable that begins with ${PREFIX}`,
-    hint: 'Options alone configure raft-sim; see raft-sim --help.',
+    hint: 'Unset it, and use an option instead; see --help.',
   });
 }

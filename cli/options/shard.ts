@@ -7,7 +7,7 @@ import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
 import { MOST_FAILURES } from '../../campaign/journal/fuzz-part.ts';
 import { filled } from '../output/help.ts';
 import { outputDirectory } from './output.ts';
-import { usage } from './parse.ts';
+import { usage, usageError } from './parse.ts';
 
 /** Where parts of a campaign leave their results. */
 const RESULTS = 'results';
@@ -20,22 +20,22 @@ export interface ShardFlags {
 /** `help` with what there is to say of both, before its examples. `goesOn`: a part that was killed has a journal. */
 export function withShardHelp(help: string, goesOn = false): string {
   const again = goesOn
-    ? 'If one is killed, the same command goes on where that was.'
-    : 'If one is killed, nothing of it counts, and the same command does it again.';
+    ? 'If a shard is killed, the same command resumes it.'
+    : 'If a shard is killed, it leaves no result; run the same command again.';
   const text = filled(
-    `With --shard, machines that know nothing of each other do a part each, and 'merge' prints the report of the whole. ${again}`,
+    `With --shard, independent machines run one shard each, and 'merge' prints the combined report. ${again}`,
   );
   return help.replace('\nExamples\n', () => `\n${text}\n\nExamples\n`);
 }
 
 /** `what`: what there is a part of, such as `seeds`. */
 export function shardOption(what: string): Option {
-  const text = `run only this part of the ${what}, for merge; auto: as the CI says`;
+  const text = `run shard i of n of the ${what}, for 'merge'; auto reads i/n from the CI environment`;
   return new Option('--shard <i/n>', text).argParser((part) => parseShard(part));
 }
 
 export function resultsOption(): Option {
-  const text = 'keep the outcome here, with its failures (with --shard: results)';
+  const text = 'keep the result and its failures here (default with --shard: results)';
   return new Option('--results <directory>', text).argParser(outputDirectory('--results'));
 }
 
@@ -43,7 +43,10 @@ export function resultsOption(): Option {
 export function resultsOf({ shard, results }: ShardFlags, failures?: string): string | null {
   const directory = results ?? (shard === undefined ? null : RESULTS);
   if (directory === null || failures === undefined) return directory;
-  throw usage('--failures', failures, 'nothing: with --results, failures are there');
+  throw usageError(
+    `--failures cannot be used with --results or --shard: failures are written to ${directory}`,
+    { source: '--failures', found: failures, expected: 'nothing with --results' },
+  );
 }
 
 /** What the command line says of `--failures`; undefined: nothing. */
@@ -84,7 +87,7 @@ const ENGINES: readonly Engine[] = [
   { index: 'JOB_COMPLETION_INDEX', first: 0 },
 ];
 
-const EXPECTED = `a part such as 3/16 (of up to ${MAX_SHARDS}), auto, or auto/16`;
+const EXPECTED = `a shard such as 3/16 (of up to ${MAX_SHARDS}), auto, or auto/16`;
 
 /** `3/16`: the third of sixteen. `auto` asks the environment, `auto/16` only for the number. Throws RaftSimError E_USAGE. */
 export function parseShard(text: string, environment: Environment = process.env): Shard {
@@ -97,23 +100,28 @@ export function parseShard(text: string, environment: Environment = process.env)
       : { index: Number(part), count: Number(parts ?? NaN) };
   const { index, count } = shard;
   if (index >= 1 && index <= count && count <= MAX_SHARDS) return shard;
-  throw usage('--shard', part === 'auto' ? `${text} (part ${index} of ${count})` : text, EXPECTED);
+  throw usage('--shard', part === 'auto' ? `${text} (shard ${index} of ${count})` : text, EXPECTED);
 }
 
 function shardOf(environment: Environment, parts: string | undefined): Shard {
   const engine = ENGINES.find(({ index }) => environment[index] !== undefined);
   if (engine === undefined) {
     const names = ENGINES.map(({ index }) => index).join(', ');
-    throw usage('--shard', 'auto', `one of these variables to be set: ${names}`);
+    const expected = `one of these variables to be set: ${names}`;
+    throw usageError(`--shard auto needs ${expected}`, {
+      source: '--shard',
+      found: 'auto',
+      expected,
+    });
   }
   const { index, first, count } = engine;
   const total = parts ?? (count === undefined ? undefined : environment[count]);
   if (total === undefined) {
-    throw usage(
-      '--shard',
-      'auto',
-      `auto/N, as ${index} says which part it is, but not of how many`,
-    );
+    throw usageError(`${index} gives the shard but not the number of shards; use --shard auto/N`, {
+      source: '--shard',
+      found: 'auto',
+      expected: 'auto/N',
+    });
   }
   const start = typeof first === 'number' ? first : Number(environment[first] ?? 0);
   return { index: Number(environment[index]) - start + 1, count: Number(total) };

@@ -8,7 +8,7 @@ import { printable, type RaftSimError } from '../../lib/errors.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { grouped, plural } from '../output/format.ts';
 import type { Terminal } from '../output/terminal.ts';
-import { usage } from './parse.ts';
+import { usageError } from './parse.ts';
 
 export interface Since extends Continuation {
   readonly directory: string;
@@ -27,12 +27,21 @@ export interface ToGoOn {
 export function goOnSince(directory: string, { scenario, spec, results }: ToGoOn): Since {
   if (spec.lastSeed !== MAX_SEED) {
     const found = `${spec.firstSeed}..${spec.lastSeed}`;
-    throw usage('--seeds', found, `no last seed, such as ${spec.firstSeed}.., with --since`);
+    const expected = `no last seed, such as ${spec.firstSeed}.., with --since`;
+    throw usageError(`--since needs an open range of seeds, such as --seeds ${spec.firstSeed}..`, {
+      source: '--seeds',
+      found,
+      expected,
+    });
   }
   const isKeptThere = results !== null && resolve(results) === resolve(directory);
   if (isKeptThere && spec.shard !== undefined) {
-    const hint = 'Copy the results there when all parts are done.';
-    throw usage('--results', results, 'another directory than --since has, for --shard', hint);
+    throw usageError('with --shard, --results and --since must be different directories', {
+      source: '--results',
+      found: results,
+      expected: 'a directory other than that of --since',
+      hint: 'Copy the results there when all shards are done.',
+    });
   }
   const history = readHistory(directory);
   return { ...continuationOf(scenario, spec, history), directory, isKeptThere };
@@ -43,13 +52,15 @@ export function printSince(terminal: Terminal, since: Since): void {
   const { directory, firstSeed, behind, isOtherCode, unread } = since;
   const why =
     behind !== null
-      ? 'behind those that the same code has done'
+      ? 'earlier seeds were tested with the same code'
       : isOtherCode
-        ? 'as the results are of other code'
+        ? 'the code has changed'
         : unread.length > 0
-          ? 'as no result can be read'
-          : 'as there is no result yet';
-  terminal.err(`raft-sim: ${printable(directory)}: from seed ${grouped(firstSeed)} on, ${why}`);
+          ? 'no result can be read'
+          : 'there is no result yet';
+  terminal.err(
+    `raft-sim: ${printable(directory)}: starting from seed ${grouped(firstSeed)} (${why})`,
+  );
   printUnread(terminal, unread);
 }
 
@@ -58,5 +69,5 @@ export function printUnread(terminal: Terminal, unread: readonly RaftSimError[])
   const [first, ...others] = unread;
   if (first === undefined) return;
   const more = others.length === 0 ? '' : ` (and ${plural(others.length, 'other file')})`;
-  terminal.err(`raft-sim: passed over${more}: ${first.message}`);
+  terminal.err(`raft-sim: skipped${more}: ${first.message}`);
 }

@@ -77,7 +77,7 @@ export function verdictLine(
     diverged: ['red', `NOT DETERMINISTIC: the same ${words.same} ran in two ways`],
     failed: ['red', words.failed],
     error: ['yellow', 'UNKNOWN: the campaign could not continue'],
-    lost: ['red', 'FAILED: the code under test never came back, or ran out of memory'],
+    lost: ['red', 'FAILED: the code under test hung or ran out of memory'],
     limited: ['yellow', `UNKNOWN: ${limits}`],
     nothing: ['yellow', 'UNKNOWN: no run was finished'],
     passed: ['green', `PASS: ${words.passed}`],
@@ -134,7 +134,7 @@ function partingLines(parting: Parting): readonly string[] {
   const words = `first different at ${printable(placeOf(parting))}: ${first}, then ${second}`;
   return [
     ...wrapBelow(words, 2, COLUMNS - 6),
-    'Something outside the seed decides: a clock, chance, or state between runs.',
+    'The run depends on more than its seed: a clock, randomness or state.',
   ];
 }
 
@@ -164,13 +164,13 @@ export function repeatWords(
   { divergences }: Pick<Problems, 'divergences'>,
 ): string {
   const same =
-    divergences.length === 0 ? 'with the same hash' : 'with another hash in some, see above';
+    divergences.length === 0 ? 'with the same hash' : 'some with a different hash (see below)';
   return `${plural(repeats, 'run')} run twice, ${same}`;
 }
 
 /** What is known of the hash over all runs. Only what is ours is compared on other machines, again and again. */
 export function hashWords(hash: string, { divergences }: Pick<Problems, 'divergences'>): string {
-  if (divergences.length > 0) return `${hash}: of no use, as runs do not repeat`;
+  if (divergences.length > 0) return `${hash}: meaningless, because runs do not repeat`;
   return exportUnderTest() === null
     ? `${hash}: the same seeds give the same hash on any machine`
     : `${hash}: the same on any machine, if the peer is pure`;
@@ -187,13 +187,14 @@ export function speedWords(
     ([name, count]) => `${perSecond(count, elapsedMs)} ${name}/s`,
   );
   const factor = perSecond(simulatedUs / 1_000_000, elapsedMs);
-  const time = `${formatDuration(elapsedMs)} with ${work}`;
-  return `${time}: ${[...rates, `${factor} times real time`].join(', ')}`;
+  // Random walks have no clock, so their factor would be 0.
+  if (factor !== '0') rates.push(`${factor} times real time`);
+  return `${formatDuration(elapsedMs)} with ${work}: ${rates.join(', ')}`;
 }
 
 /** Parts of a campaign that have left no result, as `merge` tells them. */
 
-const NO_RESULT = 'no result, or none that has come to its end';
+const NO_RESULT = 'no finished result';
 
 /** How many parts are named; the others are counted. */
 const PARTS_NAMED = 10;
@@ -207,7 +208,7 @@ export function missingWords({
   const names = missing.slice(0, PARTS_NAMED).join(', ');
   const rest = missing.length - PARTS_NAMED;
   const more = rest > 0 ? ` and ${rest} more` : '';
-  return `${missing.length === 1 ? 'part' : 'parts'} ${names}${more} of ${parts}`;
+  return `${missing.length === 1 ? 'shard' : 'shards'} ${names}${more} of ${parts}`;
 }
 
 /** Prints nothing if none are missing. */

@@ -1,4 +1,6 @@
 /** How reports write numbers, times and tables. Nothing here depends on the locale. */
+import { relative, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { printable } from '../../lib/errors.ts';
 
 /** `1234567` as `1,234,567`. */
@@ -15,6 +17,11 @@ export function formatDuration(ms: number): string {
   const hours = Math.floor(minutes / 60);
   if (hours < 48) return `${hours} h ${minutes % 60} min`;
   return `${grouped(Math.floor(hours / 24))} d ${hours % 24} h`;
+}
+
+/** Whether simulated time means anything. Runs without a clock count a microsecond per event. */
+export function isTimed(events: number, simulatedUs: number): boolean {
+  return simulatedUs > events;
 }
 
 /** How many of `count` there were in each second of `ms`, in whole numbers. */
@@ -56,7 +63,17 @@ export function shellQuote(path: string): string {
   return `$'${bytes.join('')}'`;
 }
 
-/** How this program is called: from a checkout, or where it is installed. `--no`: npx must not download anything of that name. */
+/**
+ * The words that start this program when they are pasted into a shell in the current directory.
+ *
+ * For the installed package, `--no` stops npx from downloading a package of the same name, and `--`
+ * stops it from taking `--help` and `--version` as its own options. In a clone, `npm run` works only
+ * at the root: elsewhere it changes the directory or finds another package.json.
+ */
 export function invocation(): string {
-  return import.meta.url.endsWith('.ts') ? 'npm run -s raft-sim --' : 'npx --no raft-sim';
+  const url = import.meta.url;
+  if (!url.endsWith('.ts')) return 'npx --no -- raft-sim';
+  const root = resolve(fileURLToPath(url), '../../..');
+  if (root === process.cwd()) return 'npm run -s raft-sim --';
+  return `node ${shellQuote(relative('.', resolve(root, 'tools/build/run-cached.js')))}`;
 }

@@ -90,7 +90,7 @@ function toldIn(failure: ReportedFailure): readonly string[] {
           shrunk.diagram,
           FENCE,
           '',
-          '<details><summary>The same in words</summary>',
+          '<details><summary>Counterexample as text</summary>',
           '',
           `${FENCE}text`,
           ...shrunk.story.map((line) => line.replaceAll(FENCE, "'''")),

@@ -20,11 +20,15 @@ export function filled(text: string): string {
     fill();
     const [, head, rest] = ROW.exec(line) ?? [];
     if (head === undefined || line.length <= COLUMNS) lines.push(line);
-    else lines.push(...wrapRow(head, rest!));
+    else if (head.length <= MAX_FIRST_COLUMN) lines.push(...wrapRow(head, rest!));
+    else lines.push(head.trimEnd(), ...wrapRow(' '.repeat(6), rest!));
   }
   fill();
   return lines.join('\n');
 }
+
+/** A wider first column gets a line to itself, so that a command in it stays whole. */
+const MAX_FIRST_COLUMN = 56;
 
 const HEADING = /^(?:Examples|Exit codes|Formats)$/;
 const ROW = /^( {2}.*\S {2,})(\S.*)$/;

@@ -18,7 +18,7 @@ export function catchSignals(terminal: Terminal, tidyUp: () => void): Signals {
     tidyUp();
     if (code !== undefined) process.exit(next);
     code = next;
-    terminal.err('raft-sim: stopping after the runs under way; once more to stop at once');
+    terminal.err('raft-sim: stopping after the current runs; interrupt again to stop now');
     controller.abort();
   };
   process.on('SIGINT', onSignal);

@@ -1,6 +1,7 @@
 /** Where the command line prints: colours where the stream takes them, and no fuss when a reader goes away. */
 import { styleText, stripVTControlCharacters } from 'node:util';
 import { printable } from '../../lib/errors.ts';
+import { COLUMNS } from '../../lib/wrap.ts';
 import { ExitCode } from './exit-codes.ts';
 import { invocation, label } from './format.ts';
 
@@ -17,6 +18,14 @@ export interface Terminal {
   style(style: Style, text: string): string;
   /** The same for stderr. */
   styleErr(style: Style, text: string): string;
+  /** The width of stdout. Absent or Infinity if it is not a terminal. */
+  readonly columns?: number;
+}
+
+/** Returns a terminal that also wraps stdout for files and pipes, at 80 columns. */
+export function wrapping(terminal: Terminal): Terminal {
+  if (Number.isFinite(terminal.columns)) return terminal;
+  return { ...terminal, columns: COLUMNS, out: (line) => terminal.out(fitLines(line, COLUMNS)) };
 }
 
 /** Why output was lost, if it was. */
@@ -56,6 +65,7 @@ export function createTerminal({
     err: (line) => err(`${fitLines(line, columnsOf(stderr))}\n`),
     style: (style, text) => styleText(style, text, { stream: stdout }),
     styleErr: (style, text) => styleText(style, text, { stream: stderr }),
+    columns: columnsOf(stdout),
   };
 }
 

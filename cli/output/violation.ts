@@ -1,6 +1,6 @@
 /** The rows of a report that name the conflict and its cause. */
 import { printable } from '../../lib/errors.ts';
-import { COLUMNS } from '../../lib/wrap.ts';
+import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
 import { describeCause, printSides } from '../../record/cause/card.ts';
 import type { Conflict } from '../../record/cause/conflict.ts';
 import { describeUnwatched } from '../../record/format/rules.ts';
@@ -21,6 +21,7 @@ export function printConflict(terminal: Terminal, conflict: Conflict | null): vo
 
 /** Prints nothing if all rules watched. */
 export function printUnwatched(terminal: Terminal, unwatched: readonly Unwatched[]): void {
-  if (unwatched.length === 0) return;
-  terminal.out(`${label('Unwatched')}${printable(describeUnwatched(unwatched))}`);
+  const text = printable(describeUnwatched(unwatched));
+  if (text === '') return;
+  for (const line of wrapRow(label('Disabled'), text)) terminal.out(line);
 }

@@ -25,6 +25,7 @@ import {
   parseInteger,
   parseSeedRange,
   usage,
+  usageError,
   type PeerRange,
   type SeedRange,
 } from '../../options/parse.ts';
@@ -56,30 +57,29 @@ import { fuzz, type FuzzOptions } from './fuzz.ts';
 import { reportStored } from './stored.ts';
 
 const FUZZ_HELP = filled(`
-Each seed is one run. In the default scenario most runs are walks: a strategy chooses each next event. Others run by the
-clock: 20 simulated seconds with faults drawn from the seed, then 10 in which the cluster must recover. All invariants are
-checked after every event. One seed in twenty is run twice and must give the same run.
+Each seed is one run, and all invariants are checked after every event. In the default scenario most runs are
+random walks, in which a strategy chooses each next event. The others are timed: 20 simulated seconds with faults,
+then 10 in which the cluster must recover. One seed in twenty is run twice to check that it is deterministic.
 
-Each failure is run again and explained, and its schedule is written to a file for 'replay'. Apart from the line on speed,
-the report depends only on the seeds, not on --jobs.
+Each failure is written to a schedule file. The first three are also shrunk, with a fixed effort, and printed as
+counterexamples; their schedules go to failures/.shrunk/. Apart from the line on speed, the report depends only on
+the seeds, not on --jobs or the machine.
 
---report also writes each failure as a page (see 'explore'), as found and shrunk, with its schedule files and an
-index.html: an artefact for continuous integration.
+With both --seeds and --time, the campaign stops at whichever limit comes first.
 
-With both --seeds and --time, the campaign ends with whichever ends first.
-
-From its third second on, a campaign keeps a journal beside its failures. If it is killed or stopped by Ctrl-C, --resume
-continues from there, with the same result in the end. A campaign limited by --time gets the time that was left, or the
+From its third second on, a campaign keeps a journal with its failures. If it is killed or stopped by Ctrl-C,
+--resume continues it and gives the same final result. A campaign limited by --time gets the remaining time, or the
 new --time.
 
-Regressions come before the seeds: schedules that once failed with the same peer (see 'save'). They must no longer break
-any property; decisions that no longer apply are skipped and counted. Regressions of a planted bug must still show it.
+Regressions (see 'save') are replayed before the seeds and must pass. Decisions that no longer apply are skipped and
+counted. Regressions of a planted bug must still show it.
 
 Examples
-  ${invocation()} fuzz --seeds 1..10000 --strict         for continuous integration
+  ${invocation()} fuzz --time 30s
+  ${invocation()} fuzz --scenario canary   see a failure (a planted bug)
+  ${invocation()} fuzz --seeds 1..10000 --strict
   ${invocation()} fuzz --time 8h --peers 3..7 --max-failures 20
-  ${invocation()} fuzz --resume                          after a power cut
-  ${invocation()} fuzz --since history --time 10m        each night with new seeds; see 'trends'`);
+  ${invocation()} fuzz --since history --time 10m`);
 
 /** Adds the command to `program`. */
 export function addFuzzCommand(
@@ -90,9 +90,10 @@ export function addFuzzCommand(
   program
     .command('fuzz')
     .description('run many seeds and look for violations')
+    .optionsGroup('What to run:')
     .option(
       '--seeds <A..B>',
-      'the seeds to run, both ends included; A.. has no end, from:TEXT begins where the text decides',
+      'the seeds to run, both ends included; A.. has no end; from:TEXT derives the first seed from TEXT',
       parseSeedRange,
     )
     .option(
@@ -101,21 +102,8 @@ export function addFuzzCommand(
       parseDuration,
     )
     .addOption(peersOfRuns())
-    .addOption(jobsOption())
     .addOption(scenarioOfRuns())
     .addOption(strategyOption())
-    .option(
-      '--failures <directory>',
-      'directory for the schedule files of failures',
-      outputDirectory('--failures'),
-      'failures',
-    )
-    .option(
-      '--report <directory>',
-      'directory for pages of failures, to open in a browser',
-      outputDirectory('--report'),
-    )
-    .option('--no-code', "leave the peer's code out of these pages")
     .option(
       '--max-failures <N>',
       'stop after this many distinct failures',
@@ -126,20 +114,45 @@ export function addFuzzCommand(
       '--regressions <directory>',
       `directory of schedules to replay first (default: ${CORPUS_DIRECTORY}, if it exists)`,
     )
-    .addOption(shardOption('seeds'))
-    .addOption(resultsOption())
-    .option(
-      '--since <directory>',
-      'go on behind the seeds that the same code has done there, and add to them',
-      outputDirectory('--since'),
-    )
-    .option('--strict', 'fail if something that should have been tested was not')
-    .option('--verbose', 'also print how often each fault, situation and invariant had its turn')
-    .addOption(reporterOption())
+    .optionsGroup('Checks:')
     .addOption(endToEndOption())
     .addOption(withoutOption())
     .addOption(withOption())
-    .option('--resume [file]', 'resume an interrupted campaign (default: the one in failures)')
+    .option('--strict', 'fail if something that should have been tested was not')
+    .optionsGroup('Output:')
+    .option(
+      '--verbose',
+      'also print the last events of each failure, and counts of faults, situations and checks',
+    )
+    .option('--no-shrink', 'print failures without shrinking them')
+    .option(
+      '--failures <directory>',
+      'directory for the schedule files of failures',
+      outputDirectory('--failures'),
+      'failures',
+    )
+    .option(
+      '--report <directory>',
+      'write an HTML page for each failure, and an index',
+      outputDirectory('--report'),
+    )
+    .option('--no-code', "omit the peer's code from these pages")
+    .addOption(reporterOption())
+    .optionsGroup('Long campaigns:')
+    .addOption(jobsOption())
+    .option(
+      '--resume [file]',
+      'resume an interrupted campaign (default: the one in the failures directory)',
+    )
+    .option(
+      '--since <directory>',
+      'continue after the seeds that this directory records for the same code, and record the new ones',
+      outputDirectory('--since'),
+    )
+    .addOption(shardOption('seeds'))
+    .addOption(resultsOption())
+    // The options that every command has are added later, to this group.
+    .optionsGroup('Options:')
     .addHelpText('after', withShardHelp(FUZZ_HELP, true))
     .action(async (flags: FuzzFlags, command: Command) => {
       const isGiven = (name: string): boolean =>
@@ -169,6 +182,7 @@ export interface FuzzFlags extends RuleFlags, ShardFlags {
   readonly failures: string;
   readonly report?: string;
   readonly code?: boolean;
+  readonly shrink?: boolean;
   readonly maxFailures: number;
   readonly regressions?: string;
   /** Where the results are behind whose seeds it goes on. */
@@ -188,7 +202,14 @@ export function fuzzOptionsOf(
   const { jobs, regressions } = flags;
   const report = pagesOf(flags);
   const { reporter: reporters } = flags;
-  const asked = { jobs, report, regressions, reporters, verbose: flags.verbose === true };
+  const asked = {
+    jobs,
+    report,
+    regressions,
+    reporters,
+    verbose: flags.verbose === true,
+    shrink: flags.shrink !== false,
+  };
   if (flags.resume === undefined) {
     const scenario = watchedBy(flags.scenario, choiceOf(flags));
     const { since: history, shard } = flags;
@@ -213,7 +234,11 @@ export function fuzzOptionsOf(
     return { ...asked, scenario, request, failures: results, isResult: true, resumed, since };
   }
   if (flags.since !== undefined) {
-    throw usage('--since', flags.since, 'nothing: with --resume, the campaign has its seeds');
+    throw usageError('--since cannot be used with --resume: a resumed campaign keeps its seeds', {
+      source: '--since',
+      found: flags.since,
+      expected: 'nothing with --resume',
+    });
   }
   const path = flags.resume === true ? findJournal(flags.failures) : flags.resume;
   const resumed = openJournal(path);

@@ -24,10 +24,12 @@ import type { Reporters } from '../../options/reporters.ts';
 import { missingProblems, problemWords, verdictOf } from '../../output/campaign.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
-import { formatDuration, grouped, shellQuote } from '../../output/format.ts';
+import { formatDuration, grouped, isTimed, label, shellQuote } from '../../output/format.ts';
 import type { Pages } from '../../output/page-code.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
+import { printCounterexamples } from './failure.ts';
 import { writeFuzzReport, type IndexHead } from './pages.ts';
-import { Shrinker, shrunkFailure } from './shrinker.ts';
+import { Shrinker } from './shrinker.ts';
 import {
   printEndedByRegressions,
   coverageWords,
@@ -53,6 +55,8 @@ export interface FuzzConclusion {
   readonly work: string;
   readonly strict: boolean;
   readonly verbose: boolean;
+  /** False: print no shrunk counterexamples. */
+  readonly shrink?: boolean;
   readonly journal: string | null;
   /** Where pages go; null: nowhere. */
   readonly pages: Pages | null;
@@ -74,12 +78,17 @@ export async function conclude(
   const { scenario, spec, directory, regressions, reports, earlier, pages, missing } = end;
   const outcome = end.outcome ?? noSeeds(end);
   const gaps = gapsOf(scenario, outcome.totals, regressions.totals);
-  const exitCode = print(end, reporters, gaps);
+  const terminal = wrapping(reporters.console);
   const shrinker = new Shrinker(scenario, host);
+  if (reporters.hasConsole && reports.length > 0) {
+    const options = { shrinker: end.shrink === false ? null : shrinker, verbose: end.verbose };
+    await keepingViolation(terminal, () => printCounterexamples(terminal, reports, options));
+  }
+  const exitCode = print(end, terminal, gaps);
   if (pages !== null) {
     const head = headOf(end, outcome, exitCode);
     const request = { scenario, pages, reports, earlier, head };
-    await writeFuzzReport(reporters.console, request, shrinker);
+    await writeFuzzReport(terminal, request, shrinker);
   }
   if (reporters.areNone) return exitCode;
   const failures = [
@@ -88,7 +97,7 @@ export async function conclude(
   ];
   const shrunk = new Map<string, ShrunkFailure>();
   for (const failure of reporters.wantStories ? failures.slice(0, MOST_STORIES) : []) {
-    const small = await shrunkFailure(shrinker, failure);
+    const small = await shrinker.shrinkForReporters(failure);
     if (small !== null) shrunk.set(failure.result.hash, small);
   }
   const problems = missingProblems(missing);
@@ -96,14 +105,29 @@ export async function conclude(
   return reporters.conclude(fuzzReport(told), exitCode);
 }
 
-function print(
-  end: FuzzConclusion,
-  { console }: Reporters,
-  gaps: ReturnType<typeof gapsOf>,
-): ExitCode {
+/**
+ * Runs `shrink`. Shrinking tries schedules that the campaign never ran, in which the peer may hang
+ * or end the process. That must not turn a violation into "result unknown".
+ */
+async function keepingViolation(terminal: Terminal, shrink: () => Promise<void>): Promise<void> {
+  const onExit = (): void => {
+    if (process.exitCode !== ExitCode.Limit) return;
+    terminal.out(`${label('Not shrunk')}the peer hung or exited; --no-shrink skips shrinking`);
+    terminal.out(`${label('Verdict')}${terminal.style('red', 'VIOLATED: see above')}`);
+    process.exitCode = ExitCode.Violation;
+  };
+  process.on('exit', onExit);
+  try {
+    await shrink();
+  } finally {
+    process.off('exit', onExit);
+  }
+}
+
+function print(end: FuzzConclusion, terminal: Terminal, gaps: Gaps): ExitCode {
   const { scenario, outcome, regressions, strict, missing } = end;
-  if (outcome === null) return printEndedByRegressions(console, regressions, scenario);
-  printSummary(console, outcome, { ...end, gaps });
+  if (outcome === null) return printEndedByRegressions(terminal, regressions, scenario);
+  printSummary(terminal, outcome, { ...end, gaps });
   const code = fuzzExitCode(outcome, regressions.totals, gaps, strict);
   return code === ExitCode.Pass && missing !== null ? ExitCode.Untested : code;
 }
@@ -112,12 +136,15 @@ function headOf(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: ExitCode): 
   const { scenario, regressions, work, missing } = end;
   const { totals, hash, elapsedMs } = outcome;
   const { events, simulatedUs } = totals;
+  const time = isTimed(events, simulatedUs)
+    ? ` in ${formatDuration(simulatedUs / 1_000)} of cluster time`
+    : '';
   const excused = excusedIn(outcome, scenario);
   const facts: [string, string | undefined][] = [
     ['Peer', scenario.peer.name],
     ['Commit', commitUnderTest()],
     ['Date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
-    ['Events', `${grouped(events)} in ${formatDuration(simulatedUs / 1_000)} of cluster time`],
+    ['Events', grouped(events) + time],
     ['Reached', coverageWords(totals, scenario)],
     ['Checks', summariseChecks(checksOf(scenario, totals))],
     ['Excused', excused == null ? undefined : describeExcused(excused)],

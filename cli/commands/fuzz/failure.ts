@@ -1,103 +1,170 @@
-/** Prints one failure: what broke, how, what came before it, and how to see it again. */
-import { scenarioNamed } from '../../../scenarios/index.ts';
+/**
+ * Prints the failures of a fuzz campaign. Each is announced as soon as it is found, so a campaign
+ * that is killed later has still reported it. The shrunk counterexamples follow when the campaign
+ * has ended, so shrinking takes nothing from its `--time`.
+ */
+import { basename } from 'node:path';
 import type { EndToEndView, FailureReport } from '../../../campaign/failures/failure.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
+import { printStory } from '../../../record/counterexample/print/text.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
+import { describeUnwatched } from '../../../record/format/rules.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
-import { grouped, label, plural, shellQuote } from '../../output/format.ts';
+import { grouped, isTimed, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { printUnwatched, printConflict } from '../../output/violation.ts';
-import type { Terminal } from '../../output/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
+import type { QuickShrink, Shrinker, Shrunk } from './shrinker.ts';
 
-/** What each kind of property means to somebody who reads about it for the first time. */
+/** Failures that get a counterexample. This bounds the effort when a campaign finds many. */
+const MAX_SHRUNK = 3;
+
+/** Of a longer counterexample only the end is printed. */
+const MAX_COUNTEREXAMPLE_LINES = 80;
+
 const KINDS: Readonly<Record<Violation['kind'], string>> = {
-  'end-to-end': 'a promise that Raft makes to its users',
-  local: 'a rule for a single server, which breaks long before the damage shows',
-  liveness: 'progress, once all faults have stopped',
-  contract: 'the contract between a peer and the world that runs it',
+  'end-to-end': 'a guarantee that Raft gives its users',
+  local: 'an invariant of one server, which breaks long before users see the damage',
+  liveness: 'progress after all faults have stopped',
+  contract: 'the contract between a peer and the simulator',
 };
 
-export function printFailure(terminal: Terminal, report: FailureReport): void {
-  const { violation, result, faultsInEffect, conditions } = report;
-  const out = (text: string): void => terminal.out(text);
-  const origin = `${originOf(report)}, scenario ${report.scenario}, ${plural(report.peers, 'server')}`;
-  out('');
-  out(
-    `${terminal.style('red', `VIOLATION of ${violation.property}`)} (${violation.kind}) in ${origin}`,
-  );
-  out(`${label('Property')}${printable(violation.statement)} [${printable(violation.source)}]`);
-  out(`${label('Kind')}${violation.kind}: ${KINDS[violation.kind]}`);
-  out(`${label('Broken')}${terminal.style('bold', printable(violation.message))}`);
-  for (const line of violation.drawing ?? []) out(`${label('')}${printable(line)}`);
-  out(`${label('When')}${place(result.events, result.simulatedUs, violation.kind)}`);
-  printConflict(terminal, report.conflict);
-  printUnwatched(terminal, result.unwatched);
-  out(
-    `${label('Faults')}${faultsInEffect.length === 0 ? 'none in effect at that moment' : 'in effect at that moment:'}`,
-  );
-  for (const fault of faultsInEffect) out(`    ${printable(describeFault(fault))}`);
-  if (conditions.length > 0)
-    out(`${label('Throughout')}${conditions.map((each) => printable(each)).join('; ')}`);
-  out(
-    `${label('Events')}the last ones, position/term for log entries, w1, w2, ... for writes to disk:`,
-  );
-  for (const line of report.lines) out(`    ${line}`);
-  if (report.endToEnd !== null) {
-    out(`${label('End to end')}${describeEndToEnd(report.endToEnd)}`);
-  }
-  printReplay(terminal, report);
-}
-
-/** `seed 42`, or `regression two-votes`. */
-function originOf({ seed, regression }: FailureReport): string {
-  return regression === undefined ? `seed ${seed}` : `regression ${printable(regression)}`;
-}
-
-function printReplay(terminal: Terminal, report: FailureReport): void {
-  const { artefact, artefactError, seed, regression, scenario, schedule } = report;
-  const target = seedTarget(seed, scenario, schedule.config);
-  const bySeed = regression === undefined ? commandLine(`replay ${target}`) : null;
-  if (artefact !== null) {
-    terminal.out(
-      `${label('Replay')}${terminal.style('cyan', commandLine(`replay ${shellQuote(artefact)}`))}`,
-    );
-    const without = bySeed === null ? '' : `; without the file: ${bySeed}`;
-    terminal.out(`${label('')}add --trace to see every event${without}`);
-    // Shrinking makes an order of events, which tells no time.
-    const needsClock = scenarioNamed(scenario)?.peer.needs?.includes('clock') === true;
-    if (!needsClock)
-      terminal.out(`${label('Shrink')}${commandLine(`shrink ${shellQuote(artefact)}`)}`);
-    printLooking(terminal, shellQuote(artefact));
-    return;
-  }
-  if (bySeed !== null) {
-    terminal.out(`${label('Replay')}${terminal.style('cyan', bySeed)}`);
-    terminal.out(`${label('')}add --trace to see every event`);
-    printLooking(terminal, target);
-  }
+/** Announces a failure: what was violated, and how to replay the original run. */
+export function printFailure(output: Terminal, report: FailureReport): void {
+  const terminal = wrapping(output);
+  const { violation, result, endToEnd, artefactError } = report;
+  const title = terminal.style('red', `VIOLATION of ${violation.property}`);
+  const origin = `${describeOrigin(report)}, scenario ${report.scenario}, ${plural(report.peers, 'server')}`;
+  terminal.out('');
+  terminal.out(`${title} (${violation.kind}) in ${origin}`);
+  terminal.out(`${label('Broken')}${terminal.style('bold', printable(violation.message))}`);
+  terminal.out(`${label('When')}${place(result.events, result.simulatedUs, violation.kind)}`);
+  if (endToEnd !== null) terminal.out(`${label('End to end')}${describeEndToEnd(endToEnd)}`);
+  originalTargets(report).forEach((target, i) => {
+    terminal.out(`${label(i === 0 ? 'Original' : '')}${commandLine(`replay ${target}`)}`);
+  });
   if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
 }
 
-/** Where else the run can be looked at, just before the cause of its failure. */
+interface DetailOptions {
+  /** Null disables shrinking. */
+  readonly shrinker: Shrinker | null;
+  /** Also print the conflict, the faults and the last events of each original run. */
+  readonly verbose: boolean;
+}
+
+/** Prints the counterexamples of announced failures, each with the commands that open it. */
+export async function printCounterexamples(
+  terminal: Terminal,
+  reports: readonly FailureReport[],
+  { shrinker, verbose }: DetailOptions,
+): Promise<void> {
+  const listedDisabled = new Set<string>();
+  for (const [i, report] of (verbose ? reports : reports.slice(0, MAX_SHRUNK)).entries()) {
+    const shrunk: QuickShrink =
+      shrinker === null
+        ? { problem: '--no-shrink was given' }
+        : i < MAX_SHRUNK
+          ? await shrinker.shrinkQuickly(report)
+          : { problem: `only the first ${MAX_SHRUNK} failures are shrunk` };
+    if (verbose || 'problem' in shrunk) printOriginal(terminal, report, verbose);
+    if ('problem' in shrunk) terminal.out(`${label('Not shrunk')}${printable(shrunk.problem)}`);
+    else printShrunk(terminal, report, shrunk);
+    const disabled = describeUnwatched(report.result.unwatched);
+    if (!listedDisabled.has(disabled)) printUnwatched(terminal, report.result.unwatched);
+    listedDisabled.add(disabled);
+    printNextCommands(terminal, report, shrunk);
+  }
+  if (verbose || reports.length <= MAX_SHRUNK) return;
+  terminal.out('');
+  terminal.out(
+    `Only the first ${MAX_SHRUNK} of ${reports.length} failures were shrunk. Run 'shrink' on the file of any other.`,
+  );
+}
+
+function printOriginal(terminal: Terminal, report: FailureReport, verbose: boolean): void {
+  const { violation, faultsInEffect, conditions } = report;
+  const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
+  terminal.out('');
+  terminal.out(terminal.style('bold', `Original run of ${describeOrigin(report)}`));
+  row('Property', `${violation.statement} [${violation.source}]`);
+  row('Kind', `${violation.kind}: ${KINDS[violation.kind]}`);
+  for (const line of violation.drawing ?? []) row('', line);
+  printConflict(terminal, report.conflict);
+  row('Faults', `${faultsInEffect.length === 0 ? 'none ' : ''}in effect at that moment`);
+  for (const fault of faultsInEffect) terminal.out(`    ${printable(describeFault(fault))}`);
+  if (conditions.length > 0) row('Throughout', conditions.join('; '));
+  if (!verbose) return;
+  row('Events', 'the last ones (log entries as position/term, disk writes as w1, w2, ...):');
+  // A trace line has aligned columns and is about 200 characters wide. It cannot keep them here.
+  for (const line of report.lines) terminal.out(`    ${line.trim().replaceAll(/ {2,}/g, ' ')}`);
+}
+
+function printShrunk(terminal: Terminal, report: FailureReport, { story }: Shrunk): void {
+  const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
+  const lines = printStory(story, (part, text) => terminal.style(colours[part], text));
+  const sizes = `${plural(report.result.events, 'event')} to ${plural(story.steps.length, 'step')}`;
+  terminal.out('');
+  terminal.out(
+    terminal.style('bold', `Counterexample for ${describeOrigin(report)}, shrunk from ${sizes}`),
+  );
+  terminal.out('');
+  const omitted = lines.length - MAX_COUNTEREXAMPLE_LINES;
+  if (omitted > 0) terminal.out(`  (${plural(omitted, 'earlier line')} omitted)`);
+  for (const line of lines.slice(-MAX_COUNTEREXAMPLE_LINES)) {
+    terminal.out(line === '' ? '' : `  ${line}`);
+  }
+  terminal.out('');
+}
+
+/** Prints commands that open the run just shown: the shrunk one if there is one. */
+function printNextCommands(terminal: Terminal, report: FailureReport, shrunk: QuickShrink): void {
+  const isShrunk = !('problem' in shrunk);
+  const target = isShrunk ? shellQuote(shrunk.file) : originalTargets(report)[0];
+  if (target === undefined) return;
+  const row = (name: string, words: string): void => terminal.out(label(name) + commandLine(words));
+  terminal.out(`${label('Replay')}${terminal.style('cyan', commandLine(`replay ${target}`))}`);
+  printLooking(terminal, target);
+  if (isShrunk ? !shrunk.result.isMinimal : shrunk.isImpossible !== true) {
+    row('Shrink', `shrink ${target}`);
+  }
+  if (isShrunk && report.regression === undefined) {
+    row('Save', `save ${target} --as ${basename(shrunk.file, '.json')}`);
+  }
+}
+
+/** Prints the commands that open a run in the stepper, the inspector and the explorer. */
 export function printLooking(terminal: Terminal, target: string): void {
   terminal.out(`${label('Step')}${commandLine(`step ${target} --at-cause`)}`);
   terminal.out(`${label('Inspect')}${commandLine(`replay ${target} --break-at-cause`)}`);
   terminal.out(`${label('Explore')}${commandLine(`explore ${target}`)}`);
 }
 
-/** `at event #432, 1.973996s into the run`. */
+/** The arguments that name the original run: its file and its seed, if it has them. */
+function originalTargets(report: FailureReport): string[] {
+  const { artefact, regression, seed, scenario, schedule } = report;
+  return [
+    ...(artefact === null ? [] : [shellQuote(artefact)]),
+    ...(regression === undefined ? [seedTarget(seed, scenario, schedule.config)] : []),
+  ];
+}
+
+/** `seed 42`, or `regression two-votes`. */
+function describeOrigin({ seed, regression }: FailureReport): string {
+  return regression === undefined ? `seed ${seed}` : `regression ${printable(regression)}`;
+}
+
+/** `at event #432, 1.973996s into the run`. The time is omitted for a run without a clock. */
 export function place(events: number, simulatedUs: number, kind: Violation['kind']): string {
-  const time = `${formatMicros(simulatedUs)} into the run`;
-  if (kind === 'liveness') return `at the end, ${time}, after ${grouped(events)} events`;
-  return events === 0 ? 'as the servers start' : `at event #${events - 1}, ${time}`;
+  const time = isTimed(events, simulatedUs) ? `, ${formatMicros(simulatedUs)} into the run` : '';
+  if (kind === 'liveness') return `at the end${time}, after ${grouped(events)} events`;
+  return events === 0 ? 'as the servers start' : `at event #${events - 1}${time}`;
 }
 
 function describeEndToEnd({ violation, events, simulatedUs }: EndToEndView): string {
-  if (violation === null) {
-    return 'with only the end-to-end properties checked, the same run ends without a violation';
-  }
+  if (violation === null) return 'the same run violates no end-to-end invariant';
   const where = place(events, simulatedUs, violation.kind);
-  return `the same run goes on to violate ${violation.property} (${violation.kind}) ${where}: ${printable(violation.message)}`;
+  return `the same run later violates ${violation.property} (${violation.kind}) ${where}: ${printable(violation.message)}`;
 }

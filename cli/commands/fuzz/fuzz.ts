@@ -20,7 +20,7 @@ import { runCount } from '../../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../../lib/errors.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
-import { usage } from '../../options/parse.ts';
+import { usageError } from '../../options/parse.ts';
 import { Reporters, type ReporterChoice } from '../../options/reporters.ts';
 import { printSince, type Since } from '../../options/since.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
@@ -44,6 +44,8 @@ export interface FuzzOptions {
   readonly reporters: readonly ReporterChoice[] | undefined;
   /** Whether the summary has all tables. */
   readonly verbose: boolean;
+  /** Whether to print shrunk counterexamples. */
+  readonly shrink: boolean;
   /** Whether its journal stays when it has come to its end, for `merge`. */
   readonly isResult: boolean;
   /** The campaign that is gone on with; null: a new one. */
@@ -114,6 +116,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       // Of a campaign in parts, merge judges the whole.
       strict: strict && spec.shard === undefined,
       verbose: options.verbose,
+      shrink: options.shrink,
       journal: kept,
       pages: options.report,
       missing: null,
@@ -171,5 +174,10 @@ export function corpusFor(
 export function requireCorpus({ digest }: Corpus, before: string, directory?: string): void {
   if (digest === before) return;
   const expected = 'the regressions that the campaign started with';
-  throw usage('--regressions', directory ?? CORPUS_DIRECTORY, expected);
+  const found = directory ?? CORPUS_DIRECTORY;
+  throw usageError(`${found} does not hold ${expected}`, {
+    source: '--regressions',
+    found,
+    expected,
+  });
 }

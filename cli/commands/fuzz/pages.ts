@@ -17,7 +17,7 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { commandsOfRun, fileTarget, seedTarget, commandLine } from '../../output/command-lines.ts';
-import { grouped, label, plural } from '../../output/format.ts';
+import { grouped, isTimed, label, plural } from '../../output/format.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
 import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
@@ -176,7 +176,7 @@ async function writeShrunk(
   } catch (error) {
     // It may hang on how long things take, which no order of decisions keeps.
     if (!(error instanceof RaftSimError) || error.code === 'E_WRITE') throw error;
-    return { shrunk: null, problem: `It was not made small: ${error.message}` };
+    return { shrunk: null, problem: `Not shrunk: ${error.message}` };
   }
 }
 
@@ -251,7 +251,7 @@ function section(entry: IndexEntry): string {
     `<h2><span class="bad">${text(property)}</span> <span class="faint">(${text(kind)}), ${text(origin)}</span></h2>`,
     ...(message === null ? [] : [`<p>${text(message)}</p>`]),
     `<ul>${links(entry).join('')}</ul>`,
-    ...(shrunk === null ? [] : [lines('Story', shrunk.story)]),
+    ...(shrunk === null ? [] : [lines('Counterexample', shrunk.story)]),
     ...(problem === null ? [] : [`<p class="faint">${text(problem)}</p>`]),
     ...commands(entry),
   ];
@@ -263,13 +263,16 @@ function links({ found, shrunk, file }: IndexEntry): string[] {
   if (shrunk !== null) {
     const { page, decisions, servers } = shrunk;
     const size = `${plural(decisions, 'decision')}, ${plural(servers, 'server')}`;
-    list.push(`<li>${link(page, 'Made small')}: ${size} (${link(shrunk.file, 'schedule')})</li>`);
+    list.push(`<li>${link(page, 'Shrunk')}: ${size} (${link(shrunk.file, 'schedule')})</li>`);
   }
   if (found !== null) {
     const { page, events, servers, simulatedUs } = found;
-    const size = `${grouped(events)} events in ${formatMicros(simulatedUs)} of cluster time, ${plural(servers, 'server')}`;
+    const time = isTimed(events, simulatedUs)
+      ? ` in ${formatMicros(simulatedUs)} of cluster time`
+      : '';
+    const size = `${grouped(events)} events${time}, ${plural(servers, 'server')}`;
     const schedule = file === null ? '' : ` (${link(file, 'schedule')})`;
-    list.push(`<li>${link(page, 'As it was found')}: ${size}${schedule}</li>`);
+    list.push(`<li>${link(page, 'Original run')}: ${size}${schedule}</li>`);
   }
   return list;
 }

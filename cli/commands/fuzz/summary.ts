@@ -40,7 +40,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import {
   formatDuration,
   grouped,
-  invocation,
+  isTimed,
   label,
   plural,
   shellQuote,
@@ -113,12 +113,12 @@ export function headline(outcome: FuzzOutcome, scenario: Scenario): string {
 function seedWords({ spec, lastSeed, parts }: FuzzOutcome): string {
   const { firstSeed, shard } = spec;
   if (lastSeed !== null) {
-    const part = shard === undefined ? '' : ` (part ${shard.index} of ${shard.count})`;
-    return `seeds ${seedsOf(spec).first}..${lastSeed}${part}`;
+    const suffix = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
+    return `seeds ${seedsOf(spec).first}..${lastSeed}${suffix}`;
   }
   if (parts === undefined) return 'no seeds';
   const end = spec.lastSeed === MAX_SEED ? '' : spec.lastSeed;
-  return `seeds from ${firstSeed}..${end} in ${parts.done} of ${plural(parts.count, 'part')}`;
+  return `seeds from ${firstSeed}..${end} in ${parts.done} of ${plural(parts.count, 'shard')}`;
 }
 
 /** How many runs there were, those of the corpus included. */
@@ -170,24 +170,29 @@ function printNumbers(
     for (const each of wrapRow(label(name), text)) terminal.out(each);
   };
   const { runs, events, simulatedUs } = totals;
-  line(
-    'Simulated',
-    `${formatDuration(simulatedUs / 1_000)} of cluster time, ${plural(events, 'event')}`,
-  );
+  const time = isTimed(events, simulatedUs)
+    ? `${formatDuration(simulatedUs / 1_000)} of cluster time, `
+    : '';
+  line('Simulated', time + plural(events, 'event'));
   line(
     'Committed',
     `${grouped(totals.committed)} log entries; ${grouped(totals.answered)} commands answered to clients`,
   );
-  const stuck = totals.legitimatelyStuck;
-  const excused = stuck === 0 ? '' : `; ${grouped(stuck)} could not be expected to`;
-  line(
-    'Recovered',
-    `${grouped(totals.recovered)} of the ${plural(totals.judged, 'run')} that completed, after the faults stopped${excused}`,
-  );
+  if (totals.judged > 0) line('Recovery', describeRecovery(totals));
   line('Repeated', repeatWords(totals.repeats, outcome));
   line('Reached', coverageWords(totals, scenario));
   line('Hash', hashWords(hash, outcome));
   line('Speed', speedWords(outcome, work, { runs, events }, simulatedUs));
+}
+
+/** Only some runs have a recovery phase, and in some of those the faults make recovery impossible. */
+function describeRecovery({ judged, recovered, legitimatelyStuck }: Totals): string {
+  const required = judged - legitimatelyStuck;
+  if (required === 0)
+    return `not checked: not required in the ${plural(judged, 'run')} with a recovery phase`;
+  const exempt =
+    legitimatelyStuck === 0 ? '' : `; not required in ${grouped(legitimatelyStuck)} more`;
+  return `checked in ${plural(required, 'run')}, of which ${grouped(recovered)} recovered${exempt}`;
 }
 
 /** `situations 41 of 42, cells 223 of 262`. */
@@ -201,14 +206,14 @@ export function coverageWords({ tally }: Totals, { peer }: Scenario): string {
 /** What to try next: the rest of the seeds, or for somebody who is new to this a look at a failure. */
 function printNextSteps(
   terminal: Terminal,
-  { spec, lastSeed, endedBy, found }: FuzzOutcome,
+  { spec, lastSeed, endedBy }: FuzzOutcome,
   { scenario, journal, goesOn }: SummaryOptions,
 ): void {
   if (goesOn === true) {
-    terminal.out(`${label('Next')}the same command goes on behind these seeds`);
+    terminal.out(`${label('Next')}run the same command again to continue after these seeds`);
   } else if (journal !== null) {
     const words = commandLine(`fuzz --resume ${shellQuote(journal)}`);
-    terminal.out(`${label('Next')}${words} continues where this ended`);
+    terminal.out(`${label('Continue')}${words}`);
   } else if (
     lastSeed !== null &&
     spec.shard === undefined &&
@@ -223,12 +228,7 @@ function printNextSteps(
     const words = commandLine(
       `fuzz --scenario ${scenario.name} --peers ${peers}${rules} --seeds ${seeds}`,
     );
-    terminal.out(`${label('Next')}${words} continues where this ended`);
-  }
-  if (found.length === 0 && lastSeed !== null && !scenario.planted) {
-    terminal.out(
-      `${label('Failures')}${invocation()} fuzz --scenario canary shows what they look like`,
-    );
+    terminal.out(`${label('Continue')}${words}`);
   }
 }
 
@@ -392,7 +392,7 @@ export function printEndedByRegressions(
   if (error === null) {
     const more = failures.length + 1;
     out(
-      `${label('Next')}${commandLine(`fuzz --scenario ${scenario.name} --max-failures ${more}`)} continues with the seeds`,
+      `${label('Continue')}${commandLine(`fuzz --scenario ${scenario.name} --max-failures ${more}`)}`,
     );
   } else printError(terminal, error);
   return exitCodeOf(verdict, outcome);

@@ -1,18 +1,20 @@
-/** `raft-sim list`: the scenarios, the strategies, and the tests of the lab. */
+/** `raft-sim list`: the names of scenarios, strategies, planted bugs, invariants and lab tests. */
 import { Argument, type Command } from 'commander';
 import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
 import { scenarios } from '../../../scenarios/index.ts';
+import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { allChecks, type Check } from '../../../sim/check/invariants/catalogue.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
+import { invocation, plural } from '../../output/format.ts';
 import { filled } from '../../output/help.ts';
 
 const LIST_HELP = filled(`
-A planted bug is a deliberate mistake in a copy of Raft. Scenarios with one show what violations look like, and prove that
-the checks can find them.`);
+A planted bug is a copy of the built-in Raft with one deliberate bug. Its scenario shows what a violation looks like,
+and that the checks can find it.`);
 
 /** Adds the command to `program`. */
 export function addListCommand(
@@ -22,11 +24,11 @@ export function addListCommand(
 ): void {
   program
     .command('list')
-    .description('list the scenarios, strategies and tests of the lab, or the invariants')
-    .addArgument(new Argument('[what]', 'list only these').choices(Object.keys(LISTS)))
+    .description('list scenarios, strategies, bugs, invariants or lab tests')
+    .addArgument(new Argument('[what]', 'what to list').choices(Object.keys(LISTS)))
     .addHelpText('after', LIST_HELP)
     .action((what: keyof typeof LISTS | undefined) => {
-      if (what === undefined) listAll(terminal);
+      if (what === undefined) listOverview(terminal);
       else LISTS[what](terminal);
       finish(ExitCode.Pass);
     });
@@ -35,67 +37,113 @@ export function addListCommand(
 const LISTS = {
   scenarios: listScenarios,
   strategies: listStrategies,
-  tests: listTests,
+  bugs: listBugs,
   invariants: listChecks,
+  tests: listTests,
 };
 
-function listAll(terminal: Terminal): void {
-  listScenarios(terminal);
-  terminal.out('');
-  listStrategies(terminal);
-  terminal.out('');
-  listTests(terminal);
+/** The canary is the planted bug that the examples use, so it is listed with the scenarios. */
+function mainScenarios(): readonly Scenario[] {
+  return scenarios.filter(({ name, planted }) => !planted || name === 'canary');
 }
 
-function widthOf(named: readonly { readonly name: string }[]): number {
-  return Math.max(...named.map(({ name }) => name.length));
+function listOverview(terminal: Terminal): void {
+  const printNames = (heading: string, items: readonly { readonly name: string }[]): void => {
+    terminal.out(terminal.style('bold', heading));
+    const names = printable(items.map(({ name }) => name).join(', '));
+    for (const line of wrapRow('  ', names)) terminal.out(line);
+    terminal.out('');
+  };
+  printNames('Scenarios, for --scenario', mainScenarios());
+  printNames('Strategies, for --strategy', allStrategies());
+  terminal.out(terminal.style('bold', 'With descriptions'));
+  const counts: Record<keyof typeof LISTS, string> = {
+    scenarios: plural(mainScenarios().length, 'scenario'),
+    strategies: `${allStrategies().length} strategies`,
+    bugs: plural(scenarios.filter(({ planted }) => planted).length, 'planted bug'),
+    invariants: plural(allChecks().length, 'check'),
+    tests: plural(ALL_LAB_TESTS.length, 'lab test'),
+  };
+  for (const [what, count] of Object.entries(counts)) {
+    terminal.out(`  ${invocation()} list ${what.padEnd(10)}  # ${count}`);
+  }
+}
+
+/** A longer name gets a line to itself, so that it does not squeeze every description. */
+const MAX_NAME_WIDTH = 26;
+
+/** Prints a heading, then names with their descriptions, within 80 columns. */
+function printTable(
+  terminal: Terminal,
+  heading: string,
+  rows: readonly (readonly [name: string, description: string])[],
+): void {
+  const width = Math.min(MAX_NAME_WIDTH, Math.max(...rows.map(([name]) => name.length)));
+  terminal.out(terminal.style('bold', heading));
+  for (const [name, description] of rows) {
+    const fits = name.length <= width;
+    if (!fits) terminal.out(`  ${printable(name)}`);
+    const start = `  ${printable(fits ? name : '').padEnd(width)}  `;
+    for (const line of wrapRow(start, printable(description))) terminal.out(line);
+  }
 }
 
 function listScenarios(terminal: Terminal): void {
-  const width = widthOf(scenarios);
-  for (const { name, description, planted } of scenarios) {
-    const mark = planted ? terminal.style('yellow', 'planted bug') : 'correct    ';
-    terminal.out(`${terminal.style('bold', name.padEnd(width))}  ${mark}  ${description}`);
-  }
+  printTable(
+    terminal,
+    'Scenarios, for --scenario',
+    mainScenarios().map(({ name, description, planted }) => [
+      name,
+      planted ? `planted bug: ${description}` : description,
+    ]),
+  );
+}
+
+function listBugs(terminal: Terminal): void {
+  const bugs = scenarios.filter(({ planted }) => planted);
+  printTable(
+    terminal,
+    'Planted bugs, for --scenario',
+    bugs.map(({ name, description }) => [name, description]),
+  );
 }
 
 function listStrategies(terminal: Terminal): void {
-  const width = widthOf(scenarios);
-  terminal.out('Strategies, for --strategy and for raft-sim bugs:');
-  for (const { name, description } of allStrategies()) {
-    terminal.out(`${terminal.style('bold', name.padEnd(width))}  ${description}`);
-  }
+  printTable(
+    terminal,
+    'Strategies, for --strategy',
+    allStrategies().map(({ name, description }) => [name, description]),
+  );
 }
 
 function listTests(terminal: Terminal): void {
-  const width = widthOf(ALL_LAB_TESTS);
-  terminal.out(`Tests of the 6.824 lab, for raft-sim lab, and the bugs they catch:`);
-  for (const { name, catches } of ALL_LAB_TESTS) {
-    terminal.out(`${terminal.style('bold', name.padEnd(width))}  ${catches}`);
-  }
+  printTable(
+    terminal,
+    "Tests of the 6.824 lab, for 'lab', and the bugs they catch",
+    ALL_LAB_TESTS.map(({ name, catches }) => [name, catches]),
+  );
 }
 
-function headingOf({ group, kind, bookkeeping }: Check): string {
+function checkHeading({ group, kind, bookkeeping }: Check): string {
   if (bookkeeping === true) return "Optional checks (enable with --with, or in the peer's `rules`)";
   if (group === 'invariant') return kind === 'local' ? 'Local invariants' : 'End-to-end invariants';
   return {
     liveness: 'Liveness',
-    contract: 'The contract of peers',
+    contract: 'The peer contract',
     audit: 'The audit of the built-in Raft (--scenario audit)',
-    lab: "Servers in the lab's own style",
+    lab: 'Lab-style servers',
   }[group];
 }
 
 function listChecks(terminal: Terminal): void {
   const checks = allChecks();
-  for (const heading of new Set(checks.map(headingOf))) {
-    terminal.out(terminal.style('bold', heading));
-    for (const { name, statement, source } of checks.filter(
-      (check) => headingOf(check) === heading,
-    )) {
-      const start = `  ${printable(name).padEnd(widthOf(checks))}  `;
-      for (const line of wrapRow(start, printable(`${statement} [${source}]`))) terminal.out(line);
-    }
+  for (const heading of new Set(checks.map(checkHeading))) {
+    const group = checks.filter((check) => checkHeading(check) === heading);
+    printTable(
+      terminal,
+      heading,
+      group.map(({ name, statement, source }) => [name, `${statement} [${source}]`]),
+    );
     terminal.out('');
   }
   terminal.out('--without NAME disables any of them but Peer Contract.');
