@@ -67,9 +67,9 @@ export function describeWhatIf(turn: WhatIf | SingleChoice): string {
     case 'disconnect':
       return `the connection between n${turn.node} and n${turn.other} breaks`;
     case 'propose':
-      return `n${turn.node} is offered a command`;
+      return `a client proposes a command to n${turn.node}`;
     case 'ask':
-      return `n${turn.node} is asked: ${describeRequest(turn.request)}`;
+      return `n${turn.node} receives a request: ${describeRequest(turn.request)}`;
     case 'partition':
       return `${turn.side.map((id) => `n${id}`).join(', ')} cut off${turn.for === null ? '' : ` for ${turn.for}`}`;
     case 'cut':

@@ -15,7 +15,7 @@ import { keyOf, type LocalDecision } from '../sim/scheduler/choice.ts';
 import { disconnects, enabledAt } from '../sim/scheduler/enabled.ts';
 import { refusal } from '../sim/scheduler/refusal.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import { describeDecision } from '../record/format/decisions.ts';
+import { describeDecision, describeReceipt } from '../record/format/events.ts';
 import { arrival, type WhatIf } from './branch.ts';
 
 export interface Pending {
@@ -26,7 +26,7 @@ export interface Pending {
   readonly turn: WhatIf;
   /** @deprecated Use `turn`. Absent if the event is not a decision, such as a network fault. */
   readonly decision?: Decision;
-  /** `AppendEntries t3 ... from n1 reaches n2`. */
+  /** `n2 receives m7 AppendEntries t3 ... from n1`. */
   readonly text: string;
   /** The number of the message that would arrive; -1 if none would. */
   readonly message: number;
@@ -102,13 +102,13 @@ function arrivalAt<S, M extends PeerMessage>(
   const past = countBelow(arrivals, position);
   const next = arrivals[past] ?? -1;
   const isHeard = next >= 0 && events[next]!.discarded === null;
-  const text = `m${number} ${says} from n${from} reaches n${to}`;
+  const text = `n${to} ${describeReceipt(`m${number} ${says}`, from)}`;
   const isMeant = message.incarnation === ANY_INCARNATION || message.incarnation === incarnation;
   if (!up || !isMeant) {
     if (next < 0 || isHeard) return [];
     const turn: WhatIf = { kind: 'choose', decisions: [] };
-    const why = up ? 'another incarnation than it answers' : 'which is down';
-    return [{ turn, text: `${text}, ${why}`, message: number, happensIn: next, dueUs: null }];
+    const why = up ? 'it answers an earlier incarnation' : `n${to} is down`;
+    return [{ turn, text: `${text}, but ${why}`, message: number, happensIn: next, dueUs: null }];
   }
   const again = arrivals.slice(0, past).some((at) => events[at]!.discarded === null);
   if (again && !isHeard) return [];
@@ -116,7 +116,7 @@ function arrivalAt<S, M extends PeerMessage>(
   return [
     {
       turn: { kind: 'choose', decisions: [arrival(message, again)] },
-      text: `${text}${again ? ' once more' : remark}`,
+      text: `${text}${again ? ' again' : remark}`,
       message: number,
       happensIn: isHeard ? next : -1,
       dueUs: null,
@@ -165,7 +165,7 @@ function worldAt<S, M extends PeerMessage>(
     const happensIn = upcoming.get(name);
     if (happensIn === undefined) return [];
     const [note] = events[happensIn]!.notes;
-    const text = note === undefined ? `a ${name} comes to nothing` : describeNote(note);
+    const text = note === undefined ? `a ${name} has no effect` : describeNote(note);
     const turn: WhatIf = { kind: 'choose', decisions: [] };
     return [{ turn, text, message: -1, happensIn, dueUs: null }];
   });

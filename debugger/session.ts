@@ -7,7 +7,7 @@
  */
 import type { Peer, PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Inapplicable } from '../sim/world/reason.ts';
-import { describeReason } from '../record/format/reasons.ts';
+import { describeReason } from '../record/format/notes.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import type { ScheduleLike } from '../sim/schedule/schedule.ts';
 import { branchOff, describeWhatIf, happensAtOnce, type WhatIf } from './branch.ts';

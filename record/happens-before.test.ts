@@ -6,8 +6,7 @@ import { clocksOf, type CausalStep } from './happens-before.ts';
 import { recordRun } from './counterexample/record.ts';
 import { settle } from './counterexample/settle.ts';
 import { decided, deliver, drawn, timeout, TWO_VOTES } from './counterexample/testing.ts';
-import { withoutUnrelated } from './counterexample/violation-past.ts';
-import { findWitnesses } from './counterexample/witnesses.ts';
+import { withoutUnrelated, findWitnesses } from './counterexample/witnesses.ts';
 import { leading } from '../test/tier.ts';
 
 const SERVERS = 4;

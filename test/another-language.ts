@@ -52,11 +52,11 @@ function letModuleSpeak(path: string): void {
 
 letModuleSpeak('../record/format/notes.ts');
 letModuleSpeak('../record/format/events.ts');
-letModuleSpeak('../record/format/changes.ts');
+letModuleSpeak('../record/format/events.ts');
 letModuleSpeak('../record/format/format.ts');
-letModuleSpeak('../record/format/reasons.ts');
-letModuleSpeak('../record/counterexample/wording.ts');
-letModuleSpeak('../record/counterexample/words.ts');
+letModuleSpeak('../record/format/notes.ts');
+letModuleSpeak('../record/format/steps.ts');
+letModuleSpeak('../record/format/steps.ts');
 
 /** A peer whose descriptions are in the current language. */
 export function letPeerSpeak(peer: Peer): Peer {

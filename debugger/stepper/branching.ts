@@ -1,8 +1,11 @@
 /** Commands that ask "what if": each creates a branch and leaves its parent unchanged. */
 import { DISK_ERRORS, type PeerMessage } from '../../contract/peer.ts';
 import type { WhatIf } from '../branch.ts';
-import type { Line } from '../session.ts';
+import { plural } from '../../record/format/format.ts';
+import type { BranchPoint, Line, Session } from '../session.ts';
 import {
+  describePosition,
+  fitted,
   messageIn,
   numberAt,
   refuse,
@@ -12,20 +15,21 @@ import {
 } from './command.ts';
 import { requestIn } from './requests.ts';
 
-const PENDING_SHOWN = 40;
+/** The lines that `ls` may fill, so that its output and the prompt fit a 24-line terminal. */
+const SCREEN_LINES = 20;
 
 /** Creates a branch and prints its outcome. */
 function branch<S, M extends PeerMessage>(stepping: Stepping<S, M>, make: () => Line<S, M>): void {
   const { session, io } = stepping;
   const { number, recording, origin } = make();
   const { violation, result } = recording;
-  io.out(`branch ${number}: at ${origin!.position} of ${origin!.parent}, ${origin!.text}`, 'cyan');
+  io.out(`branch ${number}: ${describeOrigin(session, origin!)}`, 'cyan');
   const { inapplicable } = origin!;
   const passed = inapplicable.length;
   const skipped =
     passed === 0
       ? ''
-      : `; ${passed} later ${passed === 1 ? 'decision was' : 'decisions were'} no longer possible`;
+      : `; ${plural(passed, 'later decision was', 'later decisions were')} no longer possible`;
   const parent = session.lines[origin!.parent]!.recording.violation;
   if (violation !== null) {
     const same = parent?.property === violation.property ? 'still' : 'now';
@@ -40,6 +44,37 @@ function branch<S, M extends PeerMessage>(stepping: Stepping<S, M>, make: () => 
   stepping.showMove(-1);
 }
 
+/** `m3 is dropped (before #14 of branch 0)`. */
+function describeOrigin<S, M extends PeerMessage>(
+  { lines }: Session<S, M>,
+  { parent, position, text }: BranchPoint,
+): string {
+  return `${text} (${describePosition(lines[parent]!.recording, position)} of branch ${parent})`;
+}
+
+/** Lists what could happen next. Unless `all` is set, it prints one screen, one line per entry. */
+function listPending<S, M extends PeerMessage>(
+  { session, io }: Stepping<S, M>,
+  all: boolean,
+): void {
+  const pending = session.enabled();
+  const shown = all ? pending : pending.slice(0, SCREEN_LINES - 2);
+  shown.forEach(({ text, happensIn, dueUs }, place) => {
+    // What does happen in this run is sorted first.
+    if (happensIn < 0 && (place === 0 || shown[place - 1]!.happensIn >= 0)) {
+      io.out('possible, but not in this run:', 'dim');
+    }
+    const when = happensIn < 0 ? '' : `#${happensIn}`;
+    const due = dueUs === null ? '' : ` (due at ${dueUs} us)`;
+    const mark = happensIn === session.position ? '=>' : '  ';
+    const line = `${mark}${String(place).padStart(3)}  ${when.padEnd(6)} ${text}${due}`;
+    io.out(all ? line : fitted(line, io.width));
+  });
+  const more = pending.length - shown.length;
+  if (more > 0) io.out(`and ${more} more; 'ls all' lists them`);
+  if (pending.length === 0) io.out('only crashes and proposals are possible');
+}
+
 function inject<S, M extends PeerMessage>(stepping: Stepping<S, M>, turn: WhatIf): void {
   branch(stepping, () => stepping.session.inject(turn));
 }
@@ -47,18 +82,11 @@ function inject<S, M extends PeerMessage>(stepping: Stepping<S, M>, turn: WhatIf
 export const BRANCHING: readonly StepperCommand[] = [
   {
     names: ['ls', 'pending'],
-    usage: '',
-    help: 'everything that could happen next, numbered; the first is what does happen',
-    run: ({ session, io }) => {
-      const pending = session.enabled();
-      pending.slice(0, PENDING_SHOWN).forEach(({ text, happensIn, dueUs }, place) => {
-        const when = happensIn < 0 ? 'never here' : `in #${happensIn}`;
-        const due = dueUs === null ? '' : `, due at ${dueUs} us`;
-        io.out(`${String(place).padStart(5)}  ${text}  (${when}${due})`);
-      });
-      const more = pending.length - PENDING_SHOWN;
-      if (more > 0) io.out(`       and ${more} messages more, all of them older`);
-      if (pending.length === 0) io.out('nothing can happen but crashes and proposals');
+    usage: '[all]',
+    help: 'what could happen next, numbered for pick; #N is its event in this run',
+    run: (stepping, [option]) => {
+      if (option !== undefined && option !== 'all') refuse('ls', `'${option}'`, 'all or nothing');
+      listPending(stepping, option === 'all');
     },
   },
   {
@@ -116,7 +144,7 @@ export const BRANCHING: readonly StepperCommand[] = [
   {
     names: ['refuse'],
     usage: 'n2 [REASON]',
-    help: `the disk refuses the server's unfinished writes: ${DISK_ERRORS.join(' or ')}`,
+    help: `the disk fails the server's unfinished writes: ${DISK_ERRORS.join(' or ')}`,
     run: (stepping, args) => {
       const node = serverIn('refuse', args[0], stepping.session.recording.size);
       const [, given = DISK_ERRORS[0]] = args;
@@ -137,7 +165,7 @@ export const BRANCHING: readonly StepperCommand[] = [
   {
     names: ['disconnect'],
     usage: 'n1 n2',
-    help: 'the connection between the servers breaks, with all that it carries',
+    help: 'the connection between the servers breaks, and its messages in flight are lost',
     run: (stepping, args) => {
       const { size } = stepping.session.recording;
       const node = serverIn('disconnect', args[0], size);
@@ -157,7 +185,7 @@ export const BRANCHING: readonly StepperCommand[] = [
   {
     names: ['ask'],
     usage: 'n2 read|transfer n3|reconfigure n1,n2 [n3]',
-    help: 'a client reads; an operator wants n3 to lead, or n1 and n2 to vote and n3 to learn',
+    help: 'a client reads; or transfers leadership to n3; or makes n1 and n2 voters and n3 a learner',
     run: (stepping, args) => {
       const { size, events } = stepping.session.recording;
       const node = serverIn('ask', args[0], size);
@@ -204,10 +232,7 @@ export const BRANCHING: readonly StepperCommand[] = [
       }
       for (const { number, origin, recording } of session.lines) {
         const mark = number === session.line.number ? '=> ' : '   ';
-        const text =
-          origin === null
-            ? 'the run itself'
-            : `of ${origin.parent} at ${origin.position}: ${origin.text}`;
+        const text = origin === null ? 'the run itself' : describeOrigin(session, origin);
         const verdict = recording.violation?.property ?? recording.result.verdict;
         io.out(`${mark}${number}  ${text} (${recording.length} events, ${verdict})`);
       }

@@ -114,10 +114,49 @@ export function messageIn<S, M extends PeerMessage>(
   return message >= 0 ? message : refuse(command, `'${text}', where no message arrives`, expected);
 }
 
+const NO_BREAKPOINTS = "Use 'until PREDICATE' to run to an event; see 'help predicates'.";
+const NO_STACK = "Use 'past' for the events that led here, or 'why n1.FIELD'.";
+
+/** What to use in place of the commands that users know from gdb. */
+const EQUIVALENTS: ReadonlyMap<string, string> = new Map([
+  ['break', NO_BREAKPOINTS],
+  ['breakpoint', NO_BREAKPOINTS],
+  ['bt', NO_STACK],
+  ['backtrace', NO_STACK],
+  ['where', NO_STACK],
+  ['continue', "Use 'violation', 'until PREDICATE' or 'goto end'."],
+  ['step', "Use 'next', or 'goto step N' for step N of a counterexample."],
+]);
+
+/** Names a position by the event that comes next: `before #812`, or `at the end`. */
+export function describePosition(
+  { length }: { readonly length: number },
+  position: number,
+): string {
+  return position < length ? `before #${position}` : 'at the end';
+}
+
+/** Like {@link numberAt} for the first argument, but also accepts `#812`. */
+export function parseEventNumber(
+  command: string,
+  args: readonly string[],
+  expected: string,
+  otherwise?: number,
+): number {
+  const plain = args.map((each) => each.replace(/^#(?=[0-9])/, ''));
+  return numberAt(command, plain, 0, expected, otherwise);
+}
+
 /** The command of this name; throws with a suggestion if there is none. */
 export function commandNamed(commands: readonly StepperCommand[], name: string): StepperCommand {
   const found = commands.find(({ names }) => names.includes(name));
   if (found !== undefined) return found;
   const names = commands.flatMap((each) => each.names);
-  return refuse('command', `'${name}'`, 'a command; help lists them', didYouMean(name, names));
+  throw new RaftSimError('E_USAGE', {
+    source: 'command',
+    found: `'${name}'`,
+    expected: 'a command; help lists them',
+    message: `Unknown command '${name}'; 'help' lists the commands.`,
+    hint: EQUIVALENTS.get(name) ?? didYouMean(name, names),
+  });
 }

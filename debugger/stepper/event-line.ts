@@ -9,17 +9,16 @@ import type { Recording } from '../../record/recording.ts';
 
 const COLUMN = 6;
 
-/** Leader, candidate, follower, down. The glyphs differ in shape, so that nothing depends on colour. */
-const GLYPHS = { leader: '/', candidate: '?', follower: '\\', down: 'x' } as const;
+const ROLE_MARKS = { leader: 'L', candidate: 'C', follower: 'F', down: 'down' } as const;
 
-/** `/5`: leader of term 5; `x`: down. */
+/** `L5`, `C5` or `F5` for a leader, candidate or follower in term 5; otherwise `down`. */
 export function roleMark<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   node: number,
   position: number,
 ): string {
   const view = recording.viewAt(node, position);
-  return view === null ? GLYPHS.down : `${GLYPHS[view.role]}${view.term}`;
+  return view === null ? ROLE_MARKS.down : `${ROLE_MARKS[view.role]}${view.term}`;
 }
 
 /** Columns for all servers leave no room for words in a narrower window: there only the server of the event has one. */

@@ -30,7 +30,7 @@ const HELP: StepperCommand = {
 const QUIT: StepperCommand = {
   names: ['q', 'quit', 'exit'],
   usage: '',
-  help: 'end',
+  help: 'leave the stepper',
   run: (stepping) => {
     stepping.ended = true;
   },
@@ -38,9 +38,9 @@ const QUIT: StepperCommand = {
 
 const GROUPS: readonly (readonly [string, readonly StepperCommand[]])[] = [
   ['Move', MOVING],
-  ['Look', SHOWING],
+  ['Inspect', SHOWING],
   ['What if', BRANCHING],
-  ['Else', [HELP, QUIT]],
+  ['Other', [HELP, QUIT]],
 ];
 
 export const ALL_COMMANDS: readonly StepperCommand[] = GROUPS.flatMap(([, commands]) => commands);
@@ -60,9 +60,9 @@ function overview(width: number): string[] {
     return wrapRow(title.padEnd(9), text, width).map((line) => line.replaceAll(NO_BREAK, ' '));
   });
   const notes = [
-    "'help why' explains that command, 'help all' every one. An empty line does the last move again.",
+    "'help why' explains that command, 'help all' every one. An empty line repeats the last move.",
     'Servers are n1, n2, ...; messages m0, m1, ...; events #0, #1, ...',
-    'In lines of events: /5 leader of term 5, ?5 candidate, \\5 follower, x down.',
+    'L5, C5 and F5 are a leader, a candidate and a follower in term 5.',
   ];
   return [...groups, ...notes.flatMap((note) => wrap(note, width))];
 }

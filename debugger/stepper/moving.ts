@@ -6,6 +6,7 @@ import type { Direction } from '../session.ts';
 import {
   messageIn,
   numberAt,
+  parseEventNumber,
   refuse,
   serverIn,
   type StepperCommand,
@@ -37,13 +38,26 @@ function until<S, M extends PeerMessage>(
   const text = args.join(' ');
   if (text === '') refuse(command, 'nothing', 'a predicate, such as deliver AppendEntries at n2');
   const predicate = parsePredicate(text, vocabularyOf(session.recording), command);
-  const where = direction === 1 ? 'ahead' : 'behind';
+  const where = direction === 1 ? 'later' : 'earlier';
   const move = (): boolean => {
     const isFound = session.runUntil(predicate, direction);
     if (!isFound) requirePlaces(predicate, command);
     return isFound;
   };
-  go(stepping, move, `no such event ${where}`);
+  go(stepping, move, `no ${where} event matches`);
+}
+
+/** Returns the event of a counterexample step. Step N is the N-th decision of the run. */
+function findStep<S, M extends PeerMessage>(
+  { recording }: Stepping<S, M>['session'],
+  args: readonly string[],
+): number {
+  const { decidedBeforeHeal, decisions } = recording;
+  const count = decidedBeforeHeal < 0 ? decisions.length : decidedBeforeHeal;
+  const expected = `a step from 1 to ${count}`;
+  const step = numberAt('goto', args, 1, expected);
+  if (step < 1 || step > count) refuse('goto', String(step), expected);
+  return recording.positionAfter(step) - 1;
 }
 
 export const MOVING: readonly StepperCommand[] = [
@@ -60,7 +74,7 @@ export const MOVING: readonly StepperCommand[] = [
   {
     names: ['b', 'back'],
     usage: '[K]',
-    help: 'take back the last event, or the last K',
+    help: 'undo the last event, or the last K',
     run: (stepping, args) => {
       const { session } = stepping;
       const by = numberAt('back', args, 0, HOW_MANY, 1);
@@ -81,7 +95,7 @@ export const MOVING: readonly StepperCommand[] = [
   {
     names: ['bn', 'back-of'],
     usage: 'n2 [K]',
-    help: 'take back up to the last event of the server (or its last K)',
+    help: 'go back to just before the last event of the server (or its last K)',
     run: (stepping, args) => {
       const { session } = stepping;
       const node = serverIn('bn', args[0], session.recording.size);
@@ -91,14 +105,20 @@ export const MOVING: readonly StepperCommand[] = [
   },
   {
     names: ['g', 'goto'],
-    usage: 'K|start|end',
-    help: 'go to position K: events 0 to K-1 executed, event K next',
+    usage: 'N|start|end|step N',
+    help: 'go to just before event #N, or before step N of the counterexample',
     run: (stepping, args) => {
       const { session } = stepping;
       const { length } = session.recording;
-      const named: Readonly<Record<string, number>> = { start: 0, end: length };
-      const expected = `a position from 0 to ${length}, start or end`;
-      const target = named[args[0] ?? ''] ?? numberAt('goto', args, 0, expected);
+      const named = new Map([
+        ['start', 0],
+        ['end', length],
+      ]);
+      const expected = `an event from #0 to #${length - 1}, start, end or step N`;
+      const target =
+        args[0] === 'step'
+          ? findStep(session, args)
+          : (named.get(args[0] ?? '') ?? parseEventNumber('goto', args, expected));
       if (target > length) refuse('goto', String(target), expected);
       go(stepping, () => session.seek(target), '');
     },
@@ -106,7 +126,7 @@ export const MOVING: readonly StepperCommand[] = [
   {
     names: ['c', 'cause'],
     usage: '',
-    help: 'show the conflict, and go to just before the first step that went wrong',
+    help: 'show the conflict, and go to just before the event that caused it',
     run: (stepping) => {
       const { session } = stepping;
       const conflict = conflictOf(session.recording);
@@ -121,7 +141,7 @@ export const MOVING: readonly StepperCommand[] = [
   {
     names: ['v', 'violation'],
     usage: '',
-    help: 'go to just before the event that breaks the property',
+    help: 'go to just before the event that violates the property',
     run: (stepping) =>
       go(stepping, () => stepping.session.toViolation(), 'no property is violated'),
   },
@@ -141,26 +161,27 @@ export const MOVING: readonly StepperCommand[] = [
     names: ['r', 'role'],
     usage: '',
     help: 'go to just before the next change of a role',
-    run: (stepping) => go(stepping, () => stepping.session.toRoleChange(), 'no such event ahead'),
+    run: (stepping) =>
+      go(stepping, () => stepping.session.toRoleChange(), 'no later event matches'),
   },
   {
     names: ['rr', 'back-role'],
     usage: '',
     help: 'the same, backwards',
     run: (stepping) =>
-      go(stepping, () => stepping.session.toRoleChange(-1), 'no such event behind'),
+      go(stepping, () => stepping.session.toRoleChange(-1), 'no earlier event matches'),
   },
   {
     names: ['t', 'term'],
     usage: '',
     help: 'go to just before the next change of the highest term',
-    run: (stepping) => go(stepping, () => stepping.session.toTerm(), 'no such event ahead'),
+    run: (stepping) => go(stepping, () => stepping.session.toTerm(), 'no later event matches'),
   },
   {
     names: ['rt', 'back-term'],
     usage: '',
     help: 'the same, backwards',
-    run: (stepping) => go(stepping, () => stepping.session.toTerm(-1), 'no such event behind'),
+    run: (stepping) => go(stepping, () => stepping.session.toTerm(-1), 'no earlier event matches'),
   },
   {
     names: ['rx', 'receipt'],
@@ -169,7 +190,7 @@ export const MOVING: readonly StepperCommand[] = [
     run: (stepping, args) => {
       const { session } = stepping;
       const message = messageIn('receipt', session, args[0]);
-      go(stepping, () => session.toReceipt(message), `m${message} does not arrive ahead`);
+      go(stepping, () => session.toReceipt(message), `m${message} does not arrive later`);
     },
   },
   {
@@ -179,7 +200,7 @@ export const MOVING: readonly StepperCommand[] = [
     run: (stepping, args) => {
       const { session } = stepping;
       const message = messageIn('sending', session, args[0]);
-      go(stepping, () => session.toSending(message), `m${message} left as the run began`);
+      go(stepping, () => session.toSending(message), `m${message} was sent at start-up`);
     },
   },
 ];

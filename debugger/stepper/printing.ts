@@ -61,7 +61,7 @@ export function printMessage<S, M extends PeerMessage>(
   ];
   io.out(`m${number} n${from} -> n${to} ${says} (${kind} number ${nth} of this link)`);
   io.out(`  ${[outcome, ...more].join(', ')}`);
-  io.out(`  left ${sentIn < 0 ? 'as the run began' : `in #${sentIn}`}`);
+  io.out(`  sent ${sentIn < 0 ? 'at start-up' : `in #${sentIn}`}`);
   io.out(
     `  arrives ${arrivals.length === 0 ? 'never' : `in ${arrivals.map((at) => `#${at}`).join(', ')}`}`,
   );

@@ -4,11 +4,12 @@ import { serverAt, type Server } from '../../record/server.ts';
 import type { Session } from '../session.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import { textOf } from '../../sim/node/values.ts';
-import { describeUnwatched } from '../../record/format/rules.ts';
+import { describeUnwatched } from '../../record/format/checks.ts';
 import {
   fieldIn,
   fitted,
   numberAt,
+  parseEventNumber,
   refuse,
   type StepperCommand,
   type Stepping,
@@ -25,8 +26,8 @@ function eventIn<S, M extends PeerMessage>(
   { position, recording }: Session<S, M>,
   args: readonly string[],
 ): number {
-  const expected = `an event from 0 to ${recording.length - 1}`;
-  const number = numberAt(command, args, 0, expected, position - 1);
+  const expected = `an event from #0 to #${recording.length - 1}`;
+  const number = parseEventNumber(command, args, expected, position - 1);
   if (number >= 0 && number < recording.length) return number;
   return refuse(command, number < 0 ? 'no event yet' : String(number), expected);
 }
@@ -47,7 +48,7 @@ export const SHOWING: readonly StepperCommand[] = [
   {
     names: ['l', 'list'],
     usage: '[K]',
-    help: 'the K events before and after this position',
+    help: 'the K events before and after this point',
     run: (stepping, args) =>
       list(stepping, numberAt('list', args, 0, 'a number of events', AROUND)),
   },
@@ -170,7 +171,7 @@ export const SHOWING: readonly StepperCommand[] = [
         io.out(`  ${message}`);
       }
       const unwatched = describeUnwatched(result.unwatched);
-      if (unwatched !== '') io.out(`unwatched: ${unwatched}`);
+      if (unwatched !== '') io.out(`Disabled  ${unwatched}`);
     },
   },
 ];

@@ -7,7 +7,14 @@ import { SERVER_FIELDS } from '../../record/paths.ts';
 import { placeAt } from '../../record/server.ts';
 import type { Session } from '../session.ts';
 import { textOf } from '../../sim/node/values.ts';
-import { commandNamed, fieldIn, fitted, type StepperIo, type Stepping } from './command.ts';
+import {
+  commandNamed,
+  describePosition,
+  fieldIn,
+  fitted,
+  type StepperIo,
+  type Stepping,
+} from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
 import { printConflict } from './printing.ts';
@@ -29,11 +36,11 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
     this.io = io;
   }
 
-  /** The prompt: `812/1494>`, with the branch if the session is on one. */
+  /** The prompt: `before #812>`, with the branch if the session is on one. */
   get prompt(): string {
     const { line, position, recording } = this.session;
     const branch = line.number === 0 ? '' : `branch ${line.number} `;
-    return `${branch}${position}/${recording.length}> `;
+    return `${branch}${describePosition(recording, position)}> `;
   }
 
   /** Executes a line. Throws RaftSimError E_USAGE if the command is unknown or incomplete. */
@@ -71,9 +78,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
       );
       printConflict(this);
     }
-    this.io.out(
-      "Position k: events 0 to k-1 have been executed, event k comes next. 'help' lists the commands.",
-    );
+    this.io.out("'=>' marks the event that comes next. 'help' lists the commands.");
     this.showMove(-1);
   }
 
@@ -83,7 +88,8 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
     const { recording, position } = session;
     if (from >= 0 && position > from)
       this.showRange(Math.max(from, position - MOVE_SHOWN), position);
-    else if (from >= 0 && position < from) io.out(`   back to ${position}`, 'dim');
+    else if (from >= 0 && position < from)
+      io.out(`   back to ${describePosition(recording, position)}`, 'dim');
     for (const field of this.watched) {
       const { node, path } = fieldIn('watch', field, recording.size);
       const value = placeAt(recording, node, position, path);

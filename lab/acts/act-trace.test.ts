@@ -4,8 +4,7 @@ import type { LabRaft, MakeRaft } from '../api/api.ts';
 import { makeFigure2Raft, type Figure2Raft } from '../examples/figure-2-raft.ts';
 import { runLabClass, type LabRun } from '../run.ts';
 import { labTestNamed } from '../suite/index.ts';
-import { openCallWords } from './act-words.ts';
-import { ActTrace } from './act-trace.ts';
+import { openCallWords, ActTrace } from './act-trace.ts';
 import { brief } from './brief.ts';
 
 interface Told {

@@ -3,15 +3,17 @@
  * and nothing comes of most of those: only what does come is told, with the position at which it happened. Left out are also
  * refused commands, state that is stored again unchanged, and calls on their way: they are told when they arrive or get lost.
  */
-import type { PeerId } from '../../contract/peer.ts';
-import { Cables } from '../../record/lines/cables.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
+import { changeWords } from '../../record/format/events.ts';
 import { formatHead } from '../../record/format/format.ts';
+import { Cables } from '../../record/format/grouping.ts';
+import { CRASHES, STARTS } from '../../record/format/notes.ts';
 import type { Step } from '../../sim/node/step.ts';
 import type { Note } from '../../sim/world/note.ts';
 import type { Happening, Observer } from '../../sim/world/observer.ts';
-import type { LabCommand } from '../api/api.ts';
-import type { Act, Call } from './act.ts';
-import { actWords, lostWords, offerWords, placeOf } from './act-words.ts';
+import type { LabCommand, StartResult } from '../api/api.ts';
+import type { Act, Call, OpenCall } from './act.ts';
+import { brief, plainIn } from './brief.ts';
 
 /** Receives each line, with the position and the time of what it tells. */
 export type ActSink = (position: number, line: string, timeUs: number) => void;
@@ -54,12 +56,11 @@ export class ActTrace implements Observer {
   /** Who leads, and who enters a new term. */
   onStep({ node, input, before, after }: Step): void {
     if (input === null || (before.role === after.role && before.term === after.term)) return;
-    const leads = after.role === 'leader';
-    const resigns = before.role === 'leader' && !leads ? 'no longer leads, ' : '';
-    this.say(
-      `n${node.id}`,
-      leads ? `LEADS TERM ${after.term}` : `${resigns}is in term ${after.term}`,
-    );
+    // These peers report only whether they lead, so a candidate looks like a follower.
+    const code =
+      after.role === 'leader' ? 'leads' : before.role === 'leader' ? 'steps-down' : 'enters';
+    const entersTerm = code === 'steps-down' && before.term !== after.term;
+    this.say(`n${node.id}`, changeWords({ code, node: node.id, term: after.term, entersTerm }));
   }
 
   onEvent(_happening: Happening): void {}
@@ -104,4 +105,74 @@ export class ActTrace implements Observer {
   private write({ position, nowUs }: Clock, who: string, what: string): void {
     this.sink(position, formatHead(position, nowUs, who, what).trimEnd(), nowUs);
   }
+}
+
+/** `n2 <- n1`, `n2 -> n1`, `n2`. */
+function placeOf(act: Act): string {
+  const self = `n${act.server}`;
+  switch (act.kind) {
+    case 'handle':
+      return `${self} <- ${act.from === NONE ? 'client' : `n${act.from}`}`;
+    case 'resume':
+      return `${self} <- n${act.to}`;
+    default:
+      return self;
+  }
+}
+
+/** `applies 3: 102`, `stores 84 bytes: {...}`; null: there is nothing to tell yet. */
+function actWords(act: Act): string | null {
+  switch (act.kind) {
+    case 'start':
+      return STARTS;
+    case 'kill':
+      return CRASHES;
+    case 'handle':
+      return `${act.method} ${brief(act.args)}`;
+    case 'resume':
+      return act.reply === null
+        ? `${act.method} fails: the call returns null`
+        : `${act.method} returns ${brief(act.reply)}`;
+    case 'store':
+      return storeWords(act);
+    case 'apply':
+      return applyWords(act);
+    case 'install':
+      return `the service switches to the snapshot up to ${act.index}`;
+    case 'capture':
+      return `the service calls snapshot(${act.index}, ${act.bytes} bytes)`;
+    default:
+      return null;
+  }
+}
+
+function lostWords({ to, method, args }: Call, part: 'call' | 'reply'): string {
+  const what = `${method} ${brief(args)}`;
+  return part === 'call' ? `its call to n${to} is lost: ${what}` : `its reply is lost: ${what}`;
+}
+
+function offerWords(command: unknown, { index, term }: StartResult): string {
+  return `start(${brief(command)}) returns index ${index} in term ${term}`;
+}
+
+/** `n2 has been in requestVote for 4.7 s, called by n1`. */
+export function openCallWords({ server, from, method, forMs }: OpenCall): string {
+  const seconds = (forMs / 1000).toFixed(3);
+  const outside = method === 'snapshot' ? 'its service' : 'a client';
+  const caller = from === NONE ? outside : `n${from}`;
+  return `n${server} has not returned from ${method} for ${seconds} s, called by ${caller}`;
+}
+
+function storeWords({ state, snapshot }: Extract<Act, { kind: 'store' }>): string {
+  const plain = plainIn(state);
+  const content = plain === undefined ? '' : `: ${brief(plain)}`;
+  const more = snapshot === null ? '' : ` and a snapshot of ${snapshot.length} bytes`;
+  return `stores ${state.length} bytes${more}${content}`;
+}
+
+function applyWords({ message }: Extract<Act, { kind: 'apply' }>): string {
+  const { commandIndex, command, snapshotValid, snapshotIndex, snapshotTerm } = message;
+  return snapshotValid
+    ? `applies the snapshot up to ${snapshotIndex}/${snapshotTerm}`
+    : `applies ${commandIndex}: ${brief(command)}`;
 }

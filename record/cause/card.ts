@@ -29,5 +29,5 @@ export function describeCause(conflict: Conflict, name = NUMBERED): string | nul
   const { misstep, later, cause, detection } = conflict;
   if (misstep !== null) return printable(`${name(cause)}: ${misstep.text} [${misstep.rule}]`);
   if (cause === detection || cause !== later.event) return null;
-  return `${name(cause)}; the rule noticed in ${name(detection)}`;
+  return `${name(cause)}; detected in ${name(detection)}`;
 }

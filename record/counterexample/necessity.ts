@@ -12,8 +12,8 @@ import { withDecisions } from '../../sim/write-down.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
-import type { RunRecord, SentMessage } from './recorded.ts';
-import { recordRun } from './record.ts';
+import { recordRun, type RunRecord } from './record.ts';
+import type { SentMessage } from '../format/steps.ts';
 import { settle } from './settle.ts';
 
 /**

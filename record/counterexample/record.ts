@@ -9,24 +9,22 @@ import {
   type PeerMessage,
   type PeerView,
 } from '../../contract/peer.ts';
-import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
 import { isWrite } from '../../sim/node/disk.ts';
 import type { Node } from '../../sim/node/node.ts';
-import { STEP_US } from '../../sim/world/order.ts';
+import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
 import { placeOfDecision } from '../../sim/schedule/decision.ts';
+import { STEP_US } from '../../sim/world/order.ts';
+import { compactLog } from '../format/format.ts';
 import type { RunEvent } from '../recorder/run-event.ts';
 import type { RunMessage } from '../recorder/run-message.ts';
 import { Recording } from '../recording.ts';
-import { compactLog } from './compact-log.ts';
 import type {
-  Exchange,
   RecordedStep,
-  RunRecord,
   SentMessage,
   Stored,
   UnsentMessage,
   WriteGroup,
-} from './recorded.ts';
+} from '../format/steps.ts';
 import type { Settled } from './settle.ts';
 
 /** What a server had under way. */
@@ -168,4 +166,26 @@ function tell<S, M extends PeerMessage>(
 ): UnsentMessage {
   const { term = 0, vote = NONE, match = 0 } = peer.claims(message, from, to) ?? {};
   return { from, to, says: peer.describe(message), term, vote, match };
+}
+
+/** Messages of one kind from one server, which arrived. */
+export interface Exchange {
+  readonly from: PeerId;
+  readonly to: readonly PeerId[];
+  /** The last one. */
+  readonly says: string;
+  readonly count: number;
+}
+
+export interface RunRecord {
+  /** What arrived after the faults had stopped, most first. */
+  readonly aftermath: readonly Exchange[];
+  readonly settled: Settled;
+  readonly recording: Recording;
+  /** The step that an event of the recording belongs to. */
+  readonly stepOf: (event: number) => number;
+  readonly steps: readonly RecordedStep[];
+  readonly messages: readonly SentMessage[];
+  /** Number of servers. */
+  readonly servers: number;
 }

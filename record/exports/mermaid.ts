@@ -7,7 +7,7 @@ import { NONE } from '../../contract/peer.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { changesOf, type ChangeCode } from '../changes.ts';
-import { happenedIn, toldOf } from '../format/events.ts';
+import { happenedIn, describeOutcome } from '../format/events.ts';
 import {
   windowOf,
   type AnyRecording,
@@ -105,7 +105,7 @@ function eventLines(recording: AnyRecording, number: number, over: string): Even
   const place = node === NONE ? over : `n${node}`;
   const changes = changesOf(recording, number)
     .filter(({ code }) => TOLD.has(code))
-    .map((change) => toldOf(change, node));
+    .flatMap((change) => describeOutcome(change, event));
   const lines: string[] = [];
   let arrows = 0;
   if (name === 'deliver') {

@@ -1,9 +1,12 @@
-/** The results of checks, in words. */
+/** Formats the results of checks, and lists the checks that did not run. */
 import {
   CHECK_STATUSES,
   type CheckResult,
   DISABLED_BY_NAME,
 } from '../../sim/check/invariants/catalogue.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { plural } from './format.ts';
 
 /** `24 evaluated, 2 never triggered, 1 disabled (Vote Once), 19 not applicable`. */
 export function summariseChecks(checks: readonly CheckResult[]): string {
@@ -24,4 +27,37 @@ export function summariseChecks(checks: readonly CheckResult[]): string {
 /** `not applicable: the peer must provide claims`. */
 export function describeSkipped({ status, reason }: CheckResult): string {
   return `${status}: ${reason}`;
+}
+
+export type { Unwatched };
+
+/** Why a group of checks did not run, for the reasons that are reported as a count. */
+const REASONS: Readonly<Record<Exclude<Unwatched['why'], 'left-out' | 'not-asked-for'>, string>> = {
+  'no-promise': 'not end-to-end',
+  'nothing-claimed': 'the peer has no `claims`',
+  'log-in-blobs': 'the log is stored in blobs',
+  'log-not-shown': 'the view hides part of the log',
+  'state-hidden': 'the peer does not expose its state',
+  'nothing-to-judge': 'nothing to check in this run',
+  'not-listed': 'not in the list of invariants',
+};
+
+/**
+ * The text after the label `Disabled`: `Vote Once; 2 checks (the log is stored in blobs)`.
+ *
+ * Checks that were disabled by name are named. Those that cannot apply are counted by reason.
+ * Opt-in checks that were not requested are omitted. Returns '' if nothing remains.
+ */
+export function describeUnwatched(unwatched: readonly Unwatched[]): string {
+  const names = unwatched.filter(({ why }) => why === 'left-out').map(({ name }) => name);
+  const groups = Object.entries(REASONS).flatMap(([reason, text]) => {
+    const { length } = unwatched.filter(({ why }) => why === reason);
+    return length === 0 ? [] : [`${plural(length, 'check')} (${text})`];
+  });
+  return [...(names.length === 0 ? [] : [names.join(', ')]), ...groups].join('; ');
+}
+
+/** `No Stale Read, as clocks left their stated bounds: n1 answers ...`. */
+export function describeExpected({ property, message }: Violation): string {
+  return `${property}, as clocks left their stated bounds: ${message}`;
 }

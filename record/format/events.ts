@@ -1,22 +1,38 @@
 /**
- * Each event in words: who, what, and what came of it. One plain sentence an event is used everywhere: in lists, in the
- * stepper, in exports, for screen readers. Texts may hold what a peer says of its messages: whoever shows them makes them
- * safe for where they go.
+ * The event formatter. Reports, the stepper, counterexamples, exports and the explorer all take
+ * their wording from here, so an event reads the same everywhere.
+ *
+ * The short form fits an event on one line of a trace and refers to writes by token (`w7`). The
+ * long form, which counterexamples use (see steps.ts), has the same verbs but spells out their
+ * objects. The text can include a peer's own description of its messages, so callers must escape
+ * it for their output.
  */
 import { NONE, type DiskError, type PeerId, type PeerMessage } from '../../contract/peer.ts';
-import { formatFate, formatMicros, formatSends, type TracedSend } from './format.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { describeConfiguration, describeCommand, describeRequest } from '../../sim/node/clients.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
+import type { Survival } from '../../sim/schedule/survival.ts';
 import { changesOf, type Change } from '../changes.ts';
-import { changeWords } from './changes.ts';
-import type { Recording } from '../recording.ts';
-import { describeDiscarded, describeNote, DISK_ERROR_WORDS } from './notes.ts';
 import { waitingIn, type EventName, type RunEvent } from '../recorder/run-event.ts';
 import type { RunMessage, Speaker } from '../recorder/run-message.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
+import type { Recording } from '../recording.ts';
+import {
+  formatFate,
+  formatMicros,
+  formatSends,
+  plural,
+  blobWords,
+  formatEntries,
+  formatRange,
+  voteWords,
+  type TracedSend,
+} from './format.ts';
+import { CRASHES, STARTS, describeDiscarded, describeNote, DISK_ERROR_WORDS } from './notes.ts';
 
 export interface EventWords {
   /** `n2 <- n1`, `n3`, `world`. */
   readonly who: string;
-  /** `AppendEntries t3 prev 5/2 [6/3] c4`, `election timer runs out`. */
+  /** `AppendEntries t3 prev 5/2 [6/3] c4`, `election timer fires`. */
   readonly what: string;
   /** What came of it, in the order in which a reader cares: role, commit, writes, messages. */
   readonly outcome: readonly string[];
@@ -43,7 +59,7 @@ export function cameOf<S, M extends PeerMessage>(
 ): string[] {
   const event = eventAt(recording, number);
   return [
-    ...changesOf(recording, number).map((change) => toldOf(change, event.node)),
+    ...changesOf(recording, number).flatMap((change) => describeOutcome(change, event)),
     ...formatSends(waitingIn(event).map((each) => waitingText(recording.peer, each))),
   ];
 }
@@ -121,33 +137,50 @@ export function subjectOf({ name, what, notes, touches, happened }: RunEvent): s
   }
 }
 
-/** An event of this kind and about this, see {@link subjectOf}, in words. */
+/**
+ * The phrase for an event of kind `name`, without the server at which it happens. `subject` is what
+ * the event is about: a timer, a write, a command (see {@link subjectOf}).
+ */
 export function happeningWords(name: EventName, subject: string): string {
   switch (name) {
     case 'timer':
-      return `${subject} timer runs out`;
+      return `${subject} timer fires`;
     case 'persisted':
       return `write ${subject} is durable`;
     case 'refused':
-      return `the disk refuses write ${subject}`;
+      return `disk fails to write ${subject}`;
     case 'applied':
-      return `service has applied up to ${subject}`;
+      return `service applies up to ${subject}`;
     case 'snapshot':
       return `service captures a snapshot up to ${subject}`;
     case 'ask':
-      return `is asked: ${subject}`;
+      return `receives a request: ${subject}`;
     case 'propose':
       return `a client proposes ${subject}`;
     case 'sendFailed':
-      return `is told that ${subject} may not have arrived`;
+      return `is notified that ${subject} may not have arrived`;
     default:
       return subject;
   }
 }
 
-/** What an event did to a server; the one at which it happened, `place`, need not be named. */
-export function toldOf(change: Change, place: PeerId): string {
-  return change.node === place ? changeWords(change) : `n${change.node} ${changeWords(change)}`;
+/** The long form of a delivery. In the short form, the arrow of `n2 <- n1` replaces the verb. */
+export function describeReceipt(message: string, from: PeerId, again = false): string {
+  return `receives ${message} from n${from}${again ? ' again' : ''}`;
+}
+
+/** Describes a change as part of the outcome of `event`, without repeating the event's own words. */
+export function describeOutcome(change: Change, { node, notes }: RunEvent): string[] {
+  if (change.node !== node) return [`n${change.node} ${changeWords(change)}`];
+  const actions = notes.map((note) => (note.kind === 'intervention' ? note.action.kind : null));
+  if (change.code === 'crashed' && actions.includes('crash')) return [];
+  if (change.code === 'started' && actions.includes('boot')) return [describeStart(change)];
+  return [changeWords(change)];
+}
+
+/** The state in which a server starts: `follower t2 vote n1`. */
+export function describeStart({ role, term, votedFor }: Change & { code: 'started' }): string {
+  return `${role} t${term} ${voteWords(votedFor)}`;
 }
 
 /** A message that leaves once a write is durable. */
@@ -175,4 +208,119 @@ export function sentWords(
     ...told(mine),
     ...others.flatMap((each) => told([each]).map((text) => `n${each.from} ${text}`)),
   ];
+}
+
+/** A clause without its subject, the server: `BECOMES LEADER of t3`. */
+export function changeWords(change: Change): string {
+  switch (change.code) {
+    case 'crashed':
+      return CRASHES;
+    case 'started':
+      return `${STARTS} with t${change.term} ${voteWords(change.votedFor)}`;
+    case 'leads':
+      // Nobody else can have voted in a term that begins in this very step.
+      return `BECOMES LEADER of t${change.term}${change.entersTerm ? ' by its own vote alone' : ''}`;
+    case 'stands':
+      return `becomes candidate in t${change.term}`;
+    case 'stands-again':
+      return `becomes candidate again in t${change.term}`;
+    case 'steps-down':
+      return `steps down${change.entersTerm ? `, enters t${change.term}` : ''}`;
+    case 'enters':
+      return `enters t${change.term}`;
+    case 'commits':
+      return `commits ${formatRange(change.first, change.last)}`;
+    case 'takes-back-commit':
+      return `lowers its commit index to ${change.to}`;
+    case 'reconfigures':
+      return `uses config ${describeConfiguration(change.configuration)}`;
+    case 'cuts-log':
+      return `DELETES its entries after ${change.after}`;
+    case 'writes-state':
+      return `writes t${change.term} ${voteWords(change.votedFor)} (w${change.token})`;
+    case 'writes-entries':
+      return `writes ${formatEntries(change.first, change.entries) || 'no entries'} (w${change.token})`;
+    case 'writes-snapshot':
+      return `writes snapshot ${change.index}/${change.term} (w${change.token})`;
+    case 'writes-blob':
+      return `${change.appends ? 'appends' : 'writes'} ${blobWords(change)} (w${change.token})`;
+    case 'applies':
+      return `passes ${formatRange(change.first, change.last)} to the service`;
+    case 'applies-snapshot':
+      return `passes snapshot ${change.index}/${change.term} to the service`;
+    case 'accepts':
+      return `accepted at ${change.index}/${change.term}`;
+    case 'allows-read':
+      return `read ${change.id} is ready at index ${change.index}`;
+    case 'refuses':
+      return change.leader === NONE
+        ? 'rejects it, leader unknown'
+        : `rejects it, leader is n${change.leader}`;
+  }
+}
+
+/** The few words that a diagram has room for, of what it shows; null of everything else. */
+export function labelWords(change: Change): string | null {
+  switch (change.code) {
+    case 'started':
+      return `STARTS t${change.term} ${voteWords(change.votedFor)}`;
+    case 'leads':
+      return `LEADER t${change.term}`;
+    case 'stands':
+    case 'stands-again':
+      return `candidate t${change.term}`;
+    case 'steps-down':
+      return `steps down${change.entersTerm ? `, t${change.term}` : ''}`;
+    case 'crashed':
+    case 'enters':
+    case 'commits':
+    case 'takes-back-commit':
+    case 'reconfigures':
+      return changeWords(change);
+    default:
+      return null;
+  }
+}
+
+/** `2nd`, `11th`, `103rd`. */
+export function ordinal(n: number): string {
+  const teen = n % 100 >= 11 && n % 100 <= 13;
+  return `${n}${teen ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')}`;
+}
+
+/** In words: `n2 receives the 3rd AppendEntries from n1`. */
+export function describeDecision(decision: Decision): string {
+  switch (decision.do) {
+    case 'deliver': {
+      const { from, to, kind, nth, again } = decision;
+      return `n${to} ${describeReceipt(`the ${ordinal(nth)} ${kind}`, from, again)}`;
+    }
+    case 'timeout':
+      return `n${decision.node}'s ${happeningWords('timer', decision.timer)}`;
+    case 'persist':
+      return `n${decision.node}'s oldest unfinished write is durable`;
+    case 'fail-write':
+      return `n${decision.node}'s disk fails its unfinished writes (${DISK_ERROR_WORDS[decision.reason]})`;
+    case 'apply':
+      return `n${decision.node}'s service applies what is committed`;
+    case 'snapshot':
+      return `n${decision.node}'s service captures a snapshot`;
+    case 'propose':
+      return `${happeningWords('propose', describeCommand(decision.command))} to n${decision.node}`;
+    case 'ask':
+      return `n${decision.node} ${happeningWords('ask', describeRequest(decision.request))}`;
+    case 'crash':
+      return `n${decision.node} crashes${describeSurvival(decision)}`;
+    case 'restart':
+      return `n${decision.node} starts from its disk`;
+    case 'disconnect':
+      return `the connection between n${decision.node} and n${decision.other} breaks`;
+  }
+}
+
+function describeSurvival({ writes, torn }: Survival): string {
+  const words: string[] = [];
+  if (writes > 0) words.push(plural(writes, 'unfinished write'));
+  if (torn !== null) words.push('part of the next one');
+  return words.length === 0 ? '' : `; ${words.join(' and ')} reached the disk`;
 }

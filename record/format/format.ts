@@ -1,7 +1,14 @@
 /** Words and columns of trace lines: how times, entries, states, messages and their fates are written. */
-import { NONE, type LogEntry, type PeerId, type PeerView, type Us } from '../../contract/peer.ts';
-import { describeEntry } from '../../sim/node/clients.ts';
+import {
+  NONE,
+  type LogEntry,
+  type PeerId,
+  type PeerView,
+  type Us,
+  type LogView,
+} from '../../contract/peer.ts';
 import type { Fate } from '../../sim/network/network.ts';
+import { describeEntry } from '../../sim/node/clients.ts';
 
 const FATES: Readonly<Record<Fate, string>> = {
   sent: '',
@@ -93,4 +100,39 @@ export function blobWords({
 /** `vote n1`, `no vote`. */
 export function voteWords(votedFor: PeerId): string {
   return votedFor === NONE ? 'no vote' : `vote n${votedFor}`;
+}
+
+const MAX_RUNS = 8;
+
+/**
+ * `1,1,2`: the terms of the entries in order; `1*5,2` for longer runs of one term; `[7],3` behind a snapshot up to
+ * index 7; `-` if it is empty. Of many runs only the last ones are told, behind `..`.
+ */
+export function compactLog(log: Omit<LogView, 'lastTerm' | 'snapshotTerm'>): string {
+  const { snapshotIndex, lastIndex } = log;
+  const runs: { readonly term: number; readonly length: number }[] = [];
+  for (let index = snapshotIndex + 1; index <= lastIndex; index++) {
+    const term = log.entryAt(index)?.term ?? 0;
+    const last = runs.at(-1);
+    if (last?.term === term) runs[runs.length - 1] = { term, length: last.length + 1 };
+    else runs.push({ term, length: 1 });
+  }
+  const words = runs.map(({ term, length }) =>
+    length > 3 ? `${term}*${length}` : Array(length).fill(term).join(','),
+  );
+  const parts = words.length > MAX_RUNS ? ['..', ...words.slice(-MAX_RUNS)] : words;
+  if (snapshotIndex > 0) parts.unshift(`[${snapshotIndex}]`);
+  return parts.length === 0 ? '-' : parts.join(',');
+}
+
+/** `1 write`, `1,200 writes`. Pass `many` for an irregular plural. */
+export function plural(count: number | bigint, one: string, many = `${one}s`): string {
+  const digits = String(count);
+  return `${digits.replaceAll(/\B(?=(\d{3})+$)/g, ',')} ${digits === '1' ? one : many}`;
+}
+
+/** `n1`, `n1 and n2`, `n1, n2 and n3`. */
+export function formatList(words: readonly string[]): string {
+  if (words.length < 2) return words.join('');
+  return `${words.slice(0, -1).join(', ')} and ${words.at(-1)!}`;
 }

@@ -1,13 +1,15 @@
 /** Notes about a run in words: faults, interventions, and why a message did not reach its server. */
-import { describeCommand, describeConfiguration, describeRequest } from '../../sim/node/clients.ts';
 import type { DiskError } from '../../contract/peer.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { describeCommand, describeConfiguration, describeRequest } from '../../sim/node/clients.ts';
 import type { Fault, Link } from '../../sim/schedule/fault.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
 import type { Note } from '../../sim/world/note.ts';
+import type { Reason } from '../../sim/world/reason.ts';
+import { plural } from './format.ts';
 import type { Stretch } from '../faults-in-time.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
 
-/** `fault: crash n3 for 120 ms`, `n2 is lost for good`. */
+/** `fault: crash n3 for 120 ms`, `n2 fails permanently`. */
 export function describeNote(note: Note): string {
   argumentsOf('describeNote').object('note', note, 'kind');
   switch (note.kind) {
@@ -18,11 +20,10 @@ export function describeNote(note: Note): string {
     case 'fault-missed':
       return `no effect: ${describeFault(note.fault)}`;
     case 'lost-for-good':
-      return `n${note.node} is lost for good`;
+      return `n${note.node} fails permanently`;
     case 'disconnected': {
       const { node, other, lost } = note;
-      const messages =
-        lost === 0 ? '' : `, with ${lost} message${lost === 1 ? '' : 's'} on the way`;
+      const messages = lost === 0 ? '' : `, with ${plural(lost, 'message')} in flight`;
       return `the connection between n${node} and n${other} breaks${messages}`;
     }
     case 'proposal':
@@ -35,6 +36,9 @@ export function describeNote(note: Note): string {
     }
   }
 }
+
+export const CRASHES = 'CRASHES';
+export const STARTS = 'STARTS from its disk';
 
 export const DISK_ERROR_WORDS: Readonly<Record<DiskError, string>> = {
   full: 'disk full',
@@ -91,18 +95,66 @@ export function describeLinks(links: readonly Link[]): string {
 function describeIntervention(action: Intervention): string {
   switch (action.kind) {
     case 'propose':
-      return `is offered ${describeCommand(action.command)}`;
+      return `a client proposes ${describeCommand(action.command)}`;
     case 'ask':
-      return `is asked: ${describeRequest(action.request)}`;
+      return `receives a request: ${describeRequest(action.request)}`;
     case 'crash':
-      return 'is killed';
+      return CRASHES;
     case 'boot':
-      return 'is started';
+      return STARTS;
     case 'cut':
       return `n${action.from} -> n${action.to} is cut`;
     case 'mend':
-      return `n${action.from} -> n${action.to} is mended`;
+      return `n${action.from} -> n${action.to} is restored`;
     case 'note':
       return action.text;
+  }
+}
+
+/** `n2 is down`. */
+export function describeReason(reason: Reason): string {
+  switch (reason.code) {
+    case 'no-server':
+      return `there is no n${reason.node}`;
+    case 'up':
+    case 'down':
+    case 'paused':
+      return `n${reason.node} is ${reason.code}`;
+    case 'no-write':
+      return `n${reason.node} has no unfinished write`;
+    case 'refuses-writes':
+      return `n${reason.node}'s disk is failing writes`;
+    case 'idle':
+      return `n${reason.node}'s service has nothing to apply`;
+    case 'nothing-new':
+      return `n${reason.node}'s service has applied nothing since its last snapshot`;
+    case 'earlier-incarnation':
+      return `it answers an earlier incarnation of n${reason.node}`;
+    case 'timer-stopped':
+      return `n${reason.node}'s ${reason.timer} timer is not running`;
+    case 'lease-over':
+      return `n${reason.node}'s ${reason.timer} timer has expired and must fire first`;
+    case 'not-sent':
+      return `n${reason.from} has sent n${reason.to} only ${reason.count} ${reason.kind} by then`;
+    case 'arrived':
+      return 'it has arrived already';
+    case 'not-arrived':
+      return 'it has not arrived before';
+    case 'not-on-its-way':
+      return 'it is not in flight';
+    case 'behind-another':
+      return 'its connection carries another message before it';
+    case 'not-connected':
+      return `no connection between n${reason.node} and n${reason.other} is in use`;
+    case 'heard':
+      return 'its receiver would accept it';
+    case 'not-handled':
+      return `the peer does not handle the input '${reason.input}' (Peer.inputs)`;
+    case 'no-turn':
+      return `it is not client ${reason.client + 1}'s turn`;
+    case 'no-fault':
+      return `fault ${reason.fault} has no start or end left`;
+    case 'no-heal':
+      return 'no faults are left to stop';
   }
 }

@@ -9,7 +9,7 @@ import { NONE } from '../../../contract/peer.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import { wordsOf } from '../../format/events.ts';
-import { describeUnwatched } from '../../format/rules.ts';
+import { describeUnwatched } from '../../format/checks.ts';
 import {
   windowOf,
   type AnyRecording,
@@ -41,6 +41,7 @@ export function printPerfetto(recording: AnyRecording, options: ExportOptions = 
   const window = windowOf(recording, options);
   const timeline = new Timeline(recording, window, options.time ?? 'logical');
   const { schedule, size, result } = recording;
+  const unwatched = describeUnwatched(result.unwatched);
   const entries: Entry[] = [
     ...eventEntries(recording, window, timeline),
     ...roleEntries(recording, window, timeline),
@@ -58,7 +59,7 @@ export function printPerfetto(recording: AnyRecording, options: ExportOptions = 
       scenario: printable(schedule.scenario),
       seed: formatSeed(schedule.seed),
       time: options.time ?? 'logical',
-      ...(result.unwatched.length > 0 ? { unwatched: describeUnwatched(result.unwatched) } : {}),
+      ...(unwatched === '' ? {} : { unwatched }),
     },
   };
   return `${jsonText(head).slice(0, -1)},"traceEvents":[\n${lines.join(',\n')}\n]}\n`;

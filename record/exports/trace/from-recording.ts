@@ -8,7 +8,7 @@ import { reasonOf } from '../../format/events.ts';
 import type { Recording } from '../../recording.ts';
 import type { RunEvent } from '../../recorder/run-event.ts';
 import type { RunMessage } from '../../recorder/run-message.ts';
-import { describeNote } from '../../format/notes.ts';
+import { encodeNote } from './notes.ts';
 import { windowOf, type ExportOptions } from '../format/options.ts';
 import { plainOf } from '../format/plain.ts';
 import { changesBetween, serverStateOf } from './server-state.ts';
@@ -95,7 +95,7 @@ function eventOf<S, M extends PeerMessage>(
     what: clipped(what),
     body: event.arrived === null ? null : plainOf(event.arrived.message),
     note: reasonOf(event),
-    asides: notes.map((note) => clipped(describeNote(note))),
+    asides: notes.map((note) => clipped(encodeNote(note))),
     crashes: event.crashes.map(({ node: who, survival: { writes, torn }, cause }) => ({
       node: who,
       writes,

@@ -6,6 +6,7 @@ import type { Discarded, Note } from '../../../../sim/world/note.ts';
 import type { Aside } from '../../../recorder/run-event.ts';
 import { describeFault } from '../../../format/notes.ts';
 import { fromPlain } from '../../format/plain.ts';
+import { decodeNote } from '../notes.ts';
 import type { TraceEvent } from '../trace.ts';
 
 export class StoredAsides {
@@ -18,7 +19,10 @@ export class StoredAsides {
 
   /** Must be called for the events in order, because it pairs each fault with its end. */
   of({ name, node, what, note, asides, crashes, answers, timeUs }: TraceEvent): Aside[] {
-    const all = asides.map((text): Aside => ({ kind: 'note', note: this.noteOf(text, timeUs) }));
+    const all = asides.map((text): Aside => ({
+      kind: 'note',
+      note: this.noteOf(text, node, timeUs),
+    }));
     if (name === 'propose') all.push({ kind: 'offer', node, command: parseCommand(what) });
     for (const { node: crashed, cause, ...survival } of crashes) {
       all.push({ kind: 'crash', crash: { node: crashed, survival, cause: cause as FaultName } });
@@ -35,8 +39,7 @@ export class StoredAsides {
     return all;
   }
 
-  /** Text that no export interprets is kept verbatim. */
-  private noteOf(text: string, atUs: number): Note {
+  private noteOf(text: string, node: number, atUs: number): Note {
     const [, phase, description = ''] = /^(fault|over): (.*)$/.exec(text) ?? [];
     if (phase === 'fault') {
       const known = this.scheduled.get(description) ?? parseStrike(description, atUs);
@@ -49,10 +52,7 @@ export class StoredAsides {
       const at = this.active.findIndex((fault) => describeFault(fault) === description);
       if (at >= 0) return { kind: 'fault-ends', fault: this.active.splice(at, 1)[0]! };
     }
-    const broken = /^the connection between n(\d+) and n(\d+) breaks(?:, with (\d+))?/.exec(text);
-    if (broken === null) return { kind: 'intervention', action: { kind: 'note', text } };
-    const [, node, other, lost = 0] = broken;
-    return { kind: 'disconnected', node: Number(node), other: Number(other), lost: Number(lost) };
+    return decodeNote(text, node);
   }
 }
 

@@ -4,7 +4,7 @@ import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { describeFault } from '../format/notes.ts';
+import { describeFault } from './notes.ts';
 import { TraceLines, type TraceOptions } from './trace-lines.ts';
 
 const config: SimulationConfig = {
@@ -60,7 +60,7 @@ describe('trace lines', () => {
     const all = lines();
     const campaign = all.find((line) => line.includes('becomes candidate'))!;
     expect(campaign).toMatch(
-      /election timer runs out .*candidate t1 .*writes t1 vote n[1-3] \(w1\); -> n[1-3],n[1-3] RequestVote t1 last 0\/0 \(once w1 is durable\)/,
+      /election timer fires .*candidate t1 .*writes t1 vote n[1-3] \(w1\); -> n[1-3],n[1-3] RequestVote t1 last 0\/0 \(once w1 is durable\)/,
     );
     expect(all.find((line) => line.includes('BECOMES LEADER'))).toMatch(
       /RequestVoteReply t1 granted .*\| leader t1/,

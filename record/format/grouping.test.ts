@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { recordLab } from '../../lab/record.ts';
 import { labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
-import { joinEvents } from './joined.ts';
+import { joinEvents } from './grouping.ts';
 
 test('cables that are plugged in at one moment are told with the first of them', async () => {
   const seed = { high: 0, low: 1 };

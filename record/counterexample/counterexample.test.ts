@@ -5,8 +5,8 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { withDecisions } from '../../sim/write-down.ts';
 import { findNecessity } from './necessity.ts';
-import { printStory } from './print/text.ts';
-import { tellStory, type Story } from './story.ts';
+import { printStory } from './print.ts';
+import { tellStory, type Story } from './counterexample.ts';
 import {
   crash,
   decided,
@@ -52,7 +52,7 @@ describe('a story', () => {
   test('of two votes, as it is printed', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 100);
     expect(printStory(tellStory(canary, decided(TWO_VOTES), { necessity }))).toEqual([
-      'Vote Once is broken (local)',
+      'Vote Once is violated (local)',
       '  A server votes for at most one candidate in a term, across restarts. [Raft',
       '  §5.2]',
       '  3 decisions, 3 servers, no crashes, no proposals',
@@ -60,14 +60,14 @@ describe('a story', () => {
       '  step 1                    | step 3',
       '  n1 voted for n1 in term 1 | n1 voted for n2 in term 1',
       '',
-      ' 1 n1  election timer runs out: becomes candidate in    | candidate t1 n1 c0 -',
+      ' 1 n1  election timer fires: becomes candidate in    | candidate t1 n1 c0 -',
       '         t1, asks n2,n3 (->x) for their votes in t1',
       '       x RequestVote t1 last 0/0 never reaches n2; had it arrived at once,',
       '         nothing would have broken',
-      ' 2 n2  election timer runs out: becomes candidate in    | candidate t1 n2 c0 -',
+      ' 2 n2  election timer fires: becomes candidate in    | candidate t1 n2 c0 -',
       '         t1, asks n1 (->3) and n3 (->x) for their votes',
       '         in t1',
-      " 3 n1  gets n2's RequestVote t1 last 0/0 (2->): votes   | candidate t1 n2 c0 -",
+      " 3 n1  receives RequestVote t1 last 0/0 from n2 (2->): votes   | candidate t1 n2 c0 -",
       '         for n2 (->x) in t1',
       '',
       'Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
@@ -92,14 +92,14 @@ describe('a story', () => {
     ];
     const { steps } = tellStory(raft, decided(decisions, 1));
     expect(steps.map(({ node, what }) => `n${node} ${what}`)).toEqual([
-      'n1 election timer runs out: becomes candidate in t1, writes (t1, vote n1)',
+      'n1 election timer fires: becomes candidate in t1, writes (t1, vote n1)',
       'n1 its write (t1, vote n1) is durable: asks n2 (->6) and n3 (->x) for their votes in t1',
-      'n1 election timer runs out: candidate once more, in t2, writes (t2, vote n1)',
+      'n1 election timer fires: candidate once more, in t2, writes (t2, vote n1)',
       'n1 CRASHES; its unfinished write (t2, vote n1) is lost; 2 messages that waited are never sent',
       'n1 restarts from its disk: follower of t1 with its vote for n1',
-      "n2 gets n1's RequestVote t1 last 0/0 (2->): enters t1, writes (t1, vote n1)",
+      "n2 receives RequestVote t1 last 0/0 from n1 (2->): enters t1, writes (t1, vote n1)",
       'n2 its write (t1, vote n1) is durable: votes for n1 (->x) in t1',
-      'n3 election timer runs out: becomes candidate in t1, writes (t1, vote n3)',
+      'n3 election timer fires: becomes candidate in t1, writes (t1, vote n3)',
       'n3 CRASHES; its unfinished write (t1, vote n3) did reach the disk; 2 messages that waited are never sent',
     ]);
     expect(steps[3]!.state).toEqual({ role: 'down', term: 1, vote: 1, log: '-', commit: null });
@@ -156,7 +156,7 @@ describe('a story', () => {
 
   test('of nothing is told as well', () => {
     expect(printStory(tellStory(raft, decided([])))).toEqual([
-      'Nothing breaks (calm): 0 decisions, 3 servers, no crashes, no proposals',
+      'No violation (calm): 0 decisions, 3 servers, no crashes, no proposals',
       '',
     ]);
   });

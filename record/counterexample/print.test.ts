@@ -1,15 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import type { Peer } from '../../../contract/peer.ts';
-import { scenarioNamed } from '../../../scenarios/index.ts';
-import { mermaidText } from '../../format/mermaid-text.ts';
-import { findNecessity } from '../necessity.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import { mermaidText } from '../format/mermaid-text.ts';
+import { findNecessity } from './necessity.ts';
 import { printMermaid } from './mermaid.ts';
-import { printStory } from './text.ts';
-import { tellStory, type Story } from '../story.ts';
-import { crash, decided, drawn, restart, saying, timeout, TWO_VOTES } from '../testing.ts';
-import { anyText } from '../../../test/any-text.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { printStory } from './print.ts';
+import { tellStory, type Story } from './counterexample.ts';
+import { crash, decided, drawn, restart, saying, timeout, TWO_VOTES } from './testing.ts';
+import { anyText } from '../../test/any-text.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const canary = scenarioNamed('canary')!.peer;
 
@@ -112,10 +112,10 @@ describe('a story on paper', () => {
       '  participant n1',
       '  participant n2',
       '  participant n3',
-      '  Note over n1,n3: Vote Once is broken (3 decisions, 3 servers, no crashes, no proposals)',
-      '  Note over n1: 1. election timer runs out#58; becomes candidate in t1, asks n2,n3 (-#62;x) for their votes in t1',
+      '  Note over n1,n3: Vote Once is violated (3 decisions, 3 servers, no crashes, no proposals)',
+      '  Note over n1: 1. election timer fires#58; becomes candidate in t1, asks n2,n3 (-#62;x) for their votes in t1',
       '  n1--xn2: RequestVote t1 last 0/0, which must not arrive',
-      '  Note over n2: 2. election timer runs out#58; becomes candidate in t1, asks n1 (-#62;3) and n3 (-#62;x) for their votes in t1',
+      '  Note over n2: 2. election timer fires#58; becomes candidate in t1, asks n1 (-#62;3) and n3 (-#62;x) for their votes in t1',
       '  n2->>n1: 3. RequestVote t1 last 0/0',
       '  rect rgb(255, 225, 225)',
       '  Note over n1: n1 voted for n2 in term 1 after it had voted for n1.',
@@ -167,4 +167,15 @@ describe('a story on paper', () => {
     expect(diagram).toContain(`${story.steps.length}. `);
     expect(diagram.length).toBeGreaterThan(40_000);
   });
+});
+
+test.each([30, 50, 80, 120])('every line of a counterexample fits %d columns', (columns) => {
+  const story = toldInFull(saying(canary, 'a long description '.repeat(9)), TWO_VOTES);
+  const drawing = ['-'.repeat(150), `${' '.repeat(140)}marker`];
+  const violation = { ...story.header.violation!, property: 'Long Name '.repeat(15), drawing };
+  for (const each of [violation, null]) {
+    const header = { ...story.header, scenario: 'x'.repeat(130), violation: each };
+    const lines = printStory({ ...story, header }, undefined, columns);
+    expect(lines.filter((line) => line.length + 2 > columns)).toEqual([]);
+  }
 });

@@ -1,0 +1,227 @@
+/**
+ * A story as text: one line a step in columns of fixed width, more where the words need them. It fits a terminal, also where
+ * a report sets it in by two columns.
+ */
+import { printable } from '../../lib/errors.ts';
+import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
+import { describeCause, printSides } from '../cause/card.ts';
+import type { Story, StoryState, StoryStep } from './counterexample.ts';
+import { printMermaid } from './mermaid.ts';
+import { isNecessary } from './necessity.ts';
+import { healingWords, lostWriteReason, neededLosses, plainCounts, summaryOf } from './summary.ts';
+
+/** Which parts of the text may be set off; `text` is complete without. */
+export type StoryStyle = (part: 'broken' | 'reference' | 'lost' | 'faint', text: string) => string;
+
+/** Reports indent a counterexample by this many columns. */
+const MARGIN = 2;
+const MIN_WIDTH = 30;
+const MAX_WIDTH = 160;
+const LOG_WIDTH = 12;
+/** A step can span several events, so steps have their own numbers, never written with `#`. */
+const STEPS_HEADING = "Steps (in the stepper, 'goto step N' finds the event of step N):";
+/** If less is left for the text of a step, the server's state moves to a line of its own. */
+const MIN_TEXT_WIDTH = 24;
+
+/**
+ * Returns the lines of a counterexample. They fit a terminal of `columns` columns (at least 30), even
+ * if the caller indents them by two. `style` may add only what takes no space, such as colours.
+ */
+export function printStory(
+  story: Story,
+  style: StoryStyle = (_part, text) => text,
+  columns = COLUMNS,
+): string[] {
+  const width = Math.min(Math.max(columns, MIN_WIDTH), MAX_WIDTH) - MARGIN;
+  const markFor = markOf(story);
+  const layout = layoutOf(story, markFor, width);
+  const referred = new Set(story.references.map(({ step }) => step));
+  const lines = headLines(story, style, width);
+  if (story.steps.length > 0) lines.push(...wrap(STEPS_HEADING, width));
+  for (const step of story.steps) {
+    const broken = breaks(story, step);
+    const part = broken ? 'broken' : referred.has(step.number) ? 'reference' : null;
+    const paint = (text: string): string =>
+      part !== null ? style(part, text) : step.inPast ? text : style('faint', text);
+    lines.push(...stepLines(step, layout, markFor(step), paint));
+    const reason = lostWriteReason(step);
+    if (reason !== null) lines.push(...asideLines(layout, 'x', reason, style));
+    for (const words of neededLosses(story, step)) {
+      lines.push(...asideLines(layout, 'x', words, style));
+    }
+  }
+  const end = endLines(story, style, width);
+  return end.length === 0 ? lines : [...lines, '', ...end];
+}
+
+function headLines(story: Story, style: StoryStyle, width: number): string[] {
+  const { violation, scenario } = story.header;
+  if (violation === null)
+    return [...wrap(printable(`No violation (${scenario}): ${plainCounts(story)}`), width), ''];
+  const { property, kind, statement, source } = violation;
+  return [
+    ...wrap(printable(`${property} is violated (${kind})`), width).map((line) =>
+      style('broken', line),
+    ),
+    ...wrap(printable(`${statement} [${source}]`), width - 2).map((line) => `  ${line}`),
+    ...wrap(plainCounts(story), width - 2).map((line) => `  ${line}`),
+    '',
+    ...conflictLines(story, width),
+  ];
+}
+
+const stepName = (step: number): string => `step ${step}`;
+
+function conflictLines({ conflict }: Story, width: number): string[] {
+  if (conflict === null) return [];
+  const cause = describeCause(conflict, stepName);
+  const lines = [
+    ...printSides(conflict, width - 2, stepName),
+    ...(cause === null ? [] : wrap(`Cause: ${cause}`, width - 2)),
+  ];
+  return lines.length === 0 ? [] : [...lines.map((line) => `  ${line}`), ''];
+}
+
+interface Layout {
+  /** Characters before what happens. */
+  readonly indent: number;
+  readonly number: number;
+  readonly mark: number;
+  readonly node: number;
+  readonly width: number;
+  /** The width of the text column. */
+  readonly what: number;
+  readonly states: Readonly<Record<keyof StoryState, number>>;
+}
+
+function layoutOf(
+  { steps, header }: Story,
+  markFor: (step: StoryStep) => string,
+  width: number,
+): Layout {
+  const widest = (words: (state: StoryState) => string): number =>
+    steps.reduce((max, { state }) => Math.max(max, words(state).length), 1);
+  const states = {
+    role: widest(roleOf),
+    term: widest(termOf),
+    vote: widest(voteOf),
+    commit: widest(commitOf),
+    log: Math.min(
+      LOG_WIDTH,
+      widest(({ log }) => log),
+    ),
+  };
+  const number = String(steps.length).length;
+  const node = `n${header.servers}`.length;
+  const mark = steps.reduce((max, step) => Math.max(max, markFor(step).length), 0);
+  const indent = number + mark + node + (mark === 0 ? 4 : 5);
+  const right = Object.values(states).reduce((sum, each) => sum + each + 1, 2);
+  return { indent, number, mark, node, width, what: width - indent - right, states };
+}
+
+function stepLines(
+  step: StoryStep,
+  { number, mark: markWidth, node, indent, width, what, states }: Layout,
+  mark: string,
+  paint: (text: string) => string,
+): string[] {
+  const { state } = step;
+  const marked = markWidth === 0 ? '' : `${mark.padEnd(markWidth)} `;
+  const place = `n${step.node}`.padEnd(node);
+  const head = `${String(step.number).padStart(number + 1)} ${marked}${place}  `;
+  const log = state.log.length > states.log ? `..${state.log.slice(2 - states.log)}` : state.log;
+  const columns = [
+    roleOf(state).padEnd(states.role),
+    termOf(state).padEnd(states.term),
+    voteOf(state).padEnd(states.vote),
+    commitOf(state).padEnd(states.commit),
+    log,
+  ].join(' ');
+  if (what < MIN_TEXT_WIDTH) {
+    const below = wrapBelow(`| ${columns}`, 2, width - indent).map(
+      (line) => ' '.repeat(indent) + line,
+    );
+    return [...wrapBelow(head + printable(step.what), indent + 2, width), ...below].map(paint);
+  }
+  return wrap(printable(step.what), what).map((line, i) =>
+    i === 0
+      ? paint(`${head}${line.padEnd(what)} | ${columns}`)
+      : paint(`${' '.repeat(indent)}  ${line}`),
+  );
+}
+
+const roleOf = ({ role }: StoryState): string => (role === 'leader' ? 'LEADER' : role);
+const termOf = ({ term }: StoryState): string => `t${term}`;
+const voteOf = ({ vote }: StoryState): string => (vote === 0 ? '-' : `n${vote}`);
+const commitOf = ({ commit }: StoryState): string => (commit === null ? '-' : `c${commit}`);
+
+/** A line that belongs to the step above it. */
+function asideLines(
+  { indent, width }: Layout,
+  mark: string,
+  text: string,
+  style: StoryStyle,
+): string[] {
+  const lead = ' '.repeat(indent);
+  return wrap(printable(text), width - indent - 2).map((line, i) =>
+    style('lost', `${lead}${i === 0 ? mark : ' '} ${line}`),
+  );
+}
+
+function breaks({ header: { violation }, steps }: Story, { number }: StoryStep): boolean {
+  return violation !== null && violation.kind !== 'liveness' && number === steps.length;
+}
+
+/** Marks are for what differs: if every step is necessary, none is marked. */
+function markOf({ steps }: Story): (step: StoryStep) => string {
+  const all = steps.every(({ necessary }) => isNecessary(necessary));
+  return ({ necessary, inPast }) => {
+    const needed = !all && isNecessary(necessary);
+    return `${needed ? '*' : ''}${inPast ? '' : '~'}`;
+  };
+}
+
+function endLines(story: Story, style: StoryStyle, width: number): string[] {
+  const { violation } = story.header;
+  const lines = healingWords(story).flatMap((text) => wrap(text, width));
+  if (violation !== null) {
+    const where = violation.kind === 'liveness' ? 'In the end' : `Step ${story.steps.length}`;
+    const text = printable(`${where}: ${violation.message}`);
+    lines.push(...wrap(text, width).map((line) => style('broken', line)));
+    lines.push(...foldDrawing(violation.drawing ?? [], width - 2).map((line) => `  ${line}`));
+  }
+  for (const { step, text } of story.references) {
+    // The story has opened with it.
+    if (step === story.conflict?.earlier?.event) continue;
+    lines.push(...wrap(`Step ${step}: ${text}.`, width).map((line) => style('reference', line)));
+  }
+  lines.push(...summaryOf(story).flatMap((text) => wrap(text, width)));
+  return lines;
+}
+
+/** Cuts a drawing that is too wide into bands, one below the other, so its rows stay aligned. */
+function foldDrawing(drawing: readonly string[], width: number): string[] {
+  const rows = drawing.map((row) => printable(row));
+  const widest = Math.max(0, ...rows.map((row) => row.length));
+  const lines: string[] = [];
+  for (let at = 0; at < widest; at += width) {
+    if (at > 0) lines.push('(continued)');
+    lines.push(...rows.map((row) => row.slice(at, at + width)));
+  }
+  return lines;
+}
+
+const FENCE = '```';
+
+/** The two blocks in lines, without a heading. Nothing that a peer says of its messages can end a block. */
+export function printMarkdown(story: Story): string[] {
+  return [
+    `${FENCE}mermaid`,
+    printMermaid(story),
+    FENCE,
+    '',
+    `${FENCE}text`,
+    ...printStory(story).map((line) => line.replaceAll(FENCE, "'''")),
+    FENCE,
+  ];
+}

@@ -1,0 +1,137 @@
+/** What a story says besides its steps: how large it is, why losses mattered, what its marks mean. */
+import { describeConfiguration } from '../../sim/node/clients.ts';
+import { isNecessary, type Verdict } from './necessity.ts';
+import type { Exchange } from './record.ts';
+import type { Story, StoryMessage, StoryStep } from './counterexample.ts';
+import { formatList, plural } from '../format/format.ts';
+
+/** `6 decisions, 2 servers, no crashes, 1 proposal`. */
+export function plainCounts({ header }: Story): string {
+  const { decisions, servers, crashes, proposals, begins } = header;
+  return [
+    plural(decisions, 'decision'),
+    plural(servers, 'server'),
+    crashes === 0 ? 'no crashes' : plural(crashes, 'crash', 'crashes'),
+    proposals === 0 ? 'no proposals' : plural(proposals, 'proposal'),
+    ...(begins === null ? [] : [`initial config ${describeConfiguration(begins)}`]),
+  ].join(', ');
+}
+
+/** The messages of a step whose loss is necessary, those together that say the same, with the reason. */
+export function neededLosses({ messages }: Story, { sends }: StoryStep): string[] {
+  const groups = new Map<string, { readonly first: StoryMessage; readonly to: string[] }>();
+  for (const place of sends) {
+    const message = messages[place]!;
+    if (!isNecessary(message.loss)) continue;
+    const key = `${message.loss} ${message.says}`;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, { first: message, to: [`n${message.to}`] });
+    else group.to.push(`n${message.to}`);
+  }
+  return [...groups.values()].map(({ first, to }) => {
+    const change = to.length === 1 ? 'it arrived' : 'one of these arrived';
+    return `${first.says} never reaches ${to.join(', ')}; had ${change} at once, ${otherwise(first.loss)}`;
+  });
+}
+
+/** Why the writes that a crash lost matter; null if it lost none or they do not. */
+export function lostWriteReason({ lostWrites }: StoryStep): string | null {
+  if (!isNecessary(lostWrites)) return null;
+  return `had the unfinished writes reached the disk, ${otherwise(lostWrites)}`;
+}
+
+/** What would have happened but for something necessary. */
+function otherwise(verdict: Verdict | null): string {
+  return verdict === 'other' ? 'another check would have failed' : 'no check would have failed';
+}
+
+/** What there is to say behind the end, a sentence or two an item. */
+export function summaryOf(story: Story): string[] {
+  const { messages } = story;
+  const legend =
+    messages.length === 0
+      ? []
+      : [
+          '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
+          'On the right: role, term, vote, commit index, and the terms of the log.',
+        ];
+  return [...lossSummary(story), ...necessitySummary(story), ...pastSummary(story), ...legend];
+}
+
+function lossSummary({ messages }: Story): string[] {
+  const lost = messages.filter(({ loss }) => loss !== null && !isNecessary(loss));
+  if (lost.length === 0) return [];
+  const other = messages.some(({ loss }) => isNecessary(loss)) ? 'other ' : '';
+  const does = lost.length === 1 ? 'arrives' : 'arrive';
+  return [`${plural(lost.length, `${other}message`)} never ${does}${whyNot(lost)}.`];
+}
+
+function whyNot(lost: readonly StoryMessage[]): string {
+  const count = (verdict: StoryMessage['loss']): number =>
+    lost.filter(({ loss }) => loss === verdict).length;
+  const harmless = count('harmless');
+  const impossible = count('impossible');
+  if (harmless + impossible === 0) return '';
+  const words = [];
+  if (harmless > 0) {
+    const which =
+      harmless === lost.length ? 'which changes nothing' : `${harmless} would change nothing`;
+    words.push(which);
+  }
+  if (impossible > 0) words.push(`${impossible} could not have arrived when sent`);
+  const unknown = lost.length - harmless - impossible;
+  if (unknown > 0) words.push(`${unknown} not tried`);
+  return harmless === lost.length ? `, ${words.join('')}` : `: ${words.join(', ')}`;
+}
+
+function necessitySummary({ steps, necessityRuns, header }: Story): string[] {
+  if (necessityRuns === 0 || header.violation === null) return [];
+  const needed = steps.filter(({ necessary }) => isNecessary(necessary)).length;
+  const unknown = steps.filter(({ necessary }) => necessary === 'unknown').length;
+  const runs = `(${plural(necessityRuns, 'run')})`;
+  if (needed === steps.length) {
+    return [`Every step is necessary: the violation needs each of them ${runs}.`];
+  }
+  const untried = unknown === 0 ? '' : ` ${plural(unknown, 'step')} not tried.`;
+  const marked =
+    needed === 0
+      ? `No step is necessary by itself ${runs}.`
+      : `* marks the ${needed} of ${steps.length} steps that the violation needs ${runs}.`;
+  return [`${marked}${untried}`];
+}
+
+function pastSummary({ past, steps, header }: Story): string[] {
+  const outside = steps.filter(({ inPast }) => !inPast).length;
+  if (past === null || outside === 0) return [];
+  const share = `${plural(outside, 'step')} (${Math.round(past.outsideShare * 100)} %)`;
+  if (past.of === 'violation') {
+    return [`~ outside the causal past of the violation, so irrelevant to it: ${share}.`];
+  }
+  const property = header.violation?.property ?? '';
+  return [
+    `~ outside the causal past of the last step: ${share}. ${property} also checks other servers, so these steps may still matter.`,
+  ];
+}
+
+/** What happens behind the last decision, in sentences; none if the run ends with it. */
+export function healingWords({ healing, steps }: Story): string[] {
+  if (healing === null) return [];
+  const { forUs, lost, exchanges } = healing;
+  const ids = lost.map((id) => `n${id}`);
+  const gone =
+    ids.length === 0
+      ? 'all servers run'
+      : `${formatList(ids)} ${ids.length === 1 ? 'fails' : 'fail'} permanently, all others run`;
+  const when =
+    steps.length === 0 ? 'There are no faults' : `After step ${steps.length} the faults stop`;
+  const arrives = steps.length === 0 ? '' : ', except those already in flight';
+  return [
+    `${when}: ${gone}, and every message arrives${arrives}. A client sends a request, and at least ${forUs / 1_000_000} s pass.`,
+    ...(exchanges.length === 0 ? [] : [`Repeatedly, ${formatList(exchanges.map(exchangeWords))}.`]),
+  ];
+}
+
+function exchangeWords({ from, to, says, count }: Exchange): string {
+  const receivers = to.map((id) => `n${id}`).join(',');
+  return `n${from} sends ${receivers} ${says} (${plural(count, 'message')})`;
+}

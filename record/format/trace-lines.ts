@@ -1,0 +1,207 @@
+/**
+ * Prints a run as text, one line per event: what happened where, the server's state afterwards, and what it answered. Left out
+ * are the pauses of tests; cables that are plugged in at one moment share a line.
+ * People read a failure backwards from its end, so each line repeats what they would otherwise have to look up: the fate of
+ * each message, the write it waits for, what a crash took with it.
+ *
+ * Lines go to a sink as they are made, or the last few are kept. Events are not kept.
+ */
+import { NONE, type PeerId, type PeerMessage, type PeerView } from '../../contract/peer.ts';
+import { printable } from '../../lib/errors.ts';
+import { EventKind } from '../../sim/node/events.ts';
+import type { Fault } from '../../sim/schedule/fault.ts';
+import type { Note } from '../../sim/world/note.ts';
+import { effectChanges, standingChanges, unsaid, type Standing } from '../changes.ts';
+import { waitingIn, type RunEvent } from '../recorder/run-event.ts';
+import type { Speaker } from '../recorder/run-message.ts';
+import { RunRecorder, type RecordedWorld } from '../recorder/run-recorder.ts';
+import { Cables } from './grouping.ts';
+import { changeWords, happenedIn, sentText, waitingText, whoOf } from './events.ts';
+import { formatAside, formatHead, formatSends, formatState } from './format.ts';
+import { describeNote } from './notes.ts';
+
+/** The parts of a `Simulation` that trace lines read. */
+export interface TraceSource extends RecordedWorld {
+  readonly nodes: readonly (RecordedWorld['nodes'][number] & {
+    readonly view: PeerView;
+    readonly durable: { readonly log: { readonly lastIndex: number; readonly lastTerm: number } };
+  })[];
+}
+
+export interface TraceOptions {
+  /** Keep this many events' lines; 0 (for a sink) keeps none. */
+  readonly keep: number;
+  /** Takes the lines of each event. */
+  readonly sink?: (number: number, lines: readonly string[]) => void;
+}
+
+type NodeLook = TraceSource['nodes'][number];
+
+/** A server as the last event left it. */
+interface Remembered<M> extends Standing {
+  readonly lastIndex: number;
+  /** Messages that wait for a write. */
+  readonly waiting: readonly { readonly to: PeerId; readonly message: M }[];
+}
+
+/** Events that are best described by their first note: `fault: crash n3 for 120 ms`. */
+const TOLD_BY_NOTES: readonly EventKind[] = [
+  EventKind.Fault,
+  EventKind.Client,
+  EventKind.Disconnect,
+  EventKind.Intervention,
+];
+
+/** Pass it to a simulation as its observer, then {@link attach} the simulation before it runs. */
+export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder<
+  unknown,
+  M,
+  TraceSource
+> {
+  private readonly options: TraceOptions;
+  /** By server id; servers that never started are missing. */
+  private readonly memory: (Remembered<M> | undefined)[] = [];
+  private readonly kept: (readonly string[])[] = [];
+  private readonly inEffect = new Set<Fault>();
+  private readonly cables = new Cables(({ number, timeUs }, words) =>
+    this.print(number, [formatHead(number, timeUs, 'world', words)]),
+  );
+
+  constructor(peer: Speaker<M>, options: TraceOptions) {
+    super(peer);
+    this.options = options;
+  }
+
+  override attach(source: TraceSource): void {
+    super.attach(source);
+    for (const node of source.nodes) this.remember(node, []);
+  }
+
+  /** The lines kept, oldest first. */
+  lines(): readonly string[] {
+    this.cables.flush();
+    return this.kept.flat();
+  }
+
+  /** The faults that have begun and not ended. */
+  faultsInEffect(): readonly Fault[] {
+    return [...this.inEffect];
+  }
+
+  override onNote(note: Note): void {
+    super.onNote(note);
+    if (note.kind === 'fault-begins' && note.fault.forUs > 0) this.inEffect.add(note.fault);
+    if (note.kind === 'fault-ends') this.inEffect.delete(note.fault);
+  }
+
+  protected override take(event: RunEvent<unknown, M>): void {
+    // A test that waits wakes up all the time, and what it does then is told of itself.
+    if (event.happened.kind === EventKind.Wake) return;
+    if (this.cables.take(event.notes[0], event)) return;
+    this.cables.flush();
+    this.print(event.number, this.linesOf(event));
+  }
+
+  private print(number: number, raw: readonly string[]): void {
+    const lines = raw.map((line) => printable(line.trimEnd()));
+    this.options.sink?.(number, lines);
+    if (this.options.keep === 0) return;
+    this.kept.push(lines);
+    if (this.kept.length > this.options.keep) this.kept.shift();
+  }
+
+  private linesOf(event: RunEvent<unknown, M>): string[] {
+    const { happened, number, timeUs } = event;
+    const notes = event.notes.map(describeNote);
+    const isNoted = TOLD_BY_NOTES.includes(happened.kind);
+    const note = isNoted ? notes.shift() : undefined;
+    const what = note === undefined || event.name === 'propose' ? happenedIn(event) : note;
+    const subject = subjectOf(event);
+    const node = this.source.nodes[subject]!;
+    const state = subject !== NONE && node.up ? `| ${this.stateOf(node).padEnd(42)}` : '';
+    const outcome = this.outcome(event, subject);
+    return [
+      `${formatHead(number, timeUs, placeOf(event, subject), what)}${state}${outcome.length > 0 ? `  ${outcome.join('; ')}` : ''}`,
+      ...notes.map(formatAside),
+      ...this.source.nodes.flatMap((each) => this.comingsAndGoings(each, event)).map(formatAside),
+    ];
+  }
+
+  private stateOf(node: NodeLook): string {
+    return formatState(node.view, node.durable.log);
+  }
+
+  /** What the event led to, in the order in which a reader cares: role, commit, writes, messages. */
+  private outcome(event: RunEvent<unknown, M>, subject: PeerId): string[] {
+    const before = this.memory[subject];
+    const node = this.source.nodes[subject]!;
+    // Who crashes and who starts is told of itself.
+    const isSame = node.incarnation === before?.incarnation;
+    const became = isSame ? standingChanges(subject, before, { ...node, up: true }) : [];
+    const did = effectChanges(subject, before?.lastIndex ?? 0, event.effects);
+    const left = event.sent.filter(({ from }) => from === subject || subject === NONE);
+    const sends = [
+      ...left.map(sentText),
+      ...waitingIn(event).map((each) => waitingText(this.peer, each)),
+    ];
+    return [...[...became, ...unsaid(became, did)].map(changeWords), ...formatSends(sends)];
+  }
+
+  /** Says if a server crashed, with the messages it never sent, and if it restarted. Updates the memory of it. */
+  private comingsAndGoings(node: NodeLook, event: RunEvent<unknown, M>): string[] {
+    const { id, incarnation, up } = node;
+    const before = this.memory[id];
+    if (before === undefined) {
+      this.remember(node, []);
+      return [];
+    }
+    const begun = id === subjectOf(event) ? waitingIn(event) : [];
+    // They waited for a write that failed.
+    const lost = event.name === 'refused' && id === event.node ? before.waiting : [];
+    const waiting = [...(lost.length > 0 ? [] : before.waiting), ...begun].filter(
+      ({ to, message }) => !event.sent.some((sent) => sent.to === to && sent.message === message),
+    );
+    const restarted = incarnation !== before.incarnation;
+    const crashed = before.up && (!up || restarted);
+    this.remember(node, crashed ? [] : waiting);
+    const words: string[] = [];
+    if (lost.length > 0) words.push(`n${id} never sends: ${this.unsent(lost)}`);
+    if (crashed) {
+      const { role, term } = before.view;
+      const unsent = this.unsent(waiting);
+      words.push(`n${id} was ${role} of t${term}${unsent === '' ? '' : `, never sent: ${unsent}`}`);
+    }
+    if (restarted) words.push(`n${id} restarts (start ${incarnation}) as ${this.stateOf(node)}`);
+    return words;
+  }
+
+  private unsent(waiting: Remembered<M>['waiting']): string {
+    const texts = waiting.map(({ to, message }) => ({ to, text: this.peer.describe(message) }));
+    return formatSends(texts).join('; ');
+  }
+
+  private remember(
+    { id, incarnation, up, view: shown }: NodeLook,
+    waiting: Remembered<M>['waiting'],
+  ): void {
+    // Before its first start a server has no state; the placeholder for no server never has one.
+    if (incarnation === 0) return;
+    // Peers of classes change what they show.
+    const { role, term, votedFor, commitIndex, configuration, log } = shown;
+    const view = { role, term, votedFor, commitIndex, configuration };
+    this.memory[id] = { incarnation, up, view, lastIndex: log.lastIndex, waiting };
+  }
+}
+
+/** The server that an event is about, or NONE. A client's event belongs to a server only if that accepted the command. */
+function subjectOf({ happened, node, effects }: RunEvent): PeerId {
+  if (happened.kind !== EventKind.Client) return happened.node;
+  return effects.some(({ type }) => type === 'proposalAccepted') ? node : NONE;
+}
+
+function placeOf(event: RunEvent, subject: PeerId): string {
+  const { kind, ordinal, node } = event.happened;
+  if (kind !== EventKind.Client) return whoOf({ name: event.name, from: event.from, node });
+  const server = event.name === 'propose' ? event.node : subject;
+  return server === NONE ? `c${ordinal + 1}` : `n${server} <- c${ordinal + 1}`;
+}
