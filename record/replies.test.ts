@@ -2,7 +2,15 @@ import { expect, test } from '@jest/globals';
 import { isReply } from './replies.ts';
 
 test('replies are guessed from the last word of their name', () => {
-  const replies = ['RequestVoteReply', 'MsgAppResp', 'AppendAck', 'append_ack', 'ack', 'Nack', 'ACK'];
+  const replies = [
+    'RequestVoteReply',
+    'MsgAppResp',
+    'AppendAck',
+    'append_ack',
+    'ack',
+    'Nack',
+    'ACK',
+  ];
   const others = ['Rollback', 'ROLLBACK', 'callback', 'Track', 'AppendEntries'];
   expect([...replies, ...others].filter((kind) => isReply(kind))).toEqual(replies);
 });

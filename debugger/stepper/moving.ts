@@ -12,6 +12,7 @@ import {
   type StepperCommand,
   type Stepping,
 } from './command.ts';
+import { stepEvents } from '../../record/counterexample/settle.ts';
 import { conflictOf } from '../../record/cause/conflict.ts';
 import { printConflict } from './printing.ts';
 
@@ -47,17 +48,15 @@ function until<S, M extends PeerMessage>(
   go(stepping, move, `no ${where} event matches`);
 }
 
-/** Returns the event of a counterexample step. Step N is the N-th decision of the run. */
+/** Returns the first event of the counterexample step that `goto step N` names. */
 function findStep<S, M extends PeerMessage>(
   { recording }: Stepping<S, M>['session'],
   args: readonly string[],
 ): number {
-  const { decidedBeforeHeal, decisions } = recording;
-  const count = decidedBeforeHeal < 0 ? decisions.length : decidedBeforeHeal;
-  const expected = `a step from 1 to ${count}`;
+  const events = stepEvents(recording);
+  const expected = `a step from 1 to ${events.length}`;
   const step = numberAt('goto', args, 1, expected);
-  if (step < 1 || step > count) refuse('goto', String(step), expected);
-  return recording.positionAfter(step) - 1;
+  return events[step - 1] ?? refuse('goto', String(step), expected);
 }
 
 export const MOVING: readonly StepperCommand[] = [

@@ -62,8 +62,12 @@ test('goto, the prompt and the event line use the same number', () => {
   expect(stepper.prompt).toBe('at the end> ');
 });
 
-test('goto finds the event of each step of a counterexample', () => {
-  const { peer, schedule, session, run } = open('canary', 2);
+test.each([
+  ['canary', 2],
+  ['portfolio', 7],
+  ['chaos', 7],
+])('goto finds each counterexample step of %s %d', (scenario, seed) => {
+  const { peer, schedule, session, run } = open(scenario, seed);
   const { steps } = tellStory(peer, schedule);
   expect(steps.length).toBeGreaterThan(2);
   const names = { deliver: 'deliver', timeout: 'timer', persist: 'persisted' };

@@ -51,7 +51,7 @@ test('a vote that waits for the disk is placed where it was given, not where it 
   "n4 voted for n4 in term 3 | n4 voted for n1 in term 3",
 ]
 `);
-  expect(describeCause(conflict)).toBe('#184; the rule noticed in #186');
+  expect(describeCause(conflict)).toBe('#184; detected in #186');
 });
 
 test('the disputed index is the one that the leader lacks', () => {

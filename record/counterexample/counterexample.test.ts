@@ -60,19 +60,19 @@ describe('a story', () => {
       '  step 1                    | step 3',
       '  n1 voted for n1 in term 1 | n1 voted for n2 in term 1',
       '',
-      ' 1 n1  election timer fires: becomes candidate in    | candidate t1 n1 c0 -',
-      '         t1, asks n2,n3 (->x) for their votes in t1',
-      '       x RequestVote t1 last 0/0 never reaches n2; had it arrived at once,',
-      '         nothing would have broken',
-      ' 2 n2  election timer fires: becomes candidate in    | candidate t1 n2 c0 -',
-      '         t1, asks n1 (->3) and n3 (->x) for their votes',
-      '         in t1',
-      " 3 n1  receives RequestVote t1 last 0/0 from n2 (2->): votes   | candidate t1 n2 c0 -",
-      '         for n2 (->x) in t1',
+      "Steps (in the stepper, 'goto step N' finds the event of step N):",
+      ' 1 n1  election timer fires: becomes candidate in t1,   | candidate t1 n1 c0 -',
+      '         asks n2,n3 (->x) for their votes in t1',
+      '       x RequestVote t1 last 0/0 never reaches n2; had it arrived at once, no',
+      '         check would have failed',
+      ' 2 n2  election timer fires: becomes candidate in t1,   | candidate t1 n2 c0 -',
+      '         asks n1 (->3) and n3 (->x) for their votes in t1',
+      ' 3 n1  receives RequestVote t1 last 0/0 from n2 (2->):  | candidate t1 n2 c0 -',
+      '         votes for n2 (->x) in t1',
       '',
       'Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
       '2 other messages never arrive, which changes nothing.',
-      'Every step is necessary: without any one of them this does not break (6 runs).',
+      'Every step is necessary: the violation needs each of them (6 runs).',
       '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
       'On the right: role, term, vote, commit index, and the terms of the log.',
     ]);
@@ -93,14 +93,14 @@ describe('a story', () => {
     const { steps } = tellStory(raft, decided(decisions, 1));
     expect(steps.map(({ node, what }) => `n${node} ${what}`)).toEqual([
       'n1 election timer fires: becomes candidate in t1, writes (t1, vote n1)',
-      'n1 its write (t1, vote n1) is durable: asks n2 (->6) and n3 (->x) for their votes in t1',
-      'n1 election timer fires: candidate once more, in t2, writes (t2, vote n1)',
-      'n1 CRASHES; its unfinished write (t2, vote n1) is lost; 2 messages that waited are never sent',
-      'n1 restarts from its disk: follower of t1 with its vote for n1',
-      "n2 receives RequestVote t1 last 0/0 from n1 (2->): enters t1, writes (t1, vote n1)",
-      'n2 its write (t1, vote n1) is durable: votes for n1 (->x) in t1',
+      'n1 write (t1, vote n1) is durable: asks n2 (->6) and n3 (->x) for their votes in t1',
+      'n1 election timer fires: becomes candidate again in t2, writes (t2, vote n1)',
+      'n1 CRASHES; its unfinished write (t2, vote n1) is lost; 2 waiting messages are never sent',
+      'n1 STARTS from its disk: follower t1 vote n1',
+      'n2 receives RequestVote t1 last 0/0 from n1 (2->): enters t1, writes (t1, vote n1)',
+      'n2 write (t1, vote n1) is durable: votes for n1 (->x) in t1',
       'n3 election timer fires: becomes candidate in t1, writes (t1, vote n3)',
-      'n3 CRASHES; its unfinished write (t1, vote n3) did reach the disk; 2 messages that waited are never sent',
+      'n3 CRASHES; its unfinished write (t1, vote n3) reached the disk; 2 waiting messages are never sent',
     ]);
     expect(steps[3]!.state).toEqual({ role: 'down', term: 1, vote: 1, log: '-', commit: null });
     expect(steps[4]!.state).toEqual({ role: 'follower', term: 1, vote: 1, log: '-', commit: 0 });
@@ -120,24 +120,24 @@ describe('a story', () => {
     ];
     const { steps, header } = tellStory(raft, decided(decisions));
     expect(header).toMatchObject({ proposals: 2, crashes: 0, violation: null });
-    expect(steps[0]!.what).toBe('a client proposes "x": refuses, knows no leader');
+    expect(steps[0]!.what).toBe('a client proposes "x": rejects it, leader unknown');
     expect(steps.map(({ changes }) => changes.join(', '))).toEqual([
-      'refuses, knows no leader',
+      'rejects it, leader unknown',
       'becomes candidate in t1',
       'enters t1',
-      'BECOMES LEADER of t1, appends entry 1 of t1',
-      'appends entry 2 of t1',
+      'BECOMES LEADER of t1, writes entry 1 of t1',
+      'writes entry 2 of t1',
       '',
-      'appends entry 1 of t1',
+      'writes entry 1 of t1',
       'commits 1',
     ]);
-    expect(steps[6]!.what).toContain('tells n1 (->8) that it holds the log up to 1');
+    expect(steps[6]!.what).toContain('acknowledges the log up to 1 to n1 (->8)');
     expect(steps[7]!.state).toEqual({ role: 'leader', term: 1, vote: 1, log: '1,1', commit: 1 });
   });
 
   test('of a peer whose words mean nothing to the simulator still tells roles and votes', () => {
     const { steps } = tellStory(saying(canary, 'gibberish'), decided(TWO_VOTES));
-    expect(steps[2]!.what).toBe("gets n2's gibberish (2->): votes for n2 (->x) in t1");
+    expect(steps[2]!.what).toBe('receives gibberish from n2 (2->): votes for n2 (->x) in t1');
   });
 
   test('of what nobody should see passes over what does not apply', () => {
@@ -181,12 +181,12 @@ describe('a story', () => {
     );
     expect(story.steps).toHaveLength(1);
     const text = printStory(story).join('\n');
-    expect(text).toContain('After step 1 nothing fails any more: all servers run, ');
+    expect(text).toContain('After step 1 the faults stop: all servers run, ');
     expect(text).toContain('In the end: no leader ');
     expect(tellStory(raft, schedule).header.violation).toBeNull();
     const sparse = { ...schedule.config, lostForGood: [3] };
     const healing = printStory(tellStory(deaf, { ...schedule, config: sparse })).join(' ');
-    expect(healing).toContain('n3 is lost for good, all others run, ');
+    expect(healing).toContain('n3 fails permanently, all others run, ');
   });
 });
 

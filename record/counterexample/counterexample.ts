@@ -13,11 +13,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Conflict } from '../cause/conflict.ts';
 import { compactLog } from '../format/format.ts';
 import { lostMessages, type Necessity, type Verdict } from './necessity.ts';
-import {
-  recordRun,
-  type Exchange,
-  type RunRecord,
-} from './record.ts';
+import { recordRun, type Exchange, type RunRecord } from './record.ts';
 import { settle } from './settle.ts';
 import { pastOfViolation, conflictBySteps, findWitnesses } from './witnesses.ts';
 import { stepChanges, stepWords, type RecordedStep, type SentMessage } from '../format/steps.ts';

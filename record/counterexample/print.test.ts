@@ -112,7 +112,7 @@ describe('a story on paper', () => {
       '  participant n1',
       '  participant n2',
       '  participant n3',
-      '  Note over n1,n3: Vote Once is violated (3 decisions, 3 servers, no crashes, no proposals)',
+      '  Note over n1,n3: Vote Once is broken (3 decisions, 3 servers, no crashes, no proposals)',
       '  Note over n1: 1. election timer fires#58; becomes candidate in t1, asks n2,n3 (-#62;x) for their votes in t1',
       '  n1--xn2: RequestVote t1 last 0/0, which must not arrive',
       '  Note over n2: 2. election timer fires#58; becomes candidate in t1, asks n1 (-#62;3) and n3 (-#62;x) for their votes in t1',
@@ -131,11 +131,9 @@ describe('a story on paper', () => {
     expect(marks).toEqual(['~', '*', '*', '*']);
     const text = lines.join(' ');
     expect(text).toContain(
-      '~ outside the causal past of what broke, so without a part in it: 1 step (25 %).',
+      '~ outside the causal past of the violation, so irrelevant to it: 1 step (25 %).',
     );
-    expect(text).toContain(
-      '* necessary: without that step this does not break; 3 of 4 are (9 runs).',
-    );
+    expect(text).toContain('* marks the 3 of 4 steps that the violation needs (9 runs).');
   });
 
   test('a style adds nothing but itself', () => {

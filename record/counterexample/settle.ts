@@ -8,6 +8,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { Observer } from '../../sim/world/observer.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
+import type { Recording } from '../recording.ts';
 
 export interface Settled {
   /** The run as decisions, by the names that they have in it. */
@@ -37,6 +38,24 @@ export function settle<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Sch
   const { healAtUs, durationUs } = schedule.config;
   const heals = healAtUs < durationUs && (violation === null || violation.kind === 'liveness');
   return { schedule: withDecisions(schedule, decisions, heals), decisions, heals, violation };
+}
+
+/** Returns, for each step of the counterexample of `recording`, the number of its first event. */
+export function stepEvents<S, M extends PeerMessage>(recording: Recording<S, M>): number[] {
+  const { events, schedule, violation } = recording;
+  const heal = events.findIndex(({ name }) => name === 'heal');
+  // As in `settle`, the heal phase has steps only if a safety violation occurs in it.
+  const hasHealSteps = heal >= 0 && violation !== null && violation.kind !== 'liveness';
+  const end = heal < 0 || hasHealSteps ? events.length : heal;
+  if (schedule.decisions === undefined || hasHealSteps) {
+    const count = recording.decidedAt(end);
+    return Array.from({ length: count }, (_, step) => recording.positionAfter(step + 1) - 1);
+  }
+  // Each decision has its own instant, which the writes and applies that take no time share.
+  return events
+    .slice(0, end)
+    .filter(({ timeUs }, i) => timeUs > (events[i - 1]?.timeUs ?? 0))
+    .map(({ number }) => number);
 }
 
 class HealWatch implements Observer {

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { tellStory } from '../counterexample/counterexample.ts';
+import { stepEvents } from '../counterexample/settle.ts';
 import { crash, decided, restart, timeout } from '../counterexample/testing.ts';
 import { traceOf } from '../exports/trace/from-recording.ts';
 import { Recording } from '../recording.ts';
@@ -9,12 +10,17 @@ import { wordsOf } from './events.ts';
 import { plural } from './format.ts';
 
 const { peer } = scenarioNamed('calm')!;
-const schedule = decided([timeout(1), { do: 'propose', node: 1, command: 'x' }, crash(1), restart(1)]);
+const schedule = decided([
+  timeout(1),
+  { do: 'propose', node: 1, command: 'x' },
+  crash(1),
+  restart(1),
+]);
 const recording = new Recording(peer, schedule);
 
 test('the short and the long form use the same words', () => {
   const { steps } = tellStory(peer, schedule);
-  const short = steps.map(({ number }) => wordsOf(recording, recording.positionAfter(number) - 1));
+  const short = stepEvents(recording).map((number) => wordsOf(recording, number));
   expect(short.map(({ what }) => what)).toEqual([
     'election timer fires',
     'a client proposes "x"',

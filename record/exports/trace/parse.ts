@@ -1,4 +1,5 @@
 /** Reads traces. A file that was cut off is read as far as it goes; one that was changed is refused, with the line. */
+import { argumentsOf } from '../../../lib/arguments.ts';
 import type { z } from 'zod';
 import { describeValue, RaftSimError } from '../../../lib/errors.ts';
 import { fieldOf, schemaError } from '../../../sim/schedule/file/errors.ts';
@@ -22,6 +23,7 @@ import type { Trace, TraceEvent, TraceHeader, TraceSend } from './trace.ts';
  * is also what a line gives that is not the one that was written. Never throws anything else.
  */
 export function parseTrace(text: string, source: string): Trace {
+  argumentsOf('parseTrace').text('text', text).text('source', source);
   const lines = linesOf(text, source);
   const [first, ...rest] = lines;
   const digest = new LineDigest();

@@ -105,6 +105,16 @@ describe('a run from the header takes the same steps', () => {
   });
 });
 
+test('a reworded violation still verifies, but a violation of another check does not', () => {
+  const trace = traceOf(SMALL);
+  const reworded = { ...trace.violation!, statement: 'a', source: 'b', message: 'c' };
+  expect(compareTrace({ ...trace, violation: reworded }, SMALL)).toBeNull();
+  const other = { ...trace.violation!, property: 'Log Matching' };
+  expect(compareTrace({ ...trace, violation: other }, SMALL)).toMatchObject({
+    event: SMALL.length,
+  });
+});
+
 test('a window begins with a keyframe and ends where it is told to', () => {
   const trace = traceOf(SMALL, { from: 100, to: 149, ...VERSION });
   const read = parseTrace(printTrace(trace), 'run.jsonl');

@@ -1,11 +1,12 @@
 /** Runs what a trace was recorded from once more and compares: the same code must take the same steps. */
 import type { Peer, PeerMessage } from '../../../contract/peer.ts';
+import { argumentsOf } from '../../../lib/arguments.ts';
 import type { Drawn, Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Seed } from '../../../sim/random/choose.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { Recording } from '../../recording.ts';
 import { plainOf } from '../format/plain.ts';
-import type { Trace, TraceEvent, TraceHeader } from './trace.ts';
+import type { Trace, TraceEvent, TraceHeader, TraceViolation } from './trace.ts';
 import { traceOf } from './from-recording.ts';
 
 /** Where a run parts from its trace. */
@@ -35,6 +36,7 @@ export function verifyTrace<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
 ): TraceDifference | null {
+  argumentsOf('verifyTrace').object('trace', trace, 'header', 'events', 'keyframes');
   return compareTrace(trace, new Recording(peer, schedule));
 }
 
@@ -66,10 +68,17 @@ export function compareTrace<S, M extends PeerMessage>(
   const isSame =
     (isOlder
       ? violation?.property === again?.violation?.property
-      : same(violation, again?.violation ?? null)) &&
+      : same(withoutProse(violation), withoutProse(again?.violation ?? null))) &&
     same(end, again?.end ?? null) &&
     end.events === length;
   return isSame ? null : { event: end.events, recorded: end.hash, found: result.hash };
+}
+
+/** The wording of a violation may change between releases without any change in behaviour. */
+function withoutProse(violation: TraceViolation | null): object | null {
+  if (violation === null) return null;
+  const { at, property, kind, node } = violation;
+  return { at, property, kind, node };
 }
 
 /** What is compared of an older trace, in which wording and the layout of messages may differ. */
