@@ -1,4 +1,4 @@
-/** The simulator: build a schedule, run it, watch it. */
+/** The simulator's public API: build a schedule, run it and observe it. */
 export { ADVERSARIES } from './schedule/adversary.ts';
 export type { AdversaryConfig, AdversaryName } from './schedule/adversary.ts';
 export { formatSeed, parseSeed, Sequence } from './random/choose.ts';
@@ -24,7 +24,7 @@ export type {
 export { EVENT_KIND_NAMES, EventKind } from './node/events.ts';
 export type { SimEvent } from './node/events.ts';
 export type { Fault, FaultKind, Link } from './schedule/fault.ts';
-export { drawOptions, suited } from './faults/adapt-to-peer.ts';
+export { drawOptions, suited as adaptToPeer } from './faults/adapt-to-peer.ts';
 export { drawSwarm, EVERYTHING } from './faults/swarm.ts';
 export type { SwarmOptions } from './faults/swarm.ts';
 export type { Property, Violation } from './check/violation.ts';
@@ -45,16 +45,15 @@ export { invariant } from './check/invariant.ts';
 export type { Invariant, InvariantContext } from './check/invariant.ts';
 export type { NodeFacts } from './node/node.ts';
 export type { Intervention } from './world/interventions.ts';
-export type { Discarded, Note } from './world/observer.ts';
-export type { Happening, Observer } from './world/observer.ts';
+export type { Discarded, Happening, Note, Observer } from './world/observer.ts';
 export { mixedVersions } from './peer/mixed-versions.ts';
 export type { VersionedState, VersionOf } from './peer/mixed-versions.ts';
 export { AmbientNondeterminismError } from './peer/purity-guard.ts';
 export { RpcNetwork } from './network/rpc-network.ts';
 export type { RpcNetworkOptions } from './network/rpc-network.ts';
-export type { Order } from './world/scheduler.ts';
+export type { Order as Scheduler } from './world/scheduler.ts';
 export { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
-export { writeDown } from './to-decisions.ts';
+export { writeDown as toDecisions } from './to-decisions.ts';
 export type { WrittenDown } from './to-decisions.ts';
 export type { Dice } from './scheduler/walk/dice.ts';
 export type { Moves } from './scheduler/walk/moves.ts';
@@ -64,7 +63,7 @@ export type { MakeWalker } from './scheduler/walk/walker.ts';
 export { runSchedule } from './run.ts';
 export type { RunOptions, RunResult } from './run.ts';
 export type { Decision } from './schedule/decision.ts';
-export type { Drawn, Schedule, ScheduleLike } from './schedule/schedule.ts';
+export type { Drawn as GeneratedSchedule, Schedule, ScheduleLike } from './schedule/schedule.ts';
 export type { WalkerPlan, WalkPlan } from './schedule/walk-plan.ts';
 export { signatureOf } from './check/signature.ts';
 export { simulate } from './simulate.ts';
@@ -75,3 +74,20 @@ export type { LimitReached } from './engine/run-limits.ts';
 export type { SimulationOptions } from './engine/simulation.ts';
 export { addReports, FAULT_NAMES, SITUATION_NAMES, SITUATIONS } from './coverage/tally.ts';
 export type { FaultName, SituationName, TallyReport } from './coverage/tally.ts';
+
+export {
+  /** @deprecated Use `adaptToPeer`. */
+  suited,
+} from './faults/adapt-to-peer.ts';
+export {
+  /** @deprecated Use `toDecisions`. */
+  writeDown,
+} from './to-decisions.ts';
+export type {
+  /** @deprecated Use `GeneratedSchedule`. */
+  Drawn,
+} from './schedule/schedule.ts';
+export type {
+  /** @deprecated Use `Scheduler`. */
+  Order,
+} from './world/scheduler.ts';

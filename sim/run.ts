@@ -1,4 +1,4 @@
-/** Runs a schedule from beginning to end and sums up what happened. */
+/** Runs a schedule to its end and summarises the result. */
 import type { Peer, PeerMessage, StateMachine, Us } from '../contract/index.ts';
 import type { Inapplicable } from './world/scheduler.ts';
 import type { Violation } from './check/violation.ts';
@@ -20,19 +20,19 @@ import { livenessAfterHeal } from './check/liveness/breaches.ts';
 import { economyAfterHeal } from './check/liveness/economy.ts';
 
 export interface RunOptions<M extends PeerMessage> {
-  /** The invariants to check; unless told otherwise those that the configuration chooses. */
+  /** The invariants to check. Default: those that the configuration selects. */
   readonly invariants?: readonly Invariant[];
-  /** What the committed entries mean; left out: nothing, they are only digested. */
+  /** Interprets the committed entries. Default: the peer's service, if it has one. */
   readonly machine?: StateMachine | undefined;
-  /** Freezes what crosses the seam between peer and world, see `SimulationOptions.strict`. */
+  /** Freezes all data that crosses the peer interface: see `SimulationOptions.strict`. */
   readonly strict?: boolean | undefined;
-  /** Watches every event; without one the run keeps nothing but its hash. */
+  /** Receives every event. Without an observer, the run records only its hash. */
   readonly observer?: Observer<M> | undefined;
 }
 
-/** How one run ended: plain data, so that it can cross from a worker. */
+/** How a run ended. It is plain data, so that a worker can send it. */
 export interface RunOutcome {
-  /** `limit`: the run was cut short and says nothing about the property. */
+  /** `limit` means that the run was cut short and is inconclusive. */
   readonly verdict: 'pass' | 'violation' | 'limit';
   readonly violation: Violation | null;
   /** The first excused violation: a lease on a clock outside its bounds explains it. */
@@ -40,30 +40,30 @@ export interface RunOutcome {
   /** The number of excused violations. Absent if there are none. */
   readonly excused?: number;
   readonly limit: LimitReached | null;
-  /** 64-bit trace hash of the run, 16 hexadecimal digits: equal hashes, equal runs. */
+  /** The 64-bit trace hash as 16 hexadecimal digits. Runs with equal hashes took the same steps. */
   readonly hash: string;
   readonly events: number;
   readonly simulatedUs: Us;
-  /** How the recovery went, or null if the run did not get there. */
+  /** The result of the liveness check, or null if the run ended before it. */
   readonly recovery: 'recovered' | 'legitimately stuck' | 'stuck' | null;
-  /** Why it did not recover: whose fault that is, and how the servers stand. Empty if it did, or if it did not get there. */
+  /** Why the cluster did not recover, with the state of the servers. Otherwise empty. */
   readonly recoveryReason: string;
-  /** Commands that clients got answers for. */
+  /** The number of client operations that completed. */
   readonly answered: number;
-  /** Highest index committed by anyone. */
+  /** The highest index that any server committed. */
   readonly committed: number;
-  /** Decisions of the schedule that could not be carried out; they were passed over. */
+  /** The schedule's decisions that could not be executed and were skipped. */
   readonly inapplicable: readonly Inapplicable[];
 }
 
-/** The outcome of one run with all that was counted in it. */
+/** The outcome of a run together with its counters. */
 export interface RunResult extends RunOutcome {
   readonly tally: TallyReport;
   /** How often each invariant was evaluated, by name. */
   readonly evaluations: Readonly<Record<string, number>>;
-  /** The rules that did not watch, and why. */
+  /** The invariants that were disabled, and why. */
   readonly unwatched: readonly Unwatched[];
-  /** What became of every check. Absent if the run was read from a file and not executed. */
+  /** The result of every check. Absent if the run was read from a file and not executed. */
   readonly checks?: readonly CheckResult[];
 }
 
@@ -77,15 +77,16 @@ export function runSchedule<S, M extends PeerMessage>(
 }
 
 /**
- * The same for callers who add many runs up: what was counted is read off the simulation (see totals.ts), as making a
- * report of it takes a quarter of the time of a short run.
+ * Like {@link runSchedule}, but returns the finished simulation. Callers that aggregate many runs
+ * read its counters directly, because building the report takes a quarter of the time of a short
+ * run.
  */
 export function runToEnd<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
   options: RunOptions<M> = {},
 ): Simulation<S, M> {
-  // Peers run when the world is built as well; so the tripwires are laid once.
+  // Peers also run during construction. Install the tripwires once for both phases.
   layTripwires();
   try {
     const simulation = simulate<S, M>({ peer, ...schedule, ...options });
@@ -96,7 +97,7 @@ export function runToEnd<S, M extends PeerMessage>(
   }
 }
 
-/** The result of a simulation as far as it has come. */
+/** Returns the result of a simulation at its current position. */
 export function summarise<S, M extends PeerMessage>(simulation: Simulation<S, M>): RunResult {
   const { checker, config, peer, tally } = simulation;
   const unwatched = unwatchedBy(checker, peer);
@@ -136,7 +137,7 @@ export function checkCountsOf<S, M extends PeerMessage>(simulation: Simulation<S
   return { evaluations, lacks };
 }
 
-/** How a simulation stands. */
+/** Returns the outcome of a simulation at its current position, without the counters. */
 export function outcomeOf<S, M extends PeerMessage>(simulation: Simulation<S, M>): RunOutcome {
   const { violation, limit } = simulation;
   const { expected, excused } = simulation.checker;

@@ -1,4 +1,4 @@
-/** Makes the simulation of a schedule: whoever decides what happens in it - the clock, decisions, a walker - goes with it. */
+/** Creates the simulation of a schedule, with the scheduler that the schedule calls for. */
 import type { PeerMessage } from '../contract/peer.ts';
 import { DecisionOrder } from './scheduler/decisions/decision-scheduler.ts';
 import type { Lineage } from './scheduler/decisions/message-pool.ts';
@@ -11,17 +11,19 @@ export interface SimulateOptions<S, M extends PeerMessage>
   extends
     Omit<SimulationOptions<S, M>, 'order' | 'decisions' | 'walk'>,
     Pick<Schedule, 'decisions' | 'walk'> {
-  /** Where the messages of the decisions come from, if they were taken from a run of which that is known. */
+  /** The origins of the decisions' messages, if the decisions come from a run that tracked them. */
   readonly lineage?: Lineage | undefined;
   /**
-   * Whether the newest message of its kind takes the place of one that is not sent in this run, so that the last of an
-   * exchange is left out when one in its middle is. Default: a message of that name does, if there is one.
+   * Whether a message that this run does not send is replaced by the newest of its kind. Removing a
+   * message from the middle of an exchange then drops the last one instead. By default it is
+   * replaced by a message with the same name, if there is one.
    */
   readonly replacesLost?: boolean | undefined;
 }
 
 /**
- * The simulation of a schedule, at position 0. Throws RaftSimError E_SCHEMA on a walker that nobody has registered.
+ * Creates the simulation of a schedule at position 0. Throws RaftSimError E_SCHEMA if it names an
+ * unregistered walker.
  *
  * @example
  * const simulation = simulate({ peer: raft, ...schedule });
@@ -35,7 +37,7 @@ export function simulate<S, M extends PeerMessage>(
   return new Simulation<S, M>({ ...options, decisions: undefined, walk: undefined, order });
 }
 
-/** The order that follows a schedule's decisions or walk; undefined if the clock decides. */
+/** Returns the scheduler for a schedule's decisions or walk, or undefined for a timed schedule. */
 export function orderOf<S, M extends PeerMessage>({
   decisions,
   walk,

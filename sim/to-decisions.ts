@@ -1,4 +1,4 @@
-/** Turns any schedule into one of decisions that takes the same steps. */
+/** Converts any schedule into a list of decisions that takes the same steps. */
 import { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../contract/peer.ts';
 import type { SimulationConfig } from './schedule/config.ts';
@@ -16,18 +16,18 @@ import { scheduleOf } from './schedule/arguments.ts';
 export interface WrittenDown {
   /** The same run as decisions. */
   readonly schedule: Schedule;
-  /** What broke in the run that was written down. */
+  /** The violation in the original run, or null. */
   readonly violation: Violation | null;
   readonly events: number;
 }
 
 /**
- * Runs `schedule` and writes down what decided it. If the run fails to recover, or passes, the heal phase stays one by
- * time; else the decisions go up to the violation.
+ * Runs `schedule` and records it as decisions. If the run passes or fails to recover, the heal
+ * phase stays timed. Otherwise the decisions end at the violation.
  *
- * A failure to recover may hang on when things happened, of which decisions say the order only; then `schedule` may pass. And
- * decisions have no pauses: a server that crashed while it stood still hears in `schedule` of connections that had broken
- * meanwhile because their other end restarted.
+ * There are two limits. A liveness failure may depend on timing, and decisions keep only the order,
+ * so the result may pass. Decisions also have no pauses: a server that crashed while paused is
+ * notified, in the result, of connections that broke meanwhile because their other end restarted.
  */
 export function writeDown<S, M extends PeerMessage>(
   peer: Peer<S, M>,
@@ -43,7 +43,7 @@ export function writeDown<S, M extends PeerMessage>(
   const brokeHealing = recorder.beforeHeal >= 0 && violation !== null && !heals;
   const run = decisionsOf(simulation);
   if (run !== null && !brokeHealing) {
-    // What followed from decisions at once was recorded as well.
+    // The recorder also has the immediate writes and applies, so use the scheduler's list.
     const applied = withDecisions(schedule, run.applied, heals);
     return { schedule: applied, violation, events };
   }
@@ -59,9 +59,10 @@ export function writeDown<S, M extends PeerMessage>(
 }
 
 /**
- * Ways to tell a run that did not recover, as what came after the faults goes by time and is not told: as it was; with
- * what was still on its way; with the beginning of the time after the faults, or all of it; or nothing at all, if the
- * cluster never gets to work.
+ * Lists schedules that may reproduce a liveness failure, since the heal phase is timed and not
+ * replayed. In order, they keep: the decisions before the heal; those and the messages then in
+ * flight; those and the first quarter of the heal phase; all decisions; and none, for a cluster
+ * that never works.
  */
 function tellings(
   world: Schedule,
@@ -82,7 +83,10 @@ function isStuck<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Schedule)
   return simulation.violation?.kind === 'liveness';
 }
 
-/** What took no time by the clock need not have come before everything else: when it is done is for decisions to say. */
+/**
+ * Gives disks and services a latency above zero, so that decisions control when they complete. In a
+ * timed run, an event without latency need not have come first.
+ */
 export function takingTime(config: SimulationConfig): SimulationConfig {
   const { disk, service } = config;
   return {
@@ -93,8 +97,8 @@ export function takingTime(config: SimulationConfig): SimulationConfig {
 }
 
 /**
- * `schedule` with these decisions and nothing else that happens before its heal phase, if it keeps one. If its clocks left
- * their bounds, the decisions are free of them as well.
+ * Returns `schedule` with these decisions as its only events before the heal phase, which it keeps
+ * if `heals`. If its clocks exceeded their bounds, the result is marked as unbounded too.
  */
 export function withDecisions(
   schedule: Schedule,
@@ -114,7 +118,7 @@ export function withDecisions(
   };
 }
 
-/** Without all that chance would add to the decisions, and with the times that follow from their number. */
+/** Removes all sources of random events, and sets the phase times from the number of decisions. */
 function decidedConfig(
   config: SimulationConfig,
   decisions: number,
@@ -123,14 +127,14 @@ function decidedConfig(
   const healAtUs = (decisions + 1) * STEP_US;
   const phaseUs = heals ? config.durationUs - config.healAtUs : 0;
   return {
-    // Without a heal phase nothing is lost in it.
+    // Servers fail permanently only when the heal phase starts.
     ...(heals ? config : withLost(config, [])),
     healAtUs,
     durationUs: healAtUs + phaseUs,
     network: { ...config.network, lossPpm: 0, duplicatePpm: 0, stragglerPpm: 0, stragglerMaxUs: 0 },
     service: { ...config.service, snapshotEvery: heals ? config.service.snapshotEvery : 0 },
     clients: { ...config.clients, count: 0 },
-    // The order of decisions says all but how long things take behind them.
+    // Clock rates matter only in the heal phase.
     clocks: heals ? config.clocks : { ...config.clocks, ratePpm: [] },
     adversaries: [],
   };

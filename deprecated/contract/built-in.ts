@@ -48,12 +48,12 @@ export function bootstrapIn({ bootstrap, peers }: PeerConfig): Configuration {
   return allVoting.get(peers)!;
 }
 
-/** The first contract's refusal of a proposal, which the type `Effect` no longer includes. */
+/** The first contract's rejection of a proposal, which the type `Effect` no longer includes. */
 export function proposalDropped(leader: PeerId): Effect<never> {
   return { type: 'proposalDropped', leader } as unknown as Effect<never>;
 }
 
-/** Refuses a proposal. One without an id comes from a caller that uses the first contract. */
+/** Rejects a proposal. One without an id comes from a caller that uses the first contract. */
 export function refusalOf(id: string | undefined, leader: PeerId): Effect<never> {
   return id === undefined ? proposalDropped(leader) : { type: 'requestDropped', id, leader };
 }

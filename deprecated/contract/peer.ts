@@ -1,4 +1,4 @@
-/** Adapts peers written for the first version of the contract (docs/migrating-peers.md). */
+/** Adapts peers written for the first version of the contract (see docs/reference/peer.md). */
 import {
   NONE,
   type AnyInput,

@@ -14,7 +14,7 @@ export interface RecordedEvent {
   readonly node: PeerId;
   readonly from: PeerId;
   readonly ordinal: number;
-  /** Of the node after the event; 0 for the world's own events. */
+  /** The node's term after the event, or 0 if the event belongs to no node. */
   readonly term: number;
   readonly role: 'follower' | 'candidate' | 'leader';
   readonly commitIndex: number;

@@ -1,4 +1,7 @@
-/** A service as the servers run it: what the commands in the log ask for, and what comes of them. */
+/**
+ * Runs the user's service as the replicated state machine: turns the commands in the log into
+ * service inputs and applies them, under the same purity guard as a peer.
+ */
 import type {
   Command,
   Replica,
@@ -15,10 +18,10 @@ import { ShapeError } from '../peer/shapes.ts';
 import { hashName, mix32 } from '../random/mix.ts';
 import { withSessions } from './sessions.ts';
 
-/** Tells these draws from all others that begin with a command. */
+/** Separates these hashes from others that are derived from a command. */
 const SALT = 0x73657276;
 
-/** What a client asks the service for with a command, or with a read of that name. */
+/** Returns the service input for a client's command, or for the read with this request id. */
 export function inputOf(service: Service, asked: number | RequestId): unknown {
   if (typeof asked === 'string') {
     return service.request({ client: 0, sequence: 0, word: hashName(asked), reads: true });
@@ -29,10 +32,10 @@ export function inputOf(service: Service, asked: number | RequestId): unknown {
   return service.request({ client, sequence, word, reads: false });
 }
 
-/** So many commands of a run are worked out once for all servers. Memory stays flat behind them. */
+/** The maximum number of cached transitions in a run. The limit keeps memory use flat. */
 const MOST_SHARED = 4_096;
 
-/** What a command made of a state. */
+/** The result of applying a command to the state `from`. */
 interface Transition {
   readonly from: unknown;
   readonly outcome: readonly [state: unknown, reply: unknown];
@@ -44,8 +47,8 @@ export class Replicated implements StateMachine {
   readonly lazy: boolean;
   private readonly replica: Replica;
   /**
-   * By command. The states of a lazy service depend on the entries alone, so servers may share them. It is no state of the
-   * world: what it holds stays true when a run goes back.
+   * Cached transitions by command. The states of a lazy service depend only on the entries, so
+   * servers can share them. The cache stays valid after a restore, so checkpoints omit it.
    */
   readonly #shared = new Map<unknown, Transition>();
 
@@ -58,7 +61,7 @@ export class Replicated implements StateMachine {
 
   apply(state: unknown, { command }: { readonly command?: Command }): readonly [unknown, unknown] {
     const client = ownerOf(command) + 1;
-    // Not a client's: an empty entry, a configuration, or something that whoever debugs the run has proposed.
+    // No client sent this: it is a no-op, a configuration, or a proposal made in the debugger.
     if (client === 0) return [state, undefined];
     const shared = this.#shared;
     const known = shared.get(command);
@@ -75,7 +78,7 @@ export class Replicated implements StateMachine {
     return outcome;
   }
 
-  /** The answer to a read, from the state of one server. */
+  /** Answers a read from the state of one server. */
   read(state: unknown, id: RequestId): unknown {
     return this.replica.read(state, inputOf(this.service, id));
   }
@@ -85,13 +88,15 @@ export class Replicated implements StateMachine {
   }
 }
 
-/** A user's service, whose code is held to the same rules as that of a peer: what it throws is told as its own. */
 
 type Pair = readonly [state: unknown, output: unknown];
 
 const known = new WeakMap<Service, Service>();
 
-/** Returns the same object for the same service: each run asks for it. */
+/**
+ * Wraps a service in the purity guard, so that an error it throws is attributed to it. The result
+ * is cached because every run asks for it.
+ */
 export function guardService(service: Service): Service {
   let guarded = known.get(service);
   if (guarded === undefined) {

@@ -1,6 +1,7 @@
 /**
- * Runs the services of the nodes: queues what peers hand over, applies it when its time comes, and has services capture
- * snapshots. Applying and compacting are events of their own, so a peer always hears of them as inputs.
+ * Runs each node's service: queues the work that the peer hands over, applies it after a delay, and
+ * takes snapshots. Applying and compacting are separate events, so the peer always learns of them
+ * through inputs.
  */
 import type { Command, Input, LogEntry, PeerMessage } from '../../contract/peer.ts';
 import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
@@ -9,22 +10,22 @@ import type { Node } from '../node/node.ts';
 import type { Handed } from '../node/service.ts';
 import type { World } from '../world/world.ts';
 
-/** Compactions come last of all that happens in an instant. */
+/** The tie-break that puts compactions after all other events of the same instant. */
 const LAST = 0xffff;
 
-/** What a checkpoint keeps of the services beyond the nodes. */
+/** The runner's state in a checkpoint. The services themselves are saved with the nodes. */
 export interface ServiceRunnerImage {
   readonly probeCommand: Command;
   readonly probeIndex: number;
 }
 
-/** What services need of the node executor. */
+/** The part of the host that the runner uses. */
 interface Peers<S, M extends PeerMessage> {
   step(node: Node<S, M>, input: Input<M>): void;
 }
 
 export class ServiceRunner<S, M extends PeerMessage> {
-  /** The command whose first application is waited for, and where that happened (0: not yet). */
+  /** The recovery probe's command, and the index at which it was first applied (0 until then). */
   probeCommand: Command = undefined;
   probeIndex = 0;
   private readonly world: World<S, M>;
@@ -46,7 +47,7 @@ export class ServiceRunner<S, M extends PeerMessage> {
     this.probeIndex = image.probeIndex;
   }
 
-  /** A peer hands work to its service. */
+  /** Queues work from a peer, and schedules an Applied event unless one is pending. */
   hand(node: Node<S, M>, work: Handed): void {
     const { service, id, handedIndex } = node;
     this.world.checker.handed(node, work, handedIndex);
@@ -63,7 +64,7 @@ export class ServiceRunner<S, M extends PeerMessage> {
     this.world.queue.push(event, word & 0xffff);
   }
 
-  /** The service works off what it was handed, and compacts when it has applied enough. */
+  /** Applies all queued work, notifies the peer, and schedules a compaction if one is due. */
   apply(node: Node<S, M>): void {
     const { service } = node;
     for (const work of service.take()) {
@@ -73,8 +74,8 @@ export class ServiceRunner<S, M extends PeerMessage> {
           this.world.service?.onServiceRestore(node.id, work.snapshot);
         }
       } else {
-        // Another order than that of the log is for Apply Order to find. If nobody watches for it, a service takes what is
-        // next for it and passes over the rest.
+        // Apply Order reports entries that arrive out of order. If that invariant is disabled, the
+        // service applies the entries that follow its applied index and skips the rest.
         const known = service.appliedIndex + 1 - work.first;
         if (known === 0) this.applyEntries(node, work.entries);
         else if (known > 0) this.applyEntries(node, work.entries.slice(known));
@@ -96,7 +97,7 @@ export class ServiceRunner<S, M extends PeerMessage> {
       workload.applied(node, entry.command);
       if (listener !== null) listener.onServiceApply(node.id, service.appliedIndex, entry);
       const { probeCommand } = this;
-      // A no-op has no command either.
+      // A no-op's command is also undefined, and must not match an unset probe.
       if (probeCommand !== undefined && entry.command === probeCommand && this.probeIndex === 0) {
         this.probeIndex = service.appliedIndex;
       }
@@ -112,8 +113,8 @@ export class ServiceRunner<S, M extends PeerMessage> {
   }
 
   /**
-   * The service of a node captures its state as of what it has applied by now, with `content` of its own; its peer hears
-   * of it at the end of this instant.
+   * Snapshots the service at its applied index, with `content` attached. The peer receives the
+   * snapshot at the end of the current instant.
    */
   capture(node: Node<S, M>, content: unknown): void {
     this.queueCompaction(node, { ...node.service.capture(), content });
@@ -124,7 +125,7 @@ export class ServiceRunner<S, M extends PeerMessage> {
     queue.push(nodeEvent(node, EventKind.Compact, nowUs, node.service.appliedIndex, data), LAST);
   }
 
-  /** The peer hears of a snapshot, so that it may drop the log that led to it. */
+  /** Passes a snapshot to the peer, which may then discard the log that it covers. */
   compact(node: Node<S, M>, event: SimEvent): void {
     const { world } = this;
     const { appliedIndex } = node.service;

@@ -1,7 +1,8 @@
 /**
- * Sessions (dissertation §6.3): a client that had no answer sends its request again, and a server that has applied it must
- * give the old answer instead of applying it twice. The answers are part of the replicated state, so that every server agrees
- * on them, also behind a snapshot.
+ * Client sessions (dissertation §6.3). A client that gets no reply resends its request, and a
+ * server that has already applied it must return the earlier reply instead of applying it again.
+ * The replies are part of the replicated state, so all servers agree on them, even after a
+ * snapshot.
  */
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -13,17 +14,17 @@ interface Answer {
 
 export interface WithSessions {
   readonly object: unknown;
-  /** By client: its answers, those to its newest requests first. */
+  /** The stored replies of each client, newest request first. */
   readonly sessions: readonly (readonly Answer[])[];
 }
 
-/** The rules of the sessions, each of which can be broken in a planted bug. */
+/** The session logic, split up so that a planted bug can replace one piece. */
 export interface SessionRules {
-  /** Clients may have so many requests under way; the answers to older ones are forgotten. */
+  /** The number of replies kept per client, which bounds its outstanding requests. */
   readonly remembered: number;
-  /** The answer that a request has had, if it was applied before; null: it was not. */
+  /** Returns the stored reply if the request was already applied, otherwise null. */
   answered(answers: readonly Answer[], request: ClientRequest): { readonly output: unknown } | null;
-  /** What a snapshot keeps. */
+  /** Returns the state to store in a snapshot. */
   capture(state: WithSessions): WithSessions;
 }
 
@@ -33,7 +34,8 @@ const standard: SessionRules = {
     if (answers.length === 0 || answers[0]!.sequence < sequence) return null;
     const known = answers.find((answer) => answer.sequence === sequence);
     if (known !== undefined) return known;
-    // It may have been applied or not: nobody knows any more, so it is not now, and the client learns nothing.
+    // A request older than all stored replies may already have been applied. It is not applied now,
+    // and the client gets no result.
     const isForgotten = answers.length === this.remembered && sequence < answers.at(-1)!.sequence;
     return isForgotten ? { output: undefined } : null;
   },
@@ -41,7 +43,7 @@ const standard: SessionRules = {
 };
 
 function withAnswer(answers: readonly Answer[], answer: Answer, most: number): readonly Answer[] {
-  // Nearly always a client asks for one thing after the other.
+  // Fast path: clients almost always send their requests in order.
   const [first] = answers;
   if (first === undefined) return [answer];
   if (first.sequence < answer.sequence) {
@@ -54,7 +56,7 @@ function withAnswer(answers: readonly Answer[], answer: Answer, most: number): r
   return answers.toSpliced(place < 0 ? answers.length : place, 0, answer).slice(0, most);
 }
 
-/** What servers run for a service: the service itself, which applies no request twice. */
+/** Wraps a service in sessions, so that no request is applied twice. */
 export function withSessions(
   service: Service,
   replaced: Partial<SessionRules> = {},
@@ -69,7 +71,7 @@ export function withSessions(
       if (before !== null) return [state, before.output];
       const [object, output] = service.apply(state.object, input);
       const sessions = state.sessions.slice();
-      // Replicas may lack a client that others have: what is not there is no answer.
+      // A client that this replica has not seen yet has no stored replies.
       while (sessions.length <= client) sessions.push([]);
       sessions[client] = withAnswer(answers, { sequence, output }, rules.remembered);
       return [{ object, sessions }, output];
@@ -80,23 +82,24 @@ export function withSessions(
 }
 
 /**
- * Sessions that expire (dissertation §6.3). All servers must agree on when, so time is counted in requests of the log.
+ * The state of sessions that expire (dissertation §6.3). All servers must agree on when a session
+ * expires, so time is measured in applied requests.
  *
- * Not modelled: clients that register. So one number stays of an expired session, by which its old requests are refused.
+ * Client registration is not modelled. An expired session therefore leaves one sequence number,
+ * which is used to reject its old requests.
  */
-
 export interface WithExpiry extends WithSessions {
-  /** Counts the requests. */
+  /** The number of requests applied so far. */
   readonly now: number;
-  /** By client: when it last asked, and the highest sequence number whose answer has expired. */
+  /** For each client, the time of its last request and its highest expired sequence number. */
   readonly clients: readonly { readonly askedAt: number; readonly expired: number }[];
 }
 
 const UNKNOWN = { askedAt: 0, expired: 0 };
 
 /**
- * What servers run for a service whose clients lose their answers after `idleRequests` requests of others. A request that comes
- * again after that has no effect, and gets no answer.
+ * Wraps a service in sessions that expire after `idleRequests` requests from other clients. A
+ * request that is repeated after its session expired has no effect and gets no result.
  *
  * @example
  * const service = { ...bank, replica: withExpiringSessions(bank, { idleRequests: 1_000 }) };

@@ -1,6 +1,6 @@
 /**
- * Drives the clients: whom they ask, when they give up waiting, when they are answered. A client repeats a command at the
- * next server until one that accepted it has applied it.
+ * Drives the simulated clients: picks the server to ask, times out, and retries. A client retries a
+ * command at the next server until a server that accepted it has applied it.
  */
 import {
   NONE,
@@ -20,7 +20,7 @@ import type { World } from '../world/world.ts';
 const PROPOSAL_TO_STALE_LEADER = situation('proposal-to-stale-leader');
 const COMMAND_REPEATED = situation('command-repeated');
 
-/** What a checkpoint keeps of a workload. */
+/** The workload's state in a checkpoint. */
 export interface WorkloadImage {
   readonly clients: readonly Client[];
   readonly keys: readonly StreamKey[];
@@ -39,13 +39,13 @@ export class Workload<S, M extends PeerMessage> {
   }
 
   /**
-   * Starts a probe, a client that asks for commands or reads at a leisurely pace, and returns its number. Its first operation is
-   * the one that must get through; further commands are there because a leader without one of its own term may not commit
-   * older ones (Raft §5.4.2).
+   * Starts a probe, a client that sends commands or reads at a slow fixed rate, and returns its
+   * number. Its first operation must succeed. It keeps sending commands because a leader cannot
+   * commit older entries until it has one from its own term (Raft §5.4.2).
    */
   probe(asks: 'commands' | 'reads'): number {
-    // Where decisions or walkers offer commands these belong to no client here, and an old one that a server applies
-    // again after a restart would pass for an answer to the probe.
+    // Commands proposed by decisions or walkers have no Client object. Skip their client numbers,
+    // or an old command reapplied after a restart would look like the probe's.
     const taken = this.ownersInLogs();
     while (taken.has(this.clients.length + 1)) this.addSilent();
     const client = this.add(0);
@@ -54,7 +54,7 @@ export class Workload<S, M extends PeerMessage> {
     return client.number;
   }
 
-  /** Whether the client of this number has had an answer. */
+  /** Reports whether the client with this number has received a reply. */
   hasAnswered(client: number): boolean {
     return this.clients[client - 1]!.answered > 0;
   }
@@ -70,7 +70,7 @@ export class Workload<S, M extends PeerMessage> {
     return owners;
   }
 
-  /** A client that never asks for anything, and keeps its number from others. */
+  /** Adds a client that never sends anything, to reserve its number. */
   private addSilent(): void {
     const client = new Client(this.clients.length + 1);
     client.stopped = true;
@@ -97,8 +97,8 @@ export class Workload<S, M extends PeerMessage> {
   }
 
   /**
-   * No client begins or repeats anything any more. Recovery is judged without load: clients that time out and ask again
-   * can keep a small cluster behind for ever, which says nothing about its protocol.
+   * Stops all new requests and retries. Recovery is checked without load, because retrying clients
+   * can keep a small cluster lagging forever, which is no flaw of its protocol.
    */
   stop(): void {
     for (const client of this.clients) {
@@ -107,7 +107,7 @@ export class Workload<S, M extends PeerMessage> {
     }
   }
 
-  /** The client's event came up. False if its plan has changed since. */
+  /** Handles a client's event. Returns false if the client has been rescheduled since. */
   act(place: number, plan: number): boolean {
     const client = this.clients[place]!;
     if (plan !== client.plan) return false;
@@ -121,7 +121,7 @@ export class Workload<S, M extends PeerMessage> {
       client.turnToNext(this.world.config.peers);
       this.plan(client, retryUs);
     } else if (node.paused) {
-      // A stopped process accepts the connection and says nothing: the client waits in vain.
+      // A paused process accepts the connection but never replies, so the client times out.
       client.index = -1;
       this.plan(client, timeoutUs);
     } else {
@@ -129,7 +129,7 @@ export class Workload<S, M extends PeerMessage> {
       const answer = client.reads
         ? requests.ask(node, { type: 'read', id: requestOf(client.command) }, client.shown)
         : requests.propose(node, client.command);
-      // A server may show its state at once.
+      // A read may have been served within that step.
       if (!client.waiting) return true;
       if (answer === null) client.index = -1;
       else if (this.take(client, node, answer)) return true;
@@ -138,7 +138,10 @@ export class Workload<S, M extends PeerMessage> {
     return true;
   }
 
-  /** A server says what became of a command. True: it has applied it already, so the client has its answer. */
+  /**
+   * Handles a server's response to a proposal. Returns true if the server has already applied the
+   * command, which completes the operation.
+   */
   private take(
     client: Client,
     node: Node<S, M>,
@@ -151,25 +154,28 @@ export class Workload<S, M extends PeerMessage> {
       client.hints = 0;
       if (term < ledger.newestLeaderTerm) tally.reached(PROPOSAL_TO_STALE_LEADER);
     }
-    // Another command may stand at that index by now: only the reply proves that this one was applied.
+    // Another command may be at that index by now. Only a reply proves that this one was applied.
     if (index === 0 || index > node.service.appliedIndex || !client.replies.has(node.id))
       return false;
     this.finish(client, node.id);
     return true;
   }
 
-  /** A server answers a request that it was given in an earlier step. */
+  /** Handles a response to a request that the server received in an earlier step. */
   answered(node: Node<S, M>, request: RequestId, answer: ProposalOutcome): void {
     const client = this.clients.find(({ command }) => requestOf(command) === request);
     if (client === undefined || !client.waiting) return;
-    // Who has given up waiting listens to nobody but the server that it has turned to.
+    // After a timeout the client ignores every server but its current target.
     if (client.target !== node.id || client.index !== -1) return;
     if (!this.take(client, node, answer) && answer.index === 0) {
       this.plan(client, this.world.config.clients.retryUs);
     }
   }
 
-  /** Lets another client take its place; nobody will know what became of its operation (Jepsen). False: it stays. */
+  /**
+   * Randomly replaces a timed-out client with a new one, leaving its operation indeterminate, as
+   * Jepsen does. Returns false if the client stays.
+   */
   private replace(client: Client): boolean {
     if (this.clients.length === MOST_CLIENTS || !leaves(this.world, client)) return false;
     client.stopped = true;
@@ -178,11 +184,11 @@ export class Workload<S, M extends PeerMessage> {
     return true;
   }
 
-  /** Decides what to ask for and whom. */
+  /** Chooses the client's next operation, or the server for a retry. */
   private prepare(client: Client): void {
     if (client.waiting) {
       if (client.index !== 0) {
-        // Accepted, or asked in vain, and no answer in time.
+        // The last attempt timed out.
         client.turnToNext(this.world.config.peers);
         this.world.tally.reached(COMMAND_REPEATED);
       }
@@ -199,7 +205,7 @@ export class Workload<S, M extends PeerMessage> {
     if (client.target === NONE) client.target = 1 + ((client.number - 1) % this.world.config.peers);
   }
 
-  /** A server applied a command: the client that waits for it there has its answer, with what the service replied. */
+  /** Records that a server applied a command, and replies to the client if it waits there. */
   applied({ id: server, service }: Node<S, M>, command: unknown): void {
     const client = this.clients[ownerOf(command)];
     if (client === undefined || !client.waiting) return;
@@ -208,7 +214,7 @@ export class Workload<S, M extends PeerMessage> {
     if (client.target === server && client.index > 0) this.finish(client, server);
   }
 
-  /** A server shows its state to the client that waits for it. */
+  /** Completes a read with the state of a server's service. */
   read(server: PeerId, id: RequestId, state: unknown): void {
     const client = this.clients.find((c) => c.target === server && requestOf(c.command) === id);
     if (client === undefined || !client.waiting) return;
@@ -216,7 +222,7 @@ export class Workload<S, M extends PeerMessage> {
     this.finish(client, server);
   }
 
-  /** The server that a client asked last has applied its command. */
+  /** Completes the client's operation and schedules its next one. */
   private finish(client: Client, server: PeerId): void {
     client.waiting = false;
     client.answered++;
@@ -252,13 +258,15 @@ export class Workload<S, M extends PeerMessage> {
   }
 }
 
-/** What clients do by chance. Each draw is named by the operation, so that no other depends on it. */
 
-/** Reads among the operations of clients, where a schedule does not say. */
+/** The default share of reads among client operations. */
 const READ_PPM = 250_000;
 
-/** Whether a client's next operation is a read. */
-export function drawsRead<S, M extends PeerMessage>(
+/**
+ * Draws whether a client's next operation is a read. The draw is keyed by the operation, so it does
+ * not shift any other.
+ */
+function drawsRead<S, M extends PeerMessage>(
   { config, peer, seed }: World<S, M>,
   { number, sequence, asks }: Client,
 ): boolean {
@@ -267,8 +275,8 @@ export function drawsRead<S, M extends PeerMessage>(
   return happens(draw(streamKey(seed, 'client-read', number), sequence), threshold(readPpm));
 }
 
-/** Whether a client leaves that has had no answer in time. */
-export function leaves<S, M extends PeerMessage>(
+/** Draws whether a client leaves after a timeout. */
+function leaves<S, M extends PeerMessage>(
   { config, seed }: World<S, M>,
   { number, sequence, asks }: Client,
 ): boolean {

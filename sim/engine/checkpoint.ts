@@ -1,4 +1,4 @@
-/** The world at one position. Opaque: `Simulation.save` creates it for `Simulation.restore`. */
+/** A copy of a simulation at one position. It is opaque: pass it to `Simulation.restore`. */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import type { Adversaries } from '../faults/adversaries.ts';
 import type { Order } from '../world/scheduler.ts';
@@ -18,7 +18,7 @@ import type { WorkloadImage } from '../clients/workload.ts';
 export interface Checkpoint {
   readonly nowUs: Us;
   readonly position: number;
-  // Why the run stopped there: what a peer threw, which wake-up came due, whether it was interrupted.
+  // Why the run stopped here: a peer threw, a wake-up came due, or it was interrupted.
   readonly thrown: unknown;
   readonly woken: number;
   readonly interrupted: boolean;

@@ -1,4 +1,4 @@
-/** Carries out the effects of a step, in their order. */
+/** Validates and executes the effects of a step, in order. */
 import type { Effect, LogEntry, PeerMessage, Snapshot, WriteToken } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
@@ -24,7 +24,7 @@ const SNAPSHOT_INSTALLED = situation('snapshot-installed');
 
 type StepOf<S, M extends PeerMessage> = Step<M, Node<S, M>>;
 
-/** Whoever carries out the effects that reach beyond a server's disk. */
+/** The components that execute all effects other than writes. */
 interface Hands<S, M extends PeerMessage> {
   readonly outbox: Outbox<S, M>;
   readonly timekeeper: Timekeeper<S, M>;
@@ -51,7 +51,7 @@ export class Effects<S, M extends PeerMessage> {
     let lastToken = 0;
     for (let i = 0; i < effects.length; i++) {
       const effect = effects[i]!;
-      // What hides a wrong shape behind a right name is found here, where each field is read anyway.
+      // Field types are checked inline, where each field is read anyway.
       switch (effect?.type) {
         case 'send':
           if (typeof effect.message !== 'object' || effect.message === null) checkEffect(effect, i);
@@ -131,7 +131,7 @@ export class Effects<S, M extends PeerMessage> {
     return true;
   }
 
-  /** Checks and records a write's token. */
+  /** Checks that a write's token is higher than all earlier ones, and records it. */
   private issue(node: Node<S, M>, token: WriteToken): WriteToken {
     if (!(isCount(token) && token > node.issuedToken)) {
       const facts = { write: describeValue(token), newest: node.issuedToken };
@@ -144,7 +144,7 @@ export class Effects<S, M extends PeerMessage> {
   private append(step: StepOf<S, M>, after: number, entries: readonly LogEntry[]): void {
     const { node } = step;
     const { memory } = node;
-    // An earlier write of this step may be a delayed one, whose entries the peer has since replaced.
+    // An earlier write of this step may be a delayed one whose entries the peer has since replaced.
     if (step.write !== null) memory.compare(step.before.log);
     const { lastIndex, sharedIndex } = memory;
     for (const entry of entries) {
@@ -185,7 +185,7 @@ export class Effects<S, M extends PeerMessage> {
     const word = draw(this.diskKeys[id]!, disk.writes);
     const latencyUs = between(word, config.disk.writeMinUs, config.disk.writeMaxUs);
     const doneUs = disk.submit(effects, token, nowUs, latencyUs);
-    // All writes of a node share one place in the order of an instant, so that they complete in order.
+    // All writes of a node share one tie-break, so that they complete in order.
     this.world.queue.push(nodeEvent(node, EventKind.Persisted, doneUs, token), id);
   }
 }
@@ -196,7 +196,7 @@ function isSound(answer: Answer): boolean {
   return isCount(answer.index) && (answer.type === 'readReady' || isCount(answer.term));
 }
 
-/** What is wrong with `effects[at]`, which saves a blob of a peer with this `storage`; null: nothing. */
+/** Returns the contract violation in the `saveBlob` effect `effects[at]`, or null. */
 function blobFinding(
   storage: string | undefined,
   disk: Disk,

@@ -1,4 +1,8 @@
-/** The world as the engine's own parts (host, outbox, timekeeper) see it: they may also ask adversaries to strike. */
+/**
+ * The simulation as the host and its components see it: the `World`, plus access to the
+ * adversaries, the fault injector and recovery. It has its own module because `Simulation` imports
+ * those components.
+ */
 import type { PeerMessage } from '../../contract/index.ts';
 import type { Adversaries } from '../faults/adversaries.ts';
 import type { Replicated } from '../clients/replicated.ts';
@@ -10,6 +14,6 @@ export interface WholeWorld<S, M extends PeerMessage> extends World<S, M> {
   readonly adversaries: Adversaries;
   readonly injector: FaultInjector<S, M>;
   readonly recovery: Recovery<S, M>;
-  /** What the servers run for the clients; null: nothing. */
+  /** The replicated service, or null if the peer has none. */
   readonly replicated: Replicated | null;
 }

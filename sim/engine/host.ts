@@ -1,8 +1,10 @@
 /**
- * The node executor: passes inputs to a peer and has the effects carried out that it returns.
+ * The host runs peers: it passes each input to the peer, executes the effects that it returns, and
+ * has the step checked.
  *
- * A step is guarded from the peer's first line to its last effect, because an effect that cannot be carried out is the
- * peer's fault. So the host calls the peer itself, not the guarded one, which would enter and leave the guard on each call.
+ * The purity guard covers a step from the peer's first line to its last effect, because an effect
+ * that cannot be executed is the peer's fault. The host therefore calls the unguarded peer;
+ * `GuardedPeer` would leave the guard after each call.
  */
 import {
   ROLES,
@@ -49,7 +51,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   private readonly supplies: Supplies | null;
   private readonly effects: Effects<S, M>;
 
-  /** `supplies` is what the peer needs in each step, if it needs anything. */
+  /** `supplies` provides randomness and a clock to peers that declare `needs`. */
   constructor(world: WholeWorld<S, M>, peer: CompletePeer<S, M>, supplies: Supplies | null) {
     this.world = world;
     this.supplies = supplies;
@@ -86,14 +88,14 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     node.reads = [];
     node.accepted = [];
     node.handedIndex = node.service.appliedIndex;
-    // Before anything of the peer runs, so that a start that throws is told as one.
+    // Notify before any peer code runs, so that a restart that throws is still recorded.
     if (node.incarnation > 1) this.world.observer?.onRestart?.(node.id);
     this.supplies?.begin(this.keyOf(node, null, null), this.world.nowUs);
     enterStep(node.id, 'init');
     const { state, effects } = this.peer.init(node.config, durable, node.incarnation);
     node.state = state;
     node.view = this.peer.view(state);
-    // Later only what has changed is looked at.
+    // Later steps validate only what has changed.
     checkAll(node.view);
     leaveStep();
     const step = new Step(node, null, null, node.view, effects);
@@ -114,7 +116,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const step = this.step(node, { type: 'message', from, message }, envelope);
     messageHandled(world, step);
     if (step.installed) node.snapshotMessage = envelope.number;
-    // What cannot be digested is the sender's fault.
+    // A message that cannot be digested is the sender's fault.
     enterStep(from, 'digest');
     const digest = this.peer.digest(message);
     leaveStep();
@@ -126,13 +128,16 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.step(node, { type: 'timer', timer: node.timers.names[slot]! });
   }
 
-  /** A node is told that a message of its own may not have arrived. */
+  /** Notifies a node that a message it sent may not have arrived. */
   sendFailed(node: Node<S, M>, failed: Envelope<M>): void {
     const { to, message } = failed;
     this.step(node, { type: 'sendFailed', to, message }, null, failed);
   }
 
-  /** A node's oldest write is durable. The messages that waited for it leave, unless an adversary crashes the node first. */
+  /**
+   * Completes a node's oldest write and sends the messages that waited for it, unless an adversary
+   * crashes the node first.
+   */
   persisted(node: Node<S, M>): void {
     const { adversaries, injector, nowUs } = this.world;
     const token = node.disk.complete();
@@ -148,7 +153,9 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.step(node, { type: 'persisted', token });
   }
 
-  /** The disk of a node refuses its oldest write and all behind it. The messages that waited for them are lost. */
+  /**
+   * Fails a node's oldest write and all later ones, and drops the messages that waited for them.
+   */
   writeFailed(node: Node<S, M>, reason: DiskError): void {
     this.world.tally.struck(WRITE_REFUSED);
     countInput(this.world.tally, node, 'writeFailed');
@@ -159,8 +166,8 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   }
 
   /**
-   * Runs one step of a peer: stores the new state, then carries out the effects. `envelope` is the message that it handles,
-   * `about` the one that the input speaks of.
+   * Runs one step of a peer: stores the new state, then executes the effects. `envelope` is the
+   * message being delivered, and `about` is the message that the input refers to.
    */
   step(
     node: Node<S, M>,
@@ -194,7 +201,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     return inputKey(this.world.seed, node, input, envelope, this.peer.messageKinds);
   }
 
-  /** Judges a step after all its effects have been carried out. */
+  /** Runs the invariants, coverage counters and adversaries on a finished step. */
   private judge(step: StepOf<S, M>): void {
     const { world } = this;
     const { node, before, after } = step;
@@ -208,7 +215,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
       if (after.role === 'leader' && before.role !== 'leader') this.outbox.releaseStale();
     }
     if (after.commitIndex > before.commitIndex) committed(world.tally, step);
-    // A break and its news are one thing that happens: nobody strikes in between.
+    // A disconnect and its notifications are atomic, so no adversary strikes between them.
     if (world.adversaries.active && step.input?.type !== 'sendFailed') {
       const strikes = world.adversaries.after(step, world.nowUs);
       for (const [fault, by] of strikes) world.injector.strike(fault, by);
@@ -227,7 +234,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     }
   }
 
-  /** The server whose view throws when it is read, and what; null: none. */
+  /** Finds a server whose view throws when it is read. Returns null if there is none. */
   trap(): { readonly peer: PeerId; readonly error: unknown } | null {
     for (const { id, view } of this.world.nodes) {
       const trap = trapIn(view);
@@ -236,16 +243,21 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     return null;
   }
 
-  /** Reports that the peer broke the contract; `place`: where in its code, if that is known. */
+  /** Reports a contract violation. `place` is the location in the peer's code, if known. */
   blame(peer: PeerId, finding: ContractFinding, place = ''): void {
     this.world.checker.report(contractViolation(peer, finding, place));
   }
 }
 
-/** Names the input of a step, as a key for draws: "the 3rd Heartbeat from n1", "n2's 7th setting of its election timer". */
 
-/** `input` is null when the server starts, `envelope` has the message that it is about. `kinds` are the names of the message kinds, by number. */
-export function inputKey<S, M extends PeerMessage>(
+/**
+ * Derives the random stream of a step from the identity of its input, such as "the 3rd Heartbeat
+ * from n1" or "the 7th setting of n2's election timer".
+ *
+ * `input` is null when the server starts. `envelope` is the message that the input refers to, and
+ * `kinds` lists the names of the message kinds by number.
+ */
+function inputKey<S, M extends PeerMessage>(
   seed: Seed,
   { id, incarnation, timers }: Node<S, M>,
   input: AnyInput<M> | null,
@@ -258,7 +270,7 @@ export function inputKey<S, M extends PeerMessage>(
   switch (input.type) {
     case 'message':
     case 'sendFailed': {
-      // Use the name: if the peer declares no kinds, their numbers depend on which came first.
+      // Hash the name, because the numbers of undeclared kinds depend on order of appearance.
       const { from, to, nth, kind: number } = envelope!;
       const other = input.type === 'message' ? from : to;
       return mix32(mix32(mix32(kind, other), hashName(kinds[number]!)), nth);

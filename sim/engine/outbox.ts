@@ -1,6 +1,9 @@
 /**
- * Outgoing messages: those sent at once, those that wait for a write, and those that an adversary holds back. A message sent
- * to the sender of the message being handled is an answer, and reaches only that incarnation.
+ * Sends the peers' messages, either at once or when the write that they require is durable. An
+ * adversary may also hold a message back.
+ *
+ * A message to the sender of the message being handled is a reply, and reaches only that
+ * incarnation of the sender.
  */
 import {
   NONE,
@@ -66,12 +69,12 @@ export class Outbox<S, M extends PeerMessage> {
     const outer = stepUnderWay();
     enterStep(node.id, 'send');
     this.transmit(node, to, answeredBy(handled, to), message, node.view);
-    // A handler that makes a call is still in its step afterwards.
+    // A handler that sends a request is still inside its step afterwards.
     if (outer === null) leaveStep();
     else enterStep(outer.peer, outer.input);
   }
 
-  /** The writes up to `token` are durable: releases the messages that waited for them, in order. */
+  /** Sends, in order, the messages that waited for the writes up to `token`. */
   release(node: Node<S, M>, token: WriteToken): void {
     const { held } = node;
     node.held = [];
@@ -85,8 +88,8 @@ export class Outbox<S, M extends PeerMessage> {
   }
 
   /**
-   * Puts a message on the network. `view` is the sender's view before the step in which it leaves. This calls the peer, so
-   * run it under guard.
+   * Puts a message on the network. `view` is the sender's view before the step that sends it. This
+   * calls peer code, so the caller must have entered the purity guard.
    */
   private transmit(
     node: Node<S, M>,
@@ -131,7 +134,7 @@ export class Outbox<S, M extends PeerMessage> {
     if (world.observer !== null) this.tell(world.observer, envelope, fate);
   }
 
-  /** The observer is not part of the peer, so it may read the clock. */
+  /** Calls the observer outside the purity guard: it is not peer code and may read the clock. */
   private tell(observer: Observer<M>, envelope: Envelope<M>, fate: Fate): void {
     leaveStep();
     observer.onSend?.(envelope, fate);
@@ -142,7 +145,7 @@ export class Outbox<S, M extends PeerMessage> {
     const { world } = this;
     const { adversaries, network } = world;
     const word = network.wordOf(envelope);
-    // An adversary may hold back a datagram, not one message of a connection.
+    // An adversary can hold back a datagram, but not a single message on a connection.
     const isFree = !adversaries.holds || network.connections !== null;
     if (isFree || !adversaries.takes(word)) return network.send(world, envelope, word);
     world.tally.struck(RELEASE_STALE);
@@ -155,7 +158,7 @@ export class Outbox<S, M extends PeerMessage> {
     this.arrive(this.world.adversaries.release(this.world.nowUs));
   }
 
-  /** The chaos phase is over: delivers all messages that were held back. */
+  /** Delivers all held-back messages at the end of the chaos phase. */
   releaseAll(): void {
     this.arrive(this.world.adversaries.releaseAll());
   }
@@ -171,7 +174,10 @@ function isSound({ term, vote = NONE, match = 0 }: Claims): boolean {
   return term >= 0 && vote >= 0 && match >= 0;
 }
 
-/** The incarnation that a message to `to` answers if sent while `handled` is being handled, or ANY_INCARNATION. */
+/**
+ * Returns the incarnation that a message to `to` replies to, or ANY_INCARNATION if it is not a
+ * reply to `handled`.
+ */
 function answeredBy(handled: Envelope | null, to: PeerId): number {
   return handled !== null && handled.from === to ? handled.fromIncarnation : ANY_INCARNATION;
 }

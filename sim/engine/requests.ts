@@ -1,8 +1,10 @@
 /**
- * Brings to the peers what clients and operators ask for, and takes their answers, in the same step or a later one.
+ * Passes client and operator requests to peers and handles the answers, which may come in the same
+ * step or a later one.
  *
- * A command is answered when the server that accepted it applies it, a read when the service has applied as much as the peer
- * says it takes. Which of the two a client has seen decides what later reads must show (see Fresh Reads).
+ * A command completes when the server that accepted it applies it. A read completes when the
+ * service reaches the index that the peer named. Completed operations determine what later reads
+ * must observe (see the Fresh Reads invariant).
  */
 import type {
   AnyInput,
@@ -21,13 +23,13 @@ import { afterAnswer, type Node } from '../node/node.ts';
 import type { ProposalOutcome, Step } from '../node/step.ts';
 import type { WholeWorld } from './engine-world.ts';
 
-/** What a peer answers with. */
+/** The effects with which a peer answers a request. */
 export type Answer = Extract<
   Effect,
   { readonly type: 'proposalAccepted' | 'readReady' | 'requestDropped' }
 >;
 
-/** What requests need of the node executor. */
+/** The part of the host that this class uses. */
 interface Peers<S, M extends PeerMessage> {
   step(node: Node<S, M>, input: AnyInput<M>): Step<M>;
 }
@@ -36,7 +38,7 @@ export class Requests<S, M extends PeerMessage> {
   private readonly world: WholeWorld<S, M>;
   private readonly peers: Peers<S, M>;
   private readonly blame: Blame;
-  /** Nobody else needs to know when a command is answered. */
+  /** Whether to track completed commands. Only reads and services need that. */
   private readonly answers: boolean;
 
   constructor(world: WholeWorld<S, M>, peers: Peers<S, M>, blame: Blame) {
@@ -46,7 +48,7 @@ export class Requests<S, M extends PeerMessage> {
     this.answers = world.peer.inputs.includes('read') || world.replicated !== null;
   }
 
-  /** Offers a command to a node that is up. Returns what it answers in that step, or null. */
+  /** Proposes a command to a node that is up. Returns its answer in that step, or null. */
   propose(node: Node<S, M>, command: Command): ProposalOutcome | null {
     this.world.observer?.onProposal?.(node.id, command);
     countOther(this.world.tally, node, PROPOSE);
@@ -56,7 +58,7 @@ export class Requests<S, M extends PeerMessage> {
     return this.peers.step(node, { type: 'propose', id, command }).answer;
   }
 
-  /** Asks a node that is up for anything else. Returns what it answers in that step, or null. */
+  /** Sends any other request to a node that is up. Returns its answer in that step, or null. */
   ask(node: Node<S, M>, request: PeerRequest, shown?: number): ProposalOutcome | null {
     const { observer, tally } = this.world;
     observer?.onRequest?.(node.id, request);
@@ -94,11 +96,11 @@ export class Requests<S, M extends PeerMessage> {
     );
   }
 
-  /** A peer answers a request, from this step or an earlier one. */
+  /** Handles a peer's answer to a request from this step or an earlier one. */
   answered(step: Step<M, Node<S, M>>, answer: Answer): void {
     const { node, input } = step;
     const { id, type } = answer;
-    // A read and a proposal may be open under one id. The type of the answer says which is meant.
+    // A read and a proposal may be open under one id. The answer's type selects between them.
     const named = node.open.filter((each) => each.id === id);
     const asks = type === 'readReady' ? 'state' : type === 'requestDropped' ? null : 'entry';
     const request = named.findLast((each) => each.asks === asks) ?? named.at(-1);
@@ -130,7 +132,7 @@ export class Requests<S, M extends PeerMessage> {
     else this.world.workload.answered(node, id, outcome);
   }
 
-  /** The service of a node has applied `entry` at `index`: whoever proposed it there has the answer, as the service replies. */
+  /** Completes the proposal, if any, that the node accepted at the index that it just applied. */
   applied(node: Node<S, M>, index: number, { term }: LogEntry): void {
     const place = node.accepted.findIndex((each) => each.index === index);
     if (place < 0) return;
@@ -147,7 +149,7 @@ export class Requests<S, M extends PeerMessage> {
     checker.answered(node, history);
   }
 
-  /** Clients read the state of a node's service, if it has come as far as they have to wait for. */
+  /** Serves the waiting reads whose index the node's service has reached. */
   serve(node: Node<S, M>): void {
     const { appliedIndex } = node.service;
     const { checker, ledger, observer, replicated, workload } = this.world;

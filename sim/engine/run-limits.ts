@@ -1,8 +1,8 @@
-/** Stops a run that would never end: too many events, time that stands still, a queue that only grows. */
+/** Stops runaway runs: too many events, virtual time that stands still, or a growing queue. */
 import type { Us } from '../../contract/peer.ts';
 import type { LimitConfig } from '../schedule/config.ts';
 
-/** More pending events and messages than this are a storm that would end only when memory runs out. */
+/** More pending events and messages than this indicate a storm that would exhaust memory. */
 const MAX_PENDING = 200_000;
 
 /** Why a run stopped early, other than a violation. */
@@ -21,7 +21,7 @@ export class RunLimits {
     this.config = config;
   }
 
-  /** An event has been executed at `timeUs`, the `count`-th of the run, and `pending` events and messages wait. */
+  /** Checks the limits after the `count`-th event, with `pending` events and messages waiting. */
   note(timeUs: Us, count: number, pending: number): void {
     const { maxEventsPerInstant, maxEvents } = this.config;
     if (timeUs !== this.instantUs) {

@@ -1,4 +1,12 @@
-/** The options of a simulation. */
+/**
+ * The simulation: one virtual clock, one scheduler and one event loop. It owns the servers, the
+ * network, the clients and the faults, and checks the invariants after every event.
+ *
+ * Given the same peer, configuration, faults and seed, it takes the same steps on every machine. It
+ * reads no clock, uses no ambient randomness and does no I/O.
+ *
+ * Position k of a run is the state after events 0 to k-1 have been executed.
+ */
 import type { Peer, StateMachine } from '../../contract/index.ts';
 import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
 import { upgradeInvariants } from '../../deprecated/invariants/invariants.ts';
@@ -82,7 +90,7 @@ import { RunLimits, type LimitReached } from './run-limits.ts';
 import { checkNeeds, Supplies } from './supplies.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
 
-/** Creates the order of one run, after its servers exist and before the first event. */
+/** Creates the scheduler of a run. It is called after the nodes exist, before the first event. */
 export type MakeOrder<S, M extends PeerMessage> = (world: World<S, M>) => Order;
 
 export interface SimulationOptions<S, M extends PeerMessage> {
@@ -90,23 +98,27 @@ export interface SimulationOptions<S, M extends PeerMessage> {
   readonly config: SimulationConfig;
   readonly faults: readonly Fault[];
   readonly seed: SeedLike;
-  /** Chooses each next event until the heal phase. Default: the clock. */
+  /** The scheduler, which chooses each event until the heal phase. Default: by virtual time. */
   readonly order?: MakeOrder<S, M> | undefined;
-  /** Unset, because `simulate` (see ../simulate.ts) creates the order for a schedule's decisions. */
+  /** Must be unset. Use `simulate` to run a schedule that has decisions or a walk. */
   readonly decisions?: undefined;
   readonly walk?: undefined;
   /** The invariants to check. Default: those that the configuration selects. */
   readonly invariants?: readonly Invariant[] | undefined;
   /**
-   * Freezes every state, effect, message and entry that crosses the seam, so that a peer that mutates one throws at once.
-   * This doubles the run time. A pure peer takes the same steps either way.
+   * Freezes every state, effect, message and entry that crosses the peer interface, so that a peer
+   * that mutates one throws at once. This doubles the run time. A pure peer takes the same steps
+   * either way.
    */
   readonly strict?: boolean | undefined;
   /** Receives every event. */
   readonly observer?: Observer<M> | undefined;
   /** Replaces the configured network; must be new for this run. */
   readonly network?: Network | undefined;
-  /** Interprets the committed entries. Default: the peer's service. null: nobody does, so nobody judges what clients are told. */
+  /**
+   * Interprets the committed entries. Default: the peer's service. With null, entries are not
+   * interpreted and the replies to clients are not checked.
+   */
   readonly machine?: StateMachine | null | undefined;
   /** A service outside the simulator that receives the applied entries. */
   readonly service?: ServiceListener | undefined;
@@ -114,20 +126,19 @@ export interface SimulationOptions<S, M extends PeerMessage> {
   readonly startDown?: boolean | undefined;
 }
 
-/**
- * All that there is in one run: servers, network, disks, clients, faults, judge. It can be copied and restored at any position.
- * What makes it move is the {@link Simulation}.
- */
 
 const DEAD_INCARNATION = situation('dead-incarnation');
 
+/**
+ * One deterministic run. It can be advanced event by event, and saved and restored at any position.
+ */
 export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   readonly config: SimulationConfig;
   readonly seed: Seed;
   readonly peer: CompletePeer<S, M>;
-  /** Number of servers. */
+  /** The number of servers. */
   readonly size: number;
-  /** By peer id; slot 0 is a placeholder. */
+  /** Indexed by peer id; slot 0 is a placeholder. */
   readonly nodes: Node<S, M>[];
   readonly checker: Checker;
   readonly host: Host<S, M>;
@@ -144,21 +155,24 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   tally: Tally;
   hash = new TraceHash();
   nowUs: Us = 0;
-  /** Number of events executed: the position. */
+  /** The number of events executed so far. */
   position = 0;
-  /** What a peer threw, if it did, for people who debug it. The violation has it as text. */
+  /** The value that a peer threw, if any, for debugging. The violation has it only as text. */
   thrown: unknown = undefined;
 
   readonly recovery: Recovery<S, M>;
   protected limits: RunLimits;
-  /** The number of the `wakeAt` moment that has come; -1 if none has. */
+  /** The number of the `wakeAt` call that came due, or -1. */
   protected woken = -1;
   protected interrupted = false;
   private readonly wakeKey: StreamKey;
   /** The event that is being executed; null between events. */
   underWay: SimEvent<M> | null = null;
 
-  /** Nothing runs yet, and no server has started. */
+  /**
+   * Builds the run at position 0. If a peer throws while it starts, that is a contract violation
+   * and the run has already ended.
+   */
   constructor(options: SimulationOptions<S, M>) {
     const seed = seedOf(options.seed, 'Simulation');
     checkSimulationConfig(options.config, 'Simulation');
@@ -229,7 +243,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     const bootstrap = bootstrapOf(config);
     const hidesLog = peer.storage !== undefined && peer.storage !== 'log';
     return [NONE, ...ids].map((id) => {
-      // Most peers have no options and need nothing; their configurations should all have the same object shape.
+      // Add members only when needed, so that ordinary configurations share one object shape.
       const told = peerConfigOf(id, ids, bootstrap, config.raft, driftPpmOf(config));
       const tuned = hasKnobs ? { ...told, options: knobs } : told;
       const more = peer.isAudited === true ? { ...tuned, disabledChecks: config.without } : tuned;
@@ -241,7 +255,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     });
   }
 
-  /** Whether peers hold leases although clocks leave their bounds. */
+  /** Reports whether peers use leases in a run whose clocks exceed the drift bound. */
   private leasesAreUnsafe(): boolean {
     const hasLeases = this.nodes.some(({ timers }) => timers.meanings.includes('lease'));
     return hasLeases && clocksStray(this.config, this.injector.faults);
@@ -260,12 +274,12 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     return this.recovery.healed;
   }
 
-  /** How the recovery went; null unless the run completed its heal phase. */
+  /** The result of the liveness check, or null unless the run completed its heal phase. */
   get liveness(): LivenessReport | null {
     return this.recovery.liveness;
   }
 
-  /** Whether the run is over: its time is up, a property broke, or it reached a limit. */
+  /** Whether the run is over: its time is up, an invariant was violated, or it hit a limit. */
   get ended(): boolean {
     return (
       this.recovery.finished || this.checker.violation !== null || this.limits.reached !== null
@@ -278,9 +292,11 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   }
 
   /**
-   * Executes events until `position` is reached or the run has {@link ended}. Meanwhile JavaScript's sources of time and
-   * chance throw when a peer calls them. An error thrown by a peer breaks its contract and ends the run. Also stops at a
-   * moment set by {@link wakeAt}, and after {@link interrupt}.
+   * Executes events until `position` is reached or the run has {@link ended}. It also stops at a
+   * time set by {@link wakeAt}, and after {@link interrupt}.
+   *
+   * While it runs, JavaScript's sources of time and randomness throw if a peer calls them. An error
+   * thrown by a peer is a contract violation and ends the run.
    */
   runTo(position: number): void {
     this.guarded(() => {
@@ -289,6 +305,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     });
   }
 
+  /** Runs `body` under the purity guard, and turns an error from peer code into a violation. */
   private guarded(body: () => void): void {
     withTripwires(() => {
       leaveStep();
@@ -303,7 +320,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
           this.threw(step, error);
           return;
         }
-        // What the world reads of a peer may be a trap as well.
+        // A getter in a peer's view can also throw, outside any step.
         const trap = this.host.trap();
         if (trap === null) throw error;
         this.threw({ peer: trap.peer, input: 'view' }, trap.error);
@@ -311,7 +328,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     });
   }
 
-  /** A peer threw. The event in which it did is the last of the run. */
+  /** Reports an error thrown by a peer. The current event becomes the last of the run. */
   private threw({ peer, input }: StepUnderWay, error: unknown): void {
     this.thrown ??= error;
     reportThrown(this, { peer, input }, error);
@@ -324,7 +341,6 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   /** Executes the next event, skipping stale ones. */
   private advance(): void {
     for (;;) {
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what comes out is what went in
       const next = this.queue.pop() as SimEvent<M> | null;
       if (next === null || next.timeUs > this.recovery.endUs) {
         if (next !== null) this.queue.push(next, 0);
@@ -342,7 +358,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     }
   }
 
-  /** Executes an event of the world itself. Returns false if it was stale. */
+  /** Executes an event that belongs to no node. Returns false if it was stale. */
   private executeWorldEvent(event: SimEvent<M>): boolean {
     let word = event.ordinal;
     switch (event.kind) {
@@ -383,14 +399,14 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     this.interrupted = true;
   }
 
-  /** The number of the moment at which `runTo` stopped; -1 if it stopped for another reason. */
+  /** Returns and clears the number of the wake-up that stopped `runTo`, or -1 if none did. */
   takeWoken(): number {
     const { woken } = this;
     this.woken = -1;
     return woken;
   }
 
-  /** Acts on the world from outside, as an event of its own. Returns the outcome of a proposal. */
+  /** Executes an external action as a separate event. Returns the outcome of a proposal. */
   intervene(action: Intervention): ProposalOutcome | null {
     let outcome: ProposalOutcome | null = null;
     const event = interventionEvent(placeOf(action), this.nowUs, action);
@@ -402,7 +418,6 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   }
 
   private carryOut(event: SimEvent<M>): ProposalOutcome | null {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- made where interventions are
     const action = event.payload as Intervention;
     this.observer?.onNote?.({ kind: 'intervention', action });
     const outcome = perform(this, action);
@@ -463,8 +478,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   }
 
   /**
-   * An independent copy of the whole world at this position; for {@link restore}. Throws RaftSimError E_USAGE if the peer has
-   * no way back to an earlier state.
+   * Returns an independent copy of the run at this position, for {@link restore}. Throws
+   * RaftSimError E_USAGE if the peer's states cannot be restored.
    */
   save(): Checkpoint {
     for (const { state } of this.nodes) keepState(state);
@@ -519,7 +534,6 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   }
 }
 
-/** What happens at a running server, other than messages. */
 
 /** Executes any event at a running node except a message. Returns false if it was stale. */
 function happens<S, M extends PeerMessage>(
@@ -543,7 +557,7 @@ function happens<S, M extends PeerMessage>(
     }
     case EventKind.WriteFailed:
     case EventKind.Persisted:
-      // The disk has refused it since, together with an earlier one.
+      // This write already failed together with an earlier one.
       if (event.ordinal <= node.disk.refusedToken) return false;
       if (event.kind === EventKind.WriteFailed) {
         world.host.writeFailed(node, event.payload as DiskError);
@@ -558,7 +572,6 @@ function happens<S, M extends PeerMessage>(
       return true;
     case EventKind.SendFailed:
       countInput(world.tally, node, 'sendFailed');
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what failed is what was sent
       world.host.sendFailed(node, event.payload as Envelope<M>);
       return true;
     default:
@@ -568,7 +581,7 @@ function happens<S, M extends PeerMessage>(
   }
 }
 
-/** The event as it happens: a write that would be durable now fails if the disk of its node refuses writes. */
+/** Turns the completion of a write into a failure if the node's disk is rejecting writes. */
 function asDiskTakesIt<M extends PeerMessage>(
   event: SimEvent<M>,
   nodes: readonly { readonly disk: { readonly refuses: DiskError | null } }[],
@@ -578,9 +591,11 @@ function asDiskTakesIt<M extends PeerMessage>(
   return refuses === null ? event : failedWrite(event, refuses);
 }
 
-/** What it means that something was thrown in a peer's step. */
 
-/** Reports it as a breach of the contract, or of the rule that it names. */
+/**
+ * Reports an error from a peer's step as a contract violation, or as the violation that the error
+ * carries.
+ */
 function reportThrown<S, M extends PeerMessage>(
   { checker, observer }: World<S, M>,
   { peer, input: during }: StepUnderWay,
@@ -602,8 +617,8 @@ function reportThrown<S, M extends PeerMessage>(
   }
 }
 
-/** An invariant of the user's that fails, as the user is told. */
 
+/** A hook of a user's invariant that threw or returned an invalid finding. */
 interface FailedHook {
   readonly invariant: string;
   readonly hook: string;
@@ -611,7 +626,7 @@ interface FailedHook {
   readonly cause?: unknown;
 }
 
-/** E_INVARIANT, with the line that threw. `position`: the number of the event that it was to judge. */
+/** Builds the E_INVARIANT error for a hook that failed in event number `position`. */
 function hookFailed(
   { invariant, hook, cause }: FailedHook,
   seed: Seed,
@@ -622,7 +637,7 @@ function hookFailed(
     source: `invariant ${invariant}`,
     path: `${hook}, in event ${position} of seed ${formatSeed(seed)}`,
     found: `${describeThrown(cause)}${place === '' ? '' : `, thrown at ${place}`}`,
-    expected: 'null, or a finding that its breaches describe',
+    expected: 'null, or a finding declared in its `breaches`',
     cause,
   });
 }

@@ -1,4 +1,4 @@
-/** What a peer is supplied with in each step, because it needs it (`needs` in the contract). */
+/** Supplies randomness and a clock in each step to peers that declare them in `needs`. */
 import type { Chance, Clock, Need, Us } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { StreamKey } from '../random/choose.ts';
@@ -7,7 +7,7 @@ import { DEFAULT_UNCERTAINTY_US } from '../schedule/clocks.ts';
 import type { ClockConfig } from '../schedule/config.ts';
 
 export class Supplies {
-  /** Members of the configurations of all peers. */
+  /** The members to add to every peer's configuration. */
   readonly members: { readonly chance?: Chance; readonly clock?: Clock };
   private readonly chance: StepChance | undefined;
   private readonly clock: StepClock | undefined;
@@ -23,18 +23,15 @@ export class Supplies {
     };
   }
 
-  /** A step begins at `nowUs`, whose draws go by `key`. */
+  /** Prepares for a step at `nowUs` that draws from the stream `key`. */
   begin(key: StreamKey, nowUs: Us): void {
     this.chance?.begin(key);
     this.clock?.begin(key, nowUs);
   }
 }
 
-/** Refuses a peer whose needs a run cannot meet. */
 
-/**
- * Throws RaftSimError E_USAGE if a peer needs a clock where none decides what happens next (`timed` is false).
- */
+/** Throws RaftSimError E_USAGE if the peer needs a clock and the run is not timed. */
 export function checkNeeds(
   { name, needs }: { readonly name: string; readonly needs: readonly Need[] },
   timed: boolean,
@@ -43,8 +40,8 @@ export function checkNeeds(
   throw new RaftSimError('E_USAGE', {
     source: `the peer ${name}`,
     path: 'needs',
-    found: "'clock', in a run that goes by an order of events",
-    expected: 'a run by the clock, as an order of events tells no time',
-    hint: 'Draw runs by the clock, with `--strategy timed` or `drawSwarm`, and replay them as they are. Walks, decisions, shrinking, crash points and the exhaustive search are for peers without a clock.',
+    found: "'clock', in an untimed run",
+    expected: 'a timed run',
+    hint: 'Generate timed runs with `--strategy timed` or `drawSwarm`, and replay them unchanged. Walks, decisions, shrinking, crash points and the exhaustive search keep only the order of events, so they do not support peers that need a clock.',
   });
 }

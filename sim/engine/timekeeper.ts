@@ -1,6 +1,6 @@
 /**
- * Keeps the peers' timers: draws delays from the ranges that peers ask for, measures them by each node's own clock, and
- * queues the events. It does not know what a timer is for, unless that is a lease.
+ * Sets the peers' timers: draws a delay from the requested range, scales it by the node's clock
+ * rate, and queues the event. Leases are the only timers that it treats specially.
  */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import { between } from '../random/choose.ts';
@@ -24,7 +24,10 @@ const AT_THE_END = 0xfffe;
 export class Timekeeper<S, M extends PeerMessage> {
   private readonly world: WholeWorld<S, M>;
   private readonly blame: Blame;
-  /** Whether timers are compared with leases: since one was set, unless clocks cannot be relied on. null: none was set. */
+  /**
+   * Whether timers are compared with leases (see scheduler/leases.ts). It is null until the first
+   * lease is set, and false if clocks exceed the drift bound.
+   */
   private compares: boolean | null = null;
 
   constructor(world: WholeWorld<S, M>, blame: Blame) {
@@ -32,13 +35,16 @@ export class Timekeeper<S, M extends PeerMessage> {
     this.blame = blame;
   }
 
-  /** The nodes are those of a checkpoint. */
+  /** Recomputes cached state after a checkpoint was restored. */
   restored(): void {
     const hasLeases = this.world.nodes.some(({ timers }) => timers.meanings.includes('lease'));
     this.compares = hasLeases ? this.canCompare() : null;
   }
 
-  /** What this setting will prove of leases. Apart, as most peers have none and {@link set} is called for every message. */
+  /**
+   * Records which leases this timer outlasts. It is kept out of {@link set}, which runs for every
+   * message, because most peers have no leases.
+   */
   private compare(node: Node<S, M>, slot: number, minUs: Us, maxUs: Us): void {
     const { nodes, config } = this.world;
     this.compares ??= this.canCompare();
@@ -49,7 +55,7 @@ export class Timekeeper<S, M extends PeerMessage> {
     return !clocksStray(this.world.config, this.world.injector.faults);
   }
 
-  /** A peer (re)starts its timer `name`. */
+  /** Starts or restarts the timer `name`. */
   set(node: Node<S, M>, name: string, minUs: Us, maxUs: Us): void {
     const { world } = this;
     const { timers, ratePpm } = node;
@@ -69,7 +75,7 @@ export class Timekeeper<S, M extends PeerMessage> {
     timers.note(slot, maxUs);
     if (this.compares !== null || timers.isLease(slot)) this.compare(node, slot, minUs, maxUs);
     let deadlineUs = world.nowUs + delayUs;
-    // A lease that was put off would last longer than its holder may rely on.
+    // Never delay a lease: it would last longer than its holder may assume.
     if (maxUs > minUs && world.adversaries.aligns && !timers.isLease(slot)) {
       const aligned = world.adversaries.alignUs(node.id, deadlineUs);
       if (aligned !== deadlineUs) world.tally.struck(LOCKSTEP);
@@ -79,12 +85,12 @@ export class Timekeeper<S, M extends PeerMessage> {
     if (this.compares === false && timers.isLease(slot)) world.host.requests.leaseSet(node);
   }
 
-  /** A timer has run out, and its peer is about to hear of it. */
+  /** Records that a timer fired, just before the peer receives it. */
   fired(node: Node<S, M>, slot: number): void {
     if (this.compares === true) timerFired(this.world.nodes, node, slot);
   }
 
-  /** The clocks run true again: no deadline may be further away than the longest delay that the timer was set for. */
+  /** Caps each deadline at its timer's maximum delay from now, once clock faults have ended. */
   shorten(node: Node<S, M>): void {
     const { timers } = node;
     for (let slot = 0; slot < timers.names.length; slot++) {

@@ -1,6 +1,7 @@
 /**
- * What only some peers can take: options of their own, disks that refuse writes, operators who move the leadership or change
- * the cluster. It is drawn beside all else, which stays as it is.
+ * Adds to a generated schedule what only some peers support: peer options, failing writes,
+ * leadership transfers and membership changes. These come from separate random streams, so the rest
+ * of the schedule does not change.
  */
 import type { OptionalInput, OptionSpecs, OptionValues } from '../../contract/index.ts';
 import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
@@ -12,16 +13,16 @@ import type { Drawn } from '../schedule/schedule.ts';
 import { drawMembers, drawTimeline } from './swarm.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
-/** What a peer says of itself. */
+/** The members in which a peer declares what it supports. */
 interface Abilities {
   readonly inputs?: readonly OptionalInput[];
   readonly options?: OptionSpecs;
 }
 
-/** How often a walk tries to have a write refused, in a million events; as elsewhere, none or one of two strengths. */
+/** The rates at which a walk tries to fail a write, per million events: off, weak or strong. */
 const WALK_PPM = [0, 0, 0, 30_000, 30_000, 150_000] as const;
 
-/** What happens only to peers with an input for it. */
+/** The faults that need an optional input, each with that input. */
 const KINDS: readonly (readonly [OptionalInput, FaultKind])[] = [
   ['writeFailed', 'disk-error'],
   ['transfer', 'transfer'],
@@ -29,12 +30,12 @@ const KINDS: readonly (readonly [OptionalInput, FaultKind])[] = [
 ];
 
 /**
- * The same run with all that `peer` handles besides, by the clock or in a walk. In a walk, operators ask as often as clients
- * do.
+ * Returns the schedule, timed or a walk, with the options and optional inputs of `peer` added.
+ * In a walk, operator requests are as frequent as client reads.
  *
  * @example
- * const drawn = suited(mine, seed, drawSwarm(seed, 5, EVERYTHING));
- * runSchedule(mine, { scenario: 'mine', seed, ...drawn });
+ * const generated = adaptToPeer(mine, seed, drawSwarm(seed, 5, EVERYTHING));
+ * runSchedule(mine, { scenario: 'mine', seed, ...generated });
  */
 export function suited(peer: Abilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
   const seed = seedOf(givenSeed, 'suited');
@@ -58,7 +59,7 @@ export function suited(peer: Abilities, givenSeed: SeedLike, drawn: Drawn): Draw
   };
 }
 
-/** In a third of the runs somebody waits for changes of the cluster. */
+/** In a third of the runs, adds an adversary that strikes during membership changes. */
 function drawMidChange(seed: Seed): AdversaryConfig[] {
   const draw = new Sequence(seed, 'mid-change');
   if (!draw.chance(333_333)) return [];
@@ -85,7 +86,7 @@ function suitedConfig(
   return lostProblem(smaller) === null ? smaller : withLost(smaller, []);
 }
 
-/** In a third of the runs the cluster begins as it could become later; null: all servers vote. */
+/** In a third of the runs, draws an initial membership. Null means that all servers vote. */
 function drawBootstrap(seed: Seed, peers: number): Bootstrap | null {
   const draw = new Sequence(seed, 'bootstrap');
   return draw.chance(333_333) ? drawMembers(draw, peers) : null;

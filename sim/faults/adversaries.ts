@@ -1,4 +1,7 @@
-/** The adversaries of one run: when each one's moment comes, and what its strike is. */
+/**
+ * Adversaries inject faults at sensitive moments, such as just after a commit. This module decides
+ * when each one strikes and with which fault.
+ */
 import type { PeerId, Us } from '../../contract/peer.ts';
 import {
   another,
@@ -22,7 +25,7 @@ class Trigger {
   readonly forUs: Us;
   private readonly limit: number;
   private readonly keys: readonly StreamKey[];
-  /** How often the moment has come at each node. */
+  /** The number of opportunities so far at each node. */
   moments: number[];
 
   constructor(config: AdversaryConfig, size: number, seed: Seed) {
@@ -32,30 +35,30 @@ class Trigger {
     this.moments = this.keys.map(() => 0);
   }
 
-  /** The moment has come at `node`: does it strike? `weight` multiplies the chance at moments that promise more. */
+  /** Draws whether to strike at this opportunity. `weight` multiplies the probability. */
   strikes(node: PeerId, weight = 1): boolean {
     return happens(draw(this.keys[node]!, this.moments[node]!++), this.limit * weight);
   }
 
-  /** Whether it strikes a message whose fate `word` decides. */
+  /** Reports whether to strike the message whose random word is `word`. */
   strikesMessage(word: number): boolean {
     return happens(another(word ^ 0x3c6ef372), this.limit);
   }
 }
 
-/** A fault that strikes now, and the adversary behind it. */
+/** A fault that starts now, and the adversary that caused it. */
 export type Strike = readonly [fault: Fault, by: AdversaryName];
 
 const NO_STRIKES: readonly Strike[] = [];
 
-/** Those that cut a server off; the others crash it. */
+/** The adversaries that isolate a server. The others crash it. */
 const ISOLATING: readonly AdversaryName[] = ['isolate-committer', 'isolate-mid-change'];
 
 export class Adversaries {
   private readonly triggers: Partial<Record<AdversaryName, Trigger>> = {};
   private readonly size: number;
   private held: SimEvent[] = [];
-  /** Whether anything is to be watched at all; whether messages are to be offered, deadlines to be aligned. */
+  /** Fast-path flags: whether any adversary is active, holds messages, or aligns deadlines. */
   active: boolean;
   holds: boolean;
   aligns: boolean;
@@ -78,15 +81,15 @@ export class Adversaries {
       triggers['isolate-mid-change'] !== undefined || triggers['crash-mid-change'] !== undefined;
   }
 
-  /** What strikes after a step of a peer. */
+  /** Returns the faults to inject after a peer's step. */
   after(step: Step, nowUs: Us): readonly Strike[] {
     const { node, before, after, parts } = step;
     let strikes = NO_STRIKES;
-    // Hardly anybody knows what it has committed.
+    // The leader has committed entries, and the followers do not know yet.
     if (after.commitIndex > before.commitIndex && after.role === 'leader') {
       strikes = this.tempted('isolate-committer', node.id, nowUs, strikes);
     }
-    // Writes of one part cannot be torn, and they are the most by far.
+    // Favour writes with several parts: only they can be torn, and they are rare.
     const weight = parts > 1 ? 10 : 1;
     if (parts > 0) strikes = this.tempted('crash-mid-write', node.id, nowUs, strikes, weight);
     if (this.awaitsChange && isChanging(step)) {
@@ -96,7 +99,7 @@ export class Adversaries {
     return strikes;
   }
 
-  /** `strikes`, and that of adversary `by` if it takes its chance. */
+  /** Returns `strikes`, extended by a strike of adversary `by` if its draw succeeds. */
   private tempted(
     by: AdversaryName,
     node: PeerId,
@@ -113,14 +116,14 @@ export class Adversaries {
     return [...strikes, [fault, by]];
   }
 
-  /** A write is durable and messages wait for it: the fault that strikes now, or null. */
+  /** Returns the crash to inject between a durable write and its waiting messages, or null. */
   onWriteBeforeSend(node: PeerId, nowUs: Us): Fault | null {
     const trigger = this.triggers['crash-before-send'];
     if (trigger === undefined || !trigger.strikes(node)) return null;
     return crash(node, { atUs: nowUs, forUs: trigger.forUs });
   }
 
-  /** Whether the message whose fate `word` decides is taken out of the network; if so, give it to {@link hold}. */
+  /** Reports whether to hold back the message with this word. If so, call {@link hold}. */
   takes(word: number): boolean {
     const trigger = this.triggers['release-stale'];
     return trigger !== undefined && this.held.length < MAX_HELD && trigger.strikesMessage(word);
@@ -131,28 +134,31 @@ export class Adversaries {
     this.held.push(arrival);
   }
 
-  /** Hands out what was held back before `nowUs`: a leader was elected. What it says in this instant is news. */
+  /**
+   * Releases the messages held before `nowUs`, when a leader is elected. Messages sent in this
+   * instant are not stale, so they stay.
+   */
   release(nowUs: Us): readonly SimEvent[] {
     const released = this.held.filter((event) => event.timeUs < nowUs);
     if (released.length > 0) this.held = this.held.filter((event) => event.timeUs >= nowUs);
     return released;
   }
 
-  /** The chaos ends: hands out everything. */
+  /** Releases all messages at the end of the chaos phase. */
   releaseAll(): readonly SimEvent[] {
     const released = this.held;
     this.held = [];
     return released;
   }
 
-  /** Moves the deadline of a randomised timer; the grid makes deadlines of several nodes meet. */
+  /** May round a randomised deadline up to a grid, so that timers of several nodes coincide. */
   alignUs(node: PeerId, deadlineUs: Us): Us {
     const trigger = this.triggers.lockstep;
     if (trigger === undefined || !trigger.strikes(node)) return deadlineUs;
     return Math.ceil(deadlineUs / trigger.forUs) * trigger.forUs;
   }
 
-  /** The chaos phase is over. */
+  /** Disables all adversaries at the end of the chaos phase. */
   stop(): void {
     this.active = false;
     this.holds = false;
@@ -178,7 +184,7 @@ function crash(node: PeerId, when: When): Fault {
   return { kind: 'crash', ...when, node };
 }
 
-/** Whether a configuration, a transfer or a leader's snapshot has just reached the server: others are still without it. */
+/** Reports whether the step appended a configuration, began a transfer or installed a snapshot. */
 function isChanging({ input, after, effects, installed }: Step): boolean {
   if (installed || (input?.type === 'transfer' && after.role === 'leader')) return true;
   return effects.some(

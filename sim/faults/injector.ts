@@ -1,6 +1,7 @@
 /**
- * Strikes the world with faults and takes them back: the timeline's, and those of adversaries. A fault that finds nothing
- * to act on (a node that is down cannot crash) is counted as attempted only, and its end does nothing either.
+ * Starts and ends faults, both those on the timeline and those of adversaries. A fault that cannot
+ * take effect, such as the crash of a node that is down, counts only as attempted, and its end does
+ * nothing.
  */
 import type { Us, PeerRequest } from '../../contract/index.ts';
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
@@ -17,14 +18,14 @@ const WRITE_LOST = faultNamed('write-lost');
 const WRITE_TORN = faultNamed('write-torn');
 const LOST_FOR_GOOD = faultNamed('lost-for-good');
 
-/** What a checkpoint keeps of an injector. */
+/** The injector's state in a checkpoint. */
 export interface InjectorImage {
   readonly faults: readonly Fault[];
   readonly active: readonly boolean[];
 }
 
 export class FaultInjector<S, M extends PeerMessage> {
-  /** The timeline, and behind it the strikes of adversaries in the order in which they came. */
+  /** The timeline, followed by the adversaries' faults in the order in which they struck. */
   faults: Fault[];
   /** Which faults are in effect, by index. */
   private active: boolean[] = [];
@@ -44,7 +45,10 @@ export class FaultInjector<S, M extends PeerMessage> {
     }
   }
 
-  /** A queued beginning (2 * index) or end (2 * index + 1) came up. False if it ends what is not in effect. */
+  /**
+   * Handles the start (2 * index) or end (2 * index + 1) of a fault. Returns false for the end of a
+   * fault that is not in effect.
+   */
   event(code: number): boolean {
     const index = code >> 1;
     if ((code & 1) === 0) this.begin(index, this.faults[index]!.kind);
@@ -58,7 +62,7 @@ export class FaultInjector<S, M extends PeerMessage> {
     return this.active[index] === true;
   }
 
-  /** An adversary strikes now; `name` is counted beside the kind of the fault. */
+  /** Starts an adversary's fault now, and counts it under `name`. */
   strike(fault: Fault, name: FaultName): void {
     const index = this.faults.push(fault) - 1;
     this.begin(index, name);
@@ -66,8 +70,8 @@ export class FaultInjector<S, M extends PeerMessage> {
   }
 
   /**
-   * Ends every fault in effect, but for `lost`: these servers crash if they are up, and no end of a fault brings them
-   * back. Later beginnings are the caller's to prevent.
+   * Ends every fault in effect. The servers in `lost` fail permanently: they crash if they are up,
+   * and are not restarted. The caller must prevent later faults from starting.
    */
   endAll(lost: readonly PeerId[]): void {
     const { nodes, tally, observer } = this.world;
@@ -178,8 +182,8 @@ export class FaultInjector<S, M extends PeerMessage> {
   }
 
   /**
-   * The process dies. What was on its way to the disk may be lost or torn, as `survival` says or as is drawn; what was held
-   * in memory is gone. `name` says why. False if it was down already.
+   * Crashes a node, losing its memory. Pending writes are lost or torn according to `survival`,
+   * which is drawn if omitted. `name` is the cause. Returns false if it was already down.
    */
   crash(node: Node<S, M>, name: FaultName, survival?: Survival): boolean {
     if (!node.up) return false;
@@ -200,14 +204,14 @@ export class FaultInjector<S, M extends PeerMessage> {
     return true;
   }
 
-  /** What the next crash of a node would leave of its unfinished writes. */
+  /** Draws which pending writes survive the node's next crash. */
   drawSurvival(node: Node<S, M>): Survival {
     const { seed, config } = this.world;
     const word = draw(streamKey(seed, 'crash', node.id), node.crashes++);
     return node.disk.drawSurvival(config.disk.onCrash, word);
   }
 
-  /** A paused process goes on: all that came up meanwhile happens now, in its order. */
+  /** Resumes a paused node. The events that came due meanwhile are queued now, in order. */
   private resume(node: Node<S, M>): void {
     if (!node.paused) return;
     node.paused = false;
@@ -216,7 +220,7 @@ export class FaultInjector<S, M extends PeerMessage> {
     node.backlog = [];
     for (const event of backlog) {
       if (event.kind === EventKind.Timer) {
-        // Timers compare the event's time with the one they queued, so they are told the new one.
+        // A timer recognises its event by the queued time, so that time must be updated.
         if (node.timers.postpone(event.ordinal, event.timeUs, this.world.nowUs)) {
           const tie = node.timers.isLease(event.ordinal) ? node.timers.tie(event.ordinal) : 0;
           this.world.queue.push(rescheduled(event, this.world.nowUs), tie);
@@ -237,10 +241,12 @@ export class FaultInjector<S, M extends PeerMessage> {
   }
 }
 
-/** Clocks that leap. */
 
-/** Running timers come due earlier, or later if `byUs` is negative. False if none is running. */
-export function jump<S, M extends PeerMessage>(
+/**
+ * Makes a node's running timers due `byUs` earlier, or later if it is negative. Returns false if no
+ * timer is running.
+ */
+function jump<S, M extends PeerMessage>(
   { nowUs, host }: World<S, M>,
   node: Node<S, M>,
   byUs: Us,
@@ -257,15 +263,15 @@ export function jump<S, M extends PeerMessage>(
   return moved;
 }
 
-/** Operators: who moves the leadership, or changes the cluster, in the middle of everything else. */
 
 type Operation = Extract<Fault, { readonly kind: PeerRequest['type'] }>;
 
 /**
- * An operator asks every server that takes itself for the leader: which of them is one, nobody can tell. False if there is
- * none, or if the peer does not handle the request.
+ * Sends a transfer or reconfiguration to every server that believes it is the leader, since an
+ * operator cannot know which one is. Returns false if there is none, or if the peer does not handle
+ * the request.
  */
-export function operate<S, M extends PeerMessage>(
+function operate<S, M extends PeerMessage>(
   { nodes, peer, host }: World<S, M>,
   operation: Operation,
 ): boolean {

@@ -1,4 +1,4 @@
-/** The shapes of a partition, after Jepsen's nemeses: what is cut is always a list of directed links. */
+/** Partition shapes, modelled on Jepsen's nemeses. Each is a list of directed links to cut. */
 import type { PeerId } from '../../contract/peer.ts';
 import type { Sequence } from '../random/choose.ts';
 import type { Link } from '../schedule/fault.ts';
@@ -18,7 +18,7 @@ const SHAPES = [
   'random-links',
 ] as const;
 
-/** Draws one partition among servers 1..peers. A cluster of one or two has only the shapes that exist there. */
+/** Draws a partition of servers 1..peers. With one or two servers, some shapes cut nothing. */
 export function drawPartition(draw: Sequence, peers: number): PartitionShape {
   const shape = draw.pick(SHAPES);
   const order = draw.shuffle(Array.from({ length: peers }, (_, i) => i + 1));
@@ -46,7 +46,7 @@ function linksOf(shape: (typeof SHAPES)[number], order: readonly PeerId[], draw:
       return linksBetween(rest.slice(0, cut), rest.slice(cut));
     }
     case 'ring':
-      // Each server reaches its two neighbours only: with five, every one sees a majority, no two the same.
+      // Each server reaches only its two neighbours. With five, each sees a different majority.
       return order.flatMap((from, i) =>
         order.filter((_, j) => !isNeighbour(i, j, order.length)).map((to): Link => [from, to]),
       );

@@ -1,7 +1,12 @@
 /**
- * From chaos to a verdict: when the chaos phase ends every fault stops, every node comes back (but for those that are lost
- * for good) and a probe asks for a fresh command; when the time is up the cluster must have recovered. One that is slow but
- * catching up gets more time.
+ * The heal phase and the liveness check at its end.
+ *
+ * When the chaos phase ends, every fault stops, every node restarts unless it has failed
+ * permanently, and a probe client sends a new command. The cluster must have recovered when the
+ * time is up, but gets an extension while it is still catching up.
+ *
+ * A recovered cluster must then serve a read, transfer leadership and change its membership, as far
+ * as the peer supports these. A request may be rejected at a bad moment, so each is retried.
  */
 import { NONE, type PeerRequest } from '../../contract/index.ts';
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
@@ -25,19 +30,19 @@ import { interventionEvent } from '../node/events.ts';
 import { lostServers } from '../schedule/lost-for-good.ts';
 import type { World } from '../world/world.ts';
 
-/** A slow recovery gets at most this many times the heal phase on top of it. */
+/** The maximum number of extra heal phases that a slow recovery gets. */
 const MAX_EXTENSIONS = 10;
 
 /**
- * A server that has not answered a request after this many steps never will. Steps, not time: they are all that a peer can
- * count, and an idle server takes few.
+ * A server must answer a request within this many of its own steps. The bound is not a time,
+ * because a peer can count only steps and an idle server takes few.
  */
 const PATIENCE = 200;
 
-/** Economy is judged at the end of a heal phase, for at most so long. */
+/** Economy After Heal measures at most this long, at the end of the heal phase. */
 const METERED_US: Us = 2_000_000;
 
-/** What a checkpoint keeps of a recovery. */
+/** The recovery's state in a checkpoint. */
 export interface RecoveryImage {
   readonly healed: boolean;
   readonly finished: boolean;
@@ -56,7 +61,7 @@ export class Recovery<S, M extends PeerMessage> {
   healed = false;
   /** Whether the time is up. */
   finished = false;
-  /** How it went; null unless the run completed its heal phase. */
+  /** The result of the liveness check, or null unless the run completed its heal phase. */
   liveness: LivenessReport | null = null;
   /** Whether Economy After Heal has been evaluated. */
   isMetered = false;
@@ -64,26 +69,29 @@ export class Recovery<S, M extends PeerMessage> {
   private healedUs: Us = 0;
   /** When the run ends. */
   endUs: Us;
-  /** How far things were when the faults stopped, or at the last extension. */
+  /** The cluster's progress when the faults stopped, or at the last extension. */
   private progress: Progress | null = null;
-  /** When the last effect of a fault that is over wears off: a write or message that it delayed. */
+  /** When the last write or message that a fault delayed completes. */
   private aftermathUs: Us = 0;
-  /** What the cluster is asked for since it has recovered; null: nothing. */
+  /** The request that the recovered cluster is working on, or null. */
   private request: LastRequest | null = null;
-  /** What it has spent since it came to rest; null: it has not. */
+  /** Counts the traffic since the cluster became idle. Null until then. */
   private meter: Meter | null = null;
   private readonly world: World<S, M>;
-  /** Who does not come back. */
+  /** The servers that fail permanently. */
   private readonly lost: readonly PeerId[];
 
-  /** Throws RaftSimError E_SCHEMA if those that are lost for good are no minority of the servers. `endUs` is when the run ends if nothing heals it before; Infinity: when nothing more happens. */
+  /**
+   * `endUs` is when the run ends if it has no heal phase; with Infinity, it ends when no events are
+   * left. Throws RaftSimError E_SCHEMA unless the permanently failed servers are a minority.
+   */
   constructor(world: World<S, M>, endUs: Us) {
     this.world = world;
     this.lost = lostServers(world.config);
     this.endUs = endUs;
   }
 
-  /** The chaos phase is over. */
+  /** Ends the chaos phase and starts the probe. */
   heal(): void {
     const { adversaries, injector, network, host, nodes, workload, size } = this.world;
     const { lost } = this;
@@ -105,14 +113,14 @@ export class Recovery<S, M extends PeerMessage> {
     host.services.probeCommand = commandOf(workload.probe('commands'), 1);
   }
 
-  /** The configured rates are a fault as well: what is left is that of faults, which take back their own. */
+  /** Removes the configured clock drift. Skew faults undo their own share when they end. */
   private correctClocks(): void {
     const { config, nodes, size } = this.world;
     const { ratePpm } = config.clocks;
     for (let id = 1; id <= size; id++) nodes[id]!.ratePpm -= ratePpm[id - 1] ?? 0;
   }
 
-  /** What faults have left behind must not outlast them: slow clocks' timers, writes and messages on their way. */
+  /** Shortens timers set on slow clocks, and records when delayed writes and messages end. */
   private calmAftermath(): void {
     const { network, host, nodes, size } = this.world;
     this.aftermathUs = network.lastArrivalUs;
@@ -124,7 +132,7 @@ export class Recovery<S, M extends PeerMessage> {
     }
   }
 
-  /** A message leaves. */
+  /** Counts a sent message for Economy After Heal. */
   sent(envelope: Envelope): void {
     const { world } = this;
     if (!this.healed || world.nowUs < this.endUs - METERED_US || this.request !== null) return;
@@ -135,7 +143,7 @@ export class Recovery<S, M extends PeerMessage> {
     this.meter?.count(envelope, world.peer.meanings[envelope.kind] === 'snapshot');
   }
 
-  /** `endUs` has come: did the cluster recover? Sets `finished`, or a later end. */
+  /** Checks at `endUs` whether the cluster recovered, and either finishes or extends the run. */
   timeIsUp(): void {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
@@ -171,7 +179,7 @@ export class Recovery<S, M extends PeerMessage> {
     this.finished = true;
   }
 
-  /** The cluster is asked for something more; null: it has done everything. */
+  /** Starts the next request, or finishes the run if it is null. */
   private begin(request: LastRequest | null): void {
     this.request = request;
     this.progress = progressOf(this.world);
@@ -179,7 +187,7 @@ export class Recovery<S, M extends PeerMessage> {
     if (request !== null) this.await(request);
   }
 
-  /** Asks, and sees to it again after an election and some rounds. */
+  /** Sends the request, and checks on it after an election timeout and a few round trips. */
   private await(request: LastRequest): void {
     const { world } = this;
     const { raft } = world.config;
@@ -211,7 +219,7 @@ export class Recovery<S, M extends PeerMessage> {
     }
   }
 
-  /** Whether a server lacks less of the log than when we last looked, and still something, as one that has just joined. */
+  /** Reports whether a lagging server, such as a new member, has closed part of its gap. */
   private isCatchingUp(): boolean {
     const earlier = this.progress?.stored ?? [];
     const { stored } = progressOf(this.world);
@@ -219,7 +227,10 @@ export class Recovery<S, M extends PeerMessage> {
     return stored.some((last, id) => last < now && now - last < before - earlier[id]!);
   }
 
-  /** Every server has applied the probe's command. Who was asked for it many steps ago should have said so. */
+  /**
+   * Finds a server that has left the probe's proposal unanswered for too long, although every
+   * server has applied the command.
+   */
   private unanswered(): Violation | null {
     const { nodes, host } = this.world;
     const request = requestOf(host.services.probeCommand);
@@ -253,25 +264,21 @@ export class Recovery<S, M extends PeerMessage> {
   }
 }
 
-/**
- * What a cluster that has recovered is asked for besides commands: to let a client read, to hand over, and to change its
- * members. A healthy cluster does all that its peer handles. What comes at a bad moment may be refused, so each request is
- * repeated until it is done.
- */
 
+/** The requests that a recovered cluster must complete, in order. */
 const KINDS = ['read', 'transfer', 'reconfigure'] as const;
 
 type Asked =
-  /** The client that reads. */
+  /** `client` is the number of the probe that reads. */
   | { readonly kind: 'read'; readonly client: number }
   | { readonly kind: 'transfer'; readonly to: PeerId }
   | { readonly kind: 'reconfigure'; readonly voters: readonly PeerId[] };
 
-/** What is asked for, and since when. Plain data. */
+/** A request to the recovered cluster and its start time, as plain data. */
 export type LastRequest = Asked & { readonly sinceUs: Us };
 
-/** What to ask for when `last` is done; null: nothing more. Without `last`: first. */
-export function requestAfter<S, M extends PeerMessage>(
+/** Returns the request after `last`, or the first one. Returns null if none is left. */
+function requestAfter<S, M extends PeerMessage>(
   world: World<S, M>,
   last?: LastRequest,
 ): LastRequest | null {
@@ -299,7 +306,7 @@ function choose<S, M extends PeerMessage>(
     return to === undefined ? null : { kind, to };
   }
   if (nodes[leader]!.durable.isOpaque) return null;
-  // A voter leaves: one that is lost, if there is any. The only one gets company.
+  // Remove a voter, preferably a failed one. If there is only one voter, add another instead.
   const leaving = others.find((id) => !nodes[id]!.up) ?? others.at(-1);
   if (leaving !== undefined && voters.length > 1) {
     return { kind, voters: voters.filter((id) => id !== leaving) };
@@ -310,8 +317,8 @@ function choose<S, M extends PeerMessage>(
     : { kind, voters: [...voters, free.id].toSorted((a, b) => a - b) };
 }
 
-/** Asks the leader for it, for the first time or again. */
-export function ask<S, M extends PeerMessage>(world: World<S, M>, asked: LastRequest): void {
+/** Sends the request to the current leader. Reads are retried by their probe instead. */
+function ask<S, M extends PeerMessage>(world: World<S, M>, asked: LastRequest): void {
   const node = leaderOf(world);
   if (asked.kind === 'read' || node === NONE) return;
   const { nowUs, nodes, queue } = world;
@@ -323,7 +330,7 @@ export function ask<S, M extends PeerMessage>(world: World<S, M>, asked: LastReq
   queue.push(interventionEvent(node, nowUs, { kind: 'ask', node, request }), 0);
 }
 
-export function isDone<S, M extends PeerMessage>(
+function isDone<S, M extends PeerMessage>(
   world: World<S, M>,
   request: LastRequest,
 ): boolean {
@@ -346,7 +353,7 @@ export function isDone<S, M extends PeerMessage>(
  * PreVote, it raises its term unseen by the voters that it does not know, who win only by luck
  * (dissertation §4.2.3). A correct Raft may need many elections to get past that.
  */
-export function isDisrupted<S, M extends PeerMessage>(
+function isDisrupted<S, M extends PeerMessage>(
   world: World<S, M>,
   request: LastRequest,
 ): boolean {
@@ -362,8 +369,8 @@ export function isDisrupted<S, M extends PeerMessage>(
   });
 }
 
-/** What to say if it is not done by now. */
-export function undone(request: LastRequest, nowUs: Us): Missing {
+/** Returns the finding for a request that has not completed by `nowUs`. */
+function undone(request: LastRequest, nowUs: Us): Missing {
   const afterMs = Math.round((nowUs - request.sinceUs) / 1000);
   switch (request.kind) {
     case 'read':

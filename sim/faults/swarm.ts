@@ -1,8 +1,9 @@
 /**
- * Draws a run from a seed: which faults exist in it at all and how strong each is, timings, workload, and the timeline.
+ * Generates a timed run from a seed: the enabled faults and their strength, the timings, the
+ * workload and the fault timeline.
  *
- * Swarm testing (Groce et al., ISSTA 2012): a run with *every* fault hides bugs that need one of them to be absent, so
- * each feature is switched on or off per run, and has two strengths where it is on.
+ * This is swarm testing (Groce et al., ISSTA 2012). A run with every fault hides bugs that need one
+ * of them to be absent, so each run turns each feature off or on at one of two strengths.
  */
 import { DISK_ERRORS, type PeerId, type Us } from '../../contract/peer.ts';
 import type { AdversaryConfig } from '../schedule/adversary.ts';
@@ -24,7 +25,7 @@ export interface SwarmOptions {
   readonly snapshots: boolean;
 }
 
-/** All but what only some peers handle: see `suited`. */
+/** All faults that apply to every peer. `adaptToPeer` adds those that need optional inputs. */
 export const EVERYTHING: SwarmOptions = {
   faults: ['crash', 'pause', 'slow', 'stall-disk', 'partition', 'clog', 'skew-clock', 'jump-clock'],
   lossyNetwork: true,
@@ -35,7 +36,7 @@ export const EVERYTHING: SwarmOptions = {
 
 const MS = 1000;
 
-/** Draws configuration and fault timeline of a run with `peers` servers. */
+/** Generates the configuration and fault timeline of a run with `peers` servers (at least 1). */
 export function drawSwarm(
   givenSeed: SeedLike,
   peers: number,
@@ -48,10 +49,13 @@ export function drawSwarm(
   return { config: withLost(config, lost), faults: drawTimeline(seed, config, options) };
 }
 
-/** In how many runs servers are lost for good. */
+/** The share of runs in which servers fail permanently. */
 const LOSING_PPM = 333_333;
 
-/** Who crashes when the faults stop, and stays away. A sequence of its own: all else is drawn as it would be without. */
+/**
+ * Draws the servers that fail permanently when the heal phase starts. It uses a separate sequence,
+ * so no other draw depends on it.
+ */
 export function drawLost(seed: Seed, peers: number, chancePpm = LOSING_PPM): PeerId[] {
   const most = mostLost(peers);
   const draw = new Sequence(seed, 'lost-for-good');
@@ -108,7 +112,7 @@ function drawConfig(draw: Sequence, peers: number, options: SwarmOptions): Simul
       snapshotEvery: options.snapshots && draw.chance(600_000) ? draw.pick([3, 10, 50]) : 0,
     },
     clients: {
-      // From one client that waits for each answer to a dozen that often ask in the same instant.
+      // From a single busy client to a dozen slow ones whose requests often overlap.
       ...draw.pick([
         { count: 1, thinkMinUs: 0, thinkMaxUs: 50 * MS },
         { count: 2, thinkMinUs: 50 * MS, thinkMaxUs: 300 * MS },
@@ -119,7 +123,7 @@ function drawConfig(draw: Sequence, peers: number, options: SwarmOptions): Simul
       retryUs: 50 * MS,
     },
     clocks: {
-      // Crystals are good to 200 ppm; the strong form is a badly virtualised clock.
+      // 200 ppm is the tolerance of a crystal. 5 % models a badly virtualised clock.
       ratePpm: draw.chance(400_000)
         ? Array.from({ length: peers }, () => draw.int(-1, 1) * draw.pick([200, 50_000]))
         : [],
@@ -155,7 +159,7 @@ function drawAdversaries(draw: Sequence): AdversaryConfig[] {
   return draw.shuffle(all).slice(0, draw.int(1, 2));
 }
 
-/** Mean pause between two faults of one kind, and how long one lasts, for the two strengths. */
+/** For each kind of fault, the mean interval (weak, strong) and the range of its duration. */
 const RHYTHMS: Readonly<
   Record<FaultKind, { readonly everyUs: readonly [Us, Us]; readonly forUs: readonly [Us, Us] }>
 > = {
@@ -172,7 +176,7 @@ const RHYTHMS: Readonly<
   reconfigure: { everyUs: [4_000 * MS, 800 * MS], forUs: [0, 0] },
 };
 
-/** Faults of the kinds that `options` allow, in order of time. */
+/** Generates faults of the kinds that `options` allows, sorted by time. */
 export function drawTimeline(
   seed: Seed,
   config: SimulationConfig,
@@ -180,7 +184,7 @@ export function drawTimeline(
 ): Fault[] {
   const faults: Fault[] = [];
   for (const kind of options.faults) {
-    // A sequence of its own for each kind: switching one off leaves the others as they were.
+    // Each kind has its own sequence, so that disabling one does not change the others.
     const draw = new Sequence(seed, `timeline/${kind}`);
     const strength = draw.int(0, 5);
     // Off in half of the runs, weak in a third, strong in the rest.
@@ -223,7 +227,7 @@ function drawFault(draw: Sequence, kind: FaultKind, atUs: Us, forUs: Us, peers: 
   }
 }
 
-/** Any servers vote, any others learn. */
+/** Draws a membership: at least one voter, and any number of the others as learners. */
 export function drawMembers(draw: Sequence, peers: number): Bootstrap {
   const servers: PeerId[] = draw.shuffle(Array.from({ length: peers }, (_, i) => i + 1));
   const voting = draw.int(1, peers);

@@ -1,16 +1,17 @@
 /**
- * A network of connections, one between any two servers, as TCP gives them. While a connection stands, it loses nothing and keeps
- * the order of both directions. When it breaks, all that is on its way is lost in both directions, and both ends are told: the
- * peer gets `sendFailed`, if it declares that. The next message opens a new connection.
+ * A network with one TCP-like connection between each pair of servers. An open connection loses
+ * nothing and preserves order in both directions. When it breaks, all messages in flight are lost
+ * and both peers receive `sendFailed`, if they declare that input. The next message reconnects.
  *
- * A connection breaks
+ * A connection breaks:
  * - when either server restarts;
- * - some time after a server crashed or a partition began, if there is anything that does not get through;
- * - by chance: a message that would be lost takes the connection with it.
- * While either server stands still, its connections stand, as its operating system answers for it.
+ * - some time after a crash or the start of a partition, if a message cannot get through;
+ * - at random, when the loss rate selects one of its messages.
+ * The connections of a paused server stay open, because its operating system still responds.
  *
- * Both ends learn of a break in the same instant, so neither sends anything into a connection that the other knows to be
- * dead. Not modelled: the handshake, flow control, connections in one direction, several connections between two servers.
+ * Both ends learn of a break in the same instant, so neither writes to a connection that the other
+ * knows is dead. Not modelled: the handshake, flow control, one-way connections, and several
+ * connections between two servers.
  */
 import type { OptionalInput, PeerId, Us } from '../../contract/peer.ts';
 import { another, between, draw, happens, streamKey, type Seed } from '../random/choose.ts';
@@ -35,13 +36,16 @@ const MESSAGE_LOST = faultNamed('message-lost');
 const MESSAGE_CLOGGED = faultNamed('message-clogged');
 const MESSAGE_CUT = faultNamed('message-cut');
 
-/** The longest time for which a connection holds on to what does not get through. Real ones take minutes; runs last seconds. */
+/**
+ * The longest that a stalled connection stays open. Real timeouts take minutes, but runs last only
+ * seconds.
+ */
 const PATIENCE_MAX_US: Us = 1_000_000;
 
-/** Before everything else that happens in the same instant: who is told of a break is told at once. */
+/** The tie-break that puts the notifications of a break before all other events of the instant. */
 const FIRST = -1;
 
-/** The connection between two servers broke, and so many messages were lost with it, in both directions. */
+/** A note that a connection broke. `lost` counts the messages lost in both directions. */
 export interface Disconnected {
   readonly kind: 'disconnected';
   readonly node: PeerId;
@@ -49,7 +53,7 @@ export interface Disconnected {
   readonly lost: number;
 }
 
-/** What connections need to know of the world around them. */
+/** The part of the simulation that connections use. */
 export interface Ends extends Surroundings {
   readonly config: { readonly network: NetworkConfig };
   readonly seed: Seed;
@@ -68,10 +72,10 @@ export interface Ends extends Surroundings {
 
 export class ConnectionNetwork extends Network {
   override readonly connections = this;
-  /** What the connections carry now. */
+  /** The messages in flight. */
   inFlight: InFlight;
   private readonly world: Ends;
-  /** How often each connection broke, by pair; names the next draw. */
+  /** The number of breaks so far for each pair of servers, which keys the next draw. */
   private breaks = new Map<string, number>();
 
   constructor(world: Ends) {
@@ -84,11 +88,11 @@ export class ConnectionNetwork extends Network {
   override send({ queue, tally, nowUs }: Surroundings, envelope: Envelope, word: number): Fate {
     const { from, to, incarnation } = envelope;
     const { up, incarnation: present } = this.world.nodes[to]!;
-    // An answer to an incarnation that is gone finds the connection closed.
+    // A reply to a dead incarnation finds the connection closed.
     const isOpen = incarnation === ANY_INCARNATION || (up && incarnation === present);
     if (isOpen) this.inFlight.add(envelope);
     else this.tell(envelope);
-    // Whoever decides without a clock knows of every message that was sent, lost ones too.
+    // An untimed scheduler must see every message that was sent, including lost ones.
     if (!queue.timed) queue.push(arrivalOf(envelope, nowUs), 0);
     if (!isOpen) return 'lost';
     if (!queue.timed) return 'sent';
@@ -106,7 +110,7 @@ export class ConnectionNetwork extends Network {
       if (isCut) this.giveUpLater(from, to);
       return 'clogged';
     }
-    // What was held up before comes first, so it has the lowest tie-break (see `release`).
+    // Tie-break 0 is reserved for held messages, which must arrive first (see `release`).
     queue.push(event, Math.max(1, word & 0xffff));
     return 'sent';
   }
@@ -115,15 +119,15 @@ export class ConnectionNetwork extends Network {
     return this.cuts[link]! > 0 || this.clogs[link]! > 0;
   }
 
-  /** What did not get through is sent again, unless the connection has broken since. */
+  /** Ends a cut. Held messages are retransmitted unless their connection has broken since. */
   override mend(links: Parameters<Network['mend']>[0]): void {
     super.mend(links);
     this.release(this.world);
   }
 
-  /** Whether a message, the time of whose arrival has come, is still there and has somewhere to arrive. */
+  /** Handles a message's arrival event. Returns false if the message cannot be delivered. */
   arrives(envelope: Envelope): boolean {
-    // A break may have outrun it.
+    // The connection may have broken since the message was sent.
     if (!this.inFlight.has(envelope)) return false;
     const { up, paused } = this.world.nodes[envelope.to]!;
     if (paused) return true;
@@ -131,13 +135,16 @@ export class ConnectionNetwork extends Network {
       this.giveUpLater(envelope.from, envelope.to);
       return false;
     }
-    // Behind a message that was lost nothing arrives, until the connection breaks and takes it along.
+    // Nothing arrives after a lost message. The break will discard this one as well.
     if (!this.inFlight.isNext(envelope)) return false;
     this.inFlight.arrive(envelope);
     return true;
   }
 
-  /** Breaks the connection that the event names. False if there is none, or no reason to break it any more. */
+  /**
+   * Breaks the connection that the event names. Returns false if there is none, or if the reason
+   * for the break has gone.
+   */
   disconnect(event: SimEvent): boolean {
     const [one, other] = endsOf(event);
     const isDue = event.payload === null || event.payload === this.breaksOf(one, other);
@@ -151,7 +158,7 @@ export class ConnectionNetwork extends Network {
     return this.break(one, other);
   }
 
-  /** A server died. */
+  /** Schedules the timeouts of a crashed server's connections. */
   crashed(server: PeerId): void {
     if (!this.world.queue.timed) return;
     for (let id = 1; id < this.stride; id++) {
@@ -159,17 +166,17 @@ export class ConnectionNetwork extends Network {
     }
   }
 
-  /** A server is about to start: nothing that was connected to its earlier incarnation is connected to this one. */
+  /** Breaks the connections of a server's previous incarnation, before it restarts. */
   restarts(server: PeerId): void {
     for (let id = 1; id < this.stride; id++) this.break(server, id);
   }
 
-  /** Nothing that is on its way arrives any more. */
+  /** Breaks all connections, discarding every message in flight. */
   disconnectAll(): void {
     for (let id = 1; id < this.stride; id++) this.restarts(id);
   }
 
-  /** False if there is nothing to break. */
+  /** Breaks one connection. Returns false if it was never used. */
   private break(one: PeerId, other: PeerId): boolean {
     const { inFlight, world } = this;
     if (!inFlight.isUsed(one, other)) return false;
@@ -189,7 +196,7 @@ export class ConnectionNetwork extends Network {
     return true;
   }
 
-  /** Tells the sender, if it still is who sent it and wants to know, that a message may not have arrived. */
+  /** Sends `sendFailed` to the sender, if that incarnation is still up and handles the input. */
   private tell(envelope: Envelope): void {
     const { nodes, peer, queue, nowUs } = this.world;
     const sender = nodes[envelope.from]!;
@@ -200,13 +207,14 @@ export class ConnectionNetwork extends Network {
       queue.push(event, FIRST);
       return;
     }
-    // It is told before anything else that waits for it: as in every other case, nothing comes between a break and its news.
+    // Put it before the rest of the backlog: no event may come between a break and its
+    // notification.
     const { backlog } = sender;
     const place = backlog.findIndex(({ kind }) => kind !== EventKind.SendFailed);
     backlog.splice(place < 0 ? backlog.length : place, 0, event);
   }
 
-  /** Breaks the connection after a while, if nothing gets through by then. */
+  /** Schedules a timeout that breaks the connection if it is still stalled by then. */
   private giveUpLater(one: PeerId, other: PeerId): void {
     const { queue, nowUs, seed } = this.world;
     const nth = this.breaksOf(one, other);

@@ -1,6 +1,6 @@
 /**
- * What is on its way over connections, link by link, oldest first, and on each link the last message that has arrived since the
- * connection began. Nothing here knows of time.
+ * The messages in flight on connections. Each link has a FIFO queue, and remembers the last message
+ * delivered since its connection opened. This module is independent of time.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
@@ -8,7 +8,7 @@ import type { Envelope } from '../node/envelope.ts';
 /** One direction of a connection. */
 interface Lane {
   readonly onTheWay: readonly Envelope[];
-  /** The last message that arrived; null: none has, or the connection broke since. */
+  /** The last message delivered, or null if there was none since the connection last broke. */
   readonly arrived: Envelope | null;
 }
 
@@ -16,7 +16,7 @@ const EMPTY: Lane = { onTheWay: [], arrived: null };
 
 export class InFlight {
   private readonly stride: number;
-  /** By link. A lane is replaced, never changed, so that a copy is cheap. */
+  /** Indexed by link. Lanes are immutable, so that cloning is cheap. */
   private lanes: Lane[];
 
   constructor(size: number) {
@@ -24,23 +24,23 @@ export class InFlight {
     this.lanes = Array.from({ length: this.stride * this.stride }, () => EMPTY);
   }
 
-  /** A message sets out, behind all others on its link. */
+  /** Appends a message to its link's queue. */
   add(envelope: Envelope): void {
     const { onTheWay, arrived } = this.lane(envelope);
     this.put(envelope, { onTheWay: [...onTheWay, envelope], arrived });
   }
 
-  /** Whether the message, by its number, is on its way. */
+  /** Reports whether the message with this number is in flight. */
   has(message: Pick<Envelope, 'from' | 'to' | 'number'>): boolean {
     return this.lane(message).onTheWay.some(({ number }) => number === message.number);
   }
 
-  /** Whether the message, by its number, is the next to arrive on its link. */
+  /** Reports whether the message with this number is first in its link's queue. */
   isNext(message: Pick<Envelope, 'from' | 'to' | 'number'>): boolean {
     return this.lane(message).onTheWay[0]?.number === message.number;
   }
 
-  /** The next message of a link arrives. Throws Error if another one is: connections keep the order of what they carry. */
+  /** Marks a message as delivered. Throws Error unless it is first in its link's queue. */
   arrive(envelope: Envelope): void {
     if (!this.isNext(envelope)) throw new Error(`message ${envelope.number} overtook another`);
     this.put(envelope, { onTheWay: this.lane(envelope).onTheWay.slice(1), arrived: envelope });
@@ -53,24 +53,24 @@ export class InFlight {
     return there !== EMPTY || back !== EMPTY;
   }
 
-  /** Empties one direction. Returns what was in it. */
+  /** Empties one direction and returns its previous contents. */
   clear(from: PeerId, to: PeerId): Lane {
     const lane = this.lane({ from, to });
     this.put({ from, to }, EMPTY);
     return lane;
   }
 
-  /** All that is on its way, link by link, oldest first. */
+  /** All messages in flight, by link, oldest first. */
   get onTheWay(): readonly Envelope[] {
     return this.lanes.flatMap(({ onTheWay }) => onTheWay);
   }
 
-  /** The last arrivals, link by link. */
+  /** The last message delivered on each link. */
   get arrived(): readonly Envelope[] {
     return this.lanes.flatMap(({ arrived }) => arrived ?? []);
   }
 
-  /** Makes it what {@link onTheWay} and {@link arrived} gave. */
+  /** Restores the state from the values of {@link onTheWay} and {@link arrived}. */
   load(onTheWay: readonly Envelope[], arrived: readonly Envelope[]): void {
     this.lanes = this.lanes.map(() => EMPTY);
     for (const envelope of arrived) this.put(envelope, { onTheWay: [], arrived: envelope });

@@ -1,9 +1,10 @@
 /**
- * The network between the servers: per-link latency, loss, duplication, stragglers, reordering (each message has its own
- * latency) or first-in-first-out links, cuts that lose and clogs that hold messages, each in one direction.
+ * The datagram network. It models latency, loss, duplication, stragglers, and either reordering or
+ * FIFO links. A directed link can be cut, which drops messages, or clogged, which holds them.
  *
- * The fate of a message is drawn by its name (link, kind, how many of that kind before it). Messages do not take
- * bandwidth and are never corrupted. Each travels by itself; connections are in connection-network.ts.
+ * A message's outcome is drawn from its identity: its link, its kind, and its position among
+ * messages of that kind. Messages use no bandwidth and are never corrupted. See
+ * connection-network.ts for TCP-like connections.
  */
 import type { PeerId, Us } from '../../contract/peer.ts';
 import { another, between, happens, threshold, type Seed } from '../random/choose.ts';
@@ -21,12 +22,12 @@ const MESSAGE_CLOGGED = faultNamed('message-clogged');
 const MESSAGE_DUPLICATED = faultNamed('message-duplicated');
 const MESSAGE_STRAGGLING = faultNamed('message-straggling');
 
-/** What became of a message when it was sent; `held-back`: by an adversary. */
+/** What the network did with a message. `held-back` means that an adversary took it. */
 export type Fate = 'sent' | 'lost' | 'cut' | 'clogged' | 'duplicated' | 'held-back';
 
-/** What the network acts on. */
+/** The part of the simulation that the network uses. */
 export interface Surroundings {
-  /** The order, which takes arrivals: at their times, or (not timed) to happen when it says so. */
+  /** The scheduler. Unless it is timed, it ignores the arrival times of the events. */
   readonly queue: { readonly timed: boolean; push(event: SimEvent, tie: number): void };
   readonly tally: Tally;
   readonly nowUs: Us;
@@ -41,7 +42,7 @@ interface Clogged {
 export class Network {
   /** Messages sent so far. */
   sent = 0;
-  /** This network, if it consists of connections; they must hear of more than messages. */
+  /** This network if it is connection-based, and so must learn of crashes and restarts. */
   readonly connections: ConnectionNetwork | null = null;
   protected readonly stride: number;
   protected readonly kinds: Kinds;
@@ -51,7 +52,7 @@ export class Network {
   private duplicateLimit: number;
   private stragglerLimit: number;
   private streams: Streams;
-  /** How many faults cut, or clog, each link now. */
+  /** The number of faults that currently cut, or clog, each link. */
   protected cuts: Int32Array;
   protected clogs: Int32Array;
   protected clogged: Clogged[] = [];
@@ -76,30 +77,33 @@ export class Network {
     this.lastArrival = new Float64Array(links);
   }
 
-  /** Whether messages of this kind may be sent: a peer that declares no kinds may make up so many in a run. */
+  /** Reports whether this kind may be sent. A run may use only a few undeclared kinds. */
   admits(kind: number): boolean {
     return this.streams.admits(kind);
   }
 
-  /** The next message of this kind on this link is the n-th; ask once for each. */
+  /**
+   * Returns the position, from 1, of the next message of this kind on this link. Call it once per
+   * message.
+   */
   nextNth(from: PeerId, to: PeerId, kind: number): number {
     return this.streams.next(from, to, kind);
   }
 
-  /** The number of the next message among all, also of one that bypasses the network. */
+  /** Returns the next run-wide message number. Messages that bypass the network get one too. */
   nextNumber(): number {
     return this.sent++;
   }
 
-  /** The word that decides the fate of a message. */
+  /** Returns the random word that decides a message's outcome. */
   wordOf({ from, to, kind, nth }: Envelope): number {
     return this.streams.word(from, to, kind, nth);
   }
 
-  /** Sends a message: decides its fate by the word `first` (see {@link wordOf}) and queues its arrival(s). */
+  /** Sends a message: decides its outcome from `first` ({@link wordOf}) and queues its arrivals. */
   send({ queue, tally, nowUs }: Surroundings, envelope: Envelope, first: number): Fate {
     if (!queue.timed) {
-      // It waits until the order lets it arrive, or for ever.
+      // The scheduler decides when the message arrives, if ever.
       queue.push(arrivalOf(envelope, nowUs), 0);
       return 'sent';
     }
@@ -157,7 +161,7 @@ export class Network {
     return this.clogged.length;
   }
 
-  /** The latest arrival so far on links that keep the order of their messages; later ones queue up behind it. */
+  /** The latest arrival time scheduled on a FIFO link. Later messages queue after it. */
   get lastArrivalUs(): Us {
     return this.lastArrival.reduce((latest, arrival) => Math.max(latest, arrival), 0);
   }
@@ -178,13 +182,13 @@ export class Network {
     for (const [from, to] of links) this.clogs[from * this.stride + to]!++;
   }
 
-  /** Ends a clog; what waited on links that are free now arrives at once, in the order in which it was sent. */
+  /** Ends a clog. Messages on the links that are now free arrive in the order of sending. */
   unclog(surroundings: Surroundings, links: readonly Link[]): void {
     for (const [from, to] of links) this.clogs[from * this.stride + to]!--;
     this.release(surroundings);
   }
 
-  /** Whether what is sent over a link has to wait. */
+  /** Reports whether messages on this link must wait. */
   protected isHeld(link: number): boolean {
     return this.clogs[link]! > 0;
   }
@@ -202,7 +206,7 @@ export class Network {
     this.slowUs[node]! += extraUs;
   }
 
-  /** Ends loss, duplication and straggling for good. */
+  /** Permanently turns off loss, duplication and stragglers. */
   calm(): void {
     this.lossLimit = 0;
     this.duplicateLimit = 0;

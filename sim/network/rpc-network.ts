@@ -1,16 +1,18 @@
 /**
- * The network of MIT's 6.824 lab (labrpc) in terms of messages: a request opens a call, a reply closes it. What differs
- * from the ordinary network:
+ * A message-based model of labrpc, the network of MIT's 6.824 labs. A request opens a call and a
+ * reply closes it. It differs from the ordinary network as follows:
  *
- * - A reliable network takes no time at all. An unreliable one delays a request by 0..26 ms and loses one request and one
- *   reply in ten.
- * - A link is the *end* through which one server calls another. Requests and the replies to them pass through the same
- *   end, the caller's; what has passed it is delivered even if the end is disabled meanwhile. So a reply never crosses a
- *   disconnected link, although the effect of its request does.
- * - A request goes to the server object that was registered when it left, and is lost if that has been replaced since.
- * - With long reordering two replies in three are held back for 200 to 2,200 ms.
+ * - A reliable network has no latency. An unreliable one delays a request by 0..26 ms, and loses
+ *   one request in ten and one reply in ten.
+ * - A link is the *end* through which one server calls another. A request and its reply both pass
+ *   through the caller's end, and a message that has passed it is delivered even if the end is then
+ *   disabled. So a reply never crosses a disconnected link, though its request may take effect.
+ * - A request goes to the server object that was registered when it was sent, and is lost if that
+ *   object has since been replaced.
+ * - With long reordering, two replies in three are delayed by 200 to 2,200 ms.
  *
- * Who waits for the outcome of a call is told of its loss by others: peers made of messages need not know.
+ * This class does not notify callers of lost calls. The lab's RPC layer does that, and
+ * message-based peers do not need it.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { another, below, between, type Seed } from '../random/choose.ts';
@@ -31,7 +33,7 @@ const LOST_PER_MILLE = 100;
 const HOLD_MIN_MS = 200;
 const HOLD_RANGE_MS = 2_000;
 
-/** Nobody is registered under the server's name. */
+/** The incarnation that stands for "no server registered". */
 const NOBODY = 0;
 
 export interface RpcNetworkOptions<M extends PeerMessage> {
@@ -44,9 +46,9 @@ export interface RpcNetworkOptions<M extends PeerMessage> {
 }
 
 export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
-  /** Whether requests take no time and nothing is lost. */
+  /** Whether the network has no latency and no loss. */
   reliable = true;
-  /** Whether most replies are held back for long. */
+  /** Whether most replies get a long delay. */
   longReordering = false;
   private readonly options: RpcNetworkOptions<M>;
   /** The incarnation registered under each server's name. */
@@ -59,7 +61,7 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
     this.registered = new Int32Array(options.servers + 1);
   }
 
-  /** Calls to `server` go to this incarnation from now on; 0: to nobody. */
+  /** Routes calls to `server` to this incarnation from now on. 0 unregisters the server. */
   register(server: PeerId, incarnation: number): void {
     this.registered[server] = incarnation;
   }
@@ -71,7 +73,6 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
 
   override send({ queue, tally, nowUs }: Surroundings, envelope: Envelope, word: number): Fate {
     const { from, to, incarnation, message } = envelope;
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- this network carries messages of this peer
     const isReply = this.options.isReply(message as M);
     const reached = isReply ? !this.isCut(to, from) : this.reaches(from, to);
     if (!reached) {

@@ -1,6 +1,6 @@
 /**
- * Names of messages, as chance knows them: each kind on each link is a stream, and a message is the n-th of its stream. So
- * to leave one out moves no draw of another kind or link.
+ * The random streams of messages. Each kind on each link has its own stream, and a message uses the
+ * n-th word of it. Removing a message therefore shifts no draw of another kind or link.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { draw, streamsNamed, type Seed } from '../random/choose.ts';
@@ -12,7 +12,7 @@ export interface Kinds {
   readonly declaresKinds: boolean;
 }
 
-/** A peer that sends more undeclared kinds than this in one run makes up names as it goes along. */
+/** More undeclared kinds than this in one run suggest that the peer generates their names. */
 const MOST_UNDECLARED = 64;
 
 export class Streams {
@@ -20,7 +20,7 @@ export class Streams {
   private readonly links: number;
   private readonly kinds: Kinds;
   private readonly seed: Seed;
-  /** By kind, and in each by link: a kind that turns up late is put behind the others. */
+  /** Indexed by kind, then by link, so that a new kind extends the arrays at the end. */
   private keys: Int32Array = new Int32Array(0);
   private counts: Int32Array = new Int32Array(0);
   /** The undeclared kinds of this run. The peer knows those of all runs in this process. */
@@ -43,14 +43,17 @@ export class Streams {
     return true;
   }
 
-  /** The next message of this kind on this link is the n-th. The one place that counts them: ask once for each. */
+  /**
+   * Returns the position, from 1, of the next message of this kind on this link. Call it once per
+   * message.
+   */
   next(from: PeerId, to: PeerId, kind: number): number {
     const stream = this.stream(from, to, kind);
     if (stream >= this.counts.length) this.grow();
     return ++this.counts[stream]!;
   }
 
-  /** The word that decides the fate of a message. */
+  /** Returns the random word that decides a message's outcome. */
   word(from: PeerId, to: PeerId, kind: number, nth: number): number {
     return draw(this.keys[this.stream(from, to, kind)]!, nth - 1);
   }
@@ -66,7 +69,7 @@ export class Streams {
     return kind * this.links + from * this.stride + to;
   }
 
-  /** Makes room for all kinds that are known by now. */
+  /** Extends the arrays to cover all kinds known so far. */
   private grow(): void {
     const { links, stride } = this;
     const { messageKinds, declaresKinds } = this.kinds;
@@ -74,10 +77,10 @@ export class Streams {
     counts.set(this.counts);
     this.counts = counts;
     this.keys = new Int32Array(counts.length);
-    // As streamKey would have them.
+    // These are the keys that streamKey would return, with the common prefix hashed once.
     const messages = streamsNamed(this.seed, 'message');
     messageKinds.forEach((name, kind) => {
-      // The number of an undeclared kind depends on what came first.
+      // The number of an undeclared kind depends on order of appearance, so hash its name.
       const word = declaresKinds ? kind : hashName(name);
       for (let from = 1; from < stride; from++) {
         const sender = mix32(messages, from);

@@ -1,6 +1,7 @@
 /**
- * The files that a peer keeps on its disk, by key: what a write leaves of them, whole or torn. Their content is opaque. There
- * are no directories, no renames and no removals: a peer that is done with a file saves an empty one.
+ * Blobs are the opaque files that a peer keeps on its disk, by key. This module applies whole and
+ * torn writes to them. There are no directories, renames or deletions: a peer that is done with a
+ * file saves an empty one.
  */
 import type { BlobPiece, Effect } from '../../contract/peer.ts';
 
@@ -9,7 +10,9 @@ export type SaveBlob = Extract<Effect, { readonly type: 'saveBlob' }>;
 
 export const NO_BLOBS: Blobs = new Map();
 
-/** The files behind a write. Of an appended piece, the first `count` characters, bytes or records reach the disk. */
+/**
+ * Returns the blobs after a write. An append keeps its first `count` characters, bytes or records.
+ */
 export function written(blobs: Blobs, effect: SaveBlob, count = Infinity): Blobs {
   const { key } = effect;
   const after = new Map(blobs);
@@ -21,7 +24,7 @@ export function written(blobs: Blobs, effect: SaveBlob, count = Infinity): Blobs
 
 function joined(held: unknown, piece: BlobPiece, count: number): BlobPiece {
   const part = count < piece.length ? piece.slice(0, count) : piece;
-  // A peer that appends what does not fit has broken the contract, and its run is over.
+  // Appending a different type is a contract violation, which has already ended the run.
   if (held === undefined || !fits(held, part)) return part;
   if (typeof part === 'string') return (held as string) + part;
   if (!isBytes(part)) return [...(held as readonly unknown[]), ...part];
@@ -32,7 +35,7 @@ function joined(held: unknown, piece: BlobPiece, count: number): BlobPiece {
   return bytes;
 }
 
-/** Whether `piece` can stand behind `held`; nothing stands behind what is no piece itself. */
+/** Reports whether `piece` can be appended to `held`. Both must be text, bytes or lists. */
 export function fits(held: unknown, piece: unknown): boolean {
   const kind = kindOf(piece);
   return kind !== 'data' && (held === undefined || kindOf(held) === kind);
@@ -44,12 +47,12 @@ function kindOf(content: unknown): 'text' | 'bytes' | 'list' | 'data' {
   return Array.isArray(content) ? 'list' : 'data';
 }
 
-/** Of any realm: hosted code has a Uint8Array of its own. */
+/** Works across realms, because hosted code has its own Uint8Array. */
 function isBytes(content: unknown): content is Uint8Array {
   return Object.prototype.toString.call(content) === '[object Uint8Array]';
 }
 
-/** How much a write puts on the disk: characters, bytes or records; of other data the characters of its JSON. */
+/** The size of a write in characters, bytes or records. Other data is measured as JSON. */
 export function sizeOf(content: unknown): number {
   if (kindOf(content) === 'data') return JSON.stringify(content)?.length ?? 0;
   return (content as BlobPiece).length;

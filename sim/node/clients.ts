@@ -1,10 +1,11 @@
 /**
- * The workload: clients that propose one command at a time and repeat it elsewhere until a server that accepted it has
- * applied it. A client reaches every node that is up, also across partitions (it stands outside the cluster network), so
- * stale leaders get proposals too.
+ * Simulated clients and their commands. A client proposes one command at a time, and retries it at
+ * other servers until one that accepted it has applied it. Clients are outside the cluster's
+ * network and reach every running node, even across partitions, so stale leaders get proposals too.
  *
- * Commands are integers, `client * 2^24 + sequence`: distinct, cheap to compare, and readable as `c1.7`. A repeated
- * command may stand in the log twice; sessions keep it from taking effect twice (../clients/sessions.ts).
+ * A command is the integer `client * 2^24 + sequence`, which is unique, cheap to compare, and
+ * printed as `c1.7`. A retried command may be in the log twice; sessions (../clients/sessions.ts)
+ * keep it from taking effect twice.
  */
 import {
   NONE,
@@ -22,12 +23,12 @@ export function commandOf(client: number, sequence: number): number {
   return client * SEQUENCES + sequence;
 }
 
-/** How many commands its client had sent up to this one. */
+/** Returns a command's sequence number within its client, from 1. */
 export function sequenceOf(command: number): number {
   return command % SEQUENCES;
 }
 
-/** What an entry holds: a command, `no-op`, or `config n1 n2 n3`. */
+/** Formats an entry's content: a command, `no-op`, or `config n1 n2 n3`. */
 export function describeEntry(entry: LogEntry): string {
   if (entry.kind === 'noop') return 'no-op';
   if (entry.kind === 'config') return `config ${describeConfiguration(entry.configuration)}`;
@@ -46,12 +47,12 @@ function list(ids: readonly PeerId[]): string {
   return ids.map((id) => `n${id}`).join(' ');
 }
 
-/** Fewer than a client sends in a long run, and so few that hardly any other number is taken for a command. */
+/** The highest sequence number recognised. It is low so that few other numbers match. */
 const SEQUENCES_SHOWN = 1_000;
-/** Besides those that look whether the cluster has recovered. */
+/** The maximum number of clients, not counting recovery probes. */
 export const MOST_CLIENTS = 100;
 
-/** Whether a number that a peer keeps somewhere must be a client's command: a time in microseconds may be as large. */
+/** Guesses whether a number in a peer's state is a command, and not a time in microseconds. */
 export function looksLikeCommand(value: number): boolean {
   const sequence = value % SEQUENCES;
   const isClient = value >= SEQUENCES && value < (MOST_CLIENTS + 3) * SEQUENCES;
@@ -80,7 +81,10 @@ export function describeRequest(request: PeerRequest): string {
   }
 }
 
-/** The name under which a command is asked for: what it is decides it, so that leaving one out renames no other. */
+/**
+ * Returns a command's request id. It depends only on the command, so removing one command renames
+ * no other.
+ */
 export function requestOf(command: unknown): RequestId {
   return ownerOf(command) < 0
     ? (structuralDigest(command) >>> 0).toString(16).padStart(8, '0')
@@ -89,47 +93,49 @@ export function requestOf(command: unknown): RequestId {
 
 export class Client {
   readonly number: number;
-  /** Its newest command, 0 before the first; answered or not. */
+  /** The newest command, answered or not. 0 before the first. */
   command = 0;
   sequence = 0;
-  /** Whether it asks for the state of the service; `command` only names the request then. */
+  /** Whether the current operation is a read. In that case `command` only identifies it. */
   reads = false;
-  /** When it first asked for `command`, clients had seen the effect of everything up to this index. */
+  /** The highest index whose effect any client had seen when this operation began. */
   shown = 0;
   /** Whether `command` still waits for its answer. */
   waiting = false;
   /** The server asked last. */
   target: PeerId = NONE;
-  /** Where `target` appended the command, 0 if it did not. */
+  /**
+   * The index at which `target` appended the command: 0 if it did not, -1 if it has not answered.
+   */
   index = 0;
-  /** How often it was sent to another server since one took a command. */
+  /** The number of redirects since a server last accepted a command. */
   hints = 0;
-  /** What the service of each server that has applied `command` replied, by server. */
+  /** The service's reply at each server that has applied `command`. */
   replies = new Map<PeerId, unknown>();
-  /** Only the event with this number counts: each new plan of the client outdates the one before. */
+  /** The generation of the client's pending event. Rescheduling makes earlier events stale. */
   plan = 0;
-  /** How many decisions it has drawn. */
+  /** The number of random draws so far. */
   draws = 0;
   answered = 0;
-  /** Whether it has fallen silent for good. */
+  /** Whether the client has stopped permanently. */
   stopped = false;
-  /** Fixed pause between its operations; 0: drawn, as configured. */
+  /** A fixed pause between operations, or 0 to draw pauses as configured. */
   paceUs = 0;
-  /** What it asks for; `either`: drawn, as configured. */
+  /** The operations that it sends. With `either`, each is drawn as configured. */
   asks: 'commands' | 'reads' | 'either' = 'either';
 
   constructor(number: number) {
     this.number = number;
   }
 
-  /** Turns to the next of so many servers. */
+  /** Targets the next server, round robin. */
   turnToNext(peers: number): void {
     this.target = this.target >= peers ? 1 : this.target + 1;
   }
 
   /**
-   * Was refused: turns to whom the server takes for the leader. Those who were removed from the cluster may name each other
-   * for ever, so now and then it asks everybody in turn.
+   * Follows the leader hint in a rejection. Removed servers may redirect to each other forever, so
+   * the client periodically ignores hints and tries every server in turn.
    */
   turnTo(leader: PeerId, peers: number): void {
     const isHint = leader !== NONE && leader !== this.target;
@@ -158,7 +164,7 @@ export class Client {
   }
 }
 
-/** The client whose command this is, as a place in `clients`; -1 if it is nobody's. */
+/** Returns the index in `clients` of the command's client, or -1 if no client sent it. */
 export function ownerOf(command: unknown): number {
   return typeof command === 'number' && command >= SEQUENCES
     ? Math.floor(command / SEQUENCES) - 1

@@ -13,7 +13,7 @@ export function sameEntry(a: LogEntry, b: LogEntry): boolean {
   return (a.kind === 'noop') === (b.kind === 'noop') && sameCommand(a.command, b.command);
 }
 
-/** The content of an entry as a word; that of a command that is a small integer is the command. */
+/** A 32-bit digest of an entry's content. A 32-bit integer command is its own digest. */
 export function digestOfEntry(entry: LogEntry): number {
   if (entry.kind === 'noop') return NOOP;
   if (entry.kind === 'config') return mix32(0x636f6e66, structuralDigest(entry.configuration));
@@ -26,7 +26,7 @@ export function digestOfEntry(entry: LogEntry): number {
 const NULL = 0x6e756c6c;
 const NOOP = NULL;
 
-/** Structural equality of plain data (no cycles; commands are checked for that where they enter). */
+/** Structural equality of plain data. Commands are checked for cycles when they enter a run. */
 export function sameCommand(a: Command, b: Command): boolean {
   if (a === b || (Number.isNaN(a) && Number.isNaN(b))) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
@@ -38,7 +38,7 @@ export function sameCommand(a: Command, b: Command): boolean {
   return keys.every((key) => Object.hasOwn(right, key) && sameCommand(left[key], right[key]));
 }
 
-/** A value is not plain data: two that differ could not be told apart. */
+/** Thrown for a value that is not plain data, and so cannot be compared or digested. */
 export class PlainDataError extends TypeError {
   constructor(found: string) {
     super(`expected plain data (numbers, strings, booleans, null, lists, objects), found ${found}`);
@@ -71,7 +71,7 @@ export function structuralDigest(value: unknown): number {
 
 const bits = new DataView(new ArrayBuffer(8));
 
-/** Of every NaN: which of its many bit patterns a computation gives is the engine's choice. */
+/** The digest of every NaN, whose bit pattern differs between engines. */
 const NAN = mix32(mix32(0x666c6f, 0x7ff80000), 0);
 
 function digestOfNumber(value: number): number {
@@ -100,13 +100,13 @@ function digestOfObject(value: object): number {
   return mix32(0x6f626a, sum);
 }
 
-/** Whether an object is a record of any realm: its prototype, if it has one, has none. */
+/** Reports whether an object is a plain record from any realm. */
 function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Whether this is a typed array of floats, of any realm. Their bytes would tell one NaN from another. */
+/** Detects float arrays from any realm. Digesting their bytes would distinguish NaNs. */
 function isFloats(value: object): value is Float64Array {
   return (
     ArrayBuffer.isView(value) && Object.prototype.toString.call(value).startsWith('[object Float')
@@ -126,7 +126,7 @@ function digestOfString(text: string): number {
   return digest;
 }
 
-/** Keys come again and again; but a command may be a map with ever new ones. */
+/** Caches the digests of object keys. It is bounded because commands may keep using new keys. */
 const KEYS = new Map<string, number>();
 const MOST_KEYS = 1_000;
 
@@ -139,7 +139,7 @@ function digestOfKey(key: string): number {
   return digest;
 }
 
-/** As JSON, if that is possible: a peer without types may return anything. */
+/** Formats a value as JSON without ever throwing, since an untyped peer may return anything. */
 export function spell(value: unknown): string {
   try {
     return JSON.stringify(value) ?? typeof value;

@@ -1,8 +1,10 @@
 /**
- * The disk of one node: a hard state, a snapshot, a log and files of the peer's own that survive crashes. Writes become
- * durable in the order in which they were issued, each after its latency. A crash may lose a suffix of those still on their
- * way and may tear the first lost one, so that a prefix of its entries is kept; it never reorders, and never harms what was
- * reported durable. A disk that refuses a write refuses all behind it as well; it never drops one in silence.
+ * The disk of one node. It stores the hard state, a snapshot, the log and the peer's blobs.
+ *
+ * Writes become durable in the order in which they were issued, each after its latency. A crash may
+ * lose a suffix of the pending writes, and may tear the first lost one so that a prefix of it
+ * survives. The disk never reorders writes or damages what it reported durable. When a write fails,
+ * all later pending writes fail too, and the failure is always reported.
  */
 import {
   NONE,
@@ -33,20 +35,20 @@ export class Disk {
   snapshot: Snapshot | null = null;
   readonly log = new LogImage();
   blobs: Blobs = NO_BLOBS;
-  /** All writes up to this token are durable, or were refused: nothing waits for them. */
+  /** All writes up to this token have either become durable or failed. */
   durableToken: WriteToken = 0;
   private pending: PendingWrite[] = [];
-  /** When the last write under way will be durable. */
+  /** When the last pending write will be durable. */
   lastCompletionUs: Us = 0;
-  /** Number of writes ever issued, over all incarnations; names the next draw. */
+  /** The number of writes issued over all incarnations, which keys the next draw. */
   writes = 0;
   /** Extra latency while the disk is stalled. */
   stallUs: Us = 0;
-  /** Why the disk refuses writes at present; null: it takes them. */
+  /** The error with which writes currently fail, or null if they succeed. */
   refuses: DiskError | null = null;
-  /** The newest write that it has refused to this incarnation. */
+  /** The newest write of this incarnation that failed. */
   refusedToken: WriteToken = 0;
-  /** Whether the peer keeps its log in files of its own, so that the world cannot say what it would find there. */
+  /** Whether the peer keeps its log in blobs, which the simulator cannot interpret. */
   readonly isOpaque: boolean;
 
   constructor(isOpaque = false) {
@@ -61,7 +63,7 @@ export class Disk {
     return this.lastCompletionUs;
   }
 
-  /** The oldest pending write is durable now; returns its token, or 0 if there was none. */
+  /** Makes the oldest pending write durable. Returns its token, or 0 if there was none. */
   complete(): WriteToken {
     const write = this.pending.shift();
     if (write === undefined) return 0;
@@ -70,10 +72,7 @@ export class Disk {
     return write.token;
   }
 
-  /**
-   * The disk refuses its oldest pending write, and with it all others: none of them takes place. Returns the token of the
-   * first one, or 0 if there was none.
-   */
+  /** Fails all pending writes. Returns the token of the first, or 0 if there was none. */
   refuse(): WriteToken {
     const { pending } = this;
     if (pending.length === 0) return 0;
@@ -84,7 +83,7 @@ export class Disk {
     return pending[0]!.effects.find(isWrite)!.token;
   }
 
-  /** Whether the file that `effects[at]` appends to holds something by then that it can stand behind. */
+  /** Reports whether the append `effects[at]` matches the type that its blob will have by then. */
   canAppend(effects: readonly Effect[], at: number): boolean {
     const { key, data } = effects[at] as SaveBlob;
     const earlier = [...this.pending.flatMap((write) => write.effects), ...effects.slice(0, at)];
@@ -92,7 +91,7 @@ export class Disk {
     return fits(last === undefined ? this.blobs.get(key) : (last as SaveBlob).data, data);
   }
 
-  /** What a crash now leaves of the pending writes, drawn by `word`. */
+  /** Draws from `word` which pending writes would survive a crash now. */
   drawSurvival(mode: CrashMode, word: number): Survival {
     const { pending } = this;
     const writes = mode === 'keep' ? pending.length : below(word, pending.length + 1);
@@ -102,8 +101,8 @@ export class Disk {
   }
 
   /**
-   * The node crashes: of its pending writes only what `survival` says reaches the disk (at most those that there are).
-   * Returns how many writes were lost (wholly or in part), and whether one was torn.
+   * Applies a crash: only the pending writes that `survival` selects reach the disk. Returns the
+   * number of writes lost, wholly or in part, and whether one was torn.
    */
   crash({ writes, torn }: Survival): { readonly lost: number; readonly torn: boolean } {
     const { pending } = this;
@@ -119,7 +118,7 @@ export class Disk {
     return { lost: pending.length - kept, torn: tears };
   }
 
-  /** Keeps the beginning of a write. False if nothing of it reaches the disk. */
+  /** Stores a prefix of a write. Returns false if that prefix is empty. */
   private tear(write: PendingWrite, { parts, entries }: Tear): boolean {
     const writes = write.effects.filter(isWrite);
     const whole = Math.min(parts, writes.length - 1);
@@ -151,12 +150,12 @@ export class Disk {
         this.blobs = written(this.blobs, effect, entries);
         break;
       default:
-        // Nothing else goes to the disk.
+        // The other effects are not writes.
         break;
     }
   }
 
-  /** What a restarting peer finds. */
+  /** Returns the durable state from which a peer restarts. */
   load(): Durable {
     const { term, votedFor, snapshot, blobs } = this;
     const durable = { term, votedFor, snapshot, entries: this.log.entries.slice() };
@@ -195,7 +194,7 @@ export class Disk {
   }
 }
 
-/** Draws how much of a write reaches the disk: some of its parts, and of the next one its cut and some entries. */
+/** Draws a tear: the number of whole parts that survive, and how much of the next part does. */
 function drawTear(write: PendingWrite, word: number): Tear {
   const writes = write.effects.filter(isWrite);
   const parts = below(word, writes.length);
@@ -204,7 +203,10 @@ function drawTear(write: PendingWrite, word: number): Tear {
   return { parts, entries: below(another(word), divisions + 1) - 1 };
 }
 
-/** Of how many entries, characters, bytes or records a write consists that may reach the disk in part; null: it is atomic. */
+/**
+ * Returns the number of entries, characters, bytes or records at which a write can be torn, or null
+ * if it is atomic.
+ */
 function divisionsOf(write: Write): number | null {
   if (write.type === 'appendEntries') return write.entries.length;
   return write.type === 'saveBlob' && write.append === true ? write.data.length : null;

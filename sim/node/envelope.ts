@@ -1,4 +1,4 @@
-/** One message on its way from server to server, with all that the world knows of it. Immutable. */
+/** An immutable envelope: a message in flight together with the simulator's metadata. */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { MessageName } from '../schedule/decision.ts';
 
@@ -8,27 +8,30 @@ export interface Envelope<M extends PeerMessage = PeerMessage> {
   readonly to: PeerId;
   /** The incarnation of the receiver that it is meant for, or ANY_INCARNATION. */
   readonly incarnation: number;
-  /** The message's place in the peer's `messageKinds`. */
+  /** The index of the message's kind in the peer's `messageKinds`. */
   readonly kind: number;
-  /** Its place among the messages of its kind on its link, from 1. With link and kind it names the message. */
+  /**
+   * Its position, from 1, among messages of its kind on its link. Link, kind and `nth` identify a
+   * message.
+   */
   readonly nth: number;
-  /** Its place among all messages of the run, from 0; the `ordinal` of the event of its arrival. */
+  /** Its position, from 0, among all messages of the run. Also its arrival event's `ordinal`. */
   readonly number: number;
   readonly message: M;
-  // What it says about its sender (see `Claims` in the contract); 0: nothing.
+  // The sender's claims (see `Claims` in the contract). 0 means no claim.
   readonly term: number;
   readonly vote: PeerId;
   readonly match: number;
 }
 
-/** What is said of messages; see `CompletePeer`. */
+/** The members of `CompletePeer` that classify and describe messages. */
 export interface Described<M extends PeerMessage> {
   readonly messageKinds: readonly string[];
   messageKind(message: M): number;
   describe(message: M): string;
 }
 
-/** The name by which decisions call a message. */
+/** Returns the name by which decisions refer to a message. */
 export function nameOf<M extends PeerMessage>(
   peer: Pick<Described<M>, 'messageKinds' | 'describe'>,
   { from, to, kind, nth, message }: Envelope<M>,

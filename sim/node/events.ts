@@ -1,6 +1,7 @@
 /**
- * What can be pending in a simulation. Events are immutable data, never closures, so that a whole world can be copied,
- * stored, compared and resumed. One class with fixed fields keeps the loop's property accesses monomorphic.
+ * The events of a simulation. They are immutable data, never closures, so that a run can be copied,
+ * stored, compared and resumed. A single class with fixed fields keeps the event loop's property
+ * accesses monomorphic.
  */
 import {
   NONE,
@@ -12,13 +13,13 @@ import {
 import type { Envelope } from './envelope.ts';
 
 export const EventKind = {
-  /** A message reaches `node`: `envelope`, whose number is `ordinal` and message `payload`. */
+  /** `envelope` reaches `node`. `ordinal` is its number and `payload` is the message. */
   Deliver: 0,
-  /** A timer of `node` may have run out; `ordinal` is the timer's slot. */
+  /** A timer of `node` may have expired; `ordinal` is the timer's slot. */
   Timer: 1,
   /** The oldest pending write of `node` is durable; `ordinal` is its token. */
   Persisted: 2,
-  /** The service of `node` has worked off what it was handed. */
+  /** The service of `node` applies its queued work. */
   Applied: 3,
   /** The service of `node` captures a snapshot. */
   Compact: 4,
@@ -26,17 +27,17 @@ export const EventKind = {
   Client: 5,
   /** A fault begins (`ordinal` = 2 * index) or ends (2 * index + 1). */
   Fault: 6,
-  /** The chaos phase ends: every fault stops, every node comes back. */
+  /** The chaos phase ends: faults stop and crashed nodes restart. */
   Heal: 7,
-  /** Whoever drives the run from outside waits for this moment; `ordinal` is the number of the wait. */
+  /** A wake-up requested with `Simulation.wakeAt`; `ordinal` is its number. */
   Wake: 8,
-  /** Whoever drives the run from outside has done something to the world; `payload` says what. */
+  /** An external action; `payload` is the `Intervention`. */
   Intervention: 9,
-  /** The disk of `node` refuses its oldest pending write; `ordinal` is its token, `payload` the reason. */
+  /** The oldest pending write of `node` fails; `ordinal` is its token, `payload` the error. */
   WriteFailed: 10,
   /** The connection between two servers breaks: see {@link disconnectEvent}. */
   Disconnect: 11,
-  /** `node` is told that a message of its own may not have arrived: `payload`, whose number is `ordinal`. */
+  /** `node` learns that its message `payload`, numbered `ordinal`, may not have arrived. */
   SendFailed: 12,
 } as const;
 
@@ -65,16 +66,16 @@ export const ANY_INCARNATION = -1;
 export class SimEvent<M extends PeerMessage = PeerMessage> {
   readonly kind: EventKind;
   readonly timeUs: Us;
-  /** The node where it happens; NONE for the world's own events. */
+  /** The node at which it happens, or NONE. */
   readonly node: PeerId;
   /** The incarnation of `node` it is meant for, or ANY_INCARNATION. */
   readonly incarnation: number;
   readonly ordinal: number;
-  /** The message that arrives, if it is the arrival of one. */
+  /** The arriving message of a Deliver event, otherwise null. */
   readonly envelope: Envelope<M> | null;
   readonly payload: unknown;
 
-  /** Use one of the functions below, which know what belongs together. */
+  /** Prefer the factory functions below, which fill in the fields consistently. */
   constructor(
     kind: EventKind,
     timeUs: Us,
@@ -104,13 +105,13 @@ export class SimEvent<M extends PeerMessage = PeerMessage> {
   }
 }
 
-/** A message arrives. */
+/** Creates the event in which a message arrives. */
 export function arrivalOf<M extends PeerMessage>(envelope: Envelope<M>, timeUs: Us): SimEvent<M> {
   const { to, incarnation, number, message } = envelope;
   return new SimEvent<M>(EventKind.Deliver, timeUs, to, incarnation, number, envelope, message);
 }
 
-/** An event of the world itself. */
+/** Creates an event that belongs to no node. */
 export function worldEvent(
   kind: EventKind,
   timeUs: Us,
@@ -120,7 +121,7 @@ export function worldEvent(
   return new SimEvent<never>(kind, timeUs, NONE, ANY_INCARNATION, ordinal, null, payload);
 }
 
-/** An event at the present incarnation of a node, other than the arrival of a message. */
+/** Creates an event, other than an arrival, for the current incarnation of a node. */
 export function nodeEvent(
   node: { readonly id: PeerId; readonly incarnation: number },
   kind: EventKind,
@@ -131,19 +132,19 @@ export function nodeEvent(
   return new SimEvent<never>(kind, timeUs, node.id, node.incarnation, ordinal, null, payload);
 }
 
-/** A write that would have been durable now is refused. */
+/** Turns the completion event of a write into its failure. */
 export function failedWrite(due: SimEvent, reason: DiskError): SimEvent<never> {
   const { timeUs, node, incarnation, ordinal } = due;
   const { WriteFailed } = EventKind;
   return new SimEvent<never>(WriteFailed, timeUs, node, incarnation, ordinal, null, reason);
 }
 
-/** There are fewer servers than this. */
+/** The radix for packing two server ids into an ordinal. Every id is smaller. */
 const ENDS = 16;
 
 /**
- * The connection between two servers breaks; `nth`: only if that is its n-th break, and nothing gets through by then. Left out:
- * whatever it is.
+ * Creates the event that breaks a connection. With `nth` it is a timeout, which applies only if the
+ * connection has broken exactly `nth` times before and is still stalled.
  */
 export function disconnectEvent(
   one: PeerId,
@@ -155,18 +156,18 @@ export function disconnectEvent(
   return worldEvent(EventKind.Disconnect, timeUs, ends, nth);
 }
 
-/** The two servers of a {@link disconnectEvent}, the one with the lower number first. */
+/** Returns the two servers of a {@link disconnectEvent}, lower id first. */
 export function endsOf({ ordinal }: Pick<SimEvent, 'ordinal'>): readonly [PeerId, PeerId] {
   return [Math.floor(ordinal / ENDS), ordinal % ENDS];
 }
 
-/** Something is done from outside, at `place` or (NONE) to the world as a whole. */
+/** Creates the event of an external action at node `place`, or at no node (NONE). */
 export function interventionEvent(place: PeerId, timeUs: Us, action: unknown): SimEvent<never> {
   const { Intervention } = EventKind;
   return new SimEvent<never>(Intervention, timeUs, place, ANY_INCARNATION, 0, null, action);
 }
 
-/** The same event at another time. */
+/** Returns a copy of the event at another time. */
 export function rescheduled<M extends PeerMessage>(event: SimEvent<M>, timeUs: Us): SimEvent<M> {
   const { kind, node, incarnation, ordinal, envelope, payload } = event;
   return new SimEvent<M>(kind, timeUs, node, incarnation, ordinal, envelope, payload);

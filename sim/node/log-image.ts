@@ -1,13 +1,13 @@
 /**
- * A log as the world sees it: the mutable mirror of a peer's writes. Each node has two, one for what the peer believes to
- * have written (updated when the effect is issued) and one for what its disk holds (updated when the write is durable).
+ * The simulator's mutable mirror of a peer's log, rebuilt from its writes. Each node has two: one
+ * is updated when a write is issued, and the other when it becomes durable.
  */
 import type { Configuration, LogEntry } from '../../contract/log.ts';
 import type { LogView } from '../../contract/view.ts';
 
 /**
- * A configuration with the index from which it is in effect, and the change before it. Copies of a log share them, and a faulty
- * peer may write thousands.
+ * A configuration, the index at which it takes effect, and the previous change. It is a linked list
+ * so that copies of a log can share it; a faulty peer may write thousands.
  */
 interface Change {
   readonly index: number;
@@ -20,24 +20,24 @@ export class LogImage {
   snapshotTerm = 0;
   /** `entries[i]` has index `snapshotIndex + 1 + i`. */
   entries: LogEntry[] = [];
-  /** The newest configuration in it; the oldest may be that of the snapshot. */
+  /** The newest configuration change. The oldest in the list may come from the snapshot. */
   private newest: Change | null = null;
   /** See {@link sharedIndex}. */
   private shared = Infinity;
-  /** Whether the disk has refused a write since the last append. */
+  /** Whether a write has failed since the last append. */
   private isRefused = false;
 
-  /** The newest configuration, in effect since it was appended; null: the log holds none. */
+  /** The newest configuration, which took effect when it was appended, or null if there is none. */
   get configuration(): Configuration | null {
     return this.newest === null ? null : this.newest.configuration;
   }
 
-  /** The newest configuration up to `index`; null: the log holds none there. */
+  /** Returns the newest configuration at or before `index`, or null if there is none. */
   configurationAt(index: number): Configuration | null {
     return this.changeAt(index)?.configuration ?? null;
   }
 
-  /** Where that configuration is; 0: the log holds none there. */
+  /** Returns the index of that configuration, or 0 if there is none. */
   changedAt(index: number): number {
     return this.changeAt(index)?.index ?? 0;
   }
@@ -53,14 +53,15 @@ export class LogImage {
   }
 
   /**
-   * Up to here, the written log equals the one that the peer shows. It is below `lastIndex` while
-   * the peer has replaced entries without writing that: it delays writes, or its disk refused one.
+   * The index up to which the written log equals the log in the peer's view. It is below
+   * `lastIndex` while the peer has replaced entries without writing them, because it delays writes
+   * or because one failed.
    */
   get sharedIndex(): number {
     return Math.min(this.lastIndex, this.shared);
   }
 
-  /** False from a write that the disk refused until the next append. */
+  /** False from a failed write until the next append. */
   get isWritten(): boolean {
     return !this.isRefused;
   }
@@ -70,7 +71,7 @@ export class LogImage {
     return entries.length === 0 ? this.snapshotTerm : entries[entries.length - 1]!.term;
   }
 
-  /** The entry at `index`, or `undefined` where the log holds none (before its start, in its snapshot, behind its end). */
+  /** Returns the entry at `index`, or undefined if it is compacted or out of range. */
   entryAt(index: number): LogEntry | undefined {
     // A negative subscript would be looked up as a property name.
     if (index <= this.snapshotIndex) return undefined;
@@ -84,7 +85,10 @@ export class LogImage {
     return entry === undefined ? -1 : entry.term;
   }
 
-  /** Cuts behind `after`, then appends the first `count` of `entries`. Returns false if that would leave a gap or cut into the snapshot. */
+  /**
+   * Truncates the log after `after`, then appends the first `count` of `entries`. Returns false if
+   * that would leave a gap or cut into the snapshot.
+   */
   append(after: number, entries: readonly LogEntry[], count: number): boolean {
     const keep = after - this.snapshotIndex;
     if (!(keep >= 0 && keep <= this.entries.length)) return false;
@@ -103,7 +107,10 @@ export class LogImage {
     return true;
   }
 
-  /** Replaces the prefix up to `index`; what follows stays only if the entry at `index` agrees (Raft figure 13, rules 6-7). */
+  /**
+   * Replaces the prefix up to `index`. Later entries stay only if the term at `index` matches (Raft
+   * figure 13, rules 6-7).
+   */
   saveSnapshot(index: number, term: number, configuration?: Configuration): void {
     this.shared = Math.max(this.shared, index);
     const keeps = this.termAt(index) === term;
@@ -115,7 +122,7 @@ export class LogImage {
     this.snapshotTerm = term;
   }
 
-  /** What was written since `stored` is refused: the log is what the disk holds again. The peer has `shown` in mind. */
+  /** Rolls back to the disk's log `stored` after a failed write. `shown` is the peer's own log. */
   takeBackTo(stored: LogImage, shown: LogView): void {
     this.copyFrom(stored);
     this.shared = this.lastIndex;
@@ -124,8 +131,8 @@ export class LogImage {
   }
 
   /**
-   * Lowers {@link sharedIndex} to where this log and `shown` agree. Without a refused write, only
-   * a replaced entry counts: Raft never shortens a log without appending in its place.
+   * Lowers {@link sharedIndex} to where this log and `shown` agree. Unless a write failed, only a
+   * replaced entry counts: Raft never shortens a log without appending in its place.
    */
   compare(shown: LogView): void {
     const { isRefused, lastIndex, snapshotIndex } = this;
@@ -158,7 +165,7 @@ export class LogImage {
   }
 }
 
-/** `configuration` as of `index`, and what `newest` and those before it change behind that. */
+/** Returns a list that starts with `configuration` at `index` and keeps the later changes. */
 function startingWith(configuration: Configuration, index: number, newest: Change | null): Change {
   const behind: Change[] = [];
   for (let change = newest; change !== null && change.index > index; change = change.before) {

@@ -1,6 +1,6 @@
 /**
- * One node: a peer's current incarnation with everything that surrounds it - disk, timers, service, the sends that wait
- * for a write. Passive data; the simulation acts on it.
+ * A node is a peer's current incarnation together with its disk, timers, service, open requests,
+ * and the messages that wait for a write. It is passive data that the engine updates.
  */
 import {
   NONE,
@@ -19,16 +19,16 @@ import { LogImage } from './log-image.ts';
 import { Service } from './service.ts';
 import type { Timers } from './timers.ts';
 
-/** A message that leaves when a write is durable. */
+/** A message that is sent once a write is durable. */
 export interface HeldSend<M extends PeerMessage> {
   readonly requires: WriteToken;
   readonly to: PeerId;
-  /** Incarnation of the receiver that this answers, or ANY_INCARNATION. */
+  /** The incarnation of the receiver that this replies to, or ANY_INCARNATION. */
   readonly incarnation: number;
   readonly message: M;
 }
 
-/** What observers see of a server whose peer has yet to show itself; a faulty one may never do. */
+/** The view of a server whose peer has not returned one yet. A faulty peer may never do so. */
 const UNSEEN: PeerView = {
   role: 'follower',
   term: 0,
@@ -47,7 +47,10 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   incarnation = 0;
   up = false;
   paused = false;
-  /** As the peer returned it; what stands for a mutable one is explained in past/states.ts. */
+  /**
+   * The state that the peer returned. For a mutable peer it is a `Memento`: see
+   * sim/peer/mutable/replaying-peer.ts.
+   */
   state!: S;
   view = UNSEEN;
   readonly memory = new LogImage();
@@ -55,32 +58,32 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   timers: Timers;
   service: Service;
   held: HeldSend<M>[] = [];
-  /** Requests of clients that this incarnation has yet to answer, oldest first; one that was asked twice stands there twice. */
+  /** The unanswered requests of this incarnation, oldest first. A retry is listed again. */
   open: OpenRequest[] = [];
   /** Reads that this incarnation has yet to serve, oldest first. */
   reads: readonly Read[] = [];
-  /** What it accepted and has yet to apply; kept if its peer serves reads. */
+  /** Accepted proposals that are not yet applied. Tracked only with reads or a service. */
   accepted: Accepted[] = [];
   /** Steps taken, over all incarnations. */
   steps = 0;
-  /** Events that came up while the node was paused. */
+  /** Events that came due while the node was paused. */
   backlog: SimEvent[] = [];
   /** The last write that this incarnation has issued. */
   issuedToken: WriteToken = 0;
   /** The last index that was handed to the service. */
   handedIndex = 0;
-  /** Which fault keeps the node paused (an index), -1 if none. */
+  /** The index of the fault that paused the node, or -1. */
   pausedBy = -1;
-  /** How often it has crashed; names the next draw. */
+  /** The number of crashes so far, which keys the next draw. */
   crashes = 0;
-  /** How much faster its timers run. */
+  /** How much faster than true time its clock runs, in parts per million. */
   ratePpm = 0;
-  /** How often applying took place, over all incarnations; names the next draw. */
+  /** The number of apply batches over all incarnations, which keys the next draw. */
   applications = 0;
   /** Number of the message that carried the newest snapshot installed by this incarnation. */
   snapshotMessage = -1;
 
-  /** `hidesLog`: its peer keeps its log in files of its own. */
+  /** `hidesLog` is true if the peer keeps its log in blobs. */
   constructor(config: PeerConfig, timers: Timers, service = new Service(), hidesLog = false) {
     this.id = config.id;
     this.disk = new Disk(hidesLog);
@@ -139,50 +142,55 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   }
 }
 
-/** What judges and counters may know of a node. */
 
-/** What the world knows of a node without asking its peer. */
+/** The read-only facts about a node that invariants and coverage counters may use. */
 export interface NodeFacts {
   readonly id: PeerId;
   readonly up: boolean;
   /** The newest view of the peer (of its last incarnation, while it is down). */
   readonly view: PeerView;
-  /** The log the peer believes to have written, rebuilt from its effects. */
+  /** The log that the peer has written, durably or not, rebuilt from its effects. */
   readonly memory: LogImage;
-  /** The configuration in effect here: the newest in its log, written or not, else the cluster's first. */
+  /**
+   * The configuration in effect: the newest in its log, written or not, or else the initial one.
+   */
   readonly configuration: Configuration;
-  /** The same, as of a place in its log. */
+  /** Returns the configuration in effect at `index` of its log. */
   configurationAt(index: number): Configuration;
-  /** What its disk holds for good. */
+  /** The durable contents of its disk. */
   readonly durable: {
     readonly term: number;
     readonly votedFor: PeerId;
     readonly log: LogImage;
-    /** Whether the peer keeps all of this in files that the world cannot read. */
+    /** Whether the peer keeps all of this in blobs, which the simulator cannot interpret. */
     readonly isOpaque: boolean;
   };
 }
 
 /**
- * What a server has been asked for and has yet to answer. A client that had no answer asks again under the same name. A
- * server may answer each time it was asked, or once for all of them.
+ * A request that a server has not answered yet. A client retries under the same id, and the server
+ * may answer each attempt or all of them at once.
  */
-
 export interface OpenRequest {
   readonly id: RequestId;
-  /** How many steps the server had taken when it was asked. Infinity: it has answered this name since, and owes nothing more. */
+  /**
+   * The server's step count when the request arrived. Infinity once the server has answered this
+   * id, which makes further answers optional.
+   */
   readonly sinceStep: number;
   readonly asks: 'entry' | 'state';
-  /** What a client has proposed. */
+  /** The proposed command, if any. */
   readonly command?: Command;
 }
 
-/** A client waits for the state of a server's service. */
+/** A read that waits at a server. */
 export interface Read {
   readonly id: RequestId;
-  /** When it began, at whichever server, clients had seen the effect of everything up to this index. */
+  /**
+   * The highest index whose effect any client had seen when the read first began, at any server.
+   */
   readonly shown: number;
-  /** The service must have applied everything up to this index; Infinity: the peer has yet to say. */
+  /** The index that the service must reach first, or Infinity until the peer names it. */
   readonly from: number;
   /**
    * The oldest term in which a lease that could have allowed the read was running while the read
@@ -191,15 +199,15 @@ export interface Read {
   readonly leaseTerm?: number;
 }
 
-/** An entry that a server accepted from a client, and whose application is the answer. */
+/** A proposal that a server accepted. It completes when the server applies it. */
 export interface Accepted {
   readonly index: number;
   readonly term: number;
-  /** What the client proposed. A faulty server may have something else at that place. */
+  /** The proposed command. A faulty server may have a different one at that index. */
   readonly command: Command;
 }
 
-/** What is open after an answer to `answered`. If it may have been for another, none is closed. */
+/** Returns the requests still open after an answer. An ambiguous answer closes none. */
 export function afterAnswer(
   open: readonly OpenRequest[],
   answered: OpenRequest,

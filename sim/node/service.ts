@@ -1,7 +1,7 @@
 /**
- * The replicated service of one node. It keeps a digest of everything it applied, so that two replicas that applied different
- * things can never look alike; a run may give it a state machine besides, whose state is digested with it. Applying takes time
- * and is an event of its own.
+ * The replicated service of one node. It keeps a digest of everything that it applied, so that
+ * diverging replicas are detected. If the run has a state machine, its state is digested too,
+ * unless the machine is lazy. Applying takes time and is a separate event.
  */
 import type { Effect, LogEntry, Snapshot, StateMachine } from '../../contract/index.ts';
 import { digestOfEntry, structuralDigest } from './commands.ts';
@@ -10,14 +10,14 @@ import { mix32 } from '../random/mix.ts';
 /** What the service puts into its snapshots. */
 export interface ServiceState {
   readonly digest: number;
-  /** Of the state machine, if there is one. */
+  /** The state of the state machine, if there is one. */
   readonly state?: unknown;
 }
 
-/** Work for the service: committed entries from index `first`, or a snapshot to start over from. */
+/** Work for the service: committed entries from index `first`, or a snapshot to restore. */
 export type Handed = Extract<Effect, { readonly type: 'apply' | 'applySnapshot' }>;
 
-/** Reads the service state in a snapshot; undefined if the snapshot is not of this service. */
+/** Returns the state digest in a snapshot, or undefined if this service did not create it. */
 export function stateDigestIn(snapshot: Snapshot): number | undefined {
   const { data } = snapshot;
   if (typeof data !== 'object' || data === null || !('digest' in data)) return undefined;
@@ -25,23 +25,23 @@ export function stateDigestIn(snapshot: Snapshot): number | undefined {
 }
 
 /** The digest of the state after applying `entry` to the state with digest `before`. */
-export function digestAfter(before: number, entry: LogEntry): number {
+function digestAfter(before: number, entry: LogEntry): number {
   return mix32(mix32(before, entry.term), digestOfEntry(entry));
 }
 
 export class Service {
   appliedIndex = 0;
   digest = 0;
-  /** Whether an event for the work in hand is pending. */
+  /** Whether an Applied event is pending for the queued work. */
   busy = false;
   /** Index covered by the newest snapshot that the service captured or restored. */
   snapshotIndex = 0;
   private readonly machine: StateMachine | null;
   private waiting: Handed[] = [];
-  /** The state of the machine before it has run `behind`, and what it replied last. */
+  /** The machine's state before the deferred entries, and its last reply. */
   private known: unknown;
   private replied: unknown = undefined;
-  /** Applied entries that nobody has seen the effect of, if the machine need not keep up. */
+  /** Applied entries that a lazy machine has not run yet. They run when its state is read. */
   private behind: LogEntry[] = [];
 
   constructor(machine: StateMachine | null = null) {
@@ -49,7 +49,7 @@ export class Service {
     this.known = machine?.initial;
   }
 
-  /** Starts over from a snapshot, or from nothing. */
+  /** Resets the service to a snapshot, or to its initial state. */
   restart(snapshot: Snapshot | null): void {
     this.waiting = [];
     this.busy = false;
@@ -64,13 +64,13 @@ export class Service {
     return this.known;
   }
 
-  /** What the machine replies to whoever proposed the entry that was applied last. */
+  /** The machine's reply to the last applied entry. */
   get reply(): unknown {
     this.catchUp();
     return this.replied;
   }
 
-  /** What goes into a snapshot of it as it is now. */
+  /** Returns the data for a snapshot of the current state. */
   capture(): ServiceState {
     const { digest, machine } = this;
     if (machine === null) return { digest };
@@ -90,7 +90,7 @@ export class Service {
     this.waiting.push(work);
   }
 
-  /** Takes what was handed over, in order. */
+  /** Removes and returns the queued work, in order. */
   take(): readonly Handed[] {
     const { waiting } = this;
     this.waiting = [];
@@ -98,7 +98,7 @@ export class Service {
     return waiting;
   }
 
-  /** Applies the entry behind the last applied one. */
+  /** Applies the next entry. */
   apply(entry: LogEntry): void {
     const { machine } = this;
     this.digest = digestAfter(this.digest, entry);
@@ -124,7 +124,7 @@ export class Service {
     this.replied = reply;
   }
 
-  /** Replaces the state by that of a snapshot, unless the service is already there or beyond: then it returns false. */
+  /** Restores a snapshot. Returns false, and does nothing, unless it is ahead of the service. */
   restore(snapshot: Snapshot): boolean {
     if (snapshot.index <= this.appliedIndex) return false;
     this.appliedIndex = snapshot.index;

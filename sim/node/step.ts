@@ -1,47 +1,50 @@
 /**
- * One step of a peer: what it was given, what it answered, and what became of that. The host makes it and hands it to
- * whoever judges, counts, strikes or watches.
+ * The record of one step of a peer: its input, its effects and their results. The host creates it
+ * for the checker, the coverage counters, the adversaries and the observer.
  */
 import type { AnyInput, Effect, PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
 import type { Envelope } from './envelope.ts';
 import type { NodeFacts } from './node.ts';
 
-/** What a peer answered to a proposal. */
+/** A peer's answer to a proposal. */
 export interface ProposalOutcome {
-  /** Where it was appended, 0 if it was not. */
+  /** The index at which it was appended, or 0 if it was rejected. */
   readonly index: number;
   readonly term: number;
-  /** Whom to ask instead, or NONE. */
+  /** The server to ask instead, or NONE. */
   readonly leader: PeerId;
 }
 
-/** A write to the log behind `after`, or (a snapshot) one that drops what is behind `after`; it ended at `lastIndex` then. */
+/**
+ * An append after index `after`, or a snapshot that discards the entries after it. `lastIndex` is
+ * where the log ended before the write.
+ */
 export interface LogWrite {
   readonly after: number;
   readonly lastIndex: number;
-  /** Where it ended for the peer (see `LogImage`). */
+  /** The log's `sharedIndex` before the write (see `LogImage`). */
   readonly sharedIndex: number;
 }
 
 export class Step<M extends PeerMessage = PeerMessage, N extends NodeFacts = NodeFacts> {
   readonly node: N;
-  /** What the peer was given; null: it started. */
+  /** The input, or null if the peer started. */
   readonly input: AnyInput<M> | null;
-  /** The message that it was given, if it was one. */
+  /** The delivered message, if the input is one. */
   readonly envelope: Envelope<M> | null;
-  /** What the peer showed before this step; if it started, what it started with. */
+  /** The peer's view before this step. For a start, it is the initial view. */
   readonly before: PeerView;
-  /** What it shows now, which is `node.view`. */
+  /** The peer's view after this step. */
   readonly after: PeerView;
   readonly effects: readonly Effect<M>[];
-  // The rest is known when the effects have been carried out.
-  /** Of its writes to the log the one that cut deepest, the first one if none did; null: there were none. */
+  // The remaining fields are filled in while the effects are executed.
+  /** The log write that truncated furthest, or the first if none truncated. Null without one. */
   write: LogWrite | null = null;
-  /** Of how many parts (entries, hard state, snapshot) all that goes to the disk consists. */
+  /** The number of parts written: entries, hard states, snapshots and blobs. */
   parts = 0;
-  /** What it answered to a proposal; null: nothing. */
+  /** The answer to this step's proposal, or null. */
   answer: ProposalOutcome | null = null;
-  /** Whether it had its service start over from a snapshot. */
+  /** Whether the step handed a snapshot to the service. */
   installed = false;
 
   constructor(
@@ -59,7 +62,7 @@ export class Step<M extends PeerMessage = PeerMessage, N extends NodeFacts = Nod
     this.effects = effects;
   }
 
-  /** Notes a write to the log. */
+  /** Records a write to the log. */
   wrote(after: number, lastIndex: number, sharedIndex = lastIndex): void {
     const { write } = this;
     const isDeepest =

@@ -1,7 +1,8 @@
 /**
- * The timers of one node. A timer is a *deadline*: setting it again only moves the deadline, and the one event that waits
- * in the queue is put back when it comes up early. Followers reset their election timer on each heartbeat, so this
- * spares two queue operations and one stale event a message (measured: 3 times faster than cancel-and-push).
+ * The timers of one node. A timer is a deadline: setting it again only moves the deadline, and its
+ * one queued event is requeued if it comes up early. Followers reset their election timer on every
+ * heartbeat, so this saves two queue operations and one stale event per message (measured: 3 times
+ * faster than cancel-and-push).
  */
 import { plainMeaning, type TimerMeaning, type Us } from '../../contract/index.ts';
 import { draw, type StreamKey } from '../random/choose.ts';
@@ -9,17 +10,23 @@ import { hashName, mix32 } from '../random/mix.ts';
 
 const IDLE = -1;
 
-/** Before every other event of the same instant, and behind all of the one before: exact for the first 19 hours of a run. */
+/**
+ * A tie-break that sorts before all events of its instant and after those of the previous one. It
+ * is exact for the first 19 hours of a run.
+ */
 const FIRST = -0.5;
 
-/** What is known of a lease besides its deadline, for runs in which no clock says when it is over. */
+/** The state of a lease timer, from which untimed runs infer when it has expired. */
 export interface Lease {
   readonly slot: number;
-  /** The longest that it may last. */
+  /** Its maximum duration. */
   readonly maxUs: Us;
-  /** Timers that were set since and last longer, here or elsewhere: `2 election`. When one of them fires, this is over. */
+  /**
+   * The timers on any node, such as `2 election`, that were set later and last longer. When one of
+   * them fires, the lease has expired.
+   */
   readonly outlastedBy: readonly string[];
-  /** Whether its time has passed. */
+  /** Whether it has expired. */
   readonly isOver: boolean;
 }
 
@@ -27,35 +34,38 @@ type MeaningOf = (timer: string) => TimerMeaning | null;
 
 export class Timers {
   readonly names: string[] = [];
-  /** What each is for. By slot. */
+  /** The declared meaning of each timer. This and the following arrays are indexed by slot. */
   readonly meanings: (TimerMeaning | null)[] = [];
   private readonly key: StreamKey;
   private readonly keys: StreamKey[] = [];
-  /** The place of each among events at the same instant. By slot. */
+  /** The tie-break among events of the same instant. */
   private readonly ties: number[] = [];
-  /** When the timer is due; IDLE if it is not running. By slot. */
+  /** When the timer is due, or IDLE if it is not running. */
   private deadlines: number[] = [];
-  /** When the earliest queued event for it comes up; IDLE if none is queued. By slot. */
+  /** The time of its earliest queued event, or IDLE if none is queued. */
   private queuedAt: number[] = [];
-  /** How often a delay was drawn for it; names the next draw. By slot. Counted over all incarnations, or a restart would repeat draws. */
+  /**
+   * The number of delays drawn, which keys the next draw. It counts over all incarnations, so that
+   * a restart does not repeat draws.
+   */
   private settings: number[] = [];
-  /** How often it was set, also to a delay without a choice. By slot, over all incarnations. */
+  /** The number of times it was set over all incarnations, including to fixed delays. */
   private times: number[] = [];
-  /** The longest delay that the peer asked for when it set the timer last. By slot. */
+  /** The maximum delay that the peer last requested. */
   private spans: number[] = [];
 
-  /** Of each timer that is a lease, as it was set last; kept by sim/scheduler/leases.ts. */
+  /** The last setting of each lease timer, maintained by sim/scheduler/leases.ts. */
   leases: readonly Lease[] = [];
 
   private readonly askMeaning: MeaningOf;
 
-  /** `key` is the stream of this node's timers; `askMeaning` is asked once for each name. */
+  /** `key` is the random stream of this node's timers. `askMeaning` is called once per name. */
   constructor(key: StreamKey, askMeaning: MeaningOf = plainMeaning) {
     this.key = key;
     this.askMeaning = askMeaning;
   }
 
-  /** The slot of the timer `name`, made on first use. */
+  /** Returns the slot of the timer `name`, allocating it on first use. */
   slot(name: string): number {
     const { names } = this;
     for (let i = 0; i < names.length; i++) if (names[i] === name) return i;
@@ -72,7 +82,7 @@ export class Timers {
     return names.length - 1;
   }
 
-  /** What the timer `name` is for; null: that is not known, or it was never set. */
+  /** Returns the meaning of the timer `name`, or null if it has none or was never set. */
   meaningOf(name: string): TimerMeaning | null {
     return this.meanings[this.names.indexOf(name)] ?? null;
   }
@@ -82,24 +92,24 @@ export class Timers {
     return this.times[this.names.indexOf(name)] ?? 0;
   }
 
-  /** Whether the timer `name` fires before any time passes: it ends an instant, or a lease that is over. */
+  /** Reports whether the timer fires before time advances: a flush timer or an expired lease. */
   isImminent(name: string): boolean {
     return this.meaningOf(name) === 'flush' || this.isOver(this.names.indexOf(name));
   }
 
-  /** The name of a timer that runs and is for this; undefined: none does. */
+  /** Returns the name of a running timer with this meaning, if there is one. */
   running(meaning: TimerMeaning): string | undefined {
     return this.names.find((_, slot) => this.meanings[slot] === meaning && this.isRunning(slot));
   }
 
-  /** The word that decides the next setting of this timer. */
+  /** Draws the random word for the timer's next delay. */
   nextDraw(slot: number): number {
     return draw(this.keys[slot]!, this.settings[slot]!++);
   }
 
   /**
-   * The place of this timer among events at the same instant: the same for all settings of a timer. A lease that is over
-   * comes first, as a server reads its clock before it does anything.
+   * Returns the timer's tie-break, which is the same for every setting. Leases come first, because
+   * a server reads its clock before it acts.
    */
   tie(slot: number): number {
     return this.ties[slot]!;
@@ -109,30 +119,35 @@ export class Timers {
     return this.meanings[slot] === 'lease';
   }
 
-  /** Whether it is a lease whose time has passed, and has yet to fire. */
+  /** Reports whether the timer is a lease that has expired but not fired yet. */
   isOver(slot: number): boolean {
     if (this.leases.length === 0 || !this.isRunning(slot)) return false;
     return this.leases.some((lease) => lease.slot === slot && lease.isOver);
   }
 
-  /** Notes that it is set, and the longest delay asked for, for {@link overdue}. */
+  /** Counts a setting and records its maximum delay, for {@link overdue}. */
   note(slot: number, maxUs: Us): void {
     this.times[slot]!++;
     this.spans[slot] = maxUs;
   }
 
-  /** Whether the peer wants it to run out in the very instant in which it set it, when all else of that instant is done. */
+  /** Reports whether the timer has no delay, and so fires at the end of the current instant. */
   isPrompt(slot: number): boolean {
     return this.spans[slot] === 0;
   }
 
-  /** The instant by which a running timer must be due on a true clock; undefined if it is due by then, or not running. */
+  /**
+   * Returns the latest time at which the timer could be due on an accurate clock, if its deadline
+   * is later than that. Otherwise returns undefined.
+   */
   overdue(slot: number, nowUs: Us): Us | undefined {
     const latest = nowUs + this.spans[slot]!;
     return this.deadlines[slot]! > latest ? latest : undefined;
   }
 
-  /** Moves the deadline. True if the caller must queue an event for it, because none comes up soon enough. */
+  /**
+   * Moves the deadline. Returns true if the caller must queue an event, as none is early enough.
+   */
   set(slot: number, deadlineUs: Us): boolean {
     this.deadlines[slot] = deadlineUs;
     const queued = this.queuedAt[slot]!;
@@ -141,15 +156,15 @@ export class Timers {
     return true;
   }
 
-  /** A running timer comes due at `atUs`, for which the caller queues an event. */
+  /** Makes a running timer due at `atUs`. The caller queues the event. */
   makeDue(slot: number, atUs: Us): void {
     this.deadlines[slot] = atUs;
     this.queuedAt[slot] = atUs;
   }
 
   /**
-   * Whatever was queued for the timer is gone: returns for when to queue an event, `nowUs` at the earliest; undefined if it
-   * is not running.
+   * Forgets the timer's queued events. Returns the time, `nowUs` or later, for which to queue a new
+   * one, or undefined if the timer is not running.
    */
   requeue(slot: number, nowUs: Us): Us | undefined {
     const deadline = this.deadline(slot);
@@ -180,8 +195,8 @@ export class Timers {
   }
 
   /**
-   * A queued event came up at `nowUs`. Returns 0 if the timer is due (it is stopped by this), a later instant if the
-   * event must be queued again for then, or -1 if the event is out of date.
+   * Handles a queued event at `nowUs`. Returns 0 and stops the timer if it is due, the time for
+   * which to requeue the event if it is early, or -1 if the event is stale.
    */
   expire(slot: number, nowUs: Us): number {
     if (this.queuedAt[slot] !== nowUs) return -1;
@@ -196,7 +211,7 @@ export class Timers {
     return 0;
   }
 
-  /** An event that came up at `fromUs` while its node was paused is put off to `toUs`; false if it was out of date. */
+  /** Moves an event that came due during a pause to `toUs`. Returns false if it was stale. */
   postpone(slot: number, fromUs: Us, toUs: Us): boolean {
     if (this.queuedAt[slot] !== fromUs) return false;
     this.queuedAt[slot] = toUs;

@@ -1,18 +1,18 @@
 /**
- * Values of any shape: their parts, and how people read them. A peer may keep whatever it likes in its state (maps, sets,
- * classes, bigints), so nothing is taken for granted.
+ * Traverses and formats arbitrary values. A peer's state may hold anything, including maps, sets,
+ * class instances and bigints.
  */
 import type { LogEntry, LogView } from '../../contract/peer.ts';
 import { describeCommand, describeEntry, looksLikeCommand } from './clients.ts';
 
 const TEXT_LIMIT = 200;
-/** Deeper down, nothing is told or compared. */
+/** Values nested deeper than this are neither printed nor compared. */
 export const DEPTH_LIMIT = 8;
 
-/** What a log has besides its entries. */
+/** The fields of a log other than its entries. */
 export const LOG_FIELDS = ['snapshotIndex', 'snapshotTerm', 'lastIndex', 'lastTerm'] as const;
 
-/** Whether it is a log, of whatever make. */
+/** Reports whether a value implements `LogView`. */
 export function isLog(value: unknown): value is LogView {
   if (typeof value !== 'object' || value === null) return false;
   const { entryAt, lastIndex, snapshotIndex } = value as Partial<LogView>;
@@ -39,7 +39,7 @@ function isConfiguration(value: unknown): boolean {
   return Array.isArray(voters) && Array.isArray(outgoing) && Array.isArray(learners);
 }
 
-/** What an object is made of, in its own order; functions are left out. Sets are told by their members. */
+/** Lists an object's children in its own order, omitting functions. A set's members are keys. */
 export function childrenOf(value: object): [name: string, child: unknown][] {
   if (value instanceof Map) return [...value].map(([key, item]) => [String(key), item]);
   if (value instanceof Set) return [...value].map((item) => [format(item, 1, TEXT_LIMIT), true]);
@@ -49,19 +49,21 @@ export function childrenOf(value: object): [name: string, child: unknown][] {
   return Object.entries(value).filter(([, child]) => typeof child !== 'function');
 }
 
-/** The value in one line of at most some `limit` characters, the same for equal values. */
+/**
+ * Formats a value on one line, truncated to about `limit` characters. Equal values give equal text.
+ */
 export function textOf(value: unknown, limit = TEXT_LIMIT): string {
   const text = format(value, 0, limit);
   return text.length <= limit ? text : `${text.slice(0, limit)}...`;
 }
 
-/** The same, as part of something else: strings are quoted. */
+/** Like {@link textOf}, but quotes strings, for use inside other text. */
 export function partText(value: unknown, limit: number): string {
   const text = format(value, 1, limit);
   return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
 }
 
-/** `room`: of so many characters the first are right; what follows is cut off by the caller. */
+/** Only the first `budget` characters of the result are accurate. The caller truncates the rest. */
 function format(value: unknown, depth: number, room: number): string {
   if (typeof value === 'string') return depth === 0 ? value : JSON.stringify(value);
   if (typeof value === 'number' && looksLikeCommand(value)) return describeCommand(value);
@@ -75,7 +77,7 @@ function format(value: unknown, depth: number, room: number): string {
   const items: string[] = [];
   let length = 1;
   for (const [key, child] of childrenOf(value)) {
-    // Peers may hold what is huge, or holds itself in many places.
+    // Stop early: the value may be huge or cyclic.
     if (length > room) break;
     const name = isList ? '' : `${key}: `;
     const text = format(child, depth + 1, room - length);

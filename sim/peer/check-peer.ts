@@ -34,8 +34,8 @@ const FORMER = {
 } as const;
 
 /**
- * Returns `value` if it is a peer. Throws RaftSimError E_SCHEMA at the first member that is missing or has the wrong type;
- * `source` and `at` name the value's origin and the place in it.
+ * Returns `value` if it is a peer. Throws RaftSimError E_SCHEMA at the first member that is missing
+ * or has the wrong type. `source` and `at` say where the value came from.
  */
 export function checkPeer(value: unknown, source: string, at = ''): Peer {
   let refusal: RaftSimError | null = null;
@@ -48,8 +48,8 @@ export function checkPeer(value: unknown, source: string, at = ''): Peer {
     return checkMembers(value, fail);
   } catch (error) {
     if (error === refusal) throw error;
-    // A getter, or a proxy.
-    return fail('', `what cannot be read: ${describeThrown(error)}`, A_PEER);
+    // A getter or a proxy threw.
+    return fail('', `a value that cannot be read: ${describeThrown(error)}`, A_PEER);
   }
 }
 
@@ -84,14 +84,13 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   if (rules !== undefined && !isList) fail('rules', describeValue(rules), 'a list of names');
   if (options !== undefined) checkOptions(options, fail);
   if (members['service'] !== undefined) checkService(members['service'], fail);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- this is as much as can be known of it
   return value as Peer;
 }
 
 /** A peer of the first contract needs all its members, or invariants would be disabled silently. */
 function checkFormer(members: Readonly<Record<string, unknown>>, fail: Fail): void {
   if (Object.keys(FORMER).every((member) => members[member] === undefined)) return;
-  const hint = 'This peer uses the first version of the contract: see docs/migrating-peers.md.';
+  const hint = 'This peer uses the first version of the contract: see docs/reference/peer.md.';
   for (const [member, replacement] of Object.entries(FORMER)) {
     const found = members[member];
     if (found === undefined && members[replacement] !== undefined) continue;
@@ -117,7 +116,7 @@ function checkService(service: unknown, fail: Fail): void {
 
 function checkOptions(options: unknown, fail: Fail): void {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {
-    return fail('options', describeValue(options), 'what there is of each option, by its name');
+    return fail('options', describeValue(options), 'an object of option definitions by name');
   }
   for (const [option, spec] of Object.entries(options)) {
     const { default: plain, tries } = (spec ?? {}) as Partial<OptionSpec>;
@@ -132,7 +131,7 @@ function checkOptions(options: unknown, fail: Fail): void {
 
 type Fail = (member: string, found: string, expected: string, hint?: string) => never;
 
-/** A list, or nothing, with no names but `known` ones. */
+/** Checks that an optional list contains only `known` names. */
 function checkNames(member: string, found: unknown, known: readonly string[], fail: Fail): void {
   if (found === undefined) return;
   const expected = `a list of these: ${known.join(', ')}`;

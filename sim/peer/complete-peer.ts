@@ -1,8 +1,9 @@
 /**
- * A peer with defaults for every optional member. The simulator, recordings and tools use peers only in this form.
+ * `CompletePeer` is a peer with a default for every optional member. The simulator, recordings and
+ * tools use peers only in this form.
  *
- * Message kinds are numbered. A peer that declares no kinds gets one for each `type` it sends, in order of appearance.
- * Nothing may depend on those numbers, which differ from run to run.
+ * Message kinds are numbered. If a peer declares no kinds, each `type` that it sends is numbered in
+ * order of appearance. Those numbers differ from run to run, so nothing may depend on them.
  */
 import {
   plainMeaning,
@@ -31,26 +32,26 @@ import { checkPeer } from './check-peer.ts';
 import { checkResult, checkView, ShapeError } from './shapes.ts';
 import { describeThrown } from './thrown.ts';
 
-/** In all runs of a process together. A single run may have far fewer: see `Streams`. */
+/** The limit over all runs of a process. A single run has a lower one: see `Streams`. */
 const MOST_KINDS = 1024;
 
-/** The members that are optional for a user and required by the world. */
+/** The methods that the simulator requires, some of which a user may omit. */
 type Methods<S, M extends PeerMessage> = Required<
   Pick<Peer<S, M, OptionalInput>, 'step' | 'view' | 'timer' | 'claims' | 'describe' | 'digest'>
 >;
 
-/** The constant properties of a peer, with defaults filled in. Decorators of a peer have the same ones. */
 
 /** A peer that runs the audit on itself, inside its steps. */
 export interface Audited {
   readonly isAudited?: boolean | undefined;
 }
 
-/** What an audited peer is told. */
+/** The configuration that an audited peer receives. */
 export interface AuditedConfig extends PeerConfig {
   readonly disabledChecks?: readonly string[] | undefined;
 }
 
+/** The constant properties of a peer, with defaults filled in. Decorators inherit them. */
 export class Traits {
   readonly name: string;
   /** Names of the kinds of message, by number. */
@@ -66,16 +67,16 @@ export class Traits {
   readonly needs: readonly Need[];
   /** The optional inputs that it handles. */
   readonly inputs: readonly OptionalInput[];
-  /** Those of them that every server handles, whichever version of the peer it runs. */
+  /** The optional inputs that every server handles, whichever version of the peer it runs. */
   readonly surelyHandles: readonly OptionalInput[];
-  /** Where it keeps its term, vote and log; undefined: it does not say, and so saves no blobs. */
+  /** Where it keeps its term, vote and log. If undefined, it may not save blobs. */
   readonly storage: Storage | undefined;
   readonly options: OptionSpecs;
-  /** What the cluster does for its clients, if the peer says so. */
+  /** The replicated service, if the peer declares one. */
   readonly service: Service | undefined;
-  /** What a step does to the state that it is given. */
+  /** Whether a step may mutate the state that it is given. */
   readonly states: States;
-  /** Whether a state can be had as data: it is some, or the peer saves it. */
+  /** Whether states are available as data: they are immutable, or the peer has `save`. */
   readonly savesStates: boolean;
   /** See {@link Audited}. */
   readonly isAudited?: boolean | undefined;
@@ -100,7 +101,7 @@ export class Traits {
 }
 
 /** The traits of a peer as the user wrote it. */
-export function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
+function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
   const { name, kinds, rules = [], needs = [], inputs = [], options = {} } = peer;
   const { service, states = 'immutable', storage } = peer;
   return {
@@ -124,13 +125,13 @@ export function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
 
 export interface CompletePeer<S = unknown, M extends PeerMessage = PeerMessage>
   extends Traits, Methods<S, M> {
-  /** `incarnation` counts a server's starts, from 1. Only mixed versions use it; a peer never sees it. */
+  /** `incarnation` counts a server's starts, from 1. Only `mixedVersions` sees it. */
   init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<S, M>;
-  /** The state as data. Only for a peer that `savesStates`; an immutable state is its own. */
+  /** Returns the state as data; an immutable state is returned as is. Requires `savesStates`. */
   save(state: S): unknown;
-  /** The state that was saved. */
+  /** Rebuilds a state from the result of `save`. */
   restore(config: PeerConfig, saved: unknown): S;
-  /** The number of the message's kind; -1 if the peer does not declare it, or if there are too many kinds. */
+  /** Returns the number of the message's kind, or -1 if it is undeclared or one too many. */
   messageKind(message: M): number;
 }
 
@@ -189,7 +190,7 @@ class Completed<S, M extends PeerMessage> extends Traits implements CompletePeer
 
   describe(message: M): string {
     const { peer } = this;
-    // Reports are made of it, and a peer that cannot describe a message needs them most.
+    // Never throw: failure reports need this text, especially for a broken peer.
     try {
       const text: unknown = peer.describe?.(message) ?? describeFields(message);
       return typeof text === 'string' ? text : spell(text);
@@ -208,7 +209,10 @@ class Completed<S, M extends PeerMessage> extends Traits implements CompletePeer
 
 const known = new WeakMap<object, unknown>();
 
-/** Fills in `peer`'s defaults; returns the same object for the same peer. Throws RaftSimError E_SCHEMA if it is no peer. */
+/**
+ * Fills in the defaults of `peer`, and caches the result. Throws RaftSimError E_SCHEMA if it is not
+ * a valid peer.
+ */
 export function completePeer<S, M extends PeerMessage>(
   peer: Peer<S, M> | CompletePeer<S, M>,
 ): CompletePeer<S, M> {
@@ -226,13 +230,12 @@ function isComplete<S, M extends PeerMessage>(peer: unknown): peer is CompletePe
   return typeof peer === 'object' && peer !== null && 'declaresKinds' in peer;
 }
 
-/** Describes a message in one line if its peer does not: its type and its fields. */
 
 const LONGEST_VALUE = 60;
 
-/** `Vote term 3, granted true`. */
+/** The default description of a message, such as `Vote term 3, granted true`. */
 export function describeFields(message: PeerMessage): string {
-  // A peer without types may send anything.
+  // An untyped peer may send anything.
   if (typeof message !== 'object' || message === null) return String(message);
   const fields = Object.entries(message)
     .filter(([name]) => name !== 'type')

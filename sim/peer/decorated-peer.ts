@@ -1,4 +1,4 @@
-/** A base class for decorators: forwards to another peer everything that a subclass does not override. */
+/** A base class for peer decorators. It forwards whatever a subclass does not override. */
 import type {
   Claims,
   Durable,
@@ -16,7 +16,7 @@ import { Traits, type CompletePeer } from './complete-peer.ts';
 export class DecoratedPeer<S, M extends PeerMessage> extends Traits implements CompletePeer<S, M> {
   protected readonly peer: CompletePeer<S, M>;
 
-  /** `traits`: what it says of itself, if not what `peer` does. */
+  /** `traits` replaces the traits of `peer`, if given. */
   constructor(peer: CompletePeer<S, M>, traits: Traits = peer) {
     super(traits);
     this.peer = peer;

@@ -1,21 +1,22 @@
 /**
- * Deep-freezes plain data, so that any later mutation throws. States, messages and entries are shared between past and
- * present, between nodes, disks and the ledger. A peer that mutated one would change the past, and disable every check that
- * compares before with after.
+ * Strict mode: deep-freezes the data that crosses the peer interface, so that mutating it throws.
+ * States, messages and entries are shared between checkpoints, nodes, disks and the ledger. A peer
+ * that mutated one would rewrite history and defeat every before-and-after check.
  *
- * Instances keep their private fields, so a value may still share mutable storage internally, as persistent vectors do.
+ * Freezing does not affect private fields, so a value such as a persistent vector can still share
+ * mutable storage internally.
  */
 import type { Durable, Input, PeerConfig, PeerMessage, StepResult } from '../../contract/peer.ts';
 import { PlacedError } from '../../lib/placed-error.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
 import { describeThrown, thrownAt } from './thrown.ts';
 
-/** A peer changed what it had returned or been given. */
+/** Thrown when a peer mutates a value that it returned or received. */
 export class FrozenError extends PlacedError {
   override readonly name = 'FrozenError';
 }
 
-/** What JavaScript engines say of it: V8, JavaScriptCore, QuickJS. Some name the field. */
+/** How V8, JavaScriptCore and QuickJS report a write to a frozen object. Some name the field. */
 const SAYINGS = [
   /^TypeError: Cannot assign to read only property '(?<field>.+?)' of /,
   /^TypeError: Cannot (?:add|define) property (?<field>.+?), object is not extensible/,
@@ -24,7 +25,7 @@ const SAYINGS = [
   /^TypeError: (?:Attempted to (?:assign to readonly|define) property|object is not extensible)/,
 ];
 
-/** `error`, or what it means if a frozen value was changed. */
+/** Converts a write to a frozen object into a FrozenError, and returns other errors as they are. */
 function explained(error: unknown): unknown {
   const text = describeThrown(error);
   const saying = SAYINGS.map((each) => each.exec(text)).find((found) => found !== null);
@@ -38,8 +39,8 @@ function explained(error: unknown): unknown {
 }
 
 /**
- * A peer whose arguments and results are frozen, except for states that it may change. What it saves of those is frozen, so
- * that a copy that still shares something with its state throws as well.
+ * Freezes a peer's arguments and results, except for mutable states. The saved copy of a mutable
+ * state is frozen, which catches a `save` that shares data with the live state.
  */
 export class FrozenPeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
   override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<S, M> {

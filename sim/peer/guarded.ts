@@ -1,6 +1,7 @@
 /**
- * A peer whose code runs under guard: meanwhile the tripwires are active, and anything it throws can be attributed to it
- * (see `stepUnderWay`). A call that does not name its server is attributed to the server called last.
+ * Runs every method of a peer under the purity guard, so that the tripwires are active and errors
+ * are attributed to the peer (see `stepUnderWay`). A method that has no server argument is
+ * attributed to the server that ran last.
  */
 import type {
   Claims,
@@ -16,7 +17,7 @@ import type {
 import { DecoratedPeer } from './decorated-peer.ts';
 import { enterStep, leaveStep, reenterStep, returnTo } from './purity-guard.ts';
 
-// A throw skips the leave call on purpose: that tells the catcher whose code threw.
+// There is deliberately no `finally`: after a throw, the guard still shows whose code was running.
 export class GuardedPeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
   override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<S, M> {
     enterStep(config.id, 'init');

@@ -15,7 +15,7 @@ import type {
 import { completePeer, type CompletePeer } from './complete-peer.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
 
-/** What the debugger shows: plain data, as the two locals of the top frame. */
+/** The plain data that the debugger shows as the two locals of the top frame. */
 export interface Stop {
   readonly event: object;
   readonly before: object;
@@ -24,7 +24,7 @@ export interface Stop {
 /** Called before each call of the peer. Returns null to continue without stopping. */
 export type Gate = (peer: PeerId) => Stop | null;
 
-/** Wraps `peer` so that its calls pass through the halts whenever the gate says so. Its behaviour does not change. */
+/** Wraps `peer` so that its calls pass through {@link HALTS} whenever the gate returns a stop. */
 export function inspectable<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   gate: Gate,
@@ -34,7 +34,7 @@ export function inspectable<S, M extends PeerMessage>(
 
 class InspectablePeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
   private readonly gate: Gate;
-  /** The peer as the user passed it, so that "step into" leads there and not into the defaults around it. */
+  /** The user's original peer, so that "step into" skips the wrappers around it. */
   private readonly given: Peer<S, M> | CompletePeer<S, M>;
 
   constructor(peer: Peer<S, M>, gate: Gate) {
@@ -56,7 +56,7 @@ class InspectablePeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
   }
 }
 
-// People see these functions when the debugger stops. The first two parameters exist only to be displayed.
+// Users see these functions when the debugger stops. The first two parameters are only for display.
 
 function beforeStep<S, M extends PeerMessage>(
   event: object,

@@ -1,10 +1,12 @@
 /**
- * A cluster whose servers run different versions of a peer, as during a rolling upgrade. Each start of a server chooses its
- * version. States record their version, so that they can be stored, compared and restored like any others.
+ * A cluster whose servers run different versions of a peer, as in a rolling upgrade. The version is
+ * chosen each time a server starts. States record their version, so they can be stored, compared
+ * and restored as usual.
  *
- * The newest version names, describes and judges all messages, so it must understand those of every other version.
- * A version is not given an input that it does not handle: it would refuse such a request, as far as clients can tell.
- * Each version gets whatever any of them needs, and the options of all; the newest version's form of an option counts.
+ * The newest version classifies, describes and checks all messages, so it must understand those of
+ * every other version. A version never receives an input that it does not handle; clients see such
+ * a request as rejected. Every version gets the needs and options of all versions, and the newest
+ * definition of an option wins.
  */
 import {
   NONE,
@@ -63,7 +65,7 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
     versionOf: VersionOf,
   ) {
     const needs = [...new Set(versions.flatMap((version) => version.needs))];
-    // To refuse a write of a version that does not know of that would be to drop it in silence.
+    // Fail writes only if every version handles that. Otherwise a write would vanish silently.
     const inputs = [...new Set(versions.flatMap((version) => version.inputs))].filter(
       (input) => input !== 'writeFailed' || versions.every((each) => each.inputs.includes(input)),
     );
@@ -79,7 +81,7 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
       ),
       options,
       storage,
-      // Whatever holds for one version's states may happen to any server.
+      // Use the weakest guarantee of any version, because any server may run it.
       states: STATES.findLast((kind) => kinds.has(kind))!,
       savesStates: versions.every(({ savesStates }) => savesStates),
     });
@@ -127,7 +129,7 @@ function handles({ inputs }: { readonly inputs: readonly string[] }, { type }: A
   return !OPTIONAL_INPUTS.some((optional) => optional === type) || inputs.includes(type);
 }
 
-/** The answer to an input that a version does not know. */
+/** Rejects an input that a version does not handle. */
 function declined(input: AnyInput): readonly Effect<never>[] {
   return 'id' in input ? [{ type: 'requestDropped', id: input.id, leader: NONE }] : [];
 }

@@ -1,4 +1,4 @@
-/** The values of a peer's options in a run: those that the configuration sets, and defaults for the rest. */
+/** Resolves a peer's options for a run from the configured values and the defaults. */
 import type { OptionSpecs, OptionValue, OptionValues } from '../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
 

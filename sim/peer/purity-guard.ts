@@ -1,16 +1,18 @@
 /**
- * Catches impure peers: while a peer takes a step, every JavaScript source of time or chance throws, and whatever ends the
- * process. The tripwires are installed only while a simulation runs, and throw only inside a step. They are removed afterwards,
- * so a test runner's own use of the clock is unaffected.
+ * The purity guard catches nondeterministic peers. During a step, every JavaScript source of time
+ * or randomness throws, as does every function that ends the process. These tripwires are installed
+ * only while a simulation runs and throw only inside a step, so a test runner can still use the
+ * clock.
  *
- * Not caught: values read or functions captured before the run, and `Intl` formatting the current date.
+ * Not caught: values read or functions captured before the run, and `Intl` formatting the current
+ * date.
  */
 import type { PeerId } from '../../contract/peer.ts';
 
-/** A peer used the clock, chance or the host's event loop during a step. */
+/** Thrown when a peer uses the clock, randomness or the host's event loop during a step. */
 export class AmbientNondeterminismError extends Error {
   override readonly name = 'AmbientNondeterminismError';
-  /** What it called: `Math.random`. */
+  /** The function that it called, such as `Math.random`. */
   readonly source: string;
 
   constructor(message: string, source: string) {
@@ -22,7 +24,7 @@ export class AmbientNondeterminismError extends Error {
 let steppingPeer: PeerId = 0;
 let lastPeer: PeerId = 0;
 let steppingInput = '';
-/** Whether peers whose code awaits may go on between steps. */
+/** Whether the async tasks of peers may run between steps. */
 let areTasksOpen = false;
 /** Holds the number of steps begun in this thread; see {@link countStepsIn}. */
 let begun = new Int32Array(1);
@@ -38,19 +40,19 @@ export function enterStep(peer: PeerId, input: string): void {
   begun[0]!++;
 }
 
-/** Counts steps in the first of `cells` from now on, where another thread can see whether runs go on. */
+/** Counts steps in `cells[0]` from now on, so that another thread can detect a hang. */
 export function countStepsIn(cells: Int32Array): void {
   begun = cells as Int32Array<ArrayBuffer>;
 }
 
-/** Re-enters the code of the peer that ran last. Returns the peer whose code ran until now, for {@link returnTo}. */
+/** Re-enters the code of the peer that ran last. Returns the argument for {@link returnTo}. */
 export function reenterStep(): PeerId {
   const outer = steppingPeer;
   steppingPeer = lastPeer;
   return outer;
 }
 
-/** Ends what `reenterStep` began. */
+/** Undoes {@link reenterStep}. */
 export function returnTo(outer: PeerId): void {
   steppingPeer = outer;
 }
@@ -59,10 +61,10 @@ export function leaveStep(): void {
   steppingPeer = 0;
 }
 
-/** Whose code ran when that of a service was entered, which enters no other. */
+/** The step that was running when service code was entered. Service calls do not nest. */
 let outer: StepUnderWay = { peer: 0, input: '' };
 
-/** Marks the start of a service's code, at the server that ran last; it may be called within a step. */
+/** Marks the start of service code at the server that ran last, possibly within a step. */
 export function enterService(input: string): void {
   outer = { peer: steppingPeer, input: steppingInput };
   steppingPeer = lastPeer === 0 ? 1 : lastPeer;
@@ -86,8 +88,8 @@ export function stepUnderWay(): StepUnderWay | null {
 }
 
 /**
- * From now on code between steps is that of peers whose tasks await something, until {@link closeTasks}. `peer`: whose task
- * goes on; default: that of the peer that ran last.
+ * Treats code between steps as a peer's async task, until {@link closeTasks}. `peer` owns the task,
+ * and defaults to the peer that ran last.
  */
 export function openTasks(peer: PeerId = lastPeer): void {
   lastPeer = peer;
@@ -95,7 +97,7 @@ export function openTasks(peer: PeerId = lastPeer): void {
   begun[0]!++;
 }
 
-/** Code of `peer` is called outside of any step, as those who watch for code that hangs must know. */
+/** Records that code of `peer` is called outside a step, so that a hang is attributed to it. */
 export function turnTo(peer: PeerId): void {
   lastPeer = peer;
 }
@@ -109,7 +111,7 @@ export function codeUnderWay(): StepUnderWay | null {
   return stepUnderWay() ?? (areTasksOpen ? { peer: lastPeer, input: 'task' } : null);
 }
 
-/** What would end the process, and with it all other runs, as if they had passed. */
+/** Functions that would end the process, and with it all other runs, as if they had passed. */
 const ENDINGS: readonly string[] = [
   'process.exit',
   'process.reallyExit',
@@ -120,7 +122,7 @@ const ENDINGS: readonly string[] = [
 type Target = Record<string, unknown>;
 type Callable = (...args: unknown[]) => unknown;
 
-/** Wraps a function so that it throws inside a step and behaves as before elsewhere, `new` included. */
+/** Wraps a function so that calling or constructing it throws inside a step. */
 function tripwire(name: string, original: Callable): Callable {
   const check = (): void => {
     const code = codeUnderWay();
@@ -147,7 +149,7 @@ function tripwire(name: string, original: Callable): Callable {
   });
 }
 
-/** Node itself asks for a tick when a peer writes to the console. */
+/** Detects calls from Node itself, which uses `nextTick` when a peer writes to the console. */
 function isCalledByHost(): boolean {
   // Skip the message, this function, `check` and the trap. In a bundle no file name marks them.
   const frames = (new Error('here').stack ?? '').split('\n').slice(4);
@@ -169,7 +171,7 @@ interface Wire {
 interface Source {
   readonly path: readonly string[];
   readonly key: string;
-  /** The last wire made. Making all of them anew took a tenth of the time of a short run. */
+  /** The cached wire. Rebuilding all wires took a tenth of the time of a short run. */
   wire: Wire | null;
 }
 
@@ -188,14 +190,14 @@ const SOURCES: readonly Source[] = (
   ] as const
 ).flatMap(([path, keys]) => keys.map((key) => ({ path, key, wire: null })));
 
-/** Null if this host lacks the source, or does not let anyone replace it. */
+/** Returns the wire for a source, or null if the host lacks it or it cannot be replaced. */
 function wireOf(source: Source): Wire | null {
   const { path, key, wire } = source;
   // oxlint-disable-next-line no-restricted-globals -- the one place that must reach them all, to forbid them
   let place: Target | null | undefined = globalThis;
   for (const step of path) place = place?.[step] as Target | null | undefined;
   const original = place?.[key];
-  // Others replace globals too, such as a test's fake clock.
+  // The cache is stale if other code, such as a test's fake clock, has replaced the global.
   if (wire !== null && wire.place === place && wire.original === original) return wire;
   if (typeof original !== 'function') return null;
   let owner = place!;
@@ -229,7 +231,7 @@ export function layTripwires(): void {
   }
 }
 
-/** Removes the tripwires once nobody needs them. */
+/** Removes the tripwires when the outermost caller is done. */
 export function removeTripwires(): void {
   if (--depth > 0) return;
   for (const { owner, key, own, original } of laid) {

@@ -1,8 +1,9 @@
 /**
- * Whether what a peer returns has the shape that the contract asks for. The types say it to whoever writes TypeScript and
- * casts nothing; a number that is none would otherwise pass through all comparisons, and break something far from its cause.
+ * Validates at run time the values that a peer returns. Types do not protect JavaScript users or
+ * code with casts, and a NaN would pass every comparison and cause a failure far from its source.
  *
- * What each step needs is written for speed; all else is looked at only when a step has failed.
+ * The checks that run on every step are optimised for speed. The detailed ones run only after a
+ * quick check or a step has failed.
  */
 import type {
   Configuration,
@@ -14,10 +15,10 @@ import type {
 import { describeValue } from '../../lib/errors.ts';
 import { spell } from '../node/commands.ts';
 
-/** A peer returned something of the wrong shape. */
+/** Thrown when a peer returns a value of the wrong shape. */
 export class ShapeError extends TypeError {
   override readonly name = 'ShapeError';
-  /** `view, log.lastIndex`. */
+  /** The location of the value, such as `view, log.lastIndex`. */
   readonly path: string;
   readonly found: string;
   readonly expected: string;
@@ -31,17 +32,20 @@ export class ShapeError extends TypeError {
   }
 }
 
-/** Nobody could show a longer log, and no run writes one. */
+/** No run writes a longer log, so a view that reports one is wrong. */
 const MOST_ENTRIES = 10_000_000;
 
 const COUNT = 'a whole number, 0 to 4294967295';
 
-/** Whether it can be a term, an index or a server. */
+/** Reports whether a value is a valid term, index or server id: an unsigned 32-bit integer. */
 export function isCount(value: unknown): boolean {
   return (value as number) >>> 0 === value;
 }
 
-/** Returns what `init` or `step` did. Throws ShapeError if it is not a state with a list; what is in that is for who carries it out. */
+/**
+ * Returns the result of `init` or `step`. Throws ShapeError unless it has a state and a list of
+ * effects. Each effect is validated when it is executed.
+ */
 export function checkResult<R extends StepResult<unknown>>(of: 'init' | 'step', result: R): R {
   if (typeof result !== 'object' || result === null) {
     throw new ShapeError(of, result, 'an object with a state and a list of effects');
@@ -56,7 +60,7 @@ export function checkResult<R extends StepResult<unknown>>(of: 'init' | 'step', 
   return result;
 }
 
-/** Returns `view`. Throws ShapeError if it does not show all that observers read. */
+/** Returns `view`. Throws ShapeError if its log or one of its main numbers is invalid. */
 export function checkView(view: PeerView): PeerView {
   if (typeof view !== 'object' || view === null) {
     throw new ShapeError('view', view, 'what observers may read of a state (PeerView)');
@@ -66,14 +70,14 @@ export function checkView(view: PeerView): PeerView {
     throw new ShapeError('view, log', log, 'what observers may read of the log (LogView)');
   }
   const { term, votedFor, commitIndex, lastApplied } = view;
-  // At a glance: the sum of what is no number, or a fraction, is none either; and one sign shows in all bits together.
+  // Quick check: a non-number or fraction spoils the sum, and a negative number spoils the OR.
   const sum = term + votedFor + commitIndex + lastApplied + log.lastIndex;
   const isWhole = sum >>> 0 === sum && (term | votedFor | commitIndex | lastApplied) >= 0;
   if (!isWhole || log.lastIndex > MOST_ENTRIES) checkNumbers(view);
   return view;
 }
 
-/** Throws ShapeError at the first number that is none. */
+/** Throws ShapeError at the first invalid number. */
 function checkNumbers(view: PeerView): void {
   for (const name of ['term', 'votedFor', 'leader', 'commitIndex', 'lastApplied'] as const) {
     if (!isCount(view[name])) throw new ShapeError(`view, ${name}`, view[name], COUNT);
@@ -88,7 +92,7 @@ function checkNumbers(view: PeerView): void {
   }
 }
 
-/** Throws ShapeError if a leader's bookkeeping holds what are no indices. */
+/** Throws ShapeError if a leader's progress holds an invalid index. */
 function checkProgress({ progress }: PeerView): void {
   if (progress === null) return;
   if (!Array.isArray(progress)) throw new ShapeError('view, progress', progress, 'a list, or null');
@@ -104,7 +108,7 @@ function checkProgress({ progress }: PeerView): void {
   }
 }
 
-/** Looks at all numbers, one by one, and at the ends of the log: whatever that throws, it throws here. */
+/** Checks every number and reads both ends of the log, so that a faulty log throws here. */
 function checkLog(view: PeerView): void {
   checkNumbers(view);
   const { log } = view;
@@ -115,14 +119,14 @@ function checkLog(view: PeerView): void {
   }
 }
 
-/** Throws ShapeError, or what the peer throws, if part of a view is misshapen or cannot be read. */
+/** Validates the whole view. Throws ShapeError, or whatever the peer's getters throw. */
 export function checkAll(view: PeerView): void {
   checkProgress(view);
   if (view.configuration !== undefined) checkConfiguration(view.configuration);
   checkLog(view);
 }
 
-/** The same for what may have changed since `before`: it is called after each step. */
+/** Validates what may have changed since `before`. It runs after every step. */
 export function checkChanged(view: PeerView, before: PeerView): void {
   if (view.progress !== before.progress) checkProgress(view);
   const { configuration } = view;
@@ -133,7 +137,7 @@ export function checkChanged(view: PeerView, before: PeerView): void {
   else if (!isCount(view.commitIndex) || !isCount(view.lastApplied)) checkNumbers(view);
 }
 
-/** What a view throws when all of it is read; null: nothing. */
+/** Returns the error that reading the whole view throws, or null if there is none. */
 export function trapIn(view: PeerView): { readonly error: unknown } | null {
   try {
     checkAll(checkView(view));
@@ -150,7 +154,7 @@ const text: Check = (value) => (typeof value === 'string' ? null : 'a text');
 const record: Check = (value) => (typeof value === 'object' && value !== null ? null : 'an object');
 const list: Check = (value) => (Array.isArray(value) ? null : 'a list of entries');
 
-/** By type of effect: its fields. Those that the world refuses by name are left out. */
+/** The field checks for each type of effect. Fields with a dedicated violation are omitted. */
 const EFFECTS: Readonly<Record<Effect['type'], Readonly<Record<string, Check>>>> = {
   saveHardState: { term: count, votedFor: count },
   appendEntries: { after: count, entries: list },
@@ -166,7 +170,7 @@ const EFFECTS: Readonly<Record<Effect['type'], Readonly<Record<string, Check>>>>
   requestDropped: { id: text, leader: count },
 };
 
-/** Whether all of a list are entries. */
+/** Reports whether a value is a list of log entries. */
 export function areEntries(entries: readonly (LogEntry | undefined)[]): boolean {
   if (!Array.isArray(entries)) return false;
   for (let i = 0; i < entries.length; i++) if (!isCount(entries[i]?.term)) return false;
@@ -174,8 +178,8 @@ export function areEntries(entries: readonly (LogEntry | undefined)[]): boolean 
 }
 
 /**
- * Throws ShapeError at the first field of `effect` that is of another kind; `at` is its place in the list. Slow: call it where a
- * quick look has shown that something is wrong, or where it happens seldom.
+ * Throws ShapeError at the first invalid field of `effect`, whose list index is `at`. It is slow,
+ * so call it only after a quick check has failed, or for rare effects.
  */
 export function checkEffect(effect: Effect | undefined, at: number): void {
   const path = `effects[${at}]`;
@@ -200,7 +204,7 @@ export function checkEffect(effect: Effect | undefined, at: number): void {
   }
 }
 
-/** Throws ShapeError unless a configuration consists of lists of servers; of `size`, if that is known. */
+/** Throws ShapeError unless a configuration has lists of server ids, at most `size` if given. */
 export function checkConfiguration(configuration: Configuration, size = 0): void {
   for (const role of ['voters', 'outgoing', 'learners'] as const) {
     const ids: unknown = (configuration as Partial<Configuration> | null)?.[role];
@@ -214,7 +218,7 @@ function isServer(id: unknown, size: number): boolean {
   return isCount(id) && Number(id) >= 1 && (size === 0 || Number(id) <= size);
 }
 
-/** `error` if it says what is misshapen; null for anything else, which may be a proxy that cannot even be asked. */
+/** Returns `error` if it is a ShapeError, otherwise null. It is safe on revoked proxies. */
 export function asShapeError(error: unknown): ShapeError | null {
   try {
     return error instanceof ShapeError ? error : null;

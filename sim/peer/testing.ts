@@ -1,4 +1,4 @@
-/** Our Raft, changed into peers that misbehave, for tests. */
+/** Test helpers that make the built-in Raft misbehave. */
 import type { Effect, PeerView } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
@@ -7,14 +7,14 @@ import type { Schedule } from '../schedule/schedule.ts';
 
 export type Raft = typeof raft;
 
-/** What cannot even be asked for its type. */
+/** Returns a revoked proxy, which throws on every access. */
 export const revoked = (): never => {
   const { proxy, revoke } = Proxy.revocable({}, {});
   revoke();
   return proxy as never;
 };
 
-/** Effects of a type are given other fields. */
+/** Overrides fields in all effects of one type. */
 export function effects(type: Effect['type'], fields: () => object): Partial<Raft> {
   return {
     step(config, state, input) {
@@ -27,7 +27,7 @@ export function effects(type: Effect['type'], fields: () => object): Partial<Raf
   };
 }
 
-/** A leader shows something else of itself. */
+/** Overrides fields in a leader's view. */
 export function shows(fields: (view: PeerView) => object): Partial<Raft> {
   return {
     view(state) {
@@ -48,7 +48,7 @@ export function showsLog(fields: object): Partial<Raft> {
   });
 }
 
-/** With snapshots, which not every seed has. */
+/** Returns a chaos schedule with snapshots enabled, which not every seed has. */
 export function scheduleOf(seed: Seed): Schedule {
   const { config, ...drawn } = scenarioNamed('chaos')!.draw(seed, 3);
   const service = { ...config.service, snapshotEvery: 3 };

@@ -1,12 +1,12 @@
 /**
- * What a peer threw, in words, and where. Anything can be thrown, and looking at it can throw again: a getter, a revoked
- * proxy.
+ * Describes what a peer threw, and where. Any value can be thrown, and inspecting it can throw
+ * again, for example through a getter or a revoked proxy.
  */
 
 import { originOf } from '../../lib/origins.ts';
 import { PlacedError } from '../../lib/placed-error.ts';
 
-/** Longer messages are cut: a peer may put its whole state into one. */
+/** Longer messages are truncated, because a peer may put its whole state into one. */
 const MOST_CHARACTERS = 1_000;
 
 /** `TypeError: x is not a function`. Name and message only, because stacks differ between engines. */
@@ -18,21 +18,21 @@ export function describeThrown(error: unknown): string {
 }
 
 /**
- * Where it was thrown: `/home/me/raft.ts:12:7`; empty if that is not known. If the user's code called something of this
- * library or of a package that threw, this is the line that called it.
+ * Returns where an error was thrown, such as `/home/me/raft.ts:12:7`, or '' if unknown. If the
+ * user's code called into this library or a package, it returns the line of that call.
  */
 export function thrownAt(error: unknown): string {
   const told = safely('', () => (error instanceof PlacedError ? error.place : ''));
   if (told !== '') return told;
   const all = placesIn(error);
-  // Further out is whoever runs the simulation.
+  // Frames beyond the engine belong to the caller of the simulation.
   const end = all.findIndex((place) => /^sim[/\\]engine[/\\]/.test(pathInLibrary(place) ?? ''));
   const places = end < 0 ? all : all.slice(0, end);
   const own = places.filter((place) => !isOurs(place));
   return own[0] ?? places.find((place) => isPeer(place)) ?? '';
 }
 
-/** The files in a stack, those of packages left out, innermost first. */
+/** Lists the locations in a stack, innermost first, omitting those in packages. */
 function placesIn(error: unknown): readonly string[] {
   const stack = safely('', () => (isError(error) ? String(error.stack) : ''));
   const frames = stack.matchAll(
@@ -43,7 +43,10 @@ function placesIn(error: unknown): readonly string[] {
     .filter((place) => !/[/\\]node_modules[/\\]/.test(place));
 }
 
-/** This very file in a stack says where the library is, also where a source map gives it another path. */
+/**
+ * Returns the path relative to the library's root, or null if it is outside. The root comes from
+ * this file's own stack frame, which also works under source maps.
+ */
 function pathInLibrary(place: string): string | null {
   const here =
     /(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]*)(?:sim[/\\]peer[/\\]thrown\.|dist[/\\]chunks[/\\])/.exec(
@@ -53,17 +56,17 @@ function pathInLibrary(place: string): string | null {
   return root !== undefined && place.startsWith(root) ? place.slice(root.length) : null;
 }
 
-/** Whether it is code that calls peers, or that peers call. */
+/** Reports whether a location is in the library's own code. */
 function isOurs(place: string): boolean {
   const path = pathInLibrary(place);
-  // Examples are there to be changed.
+  // Examples count as user code, because users are meant to edit them.
   if (path === null || /\.test\.|^lab[/\\]examples[/\\]/.test(path)) return false;
   return /^(?:campaign|cli|contract|debugger|deprecated|dist|explorer|host|lab|lib|project|raft|record|search|sim|testkit)[/\\]/.test(
     path,
   );
 }
 
-/** Whether it is our own Raft. */
+/** Reports whether a location is in the built-in Raft. */
 function isPeer(place: string): boolean {
   return /^raft[/\\]/.test(pathInLibrary(place) ?? '');
 }

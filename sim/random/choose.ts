@@ -1,10 +1,12 @@
 /**
- * Chance. Every decision of a run is a pure function of the seed and the decision's *name*: "the 3rd AppendEntries from
- * n1 to n2", "the 7th election timeout of n4". So taking one message, fault or client out of a run moves no other
- * decision, checkpoints need no generator state, and a decision keeps its outcome when the code around it changes.
+ * Seeds and keyed random draws. Every random choice in a run is a pure function of the seed and the
+ * choice's name, such as "the 3rd AppendEntries from n1 to n2" or "the 7th election timeout of n4".
+ * Removing a message, fault or client therefore shifts no other choice, checkpoints need no
+ * generator state, and a choice keeps its outcome when the code around it changes.
  *
- * Names are streams (one for each link and kind, timer, disk, ...) plus an ordinal within the stream. What is drawn in
- * bulk before a run, such as the fault timeline, comes from a sequential {@link Sequence} on pure-rand instead.
+ * A name is a stream (one per link and kind, timer, disk, and so on) plus an ordinal in that
+ * stream. Values generated in bulk before a run, such as the fault timeline, come from a {@link
+ * Sequence}, which uses pure-rand.
  */
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
@@ -64,15 +66,18 @@ export function formatSeed(value: SeedLike): string {
   return ((BigInt(seed.high >>> 0) << 32n) | BigInt(seed.low >>> 0)).toString();
 }
 
-/** A stream's key: where its draws start. Both words of the seed and the whole name go into it. */
+/** The key of a random stream, hashed from both words of the seed and the stream's name. */
 export type StreamKey = number;
 
-/** The key of the stream `name`, told apart by up to three small integers (a node, a link, a kind of message). */
+/** Returns the key of the stream `name`, qualified by up to three integers such as node ids. */
 export function streamKey(seed: Seed, name: string, a = 0, b = 0, c = 0): StreamKey {
   return mix32(mix32(mix32(streamsNamed(seed, name), a), b), c);
 }
 
-/** Where the keys of the streams `name` begin: for those who need many, and mix the integers that tell them apart in. */
+/**
+ * Returns the prefix that {@link streamKey} mixes its integers into, for callers that need many
+ * keys.
+ */
 export function streamsNamed(value: Seed, name: string): number {
   // All randomness passes here, so no caller can turn a plain number into seed 0.
   const seed = seedOf(value);
@@ -84,7 +89,7 @@ export function draw(key: StreamKey, ordinal: number): number {
   return finalise32(Math.imul(ordinal + 1, 0x9e3779b1) ^ key);
 }
 
-/** A further word for a decision that needs more than one; `word` is the one drawn before. */
+/** Derives another word from `word`, for a choice that needs more than one. */
 export function another(word: number): number {
   return finalise32((word + 0x6a09e667) | 0);
 }
@@ -112,7 +117,7 @@ export function happens(word: number, limit: number): boolean {
   return word >>> 0 < limit;
 }
 
-/** A named sequential source, for drawing plans before a run starts. */
+/** A named sequential random generator, for generating schedules before a run starts. */
 export class Sequence {
   private readonly generator;
 

@@ -1,6 +1,7 @@
 /**
- * Integer mixing: the murmur3 finaliser and a two-word combiner. Everything random in a run comes out of these and of
- * pure-rand, whose generators must never be fed a small seed as it is (neighbouring seeds give correlated draws).
+ * Integer hashing: the murmur3 finaliser and a two-word combiner. All randomness in a run comes
+ * from these functions and from pure-rand. Always mix a seed before passing it to pure-rand,
+ * because neighbouring small seeds give correlated draws.
  */
 
 /** murmur3's 32-bit finaliser: every input bit changes every output bit with probability about one half. */

@@ -1,22 +1,23 @@
 /**
- * Chance for peers that ask for it (`needs` in the contract): a generator that begins anew with each step, from the name of
- * what the step handles. So to leave one event out of a run moves no draw in another.
+ * The random generator and the clock for peers that declare them in `needs`. Both are reseeded in
+ * every step from the identity of its input, so removing one event from a run shifts no draw in
+ * another.
  */
 import type { Chance, Clock, Us, PeerConfig } from '../../contract/index.ts';
 import { below, draw, between, type StreamKey } from './choose.ts';
 
 export class StepChance implements Chance {
-  // Private, so that it goes on in a configuration that is frozen.
+  // Private fields stay writable when strict mode freezes the configuration.
   #key: StreamKey = 0;
   #drawn = 0;
 
-  /** A step begins whose draws go by `key`. */
+  /** Starts a step that draws from the stream `key`. */
   begin(key: StreamKey): void {
     this.#key = key;
     this.#drawn = 0;
   }
 
-  /** By what the step under way draws. */
+  /** The stream of the current step. */
   get key(): StreamKey {
     return this.#key;
   }
@@ -31,14 +32,13 @@ export class StepChance implements Chance {
 }
 
 /**
- * Time for peers that ask for it (`needs` in the contract): an interval that contains the true time, drawn anew for each
- * step from the name of what the step handles. So a peer that takes either end, or the middle, for the time is found out.
+ * A clock that reports an interval around the true time, at a new random offset in each step. This
+ * exposes a peer that takes either end, or the middle, for the true time.
  *
- * Not modelled: a clock that is wrong about its own error.
+ * Not modelled: a clock that underestimates its own error.
  */
-
 export class StepClock implements Clock {
-  // Private, so that it goes on in a configuration that is frozen.
+  // Private fields stay writable when strict mode freezes the configuration.
   #earliestUs: Us = 0;
   readonly #widthUs: Us;
 
@@ -47,12 +47,12 @@ export class StepClock implements Clock {
     this.#widthUs = widthUs;
   }
 
-  /** A step begins at `nowUs`, whose draws go by `key`. */
+  /** Starts a step at `nowUs` that draws from the stream `key`. */
   begin(key: StreamKey, nowUs: Us): void {
     this.#earliestUs = nowUs - between(draw(key, 0), 0, this.#widthUs);
   }
 
-  /** A step is repeated in which the clock said this. */
+  /** Restores an earlier reading, to replay a step. */
   repeat(earliestUs: Us): void {
     this.#earliestUs = earliestUs;
   }
@@ -66,25 +66,24 @@ export class StepClock implements Clock {
   }
 }
 
-/** What a step was supplied with from the world's side, for whoever repeats it. */
-
+/** The randomness and clock reading of a step, recorded so that it can be replayed. */
 export interface Supplied {
-  /** By what it drew its random numbers. */
+  /** The step's random stream. */
   readonly key: StreamKey;
-  /** What the clock said. */
+  /** The step's clock reading. */
   readonly earliestUs: Us;
 }
 
 const NOTHING: Supplied = { key: 0, earliestUs: 0 };
 
-/** What the step under way is supplied with by this configuration. */
+/** Returns the randomness and clock reading of the current step. */
 export function suppliedBy({ chance, clock }: PeerConfig): Supplied {
   if (chance === undefined && clock === undefined) return NOTHING;
   const key = chance instanceof StepChance ? chance.key : 0;
   return { key, earliestUs: clock?.earliestUs ?? 0 };
 }
 
-/** A step is repeated, with the same supplies. */
+/** Restores the randomness and clock reading of a step, to replay it. */
 export function supplyAgain({ chance, clock }: PeerConfig, { key, earliestUs }: Supplied): void {
   if (chance instanceof StepChance) chance.begin(key);
   if (clock instanceof StepClock) clock.repeat(earliestUs);

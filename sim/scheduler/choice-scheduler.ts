@@ -1,7 +1,8 @@
 /**
- * An order in which somebody chooses each event, up to the heal phase; from there on the clock decides. What the world
- * would queue by time waits at its node or on its link until it is chosen. A disk or a service that takes no time needs no
- * choice: it is done at once.
+ * The base class of the untimed schedulers, in which a subclass chooses each event until the heal
+ * phase. Events are not queued by time: they wait at their node or link until they are chosen. A
+ * disk or service without latency needs no choice and completes immediately. From the heal phase
+ * on, an ordinary `EventQueue` takes over.
  */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import { EventKind, nodeEvent, rescheduled, worldEvent, type SimEvent } from '../node/events.ts';
@@ -15,11 +16,11 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
   protected readonly world: World<S, M>;
   private readonly writesAtOnce: boolean;
   private readonly appliesAtOnce: boolean;
-  /** What is done at once. */
+  /** Writes and applies that complete immediately. */
   private due: SimEvent[] = [];
-  /** What servers are told of a connection that has just broken: before anything else, and in no time. */
+  /** Notifications of a connection that just broke. They come first and take no time. */
   private news: SimEvent[] = [];
-  /** What decides from the heal phase on. */
+  /** The timed queue that takes over in the heal phase. */
   private clock: EventQueue | null = null;
 
   constructor(world: World<S, M>, writesAtOnce: boolean, appliesAtOnce: boolean) {
@@ -55,7 +56,7 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
         if (this.appliesAtOnce) this.due.push(event);
         break;
       default:
-        // Timers, unfinished writes and busy services are known from their nodes, where whoever chooses looks for them.
+        // Subclasses read timers, pending writes and busy services from the nodes.
         break;
     }
   }
@@ -70,30 +71,30 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
     const leaseEnd = leaseEndBefore(this.world.nodes, due, timeUs);
     if (leaseEnd !== null) return leaseEnd;
     this.due.shift();
-    // A crash outdates what was due.
+    // If the node has crashed since, the engine discards the event as stale.
     return rescheduled(due, timeUs);
   }
 
-  /** Behind the last choice: the faults stop, if there is a heal phase. */
+  /** Returns the event that follows the last choice: the start of the heal phase, if any. */
   private heal(): SimEvent | null {
     const { healAtUs, durationUs } = this.world.config;
     return healAtUs < durationUs ? worldEvent(EventKind.Heal, this.healUs(), 0) : null;
   }
 
-  /** Choices that are left. */
+  /** The number of choices left. */
   protected abstract get left(): number;
 
-  /** A message sets out. */
+  /** Receives the arrival event of a message that was just sent. */
   protected abstract sent(event: SimEvent): void;
 
-  /** The event of the next choice; null: there are no more. */
+  /** Returns the event of the next choice, or null if none is left. */
   protected abstract choose(): SimEvent | null;
 
-  /** The moment of what is done at once, and that of the heal. */
+  /** The times of an immediate event and of the start of the heal phase. */
   protected abstract atOnceUs(): Us;
   protected abstract healUs(): Us;
 
-  /** Timers, writes and services that wait are queued as in any other run. */
+  /** Switches to timed scheduling, and queues the running timers, writes and services. */
   handOver(): void {
     const { nodes, nowUs, config, size } = this.world;
     const clock = new EventQueue();
@@ -116,7 +117,7 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
       }
     }
     this.clock = clock;
-    // What they carried is lost here, and that must not go unnoticed.
+    // Messages in flight are dropped here, which a connection must report as a break.
     this.world.network.connections?.disconnectAll();
   }
 
@@ -132,7 +133,7 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
     return this.clock?.find(name, again, kind) ?? this.findWaiting(name, again, kind);
   }
 
-  /** The messages that may arrive, as long as the clock does not decide. */
+  /** Lists the messages that can arrive, before the heal phase. */
   protected abstract waiting(): readonly Waiting[];
 
   protected findWaiting(name: MessageName, again: boolean, kind: number): Waiting | Reason {

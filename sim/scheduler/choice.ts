@@ -1,4 +1,7 @@
-/** All that can happen next in a world, each as plain data with a name that means something to people. */
+/**
+ * A choice is something that can happen next in a run, as readable plain data. This module defines
+ * choices and turns them into events.
+ */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import {
   disconnectEvent,
@@ -21,16 +24,16 @@ import { messageIn } from './preconditions.ts';
 
 export type Choice =
   | Decision
-  /** A message is discarded: its receiver is down, or is no longer the incarnation that it answers. By the clock only. */
+  /** A message is discarded because its receiver is down or has restarted. Timed runs only. */
   | ({ readonly do: 'discard' } & MessageName)
-  /** A client takes its turn: it offers a command, or finds nobody who takes it. */
+  /** A client sends or retries its operation. */
   | { readonly do: 'client'; readonly client: number }
-  /** A fault begins or ends; by its place in the timeline, behind which are the strikes of adversaries. */
+  /** A fault starts or ends. `fault` is its index in `FaultInjector.faults`. */
   | { readonly do: 'fault'; readonly fault: number; readonly ends: boolean }
   /** The faults stop. */
   | { readonly do: 'heal' };
 
-/** Whether it may stand in a schedule, which is what needs no clock. */
+/** Reports whether a choice needs no clock, and so can be stored in a schedule. */
 export function isDecision(choice: Choice): choice is Decision {
   return !['client', 'fault', 'heal', 'discard'].includes(choice.do);
 }
@@ -38,12 +41,12 @@ export function isDecision(choice: Choice): choice is Decision {
 /** The arrival of a message. */
 export type Arrival = Extract<Decision, { do: 'deliver' }>;
 
-/** What happens at one server by itself. */
+/** A decision that involves only one server. */
 export type LocalDecision = Exclude<Decision, { do: 'deliver' | 'disconnect' }>;
 
 /**
- * What a choice is about: two with the same key are the same thing happening. Whether a message arrives once more, what a
- * client says and what a crash leaves on the disk make no difference.
+ * Returns a key that is equal for choices of the same event. It ignores whether a delivery is a
+ * duplicate, what a client proposes, and which writes survive a crash.
  */
 export function keyOf(choice: Choice): string {
   switch (choice.do) {
@@ -74,12 +77,11 @@ export function keyOf(choice: Choice): string {
   }
 }
 
-/** The event by which something happens. */
 
 /**
- * The event by which `choice` happens at `timeUs`; nothing must speak against it (see {@link refusal}). Whoever gives it to a
- * simulation carries the choice out. A timer is made due by this; that what has happened no longer waits is for the order
- * to see to.
+ * Returns the event that executes `choice` at `timeUs`. The choice must be enabled (see
+ * `blockedReason`). For a timeout, this also makes the timer due. The scheduler remains responsible
+ * for removing the event from what is pending.
  */
 export function eventOf<S, M extends PeerMessage>(
   world: World<S, M>,
@@ -90,7 +92,7 @@ export function eventOf<S, M extends PeerMessage>(
     case 'deliver':
     case 'discard': {
       const message = messageIn(world, choice, choice.do === 'deliver' && choice.again === true);
-      if ('code' in message) throw new Error(`eventOf: a message that is refused, ${message.code}`);
+      if ('code' in message) throw new Error(`the message cannot be delivered: ${message.code}`);
       return rescheduled(message.event, timeUs);
     }
     case 'timeout': {

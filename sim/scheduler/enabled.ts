@@ -1,6 +1,7 @@
 /**
- * All that can happen next. The clock, lists of decisions, walkers, crash points, the exhaustive search and the debugger
- * each take what suits them; none of them can do what is not here (enabled.test.ts).
+ * Lists the choices that are enabled in a state. The schedulers, crash points, the exhaustive
+ * search and the debugger each use a subset, and none can do anything that is not listed here (see
+ * enabled.test.ts).
  */
 import { DISK_ERRORS, type Command, type PeerMessage } from '../../contract/peer.ts';
 import { commandOf } from '../node/clients.ts';
@@ -15,14 +16,13 @@ import { refusal, refusalAt } from './preconditions.ts';
 import { outcomesOf } from './survivals.ts';
 
 /**
- * All that can happen next in a world, in a fixed order: messages, what each server does by itself, commands, other
- * requests, crashes, refused writes, connections that break, and by the clock what belongs to no server. Of the commands
- * that a client could offer there is one for each server, that
- * nobody has offered yet; of the ways to crash those that differ in what is on the disk afterwards.
+ * Lists all enabled choices in a fixed order: deliveries, local events, proposals, other requests,
+ * crashes, write failures, disconnects, and the client, fault and heal events. It offers one new
+ * command per server, and one crash per distinct resulting disk state.
  *
  * @example
  * const [first] = enabled(simulation);
- * const event = eventOf(simulation, first); // refusal(simulation, first) is null
+ * const event = eventForChoice(simulation, first); // blockedReason(simulation, first) is null
  */
 export function enabled<S, M extends PeerMessage>(world: World<S, M>): Choice[] {
   const command = freshCommand(world);
@@ -42,21 +42,20 @@ export function enabled<S, M extends PeerMessage>(world: World<S, M>): Choice[] 
   ].filter((choice) => refusal(world, choice) === null);
 }
 
-/** What goes on by itself: messages arrive for the first time, and what each server does. Cheaper than {@link enabled}. */
+/** Lists only first deliveries and local events. It is cheaper than {@link enabled}. */
 export function underWay<S, M extends PeerMessage>(world: World<S, M>): Decision[] {
   return [...arrivals(world, false), ...world.nodes.slice(1).flatMap((node) => enabledAt(node))]
     .filter(isDecision)
     .filter((decision) => refusal(world, decision) === null);
 }
 
-/** Messages that arrive, or reach nobody; `repeated`: also those that have arrived before. */
+/** Lists deliveries and discards. With `repeated`, it includes duplicate deliveries. */
 function arrivals<S, M extends PeerMessage>(
   { queue, peer }: World<S, M>,
   repeated = true,
 ): Choice[] {
   return queue.messages().flatMap(({ event, again }): Choice[] => {
     if (again && !repeated) return [];
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what is on its way is what was sent
     const name = nameOf(peer, event.envelope as never);
     if (again) return [{ do: 'deliver', again: true, ...name }];
     return [
@@ -66,7 +65,7 @@ function arrivals<S, M extends PeerMessage>(
   });
 }
 
-/** What a server can do by itself: it restarts, or a timer, a write, its service or a snapshot is due. */
+/** Lists a server's enabled local events: restart, timeouts, persist, apply and snapshot. */
 export function enabledAt<S, M extends PeerMessage>(node: Node<S, M>): LocalDecision[] {
   const { id, timers } = node;
   const possible: LocalDecision[] = [
@@ -79,7 +78,7 @@ export function enabledAt<S, M extends PeerMessage>(node: Node<S, M>): LocalDeci
   return possible.filter((decision) => refusalAt(node, decision) === null);
 }
 
-/** Every crash of a server that leaves something else on its disk. */
+/** Lists one crash of the server for each distinct resulting disk state. */
 export function crashesOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): LocalDecision[] {
   if (disk.pendingWrites === 0) return [{ do: 'crash', node: id, writes: 0, torn: null }];
   return outcomesOf(disk).different.map(({ survival }): LocalDecision => {
@@ -87,7 +86,7 @@ export function crashesOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): L
   });
 }
 
-/** Every way in which the disk of a server can refuse its unfinished writes, if its peer handles that. */
+/** Lists the ways in which the server's pending writes can fail. */
 export function diskErrorsOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): LocalDecision[] {
   if (disk.pendingWrites === 0) return [];
   return DISK_ERRORS.map((reason): LocalDecision => ({ do: 'fail-write', node: id, reason }));
@@ -104,8 +103,8 @@ export function disconnects<S, M extends PeerMessage>(world: World<S, M>): Decis
     .filter((decision) => refusal(world, decision) === null);
 }
 
-/** What the clock has in store that belongs to no server, soonest first, and the end of the faults. */
-export function worldChoices<S, M extends PeerMessage>({ queue, workload }: World<S, M>): Choice[] {
+/** Lists the queued client and fault events, earliest first, and then the heal. */
+function worldChoices<S, M extends PeerMessage>({ queue, workload }: World<S, M>): Choice[] {
   const choices = queue.pending().flatMap(({ kind, ordinal, payload }): Choice[] => {
     if (kind === EventKind.Client) {
       const isCurrent = payload === workload.clients[ordinal]!.plan;
@@ -117,7 +116,7 @@ export function worldChoices<S, M extends PeerMessage>({ queue, workload }: Worl
   return [...choices, { do: 'heal' }];
 }
 
-/** The first command of the first client that is in no log. */
+/** Returns the next command of client 1 that is in no log. */
 function freshCommand<S, M extends PeerMessage>({ nodes, workload }: World<S, M>): Command {
   let newest = commandOf(1, workload.clients[0]?.sequence ?? 0);
   for (const { memory, disk } of nodes) {

@@ -1,10 +1,11 @@
 /**
- * The pending events, earliest first: a binary heap in struct-of-arrays form (measured: 1.2 times faster than a heap of
- * objects at 20 pending events, 1.7 times at 5,000).
+ * The timed scheduler: a priority queue of events, earliest first. It is a binary heap in
+ * struct-of-arrays form (measured: 1.2 times faster than a heap of objects at 20 pending events,
+ * 1.7 times at 5,000).
  *
- * Order is (time, tie-break, insertion). Time and a 16-bit tie-break share one float64 key, exact below 2^53, so most
- * comparisons are one number against another; insertion order settles what is left. The tie-break is drawn from the
- * seed by the caller: events at one instant come in a random, replayable order.
+ * Events are ordered by time, then tie-break, then insertion. The time and the 16-bit tie-break
+ * share one float64 key, exact below 2^53, so most comparisons involve a single number. The caller
+ * draws the tie-break from the seed, which gives simultaneous events a random but replayable order.
  */
 import type { SimEvent } from '../node/events.ts';
 import type { MessageName } from '../schedule/decision.ts';
@@ -20,7 +21,7 @@ const TIES = 65_536;
 
 const CAPACITY = 64;
 
-/** What a new queue begins with is copied from these: to list it took two thirds of the time that making a queue took. */
+/** Templates that a new queue copies. Building them took two thirds of its construction time. */
 const NO_EVENTS: readonly null[] = Array.from({ length: CAPACITY }, () => null);
 const ALL_SLOTS = Int32Array.from({ length: CAPACITY }, (_, i) => CAPACITY - 1 - i);
 
@@ -30,8 +31,8 @@ export class EventQueue implements Order {
   size = 0;
   private pushed = 0;
   /**
-   * Whether the event that came out last has left the root of the heap empty, with `size` events behind it. Most events
-   * lead to another one, which then takes the root and sinks: one way through the heap in place of two.
+   * Whether the last `pop` left the root empty, with `size` events below it. Most events push
+   * another, which then takes the root and sinks: one pass through the heap instead of two.
    */
   private rootIsVacant = false;
   private keys = new Float64Array(CAPACITY);
@@ -43,7 +44,10 @@ export class EventQueue implements Order {
   private free = ALL_SLOTS.slice();
   private freeCount = CAPACITY;
 
-  /** Adds an event at `event.timeUs`. `tie` (0 .. 65535, or -0.5: before all others) orders it among events at the same instant. */
+  /**
+   * Adds an event at `event.timeUs`. `tie` orders simultaneous events: 0 to 65535, or -0.5 to go
+   * first.
+   */
   push(event: SimEvent, tie: number): void {
     if (this.freeCount === 0) this.grow();
     const slot = this.free[--this.freeCount]!;
@@ -60,7 +64,7 @@ export class EventQueue implements Order {
     while (i > 0) {
       const parent = (i - 1) >>> 1;
       const parentKey = keys[parent]!;
-      // The newcomer has the highest sequence number, so on equal keys it stays below.
+      // The new event has the highest sequence number, so on equal keys it stays below.
       if (parentKey <= key) break;
       keys[i] = parentKey;
       slots[i] = slots[parent]!;
@@ -83,7 +87,7 @@ export class EventQueue implements Order {
     return event;
   }
 
-  /** Finds the place of an event that starts at the vacant root of `size` places. */
+  /** Sifts an event down from the vacant root of a heap of `size` slots. */
   private sink(key: number, slot: number): void {
     const { keys, slots, sequence, size } = this;
     const place = sequence[slot]!;
@@ -129,7 +133,7 @@ export class EventQueue implements Order {
   }
 
   handOver(): void {
-    // It decides already.
+    // This scheduler is already timed.
   }
 
   /** An independent copy; events are immutable and shared. */

@@ -1,24 +1,25 @@
 /**
- * When a lease is over where no clock says so. Decisions and walks know no instants, but a timer that fires proves that its
- * shortest delay has passed since it was set. So every lease that was set before it and cannot last that long is over, at
- * whatever server. What is over fires before anything else happens at its own server (crashes apart), as a server reads its
- * clock before it acts; others go on freely. All other timers are free to fire late.
+ * Infers when a lease has expired in an untimed run.
  *
- * By the clock the same holds by itself, as long as clocks keep to their bounds. Not modelled: that timers which fire one
- * after the other prove the sum of their delays.
+ * Decisions and walks have no real time, but a timer that fires proves that its minimum delay has
+ * passed since it was set. So every lease, on any server, that was set earlier and cannot last that
+ * long has expired. An expired lease fires before any other event at its server except a crash,
+ * because a server reads its clock before it acts. Other servers are unaffected, and all other
+ * timers may fire late.
+ *
+ * Timed runs satisfy this automatically while clocks stay within their bounds. Not modelled:
+ * consecutive timers prove that the sum of their delays has passed.
  */
 import type { PeerId, Us } from '../../contract/index.ts';
 import type { Timers } from '../node/timers.ts';
 
-/** A server, as far as its leases go. */
+/** The part of a node that lease tracking uses. */
 export interface Lessee {
   readonly id: PeerId;
   readonly timers: Timers;
 }
 
-/**
- * A timer of `node` was set, for `minUs` to `maxUs`. Clocks run at most `driftPpm` fast or slow.
- */
+/** Records that a timer was set for `minUs` to `maxUs`. Clocks drift by at most `driftPpm`. */
 export function timerSet(
   nodes: readonly Lessee[],
   node: Lessee,
@@ -32,7 +33,7 @@ export function timerSet(
     timers.leases = timers.leases.map((lease) => {
       if (id === node.id && lease.slot === slot) return lease;
       const others = lease.outlastedBy.filter((name) => name !== timer);
-      // The lease on the slowest clock against the timer on the fastest.
+      // Compare the lease on the slowest clock with the timer on the fastest.
       const isOutlasted = lease.maxUs * (1_000_000 + driftPpm) <= minUs * (1_000_000 - driftPpm);
       return { ...lease, outlastedBy: isOutlasted ? [...others, timer].sort() : others };
     });
@@ -43,7 +44,7 @@ export function timerSet(
   timers.leases = [...others, { slot, maxUs, outlastedBy: [], isOver: false }];
 }
 
-/** A timer of `node` fires: whatever it outlasts is over. */
+/** Marks as expired every lease that the fired timer outlasts. */
 export function timerFired(nodes: readonly Lessee[], node: Lessee, slot: number): void {
   const timer = nameOf(node, slot);
   for (const { timers } of nodes) {
@@ -55,7 +56,8 @@ export function timerFired(nodes: readonly Lessee[], node: Lessee, slot: number)
 }
 
 /**
- * The slot of the lease that fires before anything else happens at a server, or before its timer `slot` does; -1: none.
+ * Returns the slot of the lease that must fire before any other event at this server, or before its
+ * timer `slot`. Returns -1 if there is none.
  */
 export function leaseBefore({ id, timers }: Lessee, slot = -1): number {
   const { leases } = timers;

@@ -1,6 +1,6 @@
 /**
- * The events of runs that go by order instead of by time: each is made when it is chosen, from what waits at its node. A
- * caller makes sure that there is something to wait for.
+ * Creates the events of untimed runs. Each is built from the node's state at the moment when it is
+ * chosen. The caller must first check that it is enabled.
  */
 import type { DiskError, PeerMessage, Us } from '../../contract/peer.ts';
 import {
@@ -14,7 +14,7 @@ import { leaseBefore } from './leases.ts';
 import { placeOf, type Intervention } from '../world/interventions.ts';
 import type { Node } from '../node/node.ts';
 
-/** A running timer of a node runs out. */
+/** Makes a running timer due, and returns the event that fires it. */
 export function timeoutOf<S, M extends PeerMessage>(
   node: Node<S, M>,
   slot: number,
@@ -24,7 +24,7 @@ export function timeoutOf<S, M extends PeerMessage>(
   return nodeEvent(node, EventKind.Timer, timeUs, slot);
 }
 
-/** The end of a lease that is over, if it comes before what is done at once at the same server; null: none does. */
+/** Returns the expiry of a lease that must precede an immediate write or apply, or null. */
 export function leaseEndBefore<S, M extends PeerMessage>(
   nodes: readonly Node<S, M>[],
   { kind, node: id }: SimEvent,
@@ -36,12 +36,12 @@ export function leaseEndBefore<S, M extends PeerMessage>(
   return slot < 0 ? null : timeoutOf(node, slot, timeUs);
 }
 
-/** The oldest unfinished write of a node is durable. */
+/** Returns the event that completes the node's oldest pending write. */
 export function persistOf<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Persisted, timeUs, node.disk.oldestToken);
 }
 
-/** The disk refuses the oldest unfinished write of a node, and with it all others. */
+/** Returns the event that fails all of the node's pending writes. */
 export function failureOf<S, M extends PeerMessage>(
   node: Node<S, M>,
   reason: DiskError,
@@ -50,7 +50,7 @@ export function failureOf<S, M extends PeerMessage>(
   return failedWrite(persistOf(node, timeUs), reason);
 }
 
-/** The service of a node, which is busy, works off what it was handed. */
+/** Returns the event in which the node's service applies its queued work. */
 export function applyOf<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Applied, timeUs, 0);
 }
@@ -60,12 +60,12 @@ export function canCapture<S, M extends PeerMessage>(node: Node<S, M>): boolean 
   return node.service.appliedIndex > node.disk.log.snapshotIndex;
 }
 
-/** The service of a node captures a snapshot. */
+/** Returns the event in which the node's service takes a snapshot. */
 export function captureOf<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Compact, timeUs, node.service.appliedIndex, null);
 }
 
-/** Something is done to the world from outside. */
+/** Returns the event that executes an intervention. */
 export function interventionOf(action: Intervention, timeUs: Us): SimEvent {
   return interventionEvent(placeOf(action), timeUs, action);
 }

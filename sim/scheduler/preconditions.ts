@@ -1,4 +1,4 @@
-/** Whether something can happen now: the one place that knows, whoever decides. */
+/** The preconditions of choices. All schedulers and tools use this one definition. */
 import { NONE, type PeerMessage } from '../../contract/peer.ts';
 import { ANY_INCARNATION, EventKind } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
@@ -9,10 +9,10 @@ import { leaseBefore } from './leases.ts';
 import { canCapture } from './named-events.ts';
 import type { Waiting, Reason } from '../world/scheduler.ts';
 
-/** Finds the message that is meant, or says why it cannot arrive. */
+/** Finds a message by name, or returns the reason why it cannot arrive. */
 export type FindMessage = (name: MessageName, again: boolean) => Waiting | Reason;
 
-/** The message of this name in a world. */
+/** Finds a message by name in the run's scheduler. */
 export function messageIn<S, M extends PeerMessage>(
   { queue, peer }: World<S, M>,
   name: MessageName,
@@ -22,10 +22,11 @@ export function messageIn<S, M extends PeerMessage>(
 }
 
 /**
- * Why `choice` cannot happen now; null: it can. `find` finds messages in another way than by their names.
+ * Returns the reason why `choice` cannot happen now, or null if it is enabled. `find` replaces the
+ * lookup of messages by name.
  *
  * @example
- * refusal(simulation, { do: 'persist', node: 2 }); // { code: 'no-write', node: 2 }
+ * blockedReason(simulation, { do: 'persist', node: 2 }); // { code: 'no-write', node: 2 }
  */
 export function refusal<S, M extends PeerMessage>(
   world: World<S, M>,
@@ -74,7 +75,7 @@ function refusalOfDecision<S, M extends PeerMessage>(
   return isHeard(message, node) ? null : { code: 'earlier-incarnation', node: place };
 }
 
-/** A connection that has carried nothing yet cannot break, as nobody would notice. */
+/** An unused connection cannot break, because that would have no observable effect. */
 function refusalOfDisconnect<S, M extends PeerMessage>(
   { nodes, network }: World<S, M>,
   { node, other }: Extract<Decision, { do: 'disconnect' }>,
@@ -86,7 +87,7 @@ function refusalOfDisconnect<S, M extends PeerMessage>(
   return isUsed ? null : { code: 'not-connected', node, other };
 }
 
-/** The same as far as it is up to the server at which it happens. */
+/** Checks only the preconditions that depend on the server's own state. */
 export function refusalAt<S, M extends PeerMessage>(
   node: Node<S, M>,
   decision: Exclude<Decision, { do: 'disconnect' }>,
@@ -133,7 +134,8 @@ function refusalOfDiscard<S, M extends PeerMessage>(
   message: Waiting | Reason,
 ): Reason | null {
   if ('code' in message) return message;
-  // Without a clock a message waits until it can be heard; on a connection, until that breaks.
+  // In an untimed run a message waits until it is deliverable. On a connection it waits for a
+  // break.
   if (!queue.timed || network.connections !== null) return { code: 'not-on-its-way' };
   const node = nodes[message.event.node]!;
   return node.up && isHeard(message, node) ? { code: 'heard' } : null;

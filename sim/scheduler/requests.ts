@@ -1,4 +1,4 @@
-/** What clients and operators can ask of a server besides commands. */
+/** Enumerates the client and operator requests other than proposals. */
 import type {
   Command,
   OptionalInput,
@@ -10,8 +10,8 @@ import { requestOf } from '../node/clients.ts';
 import type { World } from '../world/world.ts';
 
 /**
- * The requests of one type that make sense at server `id`: a read, a transfer to each other server, and configurations in
- * which one server learns and the others vote, or all vote. `operation` names them.
+ * Lists the requests of one type to try at server `id`: a read, a transfer to each other server, or
+ * the configurations with at most one learner. Their id is derived from `operation`.
  */
 export function requestsOf<S, M extends PeerMessage>(
   type: OptionalInput,
@@ -38,7 +38,7 @@ export function requestsOf<S, M extends PeerMessage>(
     }
     case 'sendFailed':
     case 'writeFailed':
-      // Nobody asks for that.
+      // These inputs are not requests.
       return [];
   }
 }

@@ -1,30 +1,30 @@
-/** All that a crash can leave of the unfinished writes of a disk. */
+/** Enumerates the disk states that a crash can produce from the pending writes. */
 import type { Durable } from '../../contract/peer.ts';
 import { sameCommand, sameEntry } from '../node/commands.ts';
 import type { Survival, Tear } from '../schedule/survival.ts';
 import type { Disk } from '../node/disk.ts';
 
-/** Of a torn write so many parts and entries are tried at most; no step of a Raft peer writes more. */
+/** Bounds on the parts and entries tried for a torn write. No step of a Raft peer writes more. */
 const MAX_PARTS = 16;
 const MAX_ENTRIES = 256;
-/** A write of fewer parts than this may look exhausted before it is: some parts change nothing. */
+/** Always try this many parts: some change nothing, so the search could stop too early. */
 const MIN_PARTS = 3;
 
 /** One outcome of a crash. */
 export interface Outcome {
   readonly survival: Survival;
-  /** What the server finds when it restarts. */
+  /** The durable state from which the server restarts. */
   readonly durable: Durable;
 }
 
 export interface Outcomes {
-  /** Those that differ in what is on the disk afterwards; the plainest way to each. */
+  /** The distinct disk states, each with the simplest crash that produces it. */
   readonly different: readonly Outcome[];
-  /** In how many ways the writes can be cut off, whether that makes a difference or not. */
+  /** The number of crashes tried, including those with the same result. */
   readonly ways: number;
 }
 
-/** The outcomes of a crash of a server with this disk: 0 to all writes kept, and each tear of the next one. */
+/** Lists the outcomes of a crash: every prefix of the pending writes, and each tear of the next. */
 export function outcomesOf(disk: Disk): Outcomes {
   const all: Outcome[] = [];
   for (let writes = 0; writes <= disk.pendingWrites; writes++) {
@@ -42,8 +42,8 @@ export function outcomesOf(disk: Disk): Outcomes {
 }
 
 /**
- * The tears of the write behind the first `writes`, found by trying, as a disk does not tell what is on its way to it.
- * `whole` is the outcome if nothing is torn.
+ * Lists the tears of the write that follows the first `writes`. It finds them by trial, because a
+ * disk does not expose its pending writes. `whole` is the outcome without a tear.
  */
 function tearsOf(disk: Disk, writes: number, whole: Durable): Outcome[] {
   const tears: Outcome[] = [];
@@ -60,13 +60,14 @@ function tearsOf(disk: Disk, writes: number, whole: Durable): Outcome[] {
   return tears;
 }
 
-/** So many parts of the write are whole; of the next one, if it is entries, there is less and less missing. */
+/** Lists the tears that keep `parts` whole parts and a growing prefix of the next. */
 function cutsOf(disk: Disk, writes: number, parts: number): Outcome[] {
   const cuts: Outcome[] = [];
   for (let entries = -1; entries < MAX_ENTRIES; entries++) {
     const torn: Tear = { parts, entries };
     const cut = outcomeOf(disk, { writes, torn });
-    // One entry (or character, byte, record) more always shows, so there is none; the cut of the log before the first one need not.
+    // Each further entry, character, byte or record changes the disk, so no change means that none
+    // is left. The truncation before the first entry may change nothing.
     if (entries > 0 && cuts.length > 0 && sameDurable(cut.durable, cuts.at(-1)!.durable)) break;
     if (cut.tears) cuts.push(cut);
     else if (entries > 0) break;
@@ -80,7 +81,7 @@ function outcomeOf(disk: Disk, survival: Survival): Outcome & { readonly tears: 
   return { survival, durable: copy.load(), tears };
 }
 
-/** Whether a server that restarts finds the same. */
+/** Reports whether two durable states are equal. */
 export function sameDurable(a: Durable, b: Durable): boolean {
   return (
     a.term === b.term &&

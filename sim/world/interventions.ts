@@ -1,7 +1,7 @@
 /**
- * What may be done to a world from outside while it runs: by the harness of a test suite, by a person at a debugger. Each
- * is plain data and an event of its own at the present moment, so that a run with interventions has a trace hash like any
- * other and can be told as a list.
+ * Interventions are external actions on a running simulation, from a test harness or a debugger.
+ * Each is plain data and executes as a separate event at the current time, so a run with
+ * interventions still has a trace hash and can be listed event by event.
  */
 import {
   NONE,
@@ -18,22 +18,25 @@ import type { World } from './world.ts';
 const CRASH = faultNamed('crash');
 
 export type Intervention =
-  /** Offers a command to a server, which must be up. */
+  /** Proposes a command to a server, which must be up. */
   | { readonly kind: 'propose'; readonly node: PeerId; readonly command: Command }
-  /** Asks a server, which must be up, for anything else that its peer handles (`Peer.inputs`). */
+  /** Sends another request that the peer handles (`Peer.inputs`). The server must be up. */
   | { readonly kind: 'ask'; readonly node: PeerId; readonly request: PeerRequest }
-  /** Kills a server; of its unfinished writes `survival` is left, or what the crash mode of the disk draws. No effect if it is down. */
+  /**
+   * Crashes a server if it is up. `survival` selects the pending writes that survive; by default
+   * they are drawn according to the disk's crash mode.
+   */
   | { readonly kind: 'crash'; readonly node: PeerId; readonly survival?: Survival }
-  /** Starts a server that is down from what its disk holds. */
+  /** Restarts a server from its disk, if it is down. */
   | { readonly kind: 'boot'; readonly node: PeerId }
-  /** Cuts a link in one direction, once more than before. */
+  /** Cuts a link in one direction. Cuts are counted, so each needs its own `mend`. */
   | { readonly kind: 'cut'; readonly from: PeerId; readonly to: PeerId }
-  /** Takes one cut of a link back. */
+  /** Undoes one cut of a link. */
   | { readonly kind: 'mend'; readonly from: PeerId; readonly to: PeerId }
-  /** Anything else that was done to the network, for the record. */
+  /** Records any other change to the network. It has no effect itself. */
   | { readonly kind: 'note'; readonly text: string };
 
-/** Carries out an intervention. Returns what became of a proposal, null for all others. */
+/** Executes an intervention. Returns the answer to a proposal or request, otherwise null. */
 export function perform<S, M extends PeerMessage>(
   world: World<S, M>,
   action: Intervention,

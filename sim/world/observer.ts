@@ -1,4 +1,7 @@
-/** Those who watch a run from outside: recorders, traces, debuggers. A run without one keeps nothing but its hash. */
+/**
+ * The interface through which recorders, traces and debuggers observe a run. Without an observer, a
+ * run records only its hash.
+ */
 import type {
   Command,
   Effect,
@@ -21,7 +24,7 @@ import type { Intervention } from './interventions.ts';
 export interface Happening<M extends PeerMessage = PeerMessage> {
   readonly number: number;
   readonly event: SimEvent<M>;
-  /** What kept a message from its node; null: nothing did, or it was no message. */
+  /** Why the event's message was not delivered. Null if it was, or if there is no message. */
   readonly discarded: Discarded | null;
   /** @deprecated Use `discarded`. */
   readonly note?: string | null;
@@ -29,31 +32,32 @@ export interface Happening<M extends PeerMessage = PeerMessage> {
   readonly effects?: readonly Effect<M>[];
 }
 
+/** Receives the events of a run. All other hooks are called before the `onEvent` of their event. */
 export interface Observer<M extends PeerMessage = PeerMessage> {
   onEvent(happening: Happening<M>): void;
-  /** A peer has taken a step, or started, and all of that has been carried out. Before the `onEvent` of its event. */
+  /** A peer started or took a step, and its effects have been executed. */
   onStep?(step: Step<M>): void;
-  /** A message left a node; called before the `onEvent` of the event that sent it. */
+  /** A node sent a message. */
   onSend?(envelope: Envelope<M>, fate: Fate): void;
-  /** A node died; `survival` is what is left of its unfinished writes, `cause` who struck. Before the `onEvent` of its event. */
+  /** A node crashed. `survival` says which pending writes survived, and `cause` names the fault. */
   onCrash?(node: PeerId, survival: Survival, cause: FaultName): void;
-  /** A node started again. Before the `onEvent` of its event. */
+  /** A node restarted. */
   onRestart?(node: PeerId): void;
-  /** A server that is up is offered a command. Before the `onEvent` of its event. */
+  /** A running server received a proposal. */
   onProposal?(node: PeerId, command: Command): void;
-  /** A server that is up is asked for something else. Before the `onEvent` of its event. */
+  /** A running server received another request. */
   onRequest?(node: PeerId, request: PeerRequest): void;
-  /** A client reads the state of a server that has applied everything up to `index`; `reply` is what the service says, if there is one. Before the `onEvent` of its event. */
+  /** A server served a read at applied index `index`. `reply` is the service's result, if any. */
   onRead?(node: PeerId, request: RequestId, index: number, reply: unknown): void;
-  /** A client that waited for it has its answer: `node` has applied the command, and the state machine replies (undefined without one). Before the `onEvent` of its event. */
+  /** A client's operation completed at `node`. `reply` is undefined without a state machine. */
   onAnswer?(node: PeerId, command: Command, reply: unknown): void;
-  /** Anything else worth telling, such as a fault that struck. Before the `onEvent` of its event. */
+  /** Anything else happened, such as the start of a fault. */
   onNote?(note: Note): void;
-  /** @deprecated Use `onNote`. Selects the old arguments of all hooks: see docs/library.md. */
+  /** @deprecated Use `onNote`. Defining it selects the old arguments of all hooks. */
   onThrown?(event: SimEvent<M>): void;
 }
 
-/** Several observers as one, told in this order. */
+/** Combines observers into one that notifies them in order. */
 export function observers<M extends PeerMessage>(
   all: readonly (Observer<M> | undefined)[],
 ): Observer<M> {
@@ -92,21 +96,20 @@ export function observers<M extends PeerMessage>(
   };
 }
 
-/** What observers are told of a run beside its events: data, which record/format/notes.ts puts into words. */
 
-/** Something that happened to the world in an event. */
+/** Something notable within an event, as data. record/format/ turns notes into text. */
 export type Note =
-  /** A fault of the timeline or the strike of an adversary; at both of its ends it is the same object. */
+  /** A fault started or ended. Both notes refer to the same `fault` object. */
   | { readonly kind: 'fault-begins' | 'fault-ends'; readonly fault: Fault }
-  /** A fault that found nothing to act on. */
+  /** A fault could not take effect. */
   | { readonly kind: 'fault-missed'; readonly fault: Fault }
-  /** The faults stop, and this server stays down. */
+  /** This server failed permanently at the start of the heal phase. */
   | { readonly kind: 'lost-for-good'; readonly node: PeerId }
   | Disconnected
-  /** A client turns to a server, which may be down. */
+  /** A client contacted a server, which may be down. */
   | { readonly kind: 'proposal'; readonly node: PeerId; readonly command: Command }
   | { readonly kind: 'intervention'; readonly action: Intervention }
-  /** A peer threw, which ended the run. `place`: where in its code; empty if that is not known. */
+  /** A peer threw, which ended the run. `place` is the location in its code, or '' if unknown. */
   | {
       readonly kind: 'threw';
       readonly node: PeerId;
@@ -114,5 +117,5 @@ export type Note =
       readonly place: string;
     };
 
-/** Why a message did not reach its server, though it arrived. */
+/** Why a message that arrived was not passed to the peer. */
 export type Discarded = 'node-is-down' | 'answers-earlier-incarnation';

@@ -1,47 +1,53 @@
 /**
- * What a simulation asks of whoever decides what happens next: the clock (event-queue.ts), a list of decisions
- * (decisions/) or a walker (walk/). It is given one and knows nothing else of it.
+ * The scheduler decides which event happens next. sim/scheduler/ has three implementations: by
+ * virtual time (event-queue.ts), from a list of decisions (decisions/), and by a random walk
+ * (walk/). The simulation knows only this interface.
  */
 import type { Us, OptionalInput, PeerId } from '../../contract/peer.ts';
 import { EventKind, type SimEvent } from '../node/events.ts';
 import type { MessageName, Decision } from '../schedule/decision.ts';
 
-/** From one choice to the next in orders without a clock. All of them share it, so that they have the same hashes. */
+/** The time between choices. All untimed schedulers share it, so that their hashes agree. */
 export const STEP_US: Us = 1;
 
-/** A message that may arrive. */
+/** A message that can be delivered. */
 export interface Waiting {
-  /** Its arrival, at some time. */
+  /** Its arrival event, whose time may be ignored. */
   readonly event: SimEvent;
-  /** Whether it has arrived before. The clock does not tell: of copies of a message either may be the first. */
+  /**
+   * Whether it was delivered before. Always false in timed runs, where either copy may be first.
+   */
   readonly again: boolean;
 }
 
 export interface Order {
   /**
-   * Whether the clock decides. If it does not, messages, writes and timers take no time of their own: each happens when
-   * the order says so, and the run has no end in time before its faults stop.
+   * Whether events are ordered by virtual time. If not, messages, writes and timers happen whenever
+   * the scheduler chooses, and the run has no time limit before the heal phase.
    */
   readonly timed: boolean;
-  /** Events that wait, as far as they can be counted. */
+  /** The number of pending events, as far as they can be counted. */
   readonly size: number;
-  /** Something may happen from now on; `tie` orders it among events at the same instant. */
+  /** Adds an event. `tie` orders it among events at the same instant. */
   push(event: SimEvent, tie: number): void;
-  /** The event that happens next; null if nothing does. */
+  /** Removes and returns the next event, or null if there is none. */
   pop(): SimEvent | null;
-  /** What is certain to happen, in its order. */
+  /** Lists the events that are certain to happen, in order. */
   pending(): SimEvent[];
-  /** The messages that may arrive, in a fixed order. */
+  /** Lists the deliverable messages in a fixed order. */
   messages(): readonly Waiting[];
-  /** The message that a name means, `kind` being its place in the peer's `messageKinds`, or why it cannot arrive. */
+  /**
+   * Finds a message by name, or returns why it cannot arrive. `kind` is the index of its kind in
+   * the peer's `messageKinds`.
+   */
   find(name: MessageName, again: boolean, kind: number): Waiting | Reason;
-  /** The faults stop: from here on the clock decides. What is on its way in an order without a clock is lost. */
+  /** Switches to virtual time for the heal phase. An untimed scheduler drops messages in flight. */
   handOver(): void;
   /** An independent copy, for checkpoints of the same simulation. */
   clone(): Order;
 }
 
-/** The message of this name in a list. */
+/** Finds a message by name in a list. */
 export function findAmong(
   messages: readonly Waiting[],
   { from, to, nth }: MessageName,
@@ -55,7 +61,7 @@ export function findAmong(
   return found ?? { code: 'not-on-its-way' };
 }
 
-/** The arrivals among events, the copies of a message as one. */
+/** Lists the messages among events, counting duplicates once. */
 export function arrivalsAmong(events: readonly SimEvent[]): Waiting[] {
   const found = new Map<number, Waiting>();
   for (const event of events) {
@@ -65,13 +71,13 @@ export function arrivalsAmong(events: readonly SimEvent[]): Waiting[] {
   return [...found.values()];
 }
 
-/** Why something cannot happen, as data; record/format/reasons.ts has the sentences. */
-
+/** Why a choice cannot happen, as data. record/format/ turns reasons into text. */
 export type Reason =
   | {
       /**
-       * The server does not exist, is up, is down, stands still; has no unfinished write, a disk that refuses it, nothing to
-       * apply, nothing to take a snapshot of; or is not the incarnation that the message answers.
+       * In order: the server does not exist, is up, is down, is paused, has no pending write, has a
+       * failing disk, has nothing to apply, has nothing to snapshot, or is not the incarnation that
+       * the message replies to.
        */
       readonly code:
         | 'no-server'
@@ -85,13 +91,13 @@ export type Reason =
         | 'earlier-incarnation';
       readonly node: PeerId;
     }
-  /** The timer does not run; or it is a lease that is over, and fires before anything else happens at its server. */
+  /** The timer is not running, or it is an expired lease that must fire first. */
   | {
       readonly code: 'timer-stopped' | 'lease-over';
       readonly node: PeerId;
       readonly timer: string;
     }
-  /** So few messages of this kind have been sent. */
+  /** Only `count` messages of this kind have been sent. */
   | {
       readonly code: 'not-sent';
       readonly from: PeerId;
@@ -99,22 +105,25 @@ export type Reason =
       readonly kind: string;
       readonly count: number;
     }
-  /** The message has arrived, has not (and so cannot once more), is not on its way; would be heard, and so not discarded. */
+  /**
+   * In order: the message was already delivered, cannot be duplicated before its first delivery, is
+   * not in flight, or is deliverable and so cannot be discarded.
+   */
   | { readonly code: 'arrived' | 'not-arrived' | 'not-on-its-way' | 'heard' }
-  /** The peer takes no such input (`Peer.inputs`). */
+  /** The peer does not handle this input (`Peer.inputs`). */
   | { readonly code: 'not-handled'; readonly input: OptionalInput }
-  /** Its connection carries another message before it. */
+  /** An earlier message on its connection must arrive first. */
   | { readonly code: 'behind-another' }
-  /** There is no connection between two servers, or none that has carried anything. */
+  /** The two servers have no connection that has carried a message. */
   | { readonly code: 'not-connected'; readonly node: PeerId; readonly other: PeerId }
   | { readonly code: 'no-turn'; readonly client: number }
   | { readonly code: 'no-fault'; readonly fault: number }
-  /** The faults have stopped, or never will. */
+  /** The heal phase has already started, or the run has none. */
   | { readonly code: 'no-heal' };
 
-/** A decision that could not be carried out, and why. */
+/** A decision that could not be executed, and why. */
 export interface Inapplicable {
-  /** Its place in the list, from 0. */
+  /** Its index in the list of decisions. */
   readonly at: number;
   readonly decision: Decision;
   readonly reason: Reason;

@@ -1,6 +1,7 @@
 /**
- * The state of a simulated world, as its parts (clients, faults, orders) see one another: what they may ask, and no more. The
- * simulation in `sim/engine/` is the one world that there is.
+ * The interfaces through which clients, faults and schedulers reach the simulation and each other.
+ * They keep those modules independent of `Simulation` (sim/engine/), which is the only
+ * implementation of `World`.
  */
 import type {
   Command,
@@ -27,50 +28,51 @@ import type { Survival } from '../schedule/survival.ts';
 import type { Observer } from './observer.ts';
 import type { Order } from './scheduler.ts';
 
-/** What may be asked of the servers. */
+/** Operations on the servers. */
 export interface Host<S, M extends PeerMessage> {
   /** Starts a new incarnation of a node from its disk. */
   boot(node: Node<S, M>): void;
   readonly timekeeper: {
     /** Queues the event for a timer whose deadline has moved forward. */
     queue(node: Node<S, M>, slot: number, atUs: Us): void;
-    /** The clocks run true again: no timer may be further off than the longest delay that it was set for. */
+    /** Caps each deadline at its timer's maximum delay from now, once clock faults have ended. */
     shorten(node: Node<S, M>): void;
   };
   readonly requests: {
-    /** Offers a command to a node that is up, as one step. Returns what it answers in that step, or null. */
+    /** Proposes a command to a node that is up. Returns its answer in that step, or null. */
     propose(node: Node<S, M>, command: Command): ProposalOutcome | null;
     /**
-     * Asks a node that is up for anything else; the same. When the client first asked, possibly another node, clients had
-     * `shown` the effect of everything up to that index; left out: as much as at the first attempt with this id.
+     * Like `propose`, for any other request. For a read, `shown` is the highest index whose effect
+     * any client had seen when it first began, at any node. It defaults to the value at the first
+     * attempt with this id.
      */
     ask(node: Node<S, M>, request: PeerRequest, shown?: number): ProposalOutcome | null;
     /** `holder` has set a lease timer in a run whose clocks leave their bounds. */
     leaseSet(holder: Node<S, M>): void;
     /** The service of a node has applied `entry` at `index`. */
     applied(node: Node<S, M>, index: number, entry: LogEntry): void;
-    /** Clients read the state of a node's service, if it has come as far as they have to wait for. */
+    /** Serves the waiting reads whose index the node's service has reached. */
     serve(node: Node<S, M>): void;
   };
   readonly services: {
-    /** The command whose first application is waited for, and where that happened (0: not yet). */
+    /** The recovery probe's command, and the index at which it was first applied (0 until then). */
     probeCommand: Command;
     readonly probeIndex: number;
   };
   readonly outbox: {
-    /** Everything that an adversary held back arrives now. */
+    /** Delivers all messages that an adversary held back. */
     releaseAll(): void;
   };
 }
 
-/** What may be asked of the clients. */
+/** Operations on the clients. */
 export interface Clients<S, M extends PeerMessage> {
   readonly clients: readonly Client[];
-  /** Starts a probe, whose first operation must get through, and returns its number. */
+  /** Starts a probe, whose first operation must succeed, and returns its number. */
   probe(asks: 'commands' | 'reads'): number;
-  /** Whether the client of this number has had an answer. */
+  /** Reports whether the client with this number has received a reply. */
   hasAnswered(client: number): boolean;
-  /** No client begins or repeats anything any more. */
+  /** Stops all new requests and retries. */
   stop(): void;
   /** A server applied a command. */
   applied(server: Node<S, M>, command: unknown): void;
@@ -80,23 +82,23 @@ export interface Clients<S, M extends PeerMessage> {
   answered(node: Node<S, M>, request: RequestId, answer: ProposalOutcome): void;
 }
 
-/** What may be asked of whoever brings the faults. */
+/** Operations on the fault injector. */
 export interface Injector<S, M extends PeerMessage> {
-  /** Whether a fault of the timeline, or a strike behind it, is in effect. */
+  /** Reports whether the fault with this index, scheduled or adversarial, is in effect. */
   isActive(fault: number): boolean;
-  /** Kills a node; false if it was down. `survival` is what is left of its unfinished writes; left out: drawn. */
+  /** Crashes a node, or returns false if it is down. `survival` is drawn if omitted. */
   crash(node: Node<S, M>, cause: FaultName, survival?: Survival): boolean;
-  /** What a crash of the node would leave now. */
+  /** Draws which pending writes survive the node's next crash. */
   drawSurvival(node: Node<S, M>): Survival;
-  /** Ends all faults, but for servers that are `lost`. */
+  /** Ends all faults. The servers in `lost` fail permanently. */
   endAll(lost: readonly PeerId[]): void;
 }
 
-/** A service outside the simulator, told what the peers hand over as it is applied. */
+/** A service outside the simulator that is notified of applied entries and snapshots. */
 export interface ServiceListener {
   /** The service of `peer` applies `entry` at `index`. */
   onServiceApply(peer: PeerId, index: number, entry: LogEntry): void;
-  /** The service of `peer` starts over from a snapshot. */
+  /** The service of `peer` restores a snapshot. */
   onServiceRestore(peer: PeerId, snapshot: Snapshot): void;
 }
 

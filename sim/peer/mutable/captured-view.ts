@@ -1,4 +1,7 @@
-/** What a mutable peer showed, as immutable data. Parts that have not changed are shared with the copy before. */
+/**
+ * Immutable copies of a mutable peer's view and log. Unchanged parts are shared with the previous
+ * copy.
+ */
 import type {
   Configuration,
   PeerView,
@@ -12,7 +15,7 @@ export interface CapturedView extends PeerView {
   readonly log: CapturedLog;
 }
 
-/** Copies `view`; returns `last`, the copy before, if nothing has changed since. */
+/** Copies `view`, or returns the previous copy `last` if nothing has changed. */
 export function captureView(view: PeerView, last: CapturedView | null): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log);
@@ -38,7 +41,7 @@ function captureProgress(
   progress: PeerView['progress'],
   last: PeerView['progress'],
 ): PeerView['progress'] {
-  // A peer without types may leave it out.
+  // An untyped peer may omit it.
   if (progress === null || progress === undefined) return null;
   const copy = progress.map((each, id) => captureBeliefs(each, last?.[id] ?? null));
   const isLast = copy.length === last?.length && copy.every((each, id) => each === last[id]);
@@ -61,25 +64,26 @@ function captureConfiguration(
   return { voters: voters.slice(), outgoing: outgoing.slice(), learners: learners.slice() };
 }
 
-/**
- * A log as it was: a copy of what a mutable peer shows, which shares its entries with the copies before and after. A copy
- * costs what has changed at the end of the log. An entry that is the same as before is taken to have the same ones before it,
- * as Log Matching has it (Raft §5.3); a peer that changes only an entry far from the end is not found out here.
- */
-
-/** A peer that shows more entries has lost its wits. */
+/** Bounds the copy when a faulty peer reports an absurd `lastIndex`. */
 const MOST_ENTRIES = 1_000_000;
 
+/**
+ * An immutable copy of a mutable peer's log. Successive copies share their entries, so a copy costs
+ * only as much as changed at the end of the log.
+ *
+ * An unchanged entry is assumed to have unchanged predecessors, by Log Matching (Raft §5.3). A peer
+ * that changes only an entry far from the end is therefore not detected here.
+ */
 export class CapturedLog implements LogView {
   readonly snapshotIndex: number;
   readonly snapshotTerm: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The first one has index `#origin` + 1. A later copy may have added some: each knows its own end. */
+  /** The first entry has index `#origin` + 1. Later copies may append beyond `lastIndex`. */
   readonly #entries: (LogEntry | undefined)[];
   readonly #origin: number;
 
-  /** Copies `log`; returns `last`, the copy before, if nothing has changed since. */
+  /** Copies `log`, or returns the previous copy `last` if nothing has changed. */
   static of(log: LogView, last: CapturedLog | null): CapturedLog {
     if (last === null) return new CapturedLog(log, [], log.snapshotIndex, log.snapshotIndex);
     const kept = last.#commonWith(log);
@@ -116,7 +120,7 @@ export class CapturedLog implements LogView {
     );
   }
 
-  /** The last index at which both have the same entry; that before the first entry if there is none. */
+  /** Returns the last index at which both logs have the same entry, or the snapshot index. */
   #commonWith(log: LogView): number {
     const first = Math.max(this.snapshotIndex, log.snapshotIndex);
     let index = Math.min(this.lastIndex, log.lastIndex);
@@ -132,7 +136,7 @@ export class CapturedLog implements LogView {
     }
     const used = kept - this.#origin;
     const compacted = snapshotIndex - this.#origin;
-    // What was cut off, or compacted, belongs to earlier copies only.
+    // Share the array unless entries were truncated or more than half of it is compacted.
     if (used === this.#entries.length && compacted <= used / 2) {
       return new CapturedLog(log, this.#entries, this.#origin, kept);
     }

@@ -1,8 +1,12 @@
 /**
- * Makes a peer that changes its state in place one whose states are values, so that nobody else in the simulator needs to
- * know the difference. What the world gets as a state is a {@link Memento}: what the peer showed, and how to bring the state
- * back. Each server has one living state, in its newest moment. Whoever steps from another moment has it brought back: from
- * what the peer saved last, or from the server's start, by the same inputs.
+ * Wraps a peer that mutates its state, so that the rest of the simulator sees immutable states.
+ *
+ * The simulator's state is a {@link Memento}: a copy of the peer's view, and the means to rebuild
+ * the real state. Each server has one live state, normally that of its newest step. To step from
+ * any other memento, the wrapper rebuilds the state by replaying the inputs since the last saved
+ * state, or since the server started.
+ *
+ * Other modules use only the four functions at the end of this file.
  */
 import type {
   Durable,
@@ -18,12 +22,12 @@ import type { CompletePeer } from '../complete-peer.ts';
 import { DecoratedPeer } from '../decorated-peer.ts';
 import { captureView, type CapturedView } from './captured-view.ts';
 
-/** To repeat so few inputs costs less than to save a state. */
+/** Replaying up to this many inputs is cheaper than saving a state. */
 const FEW_STEPS = 64;
-/** After so many the state is saved in any case, so that the inputs before can be forgotten. */
+/** After this many inputs the state is always saved, so that earlier inputs can be freed. */
 const MANY_STEPS = 4_096;
 
-/** A state in the past, as a value. */
+/** An immutable stand-in for a mutable state at one moment. */
 export class Memento<S = unknown, M extends PeerMessage = PeerMessage> {
   readonly view: CapturedView;
   readonly moment: Moment<M>;
@@ -35,17 +39,19 @@ export class Memento<S = unknown, M extends PeerMessage = PeerMessage> {
     this.moment = moment;
   }
 
-  /** The peer's own state as it was in this moment; valid until somebody needs the server in another one. */
+  /** The peer's real state at this moment. It is valid until the server moves to another moment. */
   get state(): S {
     return this.#peer.stateIn(this);
   }
 
-  /** The same as data that stays. Throws RaftSimError E_USAGE if the peer does not save its states. */
+  /** The state as immutable data. Throws RaftSimError E_USAGE if the peer has no `save`. */
   get saved(): unknown {
     return this.#peer.savedIn(this);
   }
 
-  /** Somebody may come back here. Throws RaftSimError E_USAGE if the peer cannot. */
+  /**
+   * Prepares for a later return to this state. Throws RaftSimError E_USAGE if that is impossible.
+   */
   keep(): void {
     this.#peer.keep(this);
   }
@@ -58,7 +64,7 @@ interface Living<S, M extends PeerMessage> {
 
 export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Memento<S, M>, M> {
   readonly #own: CompletePeer<S, M>;
-  /** By server; null where a step has thrown and left nobody knows what. */
+  /** The live state of each server. It is null after a step threw, which leaves it undefined. */
   readonly #living: (Living<S, M> | null | undefined)[] = [];
 
   constructor(peer: CompletePeer<S, M>) {
@@ -87,7 +93,7 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
   ): StepResult<Memento<S, M>, M> {
     const supplied = suppliedBy(config);
     const before = this.stateIn(memento);
-    // Going back has used them.
+    // Replaying has overwritten the step's randomness and clock.
     supplyAgain(config, supplied);
     this.#living[config.id] = null;
     const { state, effects } = this.#own.step(config, before, input);
@@ -130,7 +136,7 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
     throw this.changed(id);
   }
 
-  /** Brings a server back to a moment. */
+  /** Rebuilds a server's state at `moment` and makes it the live state. */
   stateAt(moment: Moment<M>): S {
     if (this.states === 'unrepeatable') throw this.unrepeatable();
     const { id } = moment.config;
@@ -156,7 +162,7 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
     return state;
   }
 
-  /** A new state in a moment that needs none before it. */
+  /** Creates the state of a moment that is either saved or a server's start. */
   private begun({ config, cause, supplied, saved }: Moment<M>): S {
     if (saved !== null) return this.#own.restore(config, saved.state);
     supplyAgain(config, supplied);
@@ -168,10 +174,10 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
     return new RaftSimError('E_USAGE', {
       source: `the peer ${this.name}`,
       path: 'states',
-      found: "'unrepeatable', which leaves no way back to an earlier state",
+      found: "'unrepeatable', so earlier states cannot be restored",
       expected:
-        "'immutable' or 'mutable', for whatever goes back: checkpoints, recordings, searches",
-      hint: 'Run it from its beginning instead, or let its state depend on nothing but its inputs.',
+        "'immutable' or 'mutable', which checkpoints, recordings and searches need",
+      hint: 'Run it from the start instead, or make its state depend only on its inputs.',
     });
   }
 
@@ -196,7 +202,6 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
   }
 }
 
-/** A moment in the life of a server whose peer changes its state in place: all that it takes to bring the state back. */
 
 /** How a server started. `incarnation` counts its starts. */
 export interface Start {
@@ -204,17 +209,18 @@ export interface Start {
   readonly incarnation: number | undefined;
 }
 
+/** A point in a server's history, with everything needed to rebuild its state there. */
 export class Moment<M extends PeerMessage> {
   readonly config: PeerConfig;
-  /** What led here: the server's start, or an input in the moment before. */
+  /** The server's start, or the input that led here from the previous moment. */
   readonly cause: Start | AnyInput<M>;
   readonly supplied: Supplied;
-  // Private, since what was saved of a run and when makes no difference to the run.
+  // These are private because when states were saved must not affect comparisons of runs.
   readonly #steps: number;
   #before: Moment<M> | null;
   #saved: { readonly state: unknown } | null = null;
 
-  /** `before` is null for a start, and for a peer that cannot be brought back. */
+  /** `before` is null for a start, and for a peer whose states are unrepeatable. */
   constructor(
     config: PeerConfig,
     cause: Start | AnyInput<M>,
@@ -228,7 +234,7 @@ export class Moment<M extends PeerMessage> {
     this.#steps = before === null ? 0 : before.#saved === null ? before.#steps + 1 : 1;
   }
 
-  /** How many inputs bring the state back, if it is not saved itself. */
+  /** The number of inputs to replay to rebuild this state, unless it is saved. */
   get steps(): number {
     return this.#steps;
   }
@@ -241,35 +247,34 @@ export class Moment<M extends PeerMessage> {
     return this.#saved;
   }
 
-  /** Keeps the state itself. Nobody needs what came before in order to return here. */
+  /** Stores the saved state, and releases the earlier moments that it makes unnecessary. */
   save(state: unknown): void {
     this.#saved = { state };
     this.#before = null;
   }
 }
 
-/**
- * All that the rest of the simulator has to know about mutable states. Whatever it keeps as the state of a peer goes through
- * here before it is compared, saved or handed to the user; an immutable state is returned as it is.
- */
 
-/** `peer` with immutable states. They are of another type then, and only `peer` itself reads them. */
+/**
+ * Wraps `peer` if its states are mutable. Its states are then mementos, which must pass through the
+ * functions below before they are compared, saved or given to the user.
+ */
 export function withValues<S, M extends PeerMessage>(peer: CompletePeer<S, M>): CompletePeer<S, M> {
   if (peer.states === 'immutable') return peer;
   return new RememberedPeer(peer) as unknown as CompletePeer<S, M>;
 }
 
-/** The state as the peer made it. A mutable one is valid until the run goes on. */
+/** Returns the peer's real state. A mutable one is valid only until the run continues. */
 export function ownState<S>(kept: S): S {
   return kept instanceof Memento ? (kept.state as S) : kept;
 }
 
-/** The state as data that can be compared. Throws RaftSimError E_USAGE if a mutable one cannot be saved. */
+/** Returns the state as comparable data. Throws RaftSimError E_USAGE if it cannot be saved. */
 export function savedState(kept: unknown): unknown {
   return kept instanceof Memento ? kept.saved : kept;
 }
 
-/** Prepares to come back to a state. Throws RaftSimError E_USAGE if there is no way back. */
+/** Prepares for a later return to a state. Throws RaftSimError E_USAGE if that is impossible. */
 export function keepState(kept: unknown): void {
   if (kept instanceof Memento) kept.keep();
 }

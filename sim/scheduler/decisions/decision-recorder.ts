@@ -1,7 +1,7 @@
 /**
- * Writes a run down as decisions. A run on what it wrote takes the same steps, whatever had decided the first one: chance,
- * faults, adversaries, or decisions. Messages that were lost are those that no decision names; pauses, slow disks and
- * partitions leave no trace but the order in which things happen.
+ * Records any run as a list of decisions whose replay takes the same steps. A lost message is
+ * simply one that no decision delivers. Pauses, slow disks and partitions show only in the order of
+ * the decisions.
  */
 import type {
   Command,
@@ -17,39 +17,39 @@ import type { FaultName } from '../../coverage/tally.ts';
 import type { Decision, MessageName } from '../../schedule/decision.ts';
 import { nameOf, type Described, type Envelope } from '../../node/envelope.ts';
 
-/** What a recorder reads of the simulation that it watches. */
+/** The part of the simulation that the recorder reads. */
 export interface RecorderSource {
   readonly nodes: readonly { readonly timers: { readonly names: readonly string[] } }[];
 }
 
 /** Pass it to a simulation as its observer, then {@link attach} the simulation before it runs. */
 export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
-  /** What has been decided so far. */
+  /** The decisions recorded so far. */
   readonly decisions: Decision[] = [];
-  /** How many of them came before the heal phase; -1 if there has been none. */
+  /** The number of decisions before the heal phase, or -1 if it has not started. */
   beforeHeal = -1;
-  /** What was on its way when the faults stopped, and arrived thereafter. */
+  /** The deliveries of messages that were in flight when the heal phase started. */
   readonly inFlight: Decision[] = [];
-  /** Numbers of messages: the newest, and the newest when the faults stopped. */
+  /** The number of the newest message: now, and when the heal phase started. */
   private lastSent = -1;
   private lastBeforeHeal = -1;
   private readonly peer: Described<M>;
   private source: RecorderSource | null = null;
-  /** By the numbers of the messages. */
+  /** Indexed by message number. */
   private readonly names: MessageName[] = [];
   private readonly arrived: boolean[] = [];
-  /** What the event under way did to nodes, in its order. */
+  /** The crashes, restarts and requests within the current event, in order. */
   private aside: Decision[] = [];
-  /** The connections that broke in the event under way. */
+  /** The connections that broke in the current event. */
   private broken: Extract<Decision, { do: 'disconnect' }>[] = [];
-  /** The node that died when its write was durable and before it was sent what waited for it; 0: none. */
+  /** The node that crashed between a durable write and its waiting messages, or 0. */
   private diedBeforeSending: PeerId = 0;
 
   constructor(peer: Described<M>) {
     this.peer = peer;
   }
 
-  /** Says which simulation the events belong to. */
+  /** Sets the simulation that the events belong to. */
   attach(source: RecorderSource): void {
     this.source = source;
   }
@@ -58,7 +58,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     this.named(envelope.number, nameOf(this.peer, envelope));
   }
 
-  /** In place of {@link onSend}, for who knows the name of what was sent. */
+  /** Replaces {@link onSend} for callers that already have the message's name. */
   named(number: number, name: MessageName): void {
     this.lastSent = number;
     this.names[number] = name;
@@ -67,7 +67,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   onCrash(node: PeerId, { writes, torn }: Survival, cause: FaultName): void {
     const before = cause === 'crash-before-send';
     if (before) this.diedBeforeSending = node;
-    // The write that had just become durable is one of those that survive.
+    // The write that had just become durable counts as a survivor of the crash.
     this.aside.push({ do: 'crash', node, writes: before ? writes + 1 : writes, torn });
   }
 
@@ -92,7 +92,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     if (event.kind === EventKind.Heal) {
       this.beforeHeal = this.decisions.length;
       this.lastBeforeHeal = this.lastSent;
-      // All connections break when the clock takes over from a walk. A restart breaks its own.
+      // All connections break when a walk ends. Omit those that a restart breaks anyway.
       const restarted = this.aside.flatMap((each) => (each.do === 'restart' ? each.node : []));
       this.decisions.push(
         ...this.broken.filter(
@@ -110,7 +110,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     this.diedBeforeSending = 0;
   }
 
-  /** What an event at a node was, if it was more than the beginning or end of a fault. */
+  /** Returns the decision for an event, or null if the event has none of its own. */
   private decisionOf({ kind, node, ordinal, payload }: Happening<M>['event']): Decision | null {
     switch (kind) {
       case EventKind.Deliver: {
@@ -147,7 +147,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   }
 }
 
-/** Who gives the name may know more of the message than that. */
+/** Copies only the name's own fields, because the caller's object may have more. */
 function deliveryOf({ from, to, kind, nth, says }: MessageName, again: boolean): Decision {
   if (again) return { do: 'deliver', again, from, to, kind, nth, says };
   return { do: 'deliver', from, to, kind, nth, says };

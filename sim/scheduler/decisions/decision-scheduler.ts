@@ -1,8 +1,9 @@
 /**
- * The order of a run on decisions: what happens next is the event that the next decision names. A decision that nothing
- * fits is passed over, with the reason.
+ * The scheduler that replays a list of decisions. A decision that cannot be executed is skipped,
+ * and recorded with the reason.
  *
- * The k-th decision happens k microseconds into the run: timers that run when the faults stop have all their time left.
+ * The k-th decision happens k microseconds into the run, so running timers still have almost their
+ * full delay when the heal phase starts.
  */
 import type { PeerMessage, Us } from '../../../contract/peer.ts';
 import { ChosenOrder } from '../choice-scheduler.ts';
@@ -16,25 +17,25 @@ import { refusal } from '../preconditions.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 
 export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
-  /** The decisions carried out so far, by the names that they have in this run. */
+  /** The decisions executed so far, with the names that their messages have in this run. */
   applied: Decision[] = [];
-  /** Those that could not be. */
+  /** The decisions that were skipped. */
   inapplicable: Inapplicable[] = [];
   private readonly decisions: readonly Decision[];
   private next = 0;
-  /** Everything that was sent. */
+  /** All messages sent so far. */
   pool: MessagePool<M>;
   private origins = new Origins();
-  /** The decision under way, as it was given. */
+  /** The decision being executed, as it was given. */
   private current: Decision | null = null;
-  /** What became of each decision that was carried out. */
+  /** Maps each executed decision to its entry in `applied`. */
   private outcome = new Map<Decision, Decision>();
   private arrivals = new Map<Decision, Origin>();
   private readonly given: Lineage | undefined;
-  /** Whether the newest message of its kind takes the place of one whose cause is gone. */
+  /** Whether a message whose cause was removed is replaced by the newest of its kind. */
   private readonly replaces: boolean;
 
-  /** `lineage` says where the messages of the decisions come from; without it they are found by their names alone. */
+  /** `lineage` gives the origins of the decisions' messages. Without it, they are found by name. */
   constructor(
     world: World<S, M>,
     decisions: readonly Decision[],
@@ -77,7 +78,7 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     return (this.next + 1) * STEP_US;
   }
 
-  /** The event that a decision names, or why there is none. */
+  /** Returns the event for a decision, or the reason why it cannot be executed. */
   private eventOf(decision: Decision, timeUs: Us): SimEvent | Reason {
     const { world } = this;
     if (decision.do !== 'deliver') {
@@ -94,18 +95,18 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     return rescheduled(sent.event, timeUs);
   }
 
-  /** The message of a decision: by where it comes from, if that is known, else by its name. */
+  /** Finds a decision's message by its origin if that is known, otherwise by its name. */
   private meant(decision: Arrival): Sent | Reason {
     const { from, to, kind } = decision;
     const again = decision.again === true;
     const origin = this.given?.get(decision);
     const name = origin === undefined ? undefined : this.origins.find(origin, from, to, kind);
     if (name !== undefined) {
-      // What arrived twice may do so once.
+      // A duplicate delivery becomes the first one if the original was removed.
       const sent = this.pool.find(name, false) ?? (again ? this.pool.find(name, true) : undefined);
       return sent ?? this.missing(decision, again);
     }
-    // What led to the message is gone.
+    // The origin is unknown, or its cause no longer sends the message.
     const replaces = origin !== undefined && this.replaces;
     if (!replaces) return this.findWaiting(decision, again);
     return this.pool.newest(from, to, kind) ?? this.missing(decision, again);
@@ -131,7 +132,7 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     if (sent !== undefined) this.arrivals.set(decision, this.origins.originOf(sent));
   }
 
-  /** Where the messages of the decisions {@link applied} come from, in terms of these. */
+  /** The origins of the messages in {@link applied}, with causes from that same list. */
   get lineage(): Lineage {
     const lineage = new Map<Decision, Origin>();
     for (const [decision, { cause, rank }] of this.arrivals) {
@@ -140,7 +141,7 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     return lineage;
   }
 
-  /** The messages that have not arrived, as decisions that would let them, with their origins. */
+  /** The undelivered messages, as delivery decisions with their origins. */
   get spare(): Lineage {
     const spare = new Map<Decision, Origin>();
     for (const sent of this.pool.all()) {
@@ -167,7 +168,7 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
   }
 }
 
-/** How far a run on decisions has got; null for any other run. */
+/** Returns the scheduler of a run that replays decisions, or null for any other run. */
 export function decisionsOf<S, M extends PeerMessage>(
   world: World<S, M>,
 ): DecisionOrder<S, M> | null {

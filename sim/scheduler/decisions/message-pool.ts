@@ -1,6 +1,6 @@
 /**
- * The messages that have been sent in a run on decisions, by name. A message stays here for good, so that it may arrive at
- * any later time, once more if need be, or never.
+ * The messages sent in a run that replays decisions, indexed by name and by origin. A message stays
+ * in the pool forever, so it can arrive at any later time, more than once, or never.
  */
 import type { PeerMessage } from '../../../contract/peer.ts';
 import { nameOf, type Described } from '../../node/envelope.ts';
@@ -15,14 +15,14 @@ export interface Sent extends Waiting {
 
 export class MessagePool<M extends PeerMessage> {
   private readonly peer: Described<M>;
-  /** By link and kind, in the order in which they were sent: the n-th is at place n - 1. */
+  /** By link and kind, in order of sending: the n-th message has index n - 1. */
   private streams = new Map<number, Sent[]>();
 
   constructor(peer: Described<M>) {
     this.peer = peer;
   }
 
-  /** A message sets out. */
+  /** Adds a message that was just sent. */
   add(event: SimEvent<M>): Sent {
     const envelope = event.envelope!;
     const key = this.key(envelope.from, envelope.to, envelope.kind);
@@ -34,8 +34,9 @@ export class MessagePool<M extends PeerMessage> {
   }
 
   /**
-   * The message of this name among those that have arrived (`again`) or have not: the one in that place if it says what
-   * is expected, else the nearest one that does, else the one in that place whatever it says. Undefined: there is none.
+   * Finds a message among the delivered (`again`) or undelivered ones. It prefers the `nth` if its
+   * description matches, then the nearest with a matching description, then the `nth` regardless.
+   * Returns undefined if there is none.
    */
   find({ from, to, kind, nth, says }: MessageName, again: boolean): Sent | undefined {
     const stream = this.streamOf(from, to, kind);
@@ -54,7 +55,7 @@ export class MessagePool<M extends PeerMessage> {
     return best ?? (fits ? exact : undefined);
   }
 
-  /** The message of a kind sent last on a link, of those that have not arrived. Undefined: there is none. */
+  /** Returns the newest undelivered message of a kind on a link, if there is one. */
   newest(from: number, to: number, kind: string): Sent | undefined {
     return this.streamOf(from, to, kind)?.findLast(({ again }) => !again);
   }
@@ -64,7 +65,7 @@ export class MessagePool<M extends PeerMessage> {
     return this.streamOf(from, to, kind)?.length ?? 0;
   }
 
-  /** Notes that a message has arrived. */
+  /** Marks a message as delivered. */
   arrive({ name: { from, to, kind, nth } }: Sent): void {
     const stream = this.streamOf(from, to, kind)!;
     const sent = stream[nth - 1]!;
@@ -92,29 +93,28 @@ export class MessagePool<M extends PeerMessage> {
 }
 
 /**
- * Where messages come from, in terms of decisions. When decisions are left out of a run, places ("the 3rd AppendEntries")
- * and contents (terms, indices) of the messages that remain all change; that one was sent when n2's election timer ran
- * out does not. Shrinking finds messages by that.
+ * Identifies a message by the decision during which it was sent. Removing decisions changes the
+ * positions ("the 3rd AppendEntries") and contents of the remaining messages, but not the fact that
+ * one was sent when n2's election timer fired. The shrinker finds messages that way.
  *
- * Decisions are told apart by identity: the same object in two lists is the same decision.
+ * Decisions are compared by identity: the same object in two lists is the same decision.
  */
-
-/** The decision under which a message was sent (null: before the first), and its place among those to the same server. */
 export interface Origin {
+  /** Null for a message sent before the first decision. */
   readonly cause: Decision | null;
-  /** Among the messages of its kind to its receiver that were sent under `cause`, from 0. */
+  /** Its position, from 0, among the messages of its kind and link sent during `cause`. */
   readonly rank: number;
 }
 
-/** The origins of the messages that a list of decisions lets arrive. */
+/** The origin of the message of each delivery in a list of decisions. */
 export type Lineage = ReadonlyMap<Decision, Origin>;
 
-/** Takes note of what is sent under which decision. */
+/** Tracks which messages were sent during which decision. */
 export class Origins {
   private bySender = new Map<Decision | null, Sent[]>();
   private origins = new Map<Sent['event'], Origin>();
 
-  /** A message was sent under `cause`. */
+  /** Records that a message was sent during `cause`. */
   note(cause: Decision | null, sent: Sent): void {
     const siblings = this.bySender.get(cause);
     const rank = siblings === undefined ? 0 : siblings.filter((each) => alike(each, sent)).length;
@@ -127,7 +127,7 @@ export class Origins {
     return this.origins.get(sent.event)!;
   }
 
-  /** The message of this origin among those to `to` of this kind; undefined if there is none. */
+  /** Returns the name of the message with this origin, link and kind, if there is one. */
   find({ cause, rank }: Origin, from: number, to: number, kind: string): Sent['name'] | undefined {
     let left = rank;
     for (const { name } of this.bySender.get(cause) ?? []) {

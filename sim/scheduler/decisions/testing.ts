@@ -1,4 +1,4 @@
-/** Helpers for tests of decisions: short schedules written by hand, and long ones drawn from seeds. */
+/** Test helpers that build short explicit schedules and generate long ones from seeds. */
 import { parseSeed } from '../../random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../schedule/config.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -12,7 +12,7 @@ export const AT_ONCE: SimulationConfig = {
   service: { ...CALM_CONFIG.service, applyMinUs: 0, applyMaxUs: 0 },
 };
 
-/** The schedule that `seed` draws in a scenario. */
+/** Generates a scenario's schedule for `seed`. */
 export function drawn(
   scenario: {
     readonly name: string;

@@ -1,4 +1,4 @@
-/** The chance of one walk: a stream of words that only its walker draws from, so that a walk can be copied halfway. */
+/** The random stream of one walk. Its whole state is a counter, so a walk can be cloned midway. */
 import { draw, happens, type StreamKey } from '../../random/choose.ts';
 
 export class Dice {
@@ -15,17 +15,17 @@ export class Dice {
     return (((draw(this.key, this.drawn++) >>> 0) * n) / 4294967296) | 0;
   }
 
-  /** Whether something with this threshold (see choose.ts) happens. */
+  /** Returns true with the probability `limit`, a `threshold` from random/choose.ts. */
   happens(limit: number): boolean {
     return happens(draw(this.key, this.drawn++), limit);
   }
 
-  /** One of `items`, each equally likely; there is at least one. */
+  /** Picks uniformly from `items`, which must not be empty. */
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)]!;
   }
 
-  /** A place in `weights`, by weight; their sum is `total`, at least 1. */
+  /** Picks an index of `weights` in proportion to its weight. `total` is their sum, at least 1. */
   weighed(weights: readonly number[], total: number): number {
     let rest = this.below(total);
     for (let i = 0; i < weights.length; i++) {

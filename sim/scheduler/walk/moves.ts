@@ -1,8 +1,9 @@
 /**
- * What can happen next in a walk, and the events by which it does. Each move returns null if it is not possible now, for a
- * walker to try another.
+ * The moves from which a walker builds a random walk. Each move returns its event, or null if it is
+ * not possible now, in which case the walker tries another.
  *
- * A message waits on its link until a move delivers or loses it; what has arrived may arrive once more.
+ * A message waits on its link until a move delivers or drops it. A recently delivered message can
+ * be delivered again.
  */
 import type {
   DiskError,
@@ -38,21 +39,21 @@ import {
 } from '../named-events.ts';
 import { requestsOf } from '../requests.ts';
 
-/** So many of the messages that arrived last can arrive again. */
+/** The number of recently delivered messages that can be duplicated. */
 const REMEMBERED = 64;
 
 export class Moves<S, M extends PeerMessage> {
   readonly world: World<S, M>;
   readonly size: number;
-  /** Events chosen so far. */
+  /** The number of events chosen so far. */
   made = 0;
-  /** Events so far, with those that follow from others at once. */
+  /** The number of events so far, including immediate writes and applies. */
   private ticks = 0;
   offers: Offers<S, M>;
   private readonly stride: number;
   /** By link, oldest first. */
   private readonly links: SimEvent[][] = [];
-  /** What arrived last, in a ring. */
+  /** A ring buffer of recently delivered messages. */
   private readonly past: SimEvent[] = [];
   private arrivals = 0;
 
@@ -68,19 +69,19 @@ export class Moves<S, M extends PeerMessage> {
     return this.world.nodes[id]!;
   }
 
-  /** A message sets out. */
+  /** Adds a message that was just sent. */
   add(event: SimEvent): void {
     this.links[event.envelope!.from * this.stride + event.node]!.push(event);
   }
 
-  /** Takes over a run that another order has led so far. */
+  /** Continues a run that another scheduler has driven so far. */
   takeOver({ arrived, offered }: Takeover): void {
     this.ticks = this.world.nowUs / STEP_US;
     this.offers = new Offers(this.world, offered);
     this.arrivals = this.past.push(...arrived.slice(-REMEMBERED));
   }
 
-  /** All messages on their way, link by link, and those that may arrive again. */
+  /** Lists the messages in flight by link, followed by those that can be duplicated. */
   messages(): readonly Waiting[] {
     return [
       ...this.links.flat().map((event) => ({ event, again: false })),
@@ -89,46 +90,46 @@ export class Moves<S, M extends PeerMessage> {
   }
 
   /**
-   * The messages on a link that could arrive next, oldest first; none if the receiver is down. On connections it is the oldest
-   * alone.
+   * Lists the deliverable messages on a link, oldest first. There are none if the receiver is down,
+   * and at most one on a connection.
    */
   onLink(from: PeerId, to: PeerId): readonly SimEvent[] {
     const link = this.links[from * this.stride + to]!;
     if (link.length > 0 && !this.node(to).up) return NOTHING;
     const inFlight = this.world.network.connections?.inFlight;
     if (inFlight === undefined) return link;
-    // Those before it were lost when the connection broke.
+    // Drop the messages that were lost when the connection broke.
     while (link.length > 0 && !inFlight.isNext(link[0]!.envelope!)) takeOut(link, 0);
     return link.slice(0, 1);
   }
 
-  /** The term that a message on its way claims; 0: none. */
+  /** Returns the term that a message claims, or 0 if it claims none. */
   termOf(event: SimEvent): number {
     return event.envelope!.term;
   }
 
-  /** How many messages have arrived that may do so again. */
+  /** The number of delivered messages that can be duplicated. */
   get remembered(): number {
     return this.past.length;
   }
 
-  /** The message at `place` on the link arrives. */
+  /** Delivers the message at index `place` on the link. */
   deliver(from: PeerId, to: PeerId, place: number): SimEvent | null {
     const event = this.onLink(from, to)[place];
     if (event === undefined || !this.node(to).up) return null;
     takeOut(this.links[from * this.stride + to]!, place);
     if (!this.isHeard(event)) return null;
-    // Connections repeat nothing.
+    // Connections never duplicate messages.
     if (this.world.network.connections === null) this.past[this.arrivals++ % REMEMBERED] = event;
     return rescheduled(event, this.nextUs());
   }
 
-  /** Where a message that has arrived went; `which` is one of the {@link remembered}. */
+  /** Returns the receiver of a delivered message. `which` is below {@link remembered}. */
   receiverOf(which: number): PeerId {
     return this.past[which]!.node;
   }
 
-  /** A message that has arrived does so once more; `which` is one of the {@link remembered}. */
+  /** Delivers a message again. `which` is below {@link remembered}. */
   deliverAgain(which: number): SimEvent | null {
     const event = this.past[which];
     if (event === undefined || !this.node(event.node).up || !this.isHeard(event)) return null;
@@ -136,8 +137,8 @@ export class Moves<S, M extends PeerMessage> {
   }
 
   /**
-   * The message at `place` on the link is lost for good. That takes no event, unless it travels on a connection, which breaks
-   * under it.
+   * Drops the message at index `place` on the link. That needs no event, except on a connection,
+   * which breaks instead.
    */
   lose(from: PeerId, to: PeerId, place: number): SimEvent | null {
     const { connections } = this.world.network;
@@ -151,14 +152,14 @@ export class Moves<S, M extends PeerMessage> {
     return incarnation === ANY_INCARNATION || incarnation === this.node(node).incarnation;
   }
 
-  /** A running timer runs out. */
+  /** Fires a running timer. */
   timeout(id: PeerId, slot: number): SimEvent | null {
     const node = this.node(id);
     if (!node.up || slot >= node.timers.names.length || !node.timers.isRunning(slot)) return null;
     return timeoutOf(node, slot, this.nextUs());
   }
 
-  /** What was chosen before happens now; null if it was a timer, and has been stopped since. */
+  /** Reissues a deferred event. Returns null for a timer that has been stopped since. */
   again(event: SimEvent): SimEvent | null {
     if (event.kind === EventKind.Timer) return this.timeout(event.node, event.ordinal);
     return rescheduled(event, this.nextUs());
@@ -194,46 +195,46 @@ export class Moves<S, M extends PeerMessage> {
     return below(draw(streamKey(this.world.seed, 'walk-timer', slot), this.ticks), oneIn) === 0;
   }
 
-  /** The oldest unfinished write is durable. */
+  /** Completes the oldest pending write. */
   persist(id: PeerId): SimEvent | null {
     const node = this.node(id);
     return node.up && node.disk.oldestToken !== 0 ? persistOf(node, this.nextUs()) : null;
   }
 
-  /** The disk refuses all unfinished writes. */
+  /** Fails all pending writes. */
   refuse(id: PeerId, reason: DiskError): SimEvent | null {
     const node = this.node(id);
     return node.up && node.disk.oldestToken !== 0 ? failureOf(node, reason, this.nextUs()) : null;
   }
 
-  /** The service applies what it was handed. */
+  /** Lets the service apply its queued work. */
   apply(id: PeerId): SimEvent | null {
     const node = this.node(id);
     return node.up && node.service.busy ? applyOf(node, this.nextUs()) : null;
   }
 
-  /** The service captures a snapshot. */
+  /** Lets the service take a snapshot. */
   capture(id: PeerId): SimEvent | null {
     const node = this.node(id);
     return node.up && canCapture(node) ? captureOf(node, this.nextUs()) : null;
   }
 
-  /** A client offers a command; one time in four it, or an operator, asks for something else that the peer handles. */
+  /** Proposes a command or, one time in four, sends another request that the peer handles. */
   propose(id: PeerId): SimEvent | null {
     return this.node(id).up ? this.act(this.offers.command(id)) : null;
   }
 
-  /** An operator, or a client, asks for something of this kind. */
+  /** Sends a random request of this type. */
   ask(id: PeerId, type: OptionalInput): SimEvent | null {
     return this.node(id).up ? this.act(this.offers.request(id, type)) : null;
   }
 
-  /** A client or an operator asks for exactly this. */
+  /** Sends exactly this proposal or request. */
   request(asked: Extract<Intervention, { kind: 'propose' | 'ask' }>): SimEvent | null {
     return this.node(asked.node).up ? this.act(asked) : null;
   }
 
-  /** A process dies; what is left of its unfinished writes is drawn. */
+  /** Crashes a server, and draws which of its pending writes survive. */
   crash(id: PeerId): SimEvent | null {
     const node = this.node(id);
     if (!node.up) return null;
@@ -255,7 +256,7 @@ export class Moves<S, M extends PeerMessage> {
     return this.tick();
   }
 
-  /** The moment of the next event. */
+  /** Advances the walk's time by one step and returns it. */
   tick(): Us {
     return ++this.ticks * STEP_US;
   }
@@ -274,11 +275,10 @@ export class Moves<S, M extends PeerMessage> {
 
 const NOTHING: readonly SimEvent[] = [];
 
-/** What clients and operators ask for in a walk. */
-
+/** Generates the client and operator requests of a walk. */
 export class Offers<S, M extends PeerMessage> {
   private readonly world: World<S, M>;
-  /** Operations so far. */
+  /** The number of operations so far. */
   private count: number;
 
   constructor(world: World<S, M>, count = 0) {
@@ -286,7 +286,7 @@ export class Offers<S, M extends PeerMessage> {
     this.world = world;
   }
 
-  /** A client offers a command; one time in four it, or an operator, asks for something else that the peer handles. */
+  /** Returns a proposal or, one time in four, another request that the peer handles. */
   command(node: PeerId): Intervention {
     const { inputs } = this.world.peer;
     const word = this.next();
@@ -298,12 +298,12 @@ export class Offers<S, M extends PeerMessage> {
     return { kind: 'propose', node, command: commandOf(1, this.count - age) };
   }
 
-  /** A new command of `client`, to be offered later and as often as one likes. */
+  /** Allocates a new command of `client`, which the walker may propose any number of times. */
   reserve(client: number): Command {
     return commandOf(client, ++this.count);
   }
 
-  /** An operator, or a client, asks for something of this kind; null: there is nothing of it to ask for. */
+  /** Returns a random request of this type, or null if there is none. */
   request(node: PeerId, type: OptionalInput): Intervention | null {
     return this.drawn(node, type, this.next());
   }
@@ -322,7 +322,7 @@ export class Offers<S, M extends PeerMessage> {
   }
 }
 
-/** One of the requests of a type that a walk may come to, or any configuration; null: nobody asks for that. */
+/** Draws a request of one type, or returns null. A reconfiguration can have any membership. */
 function drawRequest<S, M extends PeerMessage>(
   type: OptionalInput,
   world: Pick<World<S, M>, 'size'>,
@@ -335,7 +335,7 @@ function drawRequest<S, M extends PeerMessage>(
     return requests[below(word, requests.length)] ?? null;
   }
   const servers = Array.from({ length: world.size }, (_, i) => i + 1);
-  // Two bits for each server: half of them vote, a quarter learns.
+  // Two bits per server: it votes with probability 1/2 and is a learner with probability 1/4.
   const part = (server: PeerId): number => (word >>> (2 * (server - 1))) & 3;
   const voters = servers.filter((server) => part(server) < 2);
   const learners = servers.filter((server) => part(server) === 2);
@@ -343,8 +343,8 @@ function drawRequest<S, M extends PeerMessage>(
 }
 
 /**
- * How many commands ago the next one was first offered: a client that had no answer asks again. That matters only if the cluster
- * does something for its clients.
+ * Draws how many commands back to retry, or 0 for a new command. Retries matter only if the cluster
+ * runs a service.
  */
 function drawAge<S, M extends PeerMessage>(
   { ledger }: World<S, M>,
@@ -355,14 +355,13 @@ function drawAge<S, M extends PeerMessage>(
   return Math.min(offered - 1, 1 + below(another(word), 3));
 }
 
-/** What a walk must know to continue a run from its middle. Timers, writes and services are known from the nodes. */
-
+/** The state needed to start a walk in mid-run. Timers, writes and services are in the nodes. */
 export interface Takeover {
-  /** Walks from the same place differ by this number. */
+  /** Distinguishes walks that start from the same state. */
   readonly variant: number;
-  /** Messages on their way, oldest first, and what servers are about to be told. */
+  /** The messages in flight, oldest first, and pending `sendFailed` notifications. */
   readonly pending: readonly SimEvent[];
-  /** Messages that may arrive again, oldest first. */
+  /** The delivered messages that can be duplicated, oldest first. */
   readonly arrived: readonly SimEvent[];
   /** The walk's client numbers its commands from here on. */
   readonly offered: number;

@@ -1,5 +1,6 @@
 /**
- * The order of a walk: a walker chooses what happens next. A walk that is written down as decisions takes the same steps.
+ * The scheduler of a random walk, in which a walker chooses each event. Recording a walk as
+ * decisions and replaying them takes the same steps.
  */
 import { NONE, DISK_ERRORS, type PeerMessage, type Us } from '../../../contract/peer.ts';
 import { EventKind, type SimEvent } from '../../node/events.ts';
@@ -20,12 +21,12 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
   private moves: Moves<S, M>;
   private walker: Walker;
   private diskErrors: DiskErrors | null = null;
-  /** What has been chosen, and waits for a lease to fire. */
+  /** A chosen event that waits for an expired lease to fire first. */
   private putOff: SimEvent | null = null;
 
   /**
-   * Without `takeover` the walk is the whole run. Throws RaftSimError E_SCHEMA if the plan names a walker that nobody has
-   * registered.
+   * Without `takeover` the walk starts at the beginning of the run. Throws RaftSimError E_SCHEMA if
+   * the plan names an unregistered walker.
    */
   constructor(world: World<S, M>, plan: WalkPlan, takeover?: Takeover) {
     super(world, plan.writesAtOnce, plan.appliesAtOnce);
@@ -61,7 +62,7 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     return this.leaseFirst(this.diskErrors?.next(moves) ?? this.walker.next(moves));
   }
 
-  /** The event, unless a lease at its server is over and so fires before it. */
+  /** Returns the event, or defers it and returns an expired lease of its server instead. */
   private leaseFirst(event: SimEvent | null): SimEvent | null {
     if (event === null || event.node === NONE || isCrash(event)) return event;
     const node = this.moves.node(event.node);
@@ -95,23 +96,23 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
 }
 
 function isCrash({ kind, payload }: SimEvent): boolean {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- made where interventions are
   return kind === EventKind.Intervention && (payload as Intervention).kind === 'crash';
 }
 
-/** Disks that refuse writes in a walk, whoever walks. They draw from dice of their own, so a walker draws what it would without. */
-
+/**
+ * Injects write failures into any walk. It has its own dice, so the walker's draws do not shift.
+ */
 export class DiskErrors {
   private readonly limit: number;
   private readonly dice: Dice;
 
-  /** `limit`: a threshold (see choose.ts) for how often that happens. */
+  /** `limit` is the probability per event, as a `threshold` from random/choose.ts. */
   constructor(limit: number, dice: Dice) {
     this.limit = limit;
     this.dice = dice;
   }
 
-  /** Some disk refuses what is on its way to it; null: none does, or there is nothing. */
+  /** May fail the pending writes of a random server. Returns null if it does not. */
   next<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
     const { dice, limit } = this;
     if (!dice.happens(limit)) return null;
