@@ -4,7 +4,7 @@ import { DecisionOrder } from './scheduler/decisions/decision-scheduler.ts';
 import type { Lineage } from './scheduler/decisions/message-pool.ts';
 import { WalkOrder } from './scheduler/walk/walk-scheduler.ts';
 import type { Schedule } from './schedule/schedule.ts';
-import { Simulation, type MakeOrder, type SimulationOptions } from './engine/simulation.ts';
+import { Simulation, type SchedulerFactory, type SimulationOptions } from './engine/simulation.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 export interface SimulateOptions<S, M extends PeerMessage>
@@ -33,17 +33,17 @@ export function simulate<S, M extends PeerMessage>(
   options: SimulateOptions<S, M>,
 ): Simulation<S, M> {
   argumentsOf('simulate').object('options', options);
-  const order = orderOf(options);
+  const order = schedulerFor(options);
   return new Simulation<S, M>({ ...options, decisions: undefined, walk: undefined, order });
 }
 
 /** Returns the scheduler for a schedule's decisions or walk, or undefined for a timed schedule. */
-export function orderOf<S, M extends PeerMessage>({
+export function schedulerFor<S, M extends PeerMessage>({
   decisions,
   walk,
   lineage,
   replacesLost,
-}: SimulateOptions<S, M>): MakeOrder<S, M> | undefined {
+}: SimulateOptions<S, M>): SchedulerFactory<S, M> | undefined {
   if (decisions !== undefined) {
     return (world) => new DecisionOrder(world, decisions, lineage, replacesLost);
   }

@@ -33,7 +33,7 @@ export function writeDown<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   givenSchedule: ScheduleLike,
 ): WrittenDown {
-  const schedule = scheduleOf(givenSchedule, 'writeDown');
+  const schedule = scheduleOf(givenSchedule, 'toDecisions');
   const recorder = new DecisionRecorder<M>(completePeer(peer));
   const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });
   recorder.attach(simulation);
@@ -54,7 +54,7 @@ export function writeDown<S, M extends PeerMessage>(
   const before = recorder.decisions.slice(0, recorder.beforeHeal);
   const plain = withDecisions(world, before, true);
   if (violation === null) return { schedule: plain, violation, events };
-  const failing = tellings(world, before, recorder).find((each) => isStuck(peer, each));
+  const failing = livenessCandidates(world, before, recorder).find((each) => isStuck(peer, each));
   return { schedule: failing ?? plain, violation, events };
 }
 
@@ -64,7 +64,7 @@ export function writeDown<S, M extends PeerMessage>(
  * flight; those and the first quarter of the heal phase; all decisions; and none, for a cluster
  * that never works.
  */
-function tellings(
+function livenessCandidates(
   world: Schedule,
   before: readonly Decision[],
   {
@@ -73,8 +73,8 @@ function tellings(
   }: { readonly inFlight: readonly Decision[]; readonly decisions: readonly Decision[] },
 ): Schedule[] {
   const some = before.length + Math.floor((decisions.length - before.length) / 4);
-  const told = [before, [...before, ...inFlight], decisions.slice(0, some), decisions, []];
-  return told.map((each) => withDecisions(world, each, true));
+  const candidates = [before, [...before, ...inFlight], decisions.slice(0, some), decisions, []];
+  return candidates.map((each) => withDecisions(world, each, true));
 }
 
 function isStuck<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Schedule): boolean {

@@ -15,7 +15,7 @@ import {
   type RunResult,
 } from '../../sim/run.ts';
 import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { orderOf, type SimulateOptions } from '../../sim/simulate.ts';
+import { schedulerFor, type SimulateOptions } from '../../sim/simulate.ts';
 import { type Observer, observers } from '../../sim/world/observer.ts';
 import { upgradeObserver } from './observer.ts';
 import type { Recorder } from './recorder.ts';
@@ -55,7 +55,7 @@ export class Simulation<S, M extends PeerMessage> extends Engine<S, M> {
       ...options,
       decisions: undefined,
       walk: undefined,
-      order: options.order ?? orderOf(options),
+      order: options.order ?? schedulerFor(options),
       observer: recording === undefined ? observer : observers([recording, observer]),
     });
     Object.defineProperty(this, 'decisions', { get: () => decisionsOf(this) });

@@ -22,7 +22,7 @@ import { withSessions } from './sessions.ts';
 const SALT = 0x73657276;
 
 /** Returns the service input for a client's command, or for the read with this request id. */
-export function inputOf(service: Service, asked: number | RequestId): unknown {
+export function serviceInput(service: Service, asked: number | RequestId): unknown {
   if (typeof asked === 'string') {
     return service.request({ client: 0, sequence: 0, word: hashName(asked), reads: true });
   }
@@ -33,7 +33,7 @@ export function inputOf(service: Service, asked: number | RequestId): unknown {
 }
 
 /** The maximum number of cached transitions in a run. The limit keeps memory use flat. */
-const MOST_SHARED = 4_096;
+const MAX_SHARED = 4_096;
 
 /** The result of applying a command to the state `from`. */
 interface Transition {
@@ -66,13 +66,13 @@ export class Replicated implements StateMachine {
     const shared = this.#shared;
     const known = shared.get(command);
     if (known !== undefined && known.from === state) return known.outcome;
-    const input = inputOf(this.service, command as number);
+    const input = serviceInput(this.service, command as number);
     const outcome = this.replica.apply(state, {
       client,
       sequence: sequenceOf(command as number),
       input,
     });
-    if (this.lazy && known === undefined && outcome[0] !== state && shared.size < MOST_SHARED) {
+    if (this.lazy && known === undefined && outcome[0] !== state && shared.size < MAX_SHARED) {
       shared.set(command, { from: state, outcome });
     }
     return outcome;
@@ -80,14 +80,13 @@ export class Replicated implements StateMachine {
 
   /** Answers a read from the state of one server. */
   read(state: unknown, id: RequestId): unknown {
-    return this.replica.read(state, inputOf(this.service, id));
+    return this.replica.read(state, serviceInput(this.service, id));
   }
 
   capture(state: unknown): unknown {
     return this.replica.capture?.(state) ?? state;
   }
 }
-
 
 type Pair = readonly [state: unknown, output: unknown];
 

@@ -7,7 +7,7 @@
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
-interface Answer {
+interface SessionReply {
   readonly sequence: number;
   readonly output: unknown;
 }
@@ -15,7 +15,7 @@ interface Answer {
 export interface WithSessions {
   readonly object: unknown;
   /** The stored replies of each client, newest request first. */
-  readonly sessions: readonly (readonly Answer[])[];
+  readonly sessions: readonly (readonly SessionReply[])[];
 }
 
 /** The session logic, split up so that a planted bug can replace one piece. */
@@ -23,7 +23,10 @@ export interface SessionRules {
   /** The number of replies kept per client, which bounds its outstanding requests. */
   readonly remembered: number;
   /** Returns the stored reply if the request was already applied, otherwise null. */
-  answered(answers: readonly Answer[], request: ClientRequest): { readonly output: unknown } | null;
+  answered(
+    answers: readonly SessionReply[],
+    request: ClientRequest,
+  ): { readonly output: unknown } | null;
   /** Returns the state to store in a snapshot. */
   capture(state: WithSessions): WithSessions;
 }
@@ -42,18 +45,22 @@ const standard: SessionRules = {
   capture: (state) => state,
 };
 
-function withAnswer(answers: readonly Answer[], answer: Answer, most: number): readonly Answer[] {
+function withAnswer(
+  answers: readonly SessionReply[],
+  answer: SessionReply,
+  max: number,
+): readonly SessionReply[] {
   // Fast path: clients almost always send their requests in order.
   const [first] = answers;
   if (first === undefined) return [answer];
   if (first.sequence < answer.sequence) {
     const newer = answers.slice();
-    for (let i = Math.min(answers.length, most - 1); i > 0; i--) newer[i] = answers[i - 1]!;
+    for (let i = Math.min(answers.length, max - 1); i > 0; i--) newer[i] = answers[i - 1]!;
     newer[0] = answer;
     return newer;
   }
   const place = answers.findIndex(({ sequence }) => sequence < answer.sequence);
-  return answers.toSpliced(place < 0 ? answers.length : place, 0, answer).slice(0, most);
+  return answers.toSpliced(place < 0 ? answers.length : place, 0, answer).slice(0, max);
 }
 
 /** Wraps a service in sessions, so that no request is applied twice. */

@@ -10,7 +10,7 @@ import {
   type Us,
 } from '../../contract/peer.ts';
 import { situation } from '../coverage/tally.ts';
-import { Client, commandOf, MOST_CLIENTS, ownerOf, requestOf } from '../node/clients.ts';
+import { Client, commandOf, MAX_CLIENTS, ownerOf, requestOf } from '../node/clients.ts';
 import { EventKind, worldEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import type { ProposalOutcome } from '../node/step.ts';
@@ -83,7 +83,7 @@ export class Workload<S, M extends PeerMessage> {
     const client = new Client(this.clients.length + 1);
     this.clients.push(client);
     this.keys.push(streamKey(this.world.seed, 'client', client.number));
-    this.plan(client, delayUs);
+    this.schedule(client, delayUs);
     return client;
   }
 
@@ -119,11 +119,11 @@ export class Workload<S, M extends PeerMessage> {
     world.observer?.onNote?.({ kind: 'proposal', node: node.id, command: client.command });
     if (!node.up) {
       client.turnToNext(this.world.config.peers);
-      this.plan(client, retryUs);
+      this.schedule(client, retryUs);
     } else if (node.paused) {
       // A paused process accepts the connection but never replies, so the client times out.
       client.index = -1;
-      this.plan(client, timeoutUs);
+      this.schedule(client, timeoutUs);
     } else {
       const { requests } = world.host;
       const answer = client.reads
@@ -132,8 +132,8 @@ export class Workload<S, M extends PeerMessage> {
       // A read may have been served within that step.
       if (!client.waiting) return true;
       if (answer === null) client.index = -1;
-      else if (this.take(client, node, answer)) return true;
-      this.plan(client, client.index === 0 ? retryUs : timeoutUs);
+      else if (this.handleOutcome(client, node, answer)) return true;
+      this.schedule(client, client.index === 0 ? retryUs : timeoutUs);
     }
     return true;
   }
@@ -142,7 +142,7 @@ export class Workload<S, M extends PeerMessage> {
    * Handles a server's response to a proposal. Returns true if the server has already applied the
    * command, which completes the operation.
    */
-  private take(
+  private handleOutcome(
     client: Client,
     node: Node<S, M>,
     { index, term, leader }: ProposalOutcome,
@@ -167,8 +167,8 @@ export class Workload<S, M extends PeerMessage> {
     if (client === undefined || !client.waiting) return;
     // After a timeout the client ignores every server but its current target.
     if (client.target !== node.id || client.index !== -1) return;
-    if (!this.take(client, node, answer) && answer.index === 0) {
-      this.plan(client, this.world.config.clients.retryUs);
+    if (!this.handleOutcome(client, node, answer) && answer.index === 0) {
+      this.schedule(client, this.world.config.clients.retryUs);
     }
   }
 
@@ -177,7 +177,7 @@ export class Workload<S, M extends PeerMessage> {
    * Jepsen does. Returns false if the client stays.
    */
   private replace(client: Client): boolean {
-    if (this.clients.length === MOST_CLIENTS || !leaves(this.world, client)) return false;
+    if (this.clients.length === MAX_CLIENTS || !drawLeaves(this.world, client)) return false;
     client.stopped = true;
     client.waiting = false;
     this.add(0);
@@ -197,7 +197,7 @@ export class Workload<S, M extends PeerMessage> {
     }
     client.sequence++;
     client.command = commandOf(client.number, client.sequence);
-    client.reads = drawsRead(this.world, client);
+    client.reads = drawIsRead(this.world, client);
     client.shown = this.world.ledger.answeredIndex;
     client.replies.clear();
     client.waiting = true;
@@ -232,12 +232,12 @@ export class Workload<S, M extends PeerMessage> {
       return;
     }
     if (client.paceUs > 0) {
-      this.plan(client, client.paceUs);
+      this.schedule(client, client.paceUs);
       return;
     }
     const { thinkMinUs, thinkMaxUs } = this.world.config.clients;
     const word = draw(this.keys[client.number - 1]!, client.draws++);
-    this.plan(client, between(word, thinkMinUs, thinkMaxUs));
+    this.schedule(client, between(word, thinkMinUs, thinkMaxUs));
   }
 
   save(): WorkloadImage {
@@ -249,7 +249,7 @@ export class Workload<S, M extends PeerMessage> {
     this.keys = image.keys.slice();
   }
 
-  private plan(client: Client, delayUs: Us): void {
+  private schedule(client: Client, delayUs: Us): void {
     const { world } = this;
     client.plan++;
     const atUs = world.nowUs + delayUs;
@@ -258,7 +258,6 @@ export class Workload<S, M extends PeerMessage> {
   }
 }
 
-
 /** The default share of reads among client operations. */
 const READ_PPM = 250_000;
 
@@ -266,7 +265,7 @@ const READ_PPM = 250_000;
  * Draws whether a client's next operation is a read. The draw is keyed by the operation, so it does
  * not shift any other.
  */
-function drawsRead<S, M extends PeerMessage>(
+function drawIsRead<S, M extends PeerMessage>(
   { config, peer, seed }: World<S, M>,
   { number, sequence, asks }: Client,
 ): boolean {
@@ -276,7 +275,7 @@ function drawsRead<S, M extends PeerMessage>(
 }
 
 /** Draws whether a client leaves after a timeout. */
-function leaves<S, M extends PeerMessage>(
+function drawLeaves<S, M extends PeerMessage>(
   { config, seed }: World<S, M>,
   { number, sequence, asks }: Client,
 ): boolean {

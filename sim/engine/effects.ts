@@ -15,17 +15,17 @@ import type { Node } from '../node/node.ts';
 import { stateDigestIn } from '../node/service.ts';
 import type { Step } from '../node/step.ts';
 import type { Outbox } from './outbox.ts';
-import type { Answer, Requests } from './requests.ts';
+import type { AnswerEffect, Requests } from './requests.ts';
 import type { Timekeeper } from './timekeeper.ts';
-import type { WholeWorld } from './engine-world.ts';
+import type { EngineWorld } from './engine-world.ts';
 import { upgradeAnswer } from '../../deprecated/contract/peer.ts';
 
 const SNAPSHOT_INSTALLED = situation('snapshot-installed');
 
-type StepOf<S, M extends PeerMessage> = Step<M, Node<S, M>>;
+type NodeStep<S, M extends PeerMessage> = Step<M, Node<S, M>>;
 
 /** The components that execute all effects other than writes. */
-interface Hands<S, M extends PeerMessage> {
+interface Executors<S, M extends PeerMessage> {
   readonly outbox: Outbox<S, M>;
   readonly timekeeper: Timekeeper<S, M>;
   readonly services: ServiceRunner<S, M>;
@@ -33,21 +33,21 @@ interface Hands<S, M extends PeerMessage> {
 }
 
 export class Effects<S, M extends PeerMessage> {
-  private readonly world: WholeWorld<S, M>;
-  private readonly hands: Hands<S, M>;
+  private readonly world: EngineWorld<S, M>;
+  private readonly executors: Executors<S, M>;
   private readonly blame: Blame;
   private readonly diskKeys: StreamKey[] = [];
 
-  constructor(world: WholeWorld<S, M>, hands: Hands<S, M>, blame: Blame) {
+  constructor(world: EngineWorld<S, M>, executors: Executors<S, M>, blame: Blame) {
     this.world = world;
-    this.hands = hands;
+    this.executors = executors;
     this.blame = blame;
     for (let id = 0; id <= world.size; id++) this.diskKeys.push(streamKey(world.seed, 'disk', id));
   }
 
-  perform(step: StepOf<S, M>): void {
+  perform(step: NodeStep<S, M>): void {
     const { node, effects } = step;
-    const { outbox, timekeeper, services, requests } = this.hands;
+    const { outbox, timekeeper, services, requests } = this.executors;
     let lastToken = 0;
     for (let i = 0; i < effects.length; i++) {
       const effect = effects[i]!;
@@ -102,7 +102,7 @@ export class Effects<S, M extends PeerMessage> {
         case 'proposalAccepted':
         case 'readReady':
         case 'requestDropped':
-          if (!isSound(effect)) {
+          if (!isValidAnswer(effect)) {
             if (this.answerWithoutId(step, i)) break;
             checkEffect(effect, i);
           }
@@ -121,13 +121,13 @@ export class Effects<S, M extends PeerMessage> {
   }
 
   /** Performs effect `i` and returns true if it is an answer of the first contract. */
-  private answerWithoutId(step: StepOf<S, M>, i: number): boolean {
+  private answerWithoutId(step: NodeStep<S, M>, i: number): boolean {
     const answer = upgradeAnswer(step.effects[i], step.input);
     if (answer === null) return false;
     checkEffect(answer, i);
     // Traces and exports read the step's effects, and know only the current ones.
     Object.assign(step, { effects: step.effects.with(i, answer) });
-    this.hands.requests.answered(step, answer);
+    this.executors.requests.answered(step, answer);
     return true;
   }
 
@@ -141,7 +141,7 @@ export class Effects<S, M extends PeerMessage> {
     return token;
   }
 
-  private append(step: StepOf<S, M>, after: number, entries: readonly LogEntry[]): void {
+  private append(step: NodeStep<S, M>, after: number, entries: readonly LogEntry[]): void {
     const { node } = step;
     const { memory } = node;
     // An earlier write of this step may be a delayed one whose entries the peer has since replaced.
@@ -159,7 +159,7 @@ export class Effects<S, M extends PeerMessage> {
     }
   }
 
-  private saveSnapshot(step: StepOf<S, M>, snapshot: Snapshot): void {
+  private saveSnapshot(step: NodeStep<S, M>, snapshot: Snapshot): void {
     const { node } = step;
     const { memory } = node;
     const { lastIndex, sharedIndex } = memory;
@@ -190,7 +190,7 @@ export class Effects<S, M extends PeerMessage> {
   }
 }
 
-function isSound(answer: Answer): boolean {
+function isValidAnswer(answer: AnswerEffect): boolean {
   if (typeof answer.id !== 'string') return false;
   if (answer.type === 'requestDropped') return isCount(answer.leader);
   return isCount(answer.index) && (answer.type === 'readReady' || isCount(answer.term));

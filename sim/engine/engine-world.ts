@@ -10,7 +10,7 @@ import type { FaultInjector } from '../faults/injector.ts';
 import type { Recovery } from '../faults/recovery.ts';
 import type { World } from '../world/world.ts';
 
-export interface WholeWorld<S, M extends PeerMessage> extends World<S, M> {
+export interface EngineWorld<S, M extends PeerMessage> extends World<S, M> {
   readonly adversaries: Adversaries;
   readonly injector: FaultInjector<S, M>;
   readonly recovery: Recovery<S, M>;

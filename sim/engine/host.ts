@@ -26,12 +26,12 @@ import type { Node } from '../node/node.ts';
 import { Step } from '../node/step.ts';
 import type { CompletePeer } from '../peer/complete-peer.ts';
 import { enterStep, leaveStep } from '../peer/purity-guard.ts';
-import { checkAll, checkChanged, trapIn } from '../peer/shapes.ts';
+import { checkWholeView, checkChanged, findViewError } from '../peer/shapes.ts';
 import { streamKey, type StreamKey, type Seed } from '../random/choose.ts';
 import { hashName, mix32 } from '../random/mix.ts';
 import type { Host as HostOfWorld } from '../world/world.ts';
 import { Effects } from './effects.ts';
-import type { WholeWorld } from './engine-world.ts';
+import type { EngineWorld } from './engine-world.ts';
 import { Outbox } from './outbox.ts';
 import { Requests } from './requests.ts';
 import type { Supplies } from './supplies.ts';
@@ -39,10 +39,10 @@ import { Timekeeper } from './timekeeper.ts';
 
 const WRITE_REFUSED = faultNamed('write-refused');
 
-type StepOf<S, M extends PeerMessage> = Step<M, Node<S, M>>;
+type NodeStep<S, M extends PeerMessage> = Step<M, Node<S, M>>;
 
 export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
-  private readonly world: WholeWorld<S, M>;
+  private readonly world: EngineWorld<S, M>;
   private readonly peer: CompletePeer<S, M>;
   readonly outbox: Outbox<S, M>;
   readonly services: ServiceRunner<S, M>;
@@ -52,7 +52,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   private readonly effects: Effects<S, M>;
 
   /** `supplies` provides randomness and a clock to peers that declare `needs`. */
-  constructor(world: WholeWorld<S, M>, peer: CompletePeer<S, M>, supplies: Supplies | null) {
+  constructor(world: EngineWorld<S, M>, peer: CompletePeer<S, M>, supplies: Supplies | null) {
     this.world = world;
     this.supplies = supplies;
     this.peer = peer;
@@ -90,13 +90,13 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     node.handedIndex = node.service.appliedIndex;
     // Notify before any peer code runs, so that a restart that throws is still recorded.
     if (node.incarnation > 1) this.world.observer?.onRestart?.(node.id);
-    this.supplies?.begin(this.keyOf(node, null, null), this.world.nowUs);
+    this.supplies?.begin(this.stepKey(node, null, null), this.world.nowUs);
     enterStep(node.id, 'init');
     const { state, effects } = this.peer.init(node.config, durable, node.incarnation);
     node.state = state;
     node.view = this.peer.view(state);
     // Later steps validate only what has changed.
-    checkAll(node.view);
+    checkWholeView(node.view);
     leaveStep();
     const step = new Step(node, null, null, node.view, effects);
     if (node.incarnation > 1) restarted(this.world, node);
@@ -174,10 +174,10 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     input: AnyInput<M>,
     envelope: Envelope<M> | null = null,
     about = envelope,
-  ): StepOf<S, M> {
+  ): NodeStep<S, M> {
     const { peer } = this;
     const before = node.view;
-    this.supplies?.begin(this.keyOf(node, input, about), this.world.nowUs);
+    this.supplies?.begin(this.stepKey(node, input, about), this.world.nowUs);
     enterStep(node.id, input.type);
     const { state, effects } = peer.step(node.config, node.state, input);
     const view = peer.view(state);
@@ -188,12 +188,12 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.effects.perform(step);
     this.checkView(node, before);
     leaveStep();
-    this.judge(step);
+    this.checkStep(step);
     this.world.observer?.onStep?.(step);
     return step;
   }
 
-  private keyOf(
+  private stepKey(
     node: Node<S, M>,
     input: AnyInput<M> | null,
     envelope: Envelope<M> | null,
@@ -202,7 +202,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   }
 
   /** Runs the invariants, coverage counters and adversaries on a finished step. */
-  private judge(step: StepOf<S, M>): void {
+  private checkStep(step: NodeStep<S, M>): void {
     const { world } = this;
     const { node, before, after } = step;
     world.checker.stepped(step);
@@ -237,7 +237,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
   /** Finds a server whose view throws when it is read. Returns null if there is none. */
   trap(): { readonly peer: PeerId; readonly error: unknown } | null {
     for (const { id, view } of this.world.nodes) {
-      const trap = trapIn(view);
+      const trap = findViewError(view);
       if (trap !== null) return { peer: id, error: trap.error };
     }
     return null;
@@ -248,7 +248,6 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.world.checker.report(contractViolation(peer, finding, place));
   }
 }
-
 
 /**
  * Derives the random stream of a step from the identity of its input, such as "the 3rd Heartbeat

@@ -27,16 +27,16 @@ import type { Blame } from '../check/contract.ts';
 import { enterStep, leaveStep, reenterStep, stepUnderWay } from '../peer/purity-guard.ts';
 import { isCount } from '../peer/shapes.ts';
 import type { Observer } from '../world/observer.ts';
-import type { WholeWorld } from './engine-world.ts';
+import type { EngineWorld } from './engine-world.ts';
 
 const RELEASE_STALE = faultNamed('release-stale');
 
 export class Outbox<S, M extends PeerMessage> {
-  private readonly world: WholeWorld<S, M>;
+  private readonly world: EngineWorld<S, M>;
   private readonly peer: CompletePeer<S, M>;
   private readonly blame: Blame;
 
-  constructor(world: WholeWorld<S, M>, peer: CompletePeer<S, M>, blame: Blame) {
+  constructor(world: EngineWorld<S, M>, peer: CompletePeer<S, M>, blame: Blame) {
     this.world = world;
     this.peer = peer;
     this.blame = blame;
@@ -48,7 +48,7 @@ export class Outbox<S, M extends PeerMessage> {
     effect: Extract<Effect<M>, { type: 'send' }>,
   ): void {
     const { to, message, requires } = effect;
-    const incarnation = answeredBy(envelope, to);
+    const incarnation = replyIncarnation(envelope, to);
     if (!(isCount(requires) && requires <= node.issuedToken)) {
       this.blame(node.id, {
         code: 'waits-for-unissued-write',
@@ -68,7 +68,7 @@ export class Outbox<S, M extends PeerMessage> {
   sendNow(node: Node<S, M>, to: PeerId, message: M, handled: Envelope<M> | null): void {
     const outer = stepUnderWay();
     enterStep(node.id, 'send');
-    this.transmit(node, to, answeredBy(handled, to), message, node.view);
+    this.transmit(node, to, replyIncarnation(handled, to), message, node.view);
     // A handler that sends a request is still inside its step afterwards.
     if (outer === null) leaveStep();
     else enterStep(outer.peer, outer.input);
@@ -111,7 +111,7 @@ export class Outbox<S, M extends PeerMessage> {
       this.blame(id, { code: 'sent-unknown-kind', facts: { message: peer.describe(message) } });
       return;
     }
-    if (claims !== null && !isSound(claims)) {
+    if (claims !== null && !areValidClaims(claims)) {
       this.blame(id, { code: 'claimed-nonsense', facts: { claims: spell(claims) } });
       return;
     }
@@ -130,18 +130,18 @@ export class Outbox<S, M extends PeerMessage> {
     };
     if (claims !== null) world.checker.sent(node, envelope, view);
     world.recovery.sent(envelope);
-    const fate = this.fateOf(envelope);
-    if (world.observer !== null) this.tell(world.observer, envelope, fate);
+    const fate = this.route(envelope);
+    if (world.observer !== null) this.notifySend(world.observer, envelope, fate);
   }
 
   /** Calls the observer outside the purity guard: it is not peer code and may read the clock. */
-  private tell(observer: Observer<M>, envelope: Envelope<M>, fate: Fate): void {
+  private notifySend(observer: Observer<M>, envelope: Envelope<M>, fate: Fate): void {
     leaveStep();
     observer.onSend?.(envelope, fate);
     reenterStep();
   }
 
-  private fateOf(envelope: Envelope<M>): Fate {
+  private route(envelope: Envelope<M>): Fate {
     const { world } = this;
     const { adversaries, network } = world;
     const word = network.wordOf(envelope);
@@ -155,22 +155,22 @@ export class Outbox<S, M extends PeerMessage> {
 
   /** Delivers the messages that an adversary held back until a leader was elected. */
   releaseStale(): void {
-    this.arrive(this.world.adversaries.release(this.world.nowUs));
+    this.deliverNow(this.world.adversaries.release(this.world.nowUs));
   }
 
   /** Delivers all held-back messages at the end of the chaos phase. */
   releaseAll(): void {
-    this.arrive(this.world.adversaries.releaseAll());
+    this.deliverNow(this.world.adversaries.releaseAll());
   }
 
-  private arrive(events: readonly SimEvent[]): void {
+  private deliverNow(events: readonly SimEvent[]): void {
     const { queue, nowUs } = this.world;
     for (const event of events) queue.push(rescheduled(event, nowUs), 0);
   }
 }
 
 /** Written so that NaN and undefined fail every comparison. */
-function isSound({ term, vote = NONE, match = 0 }: Claims): boolean {
+function areValidClaims({ term, vote = NONE, match = 0 }: Claims): boolean {
   return term >= 0 && vote >= 0 && match >= 0;
 }
 
@@ -178,6 +178,6 @@ function isSound({ term, vote = NONE, match = 0 }: Claims): boolean {
  * Returns the incarnation that a message to `to` replies to, or ANY_INCARNATION if it is not a
  * reply to `handled`.
  */
-function answeredBy(handled: Envelope | null, to: PeerId): number {
+function replyIncarnation(handled: Envelope | null, to: PeerId): number {
   return handled !== null && handled.from === to ? handled.fromIncarnation : ANY_INCARNATION;
 }

@@ -21,10 +21,10 @@ import type { Blame } from '../check/contract.ts';
 import { ownerOf, requestOf } from '../node/clients.ts';
 import { afterAnswer, type Node } from '../node/node.ts';
 import type { ProposalOutcome, Step } from '../node/step.ts';
-import type { WholeWorld } from './engine-world.ts';
+import type { EngineWorld } from './engine-world.ts';
 
 /** The effects with which a peer answers a request. */
-export type Answer = Extract<
+export type AnswerEffect = Extract<
   Effect,
   { readonly type: 'proposalAccepted' | 'readReady' | 'requestDropped' }
 >;
@@ -35,17 +35,17 @@ interface Peers<S, M extends PeerMessage> {
 }
 
 export class Requests<S, M extends PeerMessage> {
-  private readonly world: WholeWorld<S, M>;
+  private readonly world: EngineWorld<S, M>;
   private readonly peers: Peers<S, M>;
   private readonly blame: Blame;
   /** Whether to track completed commands. Only reads and services need that. */
-  private readonly answers: boolean;
+  private readonly tracksAnswers: boolean;
 
-  constructor(world: WholeWorld<S, M>, peers: Peers<S, M>, blame: Blame) {
+  constructor(world: EngineWorld<S, M>, peers: Peers<S, M>, blame: Blame) {
     this.world = world;
     this.peers = peers;
     this.blame = blame;
-    this.answers = world.peer.inputs.includes('read') || world.replicated !== null;
+    this.tracksAnswers = world.peer.inputs.includes('read') || world.replicated !== null;
   }
 
   /** Proposes a command to a node that is up. Returns its answer in that step, or null. */
@@ -90,14 +90,17 @@ export class Requests<S, M extends PeerMessage> {
   /** Marks the reads that wait at `node` if it or its leader has a lease that cannot be trusted. */
   private noteLeases(node: Node<S, M>): void {
     if (node.reads.length === 0 || !this.world.checker.leasesAreUnsafe()) return;
-    const term = Math.min(leaseTermOf(node), leaseTermOf(this.world.nodes[node.view.leader]));
+    const term = Math.min(
+      runningLeaseTerm(node),
+      runningLeaseTerm(this.world.nodes[node.view.leader]),
+    );
     node.reads = node.reads.map((read) =>
       read.from === Infinity && term < read.leaseTerm! ? { ...read, leaseTerm: term } : read,
     );
   }
 
   /** Handles a peer's answer to a request from this step or an earlier one. */
-  answered(step: Step<M, Node<S, M>>, answer: Answer): void {
+  answered(step: Step<M, Node<S, M>>, answer: AnswerEffect): void {
     const { node, input } = step;
     const { id, type } = answer;
     // A read and a proposal may be open under one id. The answer's type selects between them.
@@ -124,8 +127,8 @@ export class Requests<S, M extends PeerMessage> {
       this.serve(node);
       return;
     }
-    const outcome = outcomeOf(answer, node);
-    if (this.answers && outcome.index > 0) {
+    const outcome = toOutcome(answer, node);
+    if (this.tracksAnswers && outcome.index > 0) {
       node.accepted.push({ index: outcome.index, term: outcome.term, command: request.command });
     }
     if (input !== null && 'id' in input && input.id === id) step.answer = outcome;
@@ -168,12 +171,12 @@ export class Requests<S, M extends PeerMessage> {
 }
 
 /** The term of a server that has a running lease timer; Infinity for any other. */
-function leaseTermOf<S, M extends PeerMessage>(node: Node<S, M> | undefined): number {
+function runningLeaseTerm<S, M extends PeerMessage>(node: Node<S, M> | undefined): number {
   return node?.timers.running('lease') === undefined ? Infinity : node.view.term;
 }
 
-function outcomeOf(
-  answer: Exclude<Answer, { readonly type: 'readReady' }>,
+function toOutcome(
+  answer: Exclude<AnswerEffect, { readonly type: 'readReady' }>,
   { id }: { readonly id: PeerId },
 ): ProposalOutcome {
   return answer.type === 'requestDropped'

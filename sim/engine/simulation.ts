@@ -22,7 +22,7 @@ import { rulesFor } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
 import type { LivenessReport } from '../check/liveness/liveness.ts';
 import type { Violation } from '../check/violation.ts';
-import { inputOf, Replicated, guardService } from '../clients/replicated.ts';
+import { serviceInput, Replicated, guardService } from '../clients/replicated.ts';
 import { Workload } from '../clients/workload.ts';
 import { Arrivals } from '../coverage/arrivals.ts';
 import { catalogueOf } from '../coverage/catalogue.ts';
@@ -59,7 +59,7 @@ import { Timers } from '../node/timers.ts';
 import { completePeer, type CompletePeer } from '../peer/complete-peer.ts';
 import { FrozenPeer } from '../peer/frozen.ts';
 import { GuardedPeer } from '../peer/guarded.ts';
-import { keepState, withValues } from '../peer/mutable/replaying-peer.ts';
+import { keepState, withImmutableStates } from '../peer/mutable/replaying-peer.ts';
 import { optionsOf } from '../peer/peer-options.ts';
 import { leaveStep, stepUnderWay, withTripwires, type StepUnderWay } from '../peer/purity-guard.ts';
 import { asShapeError } from '../peer/shapes.ts';
@@ -80,7 +80,7 @@ import { peerConfigOf, uniformConfig } from '../schedule/config-shape.ts';
 import type { SimulationConfig } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { EventQueue } from '../scheduler/event-queue.ts';
-import { perform, placeOf, type Intervention } from '../world/interventions.ts';
+import { perform, interventionNode, type Intervention } from '../world/interventions.ts';
 import type { Observer, Discarded } from '../world/observer.ts';
 import type { Order } from '../world/scheduler.ts';
 import type { ServiceListener, World } from '../world/world.ts';
@@ -91,7 +91,7 @@ import { checkNeeds, Supplies } from './supplies.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
 
 /** Creates the scheduler of a run. It is called after the nodes exist, before the first event. */
-export type MakeOrder<S, M extends PeerMessage> = (world: World<S, M>) => Order;
+export type SchedulerFactory<S, M extends PeerMessage> = (world: World<S, M>) => Order;
 
 export interface SimulationOptions<S, M extends PeerMessage> {
   readonly peer: Peer<S, M>;
@@ -99,7 +99,7 @@ export interface SimulationOptions<S, M extends PeerMessage> {
   readonly faults: readonly Fault[];
   readonly seed: SeedLike;
   /** The scheduler, which chooses each event until the heal phase. Default: by virtual time. */
-  readonly order?: MakeOrder<S, M> | undefined;
+  readonly order?: SchedulerFactory<S, M> | undefined;
   /** Must be unset. Use `simulate` to run a schedule that has decisions or a walk. */
   readonly decisions?: undefined;
   readonly walk?: undefined;
@@ -125,7 +125,6 @@ export interface SimulationOptions<S, M extends PeerMessage> {
   /** Starts no server; each one waits for an intervention. */
   readonly startDown?: boolean | undefined;
 }
-
 
 const DEAD_INCARNATION = situation('dead-incarnation');
 
@@ -180,7 +179,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     if (options.invariants !== undefined)
       argumentsOf('Simulation').list('invariants', options.invariants);
     const complete = completePeer(options.peer);
-    const code = withValues(options.strict === true ? new FrozenPeer(complete) : complete);
+    const code = withImmutableStates(options.strict === true ? new FrozenPeer(complete) : complete);
     const peer = new GuardedPeer(code);
     const config = uniformConfig(options.config);
     this.peer = peer;
@@ -207,7 +206,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
         : new Network(config.network, config.peers, peer, seed));
     this.ledger = new Ledger(
       config.peers,
-      service && new History(service, (asked) => inputOf(service, asked)),
+      service && new History(service, (asked) => serviceInput(service, asked)),
     );
     this.arrivals = new Arrivals(config.peers);
     this.adversaries = new Adversaries(config.adversaries, config.peers, seed);
@@ -226,7 +225,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   private start(startDown: boolean): void {
     const { healAtUs, durationUs } = this.config;
     if (!startDown) {
-      this.guarded(() => {
+      this.runGuarded(() => {
         for (let id = 1; id <= this.size; id++) this.host.boot(this.nodes[id]!);
       });
     }
@@ -237,17 +236,18 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
 
   private createNodes(machine: StateMachine | null, supplies: Supplies | null): Node<S, M>[] {
     const { config, peer, seed } = this;
-    const knobs = optionsOf(peer, config.options);
-    const hasKnobs = Object.keys(knobs).length > 0;
+    const peerOptions = optionsOf(peer, config.options);
+    const hasOptions = Object.keys(peerOptions).length > 0;
     const ids = Array.from({ length: config.peers }, (_, i) => i + 1);
     const bootstrap = bootstrapOf(config);
     const hidesLog = peer.storage !== undefined && peer.storage !== 'log';
     return [NONE, ...ids].map((id) => {
       // Add members only when needed, so that ordinary configurations share one object shape.
-      const told = peerConfigOf(id, ids, bootstrap, config.raft, driftPpmOf(config));
-      const tuned = hasKnobs ? { ...told, options: knobs } : told;
-      const more = peer.isAudited === true ? { ...tuned, disabledChecks: config.without } : tuned;
-      const peerConfig = supplies === null ? more : { ...more, ...supplies.members };
+      const base = peerConfigOf(id, ids, bootstrap, config.raft, driftPpmOf(config));
+      const withOptions = hasOptions ? { ...base, options: peerOptions } : base;
+      const withChecks =
+        peer.isAudited === true ? { ...withOptions, disabledChecks: config.without } : withOptions;
+      const peerConfig = supplies === null ? withChecks : { ...withChecks, ...supplies.members };
       const timers = new Timers(streamKey(seed, 'timer', id), (name) => peer.timer(name));
       const node = new Node<S, M>(peerConfig, timers, new Service(machine), hidesLog);
       node.ratePpm = config.clocks.ratePpm[id - 1] ?? 0;
@@ -299,14 +299,14 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
    * thrown by a peer is a contract violation and ends the run.
    */
   runTo(position: number): void {
-    this.guarded(() => {
+    this.runGuarded(() => {
       this.interrupted = false;
       while (this.position < position && !this.ended && !this.interrupted) this.advance();
     });
   }
 
   /** Runs `body` under the purity guard, and turns an error from peer code into a violation. */
-  private guarded(body: () => void): void {
+  private runGuarded(body: () => void): void {
     withTripwires(() => {
       leaveStep();
       try {
@@ -315,27 +315,27 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
         const step = stepUnderWay();
         leaveStep();
         const hook = asHookError(error);
-        if (hook !== null) throw hookFailed(hook, this.seed, this.position);
+        if (hook !== null) throw invariantHookError(hook, this.seed, this.position);
         if (step !== null) {
-          this.threw(step, error);
+          this.onPeerThrew(step, error);
           return;
         }
         // A getter in a peer's view can also throw, outside any step.
         const trap = this.host.trap();
         if (trap === null) throw error;
-        this.threw({ peer: trap.peer, input: 'view' }, trap.error);
+        this.onPeerThrew({ peer: trap.peer, input: 'view' }, trap.error);
       }
     });
   }
 
   /** Reports an error thrown by a peer. The current event becomes the last of the run. */
-  private threw({ peer, input }: StepUnderWay, error: unknown): void {
+  private onPeerThrew({ peer, input }: StepUnderWay, error: unknown): void {
     this.thrown ??= error;
     reportThrown(this, { peer, input }, error);
     const event = this.underWay;
     if (event === null) return;
     this.hash.add(event.timeUs | 0, event.kind | (event.node << 4), 0, peer, 0, 0);
-    this.count(event, null);
+    this.finishEvent(event, null);
   }
 
   /** Executes the next event, skipping stale ones. */
@@ -348,12 +348,12 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
         this.recovery.timeIsUp();
         return;
       }
-      const event = asDiskTakesIt(next, this.nodes);
+      const event = applyDiskError(next, this.nodes);
       if (event.timeUs < this.nowUs) throw new Error(`time went back to ${event.timeUs} us`);
       this.nowUs = event.timeUs;
       this.underWay = event;
-      const isOfWorld = event.node === NONE || event.kind === EventKind.Intervention;
-      if (isOfWorld ? this.executeWorldEvent(event) : this.executeAt(event)) return;
+      const isWorldEvent = event.node === NONE || event.kind === EventKind.Intervention;
+      if (isWorldEvent ? this.executeWorldEvent(event) : this.executeNodeEvent(event)) return;
       this.underWay = null;
     }
   }
@@ -377,14 +377,14 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
         this.interrupted = true;
         break;
       case EventKind.Intervention:
-        this.carryOut(event);
+        this.executeIntervention(event);
         return true;
       default:
         this.queue.handOver();
         this.recovery.heal();
     }
     this.hash.add(event.timeUs | 0, event.kind, word, highWord(event.timeUs), 0, 0);
-    this.count(event, null);
+    this.finishEvent(event, null);
     return true;
   }
 
@@ -409,26 +409,26 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   /** Executes an external action as a separate event. Returns the outcome of a proposal. */
   intervene(action: Intervention): ProposalOutcome | null {
     let outcome: ProposalOutcome | null = null;
-    const event = interventionEvent(placeOf(action), this.nowUs, action);
-    this.guarded(() => {
+    const event = interventionEvent(interventionNode(action), this.nowUs, action);
+    this.runGuarded(() => {
       this.underWay = event;
-      outcome = this.carryOut(event);
+      outcome = this.executeIntervention(event);
     });
     return outcome;
   }
 
-  private carryOut(event: SimEvent<M>): ProposalOutcome | null {
+  private executeIntervention(event: SimEvent<M>): ProposalOutcome | null {
     const action = event.payload as Intervention;
     this.observer?.onNote?.({ kind: 'intervention', action });
     const outcome = perform(this, action);
     const { timeUs, kind } = event;
     this.hash.add(timeUs | 0, kind, structuralDigest(action), highWord(timeUs), 0, 0);
-    this.count(event, null);
+    this.finishEvent(event, null);
     return outcome;
   }
 
   /** Executes an event at a node. Returns false if it was stale and nothing happened. */
-  private executeAt(event: SimEvent<M>): boolean {
+  private executeNodeEvent(event: SimEvent<M>): boolean {
     const node = this.nodes[event.node]!;
     const { envelope } = event;
     const isMessage = envelope !== null;
@@ -446,7 +446,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       node.backlog.push(event);
       return false;
     } else if (!isMessage) {
-      if (!happens(this, node, event)) return false;
+      if (!dispatchNodeEvent(this, node, event)) return false;
     } else {
       this.arrivals.note(this.tally, envelope, node);
       word = this.host.deliver(node, envelope);
@@ -464,12 +464,12 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       view.commitIndex ^ (view.lastApplied << 16),
       view.log.lastIndex ^ (view.log.lastTerm << 20),
     );
-    this.count(event, discarded);
+    this.finishEvent(event, discarded);
     return true;
   }
 
   /** Counts an executed event, checks the limits, and notifies the observer. */
-  private count(event: SimEvent<M>, discarded: Discarded | null): void {
+  private finishEvent(event: SimEvent<M>, discarded: Discarded | null): void {
     this.underWay = null;
     const number = this.position++;
     const pending = (number & 1023) === 0 ? this.queue.size + this.network.waiting : 0;
@@ -534,9 +534,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   }
 }
 
-
 /** Executes any event at a running node except a message. Returns false if it was stale. */
-function happens<S, M extends PeerMessage>(
+function dispatchNodeEvent<S, M extends PeerMessage>(
   world: Simulation<S, M>,
   node: Node<S, M>,
   event: SimEvent,
@@ -582,7 +581,7 @@ function happens<S, M extends PeerMessage>(
 }
 
 /** Turns the completion of a write into a failure if the node's disk is rejecting writes. */
-function asDiskTakesIt<M extends PeerMessage>(
+function applyDiskError<M extends PeerMessage>(
   event: SimEvent<M>,
   nodes: readonly { readonly disk: { readonly refuses: DiskError | null } }[],
 ): SimEvent<M> {
@@ -590,7 +589,6 @@ function asDiskTakesIt<M extends PeerMessage>(
   const { refuses } = nodes[event.node]!.disk;
   return refuses === null ? event : failedWrite(event, refuses);
 }
-
 
 /**
  * Reports an error from a peer's step as a contract violation, or as the violation that the error
@@ -601,22 +599,21 @@ function reportThrown<S, M extends PeerMessage>(
   { peer, input: during }: StepUnderWay,
   error: unknown,
 ): void {
-  const misshapen = asShapeError(error);
-  const broken = violationIn(error);
-  if (broken !== null) {
-    checker.report(broken);
-  } else if (misshapen === null) {
+  const shapeError = asShapeError(error);
+  const violation = violationIn(error);
+  if (violation !== null) {
+    checker.report(violation);
+  } else if (shapeError === null) {
     const facts = { error: describeThrown(error), during };
     const place = thrownAt(error);
     checker.report(contractViolation(peer, { code: 'threw', facts }, place));
     observer?.onNote?.({ kind: 'threw', node: peer, error: facts.error, place });
   } else {
-    const { path, found, expected } = misshapen;
+    const { path, found, expected } = shapeError;
     const facts = { path, found, expected, during };
     checker.report(contractViolation(peer, { code: 'returned-misshapen', facts }));
   }
 }
-
 
 /** A hook of a user's invariant that threw or returned an invalid finding. */
 interface FailedHook {
@@ -627,7 +624,7 @@ interface FailedHook {
 }
 
 /** Builds the E_INVARIANT error for a hook that failed in event number `position`. */
-function hookFailed(
+function invariantHookError(
   { invariant, hook, cause }: FailedHook,
   seed: Seed,
   position: number,

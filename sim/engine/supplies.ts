@@ -2,18 +2,18 @@
 import type { Chance, Clock, Need, Us } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { StreamKey } from '../random/choose.ts';
-import { StepChance, StepClock } from '../random/step-sources.ts';
+import { StepRandom, StepClock } from '../random/step-sources.ts';
 import { DEFAULT_UNCERTAINTY_US } from '../schedule/clocks.ts';
 import type { ClockConfig } from '../schedule/config.ts';
 
 export class Supplies {
   /** The members to add to every peer's configuration. */
   readonly members: { readonly chance?: Chance; readonly clock?: Clock };
-  private readonly chance: StepChance | undefined;
+  private readonly chance: StepRandom | undefined;
   private readonly clock: StepClock | undefined;
 
   constructor(needs: readonly Need[], { uncertaintyUs = DEFAULT_UNCERTAINTY_US }: ClockConfig) {
-    const chance = needs.includes('chance') ? new StepChance() : undefined;
+    const chance = needs.includes('chance') ? new StepRandom() : undefined;
     const clock = needs.includes('clock') ? new StepClock(uncertaintyUs) : undefined;
     this.chance = chance;
     this.clock = clock;
@@ -29,7 +29,6 @@ export class Supplies {
     this.clock?.begin(key, nowUs);
   }
 }
-
 
 /** Throws RaftSimError E_USAGE if the peer needs a clock and the run is not timed. */
 export function checkNeeds(

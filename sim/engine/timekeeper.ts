@@ -11,7 +11,7 @@ import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { Blame } from '../check/contract.ts';
-import type { WholeWorld } from './engine-world.ts';
+import type { EngineWorld } from './engine-world.ts';
 
 const LOCKSTEP = faultNamed('lockstep');
 
@@ -22,15 +22,15 @@ const MAX_TIMERS = 512;
 const AT_THE_END = 0xfffe;
 
 export class Timekeeper<S, M extends PeerMessage> {
-  private readonly world: WholeWorld<S, M>;
+  private readonly world: EngineWorld<S, M>;
   private readonly blame: Blame;
   /**
    * Whether timers are compared with leases (see scheduler/leases.ts). It is null until the first
    * lease is set, and false if clocks exceed the drift bound.
    */
-  private compares: boolean | null = null;
+  private tracksLeases: boolean | null = null;
 
-  constructor(world: WholeWorld<S, M>, blame: Blame) {
+  constructor(world: EngineWorld<S, M>, blame: Blame) {
     this.world = world;
     this.blame = blame;
   }
@@ -38,20 +38,20 @@ export class Timekeeper<S, M extends PeerMessage> {
   /** Recomputes cached state after a checkpoint was restored. */
   restored(): void {
     const hasLeases = this.world.nodes.some(({ timers }) => timers.meanings.includes('lease'));
-    this.compares = hasLeases ? this.canCompare() : null;
+    this.tracksLeases = hasLeases ? this.clocksAreBounded() : null;
   }
 
   /**
    * Records which leases this timer outlasts. It is kept out of {@link set}, which runs for every
    * message, because most peers have no leases.
    */
-  private compare(node: Node<S, M>, slot: number, minUs: Us, maxUs: Us): void {
+  private trackLeases(node: Node<S, M>, slot: number, minUs: Us, maxUs: Us): void {
     const { nodes, config } = this.world;
-    this.compares ??= this.canCompare();
-    if (this.compares) timerSet(nodes, node, slot, { minUs, maxUs }, driftPpmOf(config));
+    this.tracksLeases ??= this.clocksAreBounded();
+    if (this.tracksLeases) timerSet(nodes, node, slot, { minUs, maxUs }, driftPpmOf(config));
   }
 
-  private canCompare(): boolean {
+  private clocksAreBounded(): boolean {
     return !clocksStray(this.world.config, this.world.injector.faults);
   }
 
@@ -70,10 +70,11 @@ export class Timekeeper<S, M extends PeerMessage> {
     }
     let delayUs = maxUs > minUs ? between(timers.nextDraw(slot), minUs, maxUs) : minUs;
     if (ratePpm !== 0 && delayUs > 0) {
-      delayUs = Math.max(1, Math.floor((delayUs * 1_000_000) / rateOf(ratePpm)));
+      delayUs = Math.max(1, Math.floor((delayUs * 1_000_000) / clockRate(ratePpm)));
     }
     timers.note(slot, maxUs);
-    if (this.compares !== null || timers.isLease(slot)) this.compare(node, slot, minUs, maxUs);
+    if (this.tracksLeases !== null || timers.isLease(slot))
+      this.trackLeases(node, slot, minUs, maxUs);
     let deadlineUs = world.nowUs + delayUs;
     // Never delay a lease: it would last longer than its holder may assume.
     if (maxUs > minUs && world.adversaries.aligns && !timers.isLease(slot)) {
@@ -82,12 +83,12 @@ export class Timekeeper<S, M extends PeerMessage> {
       deadlineUs = aligned;
     }
     if (timers.set(slot, deadlineUs)) this.queue(node, slot, deadlineUs);
-    if (this.compares === false && timers.isLease(slot)) world.host.requests.leaseSet(node);
+    if (this.tracksLeases === false && timers.isLease(slot)) world.host.requests.leaseSet(node);
   }
 
   /** Records that a timer fired, just before the peer receives it. */
   fired(node: Node<S, M>, slot: number): void {
-    if (this.compares === true) timerFired(this.world.nodes, node, slot);
+    if (this.tracksLeases === true) timerFired(this.world.nodes, node, slot);
   }
 
   /** Caps each deadline at its timer's maximum delay from now, once clock faults have ended. */
@@ -108,7 +109,7 @@ export class Timekeeper<S, M extends PeerMessage> {
 }
 
 /** Overlapping skews add up. A clock may slow to a tenth of the true rate, but never stops or runs backwards. */
-function rateOf(ratePpm: number): number {
+function clockRate(ratePpm: number): number {
   return Math.max(100_000, 1_000_000 + ratePpm);
 }
 

@@ -14,7 +14,7 @@ import { drawMembers, drawTimeline } from './swarm.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** The members in which a peer declares what it supports. */
-interface Abilities {
+interface PeerCapabilities {
   readonly inputs?: readonly OptionalInput[];
   readonly options?: OptionSpecs;
 }
@@ -37,12 +37,12 @@ const KINDS: readonly (readonly [OptionalInput, FaultKind])[] = [
  * const generated = adaptToPeer(mine, seed, drawSwarm(seed, 5, EVERYTHING));
  * runSchedule(mine, { scenario: 'mine', seed, ...generated });
  */
-export function suited(peer: Abilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
-  const seed = seedOf(givenSeed, 'suited');
-  argumentsOf('suited').object('peer', peer).object('drawn', drawn, 'config');
+export function suited(peer: PeerCapabilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
+  const seed = seedOf(givenSeed, 'adaptToPeer');
+  argumentsOf('adaptToPeer').object('peer', peer).object('drawn', drawn, 'config');
   const { inputs = [], options } = peer;
   if (inputs.length === 0 && options === undefined) return drawn;
-  const config = suitedConfig(peer, seed, drawn.config);
+  const config = adaptConfig(peer, seed, drawn.config);
   const { faults, walk } = drawn;
   if (walk !== undefined) {
     if (!inputs.includes('writeFailed')) return { ...drawn, config };
@@ -67,8 +67,8 @@ function drawMidChange(seed: Seed): AdversaryConfig[] {
   return [{ name, chancePpm: draw.pick([50_000, 300_000]), forUs: draw.int(50_000, 1_500_000) }];
 }
 
-function suitedConfig(
-  { inputs = [], options }: Abilities,
+function adaptConfig(
+  { inputs = [], options }: PeerCapabilities,
   seed: Seed,
   config: SimulationConfig,
 ): SimulationConfig {

@@ -26,18 +26,18 @@ class Trigger {
   private readonly limit: number;
   private readonly keys: readonly StreamKey[];
   /** The number of opportunities so far at each node. */
-  moments: number[];
+  opportunities: number[];
 
   constructor(config: AdversaryConfig, size: number, seed: Seed) {
     this.limit = threshold(config.chancePpm);
     this.forUs = config.forUs;
     this.keys = Array.from({ length: size + 1 }, (_, id) => streamKey(seed, config.name, id));
-    this.moments = this.keys.map(() => 0);
+    this.opportunities = this.keys.map(() => 0);
   }
 
   /** Draws whether to strike at this opportunity. `weight` multiplies the probability. */
   strikes(node: PeerId, weight = 1): boolean {
-    return happens(draw(this.keys[node]!, this.moments[node]!++), this.limit * weight);
+    return happens(draw(this.keys[node]!, this.opportunities[node]!++), this.limit * weight);
   }
 
   /** Reports whether to strike the message whose random word is `word`. */
@@ -87,20 +87,20 @@ export class Adversaries {
     let strikes = NO_STRIKES;
     // The leader has committed entries, and the followers do not know yet.
     if (after.commitIndex > before.commitIndex && after.role === 'leader') {
-      strikes = this.tempted('isolate-committer', node.id, nowUs, strikes);
+      strikes = this.tryStrike('isolate-committer', node.id, nowUs, strikes);
     }
     // Favour writes with several parts: only they can be torn, and they are rare.
     const weight = parts > 1 ? 10 : 1;
-    if (parts > 0) strikes = this.tempted('crash-mid-write', node.id, nowUs, strikes, weight);
+    if (parts > 0) strikes = this.tryStrike('crash-mid-write', node.id, nowUs, strikes, weight);
     if (this.awaitsChange && isChanging(step)) {
-      strikes = this.tempted('isolate-mid-change', node.id, nowUs, strikes);
-      strikes = this.tempted('crash-mid-change', node.id, nowUs, strikes);
+      strikes = this.tryStrike('isolate-mid-change', node.id, nowUs, strikes);
+      strikes = this.tryStrike('crash-mid-change', node.id, nowUs, strikes);
     }
     return strikes;
   }
 
   /** Returns `strikes`, extended by a strike of adversary `by` if its draw succeeds. */
-  private tempted(
+  private tryStrike(
     by: AdversaryName,
     node: PeerId,
     atUs: Us,
@@ -172,7 +172,7 @@ export class Adversaries {
     copy.aligns = this.aligns;
     copy.held = this.held.slice();
     for (const { name } of this.configs) {
-      copy.triggers[name]!.moments = this.triggers[name]!.moments.slice();
+      copy.triggers[name]!.opportunities = this.triggers[name]!.opportunities.slice();
     }
     return copy;
   }

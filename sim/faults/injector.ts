@@ -134,10 +134,10 @@ export class FaultInjector<S, M extends PeerMessage> {
         world.nodes[fault.node]!.ratePpm += fault.ratePpm;
         return true;
       case 'jump-clock':
-        return jump(world, world.nodes[fault.node]!, fault.byUs);
+        return jumpClock(world, world.nodes[fault.node]!, fault.byUs);
       case 'transfer':
       case 'reconfigure':
-        return operate(world, fault);
+        return sendOperatorRequest(world, fault);
     }
   }
 
@@ -241,12 +241,11 @@ export class FaultInjector<S, M extends PeerMessage> {
   }
 }
 
-
 /**
  * Makes a node's running timers due `byUs` earlier, or later if it is negative. Returns false if no
  * timer is running.
  */
-function jump<S, M extends PeerMessage>(
+function jumpClock<S, M extends PeerMessage>(
   { nowUs, host }: World<S, M>,
   node: Node<S, M>,
   byUs: Us,
@@ -263,7 +262,6 @@ function jump<S, M extends PeerMessage>(
   return moved;
 }
 
-
 type Operation = Extract<Fault, { readonly kind: PeerRequest['type'] }>;
 
 /**
@@ -271,18 +269,18 @@ type Operation = Extract<Fault, { readonly kind: PeerRequest['type'] }>;
  * operator cannot know which one is. Returns false if there is none, or if the peer does not handle
  * the request.
  */
-function operate<S, M extends PeerMessage>(
+function sendOperatorRequest<S, M extends PeerMessage>(
   { nodes, peer, host }: World<S, M>,
   operation: Operation,
 ): boolean {
-  const request = requestOf(operation);
+  const request = toRequest(operation);
   if (!peer.inputs.includes(request.type)) return false;
   const leaders = nodes.filter(({ up, paused, view }) => up && !paused && view.role === 'leader');
   for (const leader of leaders) host.requests.ask(leader, request);
   return leaders.length > 0;
 }
 
-function requestOf(operation: Operation): PeerRequest {
+function toRequest(operation: Operation): PeerRequest {
   if (operation.kind === 'transfer') return { type: 'transfer', to: operation.node };
   const { voters, learners, atUs } = operation;
   return { type: 'reconfigure', id: `operator ${atUs}`, voters, learners };

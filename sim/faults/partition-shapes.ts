@@ -22,10 +22,14 @@ const SHAPES = [
 export function drawPartition(draw: Sequence, peers: number): PartitionShape {
   const shape = draw.pick(SHAPES);
   const order = draw.shuffle(Array.from({ length: peers }, (_, i) => i + 1));
-  return { shape, links: linksOf(shape, order, draw) };
+  return { shape, links: linksForShape(shape, order, draw) };
 }
 
-function linksOf(shape: (typeof SHAPES)[number], order: readonly PeerId[], draw: Sequence): Link[] {
+function linksForShape(
+  shape: (typeof SHAPES)[number],
+  order: readonly PeerId[],
+  draw: Sequence,
+): Link[] {
   const [first, ...rest] = order;
   if (first === undefined) return [];
   switch (shape) {

@@ -37,7 +37,7 @@ const MAX_EXTENSIONS = 10;
  * A server must answer a request within this many of its own steps. The bound is not a time,
  * because a peer can count only steps and an idle server takes few.
  */
-const PATIENCE = 200;
+const MAX_UNANSWERED_STEPS = 200;
 
 /** Economy After Heal measures at most this long, at the end of the heal phase. */
 const METERED_US: Us = 2_000_000;
@@ -51,7 +51,7 @@ export interface RecoveryImage {
   readonly endUs: Us;
   readonly progress: Progress | null;
   readonly aftermathUs: Us;
-  readonly request: LastRequest | null;
+  readonly request: RecoveryRequest | null;
   readonly meter: Meter | null;
   readonly isMetered: boolean;
 }
@@ -74,7 +74,7 @@ export class Recovery<S, M extends PeerMessage> {
   /** When the last write or message that a fault delayed completes. */
   private aftermathUs: Us = 0;
   /** The request that the recovered cluster is working on, or null. */
-  private request: LastRequest | null = null;
+  private request: RecoveryRequest | null = null;
   /** Counts the traffic since the cluster became idle. Null until then. */
   private meter: Meter | null = null;
   private readonly world: World<S, M>;
@@ -107,7 +107,7 @@ export class Recovery<S, M extends PeerMessage> {
     for (let id = 1; id <= size; id++) {
       if (!nodes[id]!.up && !lost.includes(id)) host.boot(nodes[id]!);
     }
-    this.calmAftermath();
+    this.boundAftermath();
     this.progress = progressOf(this.world);
     workload.stop();
     host.services.probeCommand = commandOf(workload.probe('commands'), 1);
@@ -121,7 +121,7 @@ export class Recovery<S, M extends PeerMessage> {
   }
 
   /** Shortens timers set on slow clocks, and records when delayed writes and messages end. */
-  private calmAftermath(): void {
+  private boundAftermath(): void {
     const { network, host, nodes, size } = this.world;
     this.aftermathUs = network.lastArrivalUs;
     for (let id = 1; id <= size; id++) {
@@ -148,7 +148,7 @@ export class Recovery<S, M extends PeerMessage> {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
     if (this.request !== null) {
-      this.goOn(this.request);
+      this.continueRequest(this.request);
       return;
     }
     if (this.healed) {
@@ -166,13 +166,14 @@ export class Recovery<S, M extends PeerMessage> {
         this.endUs += phaseUs;
         return;
       }
-      const violation = liveness.verdict === 'recovered' ? this.unanswered() : liveness.violation;
+      const violation =
+        liveness.verdict === 'recovered' ? this.findUnanswered() : liveness.violation;
       if (violation !== null) world.checker.report(violation);
       else if (liveness.verdict === 'recovered' && whatStandsInTheWay(world, 0) === null) {
         this.isMetered = this.meter !== null;
         const waste = this.meter?.waste(world) ?? null;
         if (waste !== null) world.checker.report(waste);
-        this.begin(waste === null ? requestAfter(world) : null);
+        this.beginRequest(waste === null ? requestAfter(world) : null);
         return;
       }
     }
@@ -180,38 +181,38 @@ export class Recovery<S, M extends PeerMessage> {
   }
 
   /** Starts the next request, or finishes the run if it is null. */
-  private begin(request: LastRequest | null): void {
+  private beginRequest(request: RecoveryRequest | null): void {
     this.request = request;
     this.progress = progressOf(this.world);
     this.finished = request === null;
-    if (request !== null) this.await(request);
+    if (request !== null) this.submitRequest(request);
   }
 
   /** Sends the request, and checks on it after an election timeout and a few round trips. */
-  private await(request: LastRequest): void {
+  private submitRequest(request: RecoveryRequest): void {
     const { world } = this;
     const { raft } = world.config;
-    ask(world, request);
+    sendRequest(world, request);
     const roundUs = longestRoundUs(world.config);
     this.endUs = world.nowUs + raft.electionTimeoutMaxUs + 4 * roundUs;
   }
 
-  private goOn(request: LastRequest): void {
+  private continueRequest(request: RecoveryRequest): void {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
-    if (isDone(world, request)) this.begin(requestAfter(world, request));
-    else if (world.nowUs - request.sinceUs < durationUs - healAtUs) this.await(request);
+    if (isDone(world, request)) this.beginRequest(requestAfter(world, request));
+    else if (world.nowUs - request.sinceUs < durationUs - healAtUs) this.submitRequest(request);
     else if (
       isDisrupted(world, request) &&
       world.nowUs - request.sinceUs < MAX_EXTENSIONS * (durationUs - healAtUs)
     )
-      this.await(request);
+      this.submitRequest(request);
     else if (this.isCatchingUp()) {
       this.progress = progressOf(world);
       this.request = { ...request, sinceUs: world.nowUs };
-      this.await(request);
+      this.submitRequest(request);
     } else {
-      const missing = undone(request, world.nowUs);
+      const missing = unmetRequest(request, world.nowUs);
       const violation = violationOf(livenessAfterHeal, leaderOf(world) || 1, missing);
       this.liveness = { verdict: 'stuck', reason: violation.message, violation, closing: false };
       world.checker.report(violation);
@@ -231,12 +232,15 @@ export class Recovery<S, M extends PeerMessage> {
    * Finds a server that has left the probe's proposal unanswered for too long, although every
    * server has applied the command.
    */
-  private unanswered(): Violation | null {
+  private findUnanswered(): Violation | null {
     const { nodes, host } = this.world;
     const request = requestOf(host.services.probeCommand);
     const silent = nodes.find(
       ({ up, open, steps }) =>
-        up && open.some(({ id, sinceStep }) => id === request && steps - sinceStep > PATIENCE),
+        up &&
+        open.some(
+          ({ id, sinceStep }) => id === request && steps - sinceStep > MAX_UNANSWERED_STEPS,
+        ),
     );
     if (silent === undefined) return null;
     return contractViolation(silent.id, { code: 'left-unanswered', facts: { request } });
@@ -264,36 +268,35 @@ export class Recovery<S, M extends PeerMessage> {
   }
 }
 
-
 /** The requests that a recovered cluster must complete, in order. */
 const KINDS = ['read', 'transfer', 'reconfigure'] as const;
 
-type Asked =
+type RequestSpec =
   /** `client` is the number of the probe that reads. */
   | { readonly kind: 'read'; readonly client: number }
   | { readonly kind: 'transfer'; readonly to: PeerId }
   | { readonly kind: 'reconfigure'; readonly voters: readonly PeerId[] };
 
 /** A request to the recovered cluster and its start time, as plain data. */
-export type LastRequest = Asked & { readonly sinceUs: Us };
+export type RecoveryRequest = RequestSpec & { readonly sinceUs: Us };
 
 /** Returns the request after `last`, or the first one. Returns null if none is left. */
-function requestAfter<S, M extends PeerMessage>(
+export function requestAfter<S, M extends PeerMessage>(
   world: World<S, M>,
-  last?: LastRequest,
-): LastRequest | null {
+  last?: RecoveryRequest,
+): RecoveryRequest | null {
   const first = last === undefined ? 0 : KINDS.indexOf(last.kind) + 1;
   for (const kind of KINDS.slice(first)) {
-    const asked = world.peer.surelyHandles.includes(kind) ? choose(world, kind) : null;
+    const asked = world.peer.surelyHandles.includes(kind) ? chooseRequest(world, kind) : null;
     if (asked !== null) return { ...asked, sinceUs: world.nowUs };
   }
   return null;
 }
 
-function choose<S, M extends PeerMessage>(
+function chooseRequest<S, M extends PeerMessage>(
   world: World<S, M>,
-  kind: LastRequest['kind'],
-): Asked | null {
+  kind: RecoveryRequest['kind'],
+): RequestSpec | null {
   const { nodes, workload } = world;
   if (kind === 'read') return { kind, client: workload.probe('reads') };
   const leader = leaderOf(world);
@@ -318,7 +321,7 @@ function choose<S, M extends PeerMessage>(
 }
 
 /** Sends the request to the current leader. Reads are retried by their probe instead. */
-function ask<S, M extends PeerMessage>(world: World<S, M>, asked: LastRequest): void {
+function sendRequest<S, M extends PeerMessage>(world: World<S, M>, asked: RecoveryRequest): void {
   const node = leaderOf(world);
   if (asked.kind === 'read' || node === NONE) return;
   const { nowUs, nodes, queue } = world;
@@ -330,10 +333,7 @@ function ask<S, M extends PeerMessage>(world: World<S, M>, asked: LastRequest): 
   queue.push(interventionEvent(node, nowUs, { kind: 'ask', node, request }), 0);
 }
 
-function isDone<S, M extends PeerMessage>(
-  world: World<S, M>,
-  request: LastRequest,
-): boolean {
+function isDone<S, M extends PeerMessage>(world: World<S, M>, request: RecoveryRequest): boolean {
   if (request.kind === 'read') return world.workload.hasAnswered(request.client);
   const leader = leaderOf(world);
   if (request.kind === 'transfer') return leader === request.to;
@@ -355,7 +355,7 @@ function isDone<S, M extends PeerMessage>(
  */
 function isDisrupted<S, M extends PeerMessage>(
   world: World<S, M>,
-  request: LastRequest,
+  request: RecoveryRequest,
 ): boolean {
   if (request.kind !== 'reconfigure' || leaderOf(world) !== NONE) return false;
   return request.voters.some((id) => {
@@ -370,7 +370,7 @@ function isDisrupted<S, M extends PeerMessage>(
 }
 
 /** Returns the finding for a request that has not completed by `nowUs`. */
-function undone(request: LastRequest, nowUs: Us): Missing {
+function unmetRequest(request: RecoveryRequest, nowUs: Us): Missing {
   const afterMs = Math.round((nowUs - request.sinceUs) / 1000);
   switch (request.kind) {
     case 'read':

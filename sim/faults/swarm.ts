@@ -57,11 +57,11 @@ const LOSING_PPM = 333_333;
  * so no other draw depends on it.
  */
 export function drawLost(seed: Seed, peers: number, chancePpm = LOSING_PPM): PeerId[] {
-  const most = mostLost(peers);
+  const maxCount = mostLost(peers);
   const draw = new Sequence(seed, 'lost-for-good');
-  if (most === 0 || !draw.chance(chancePpm)) return [];
+  if (maxCount === 0 || !draw.chance(chancePpm)) return [];
   const ids = Array.from({ length: peers }, (_, i) => i + 1);
-  return draw.shuffle(ids).slice(0, draw.int(1, most));
+  return draw.shuffle(ids).slice(0, draw.int(1, maxCount));
 }
 
 function drawConfig(draw: Sequence, peers: number, options: SwarmOptions): SimulationConfig {
@@ -160,7 +160,7 @@ function drawAdversaries(draw: Sequence): AdversaryConfig[] {
 }
 
 /** For each kind of fault, the mean interval (weak, strong) and the range of its duration. */
-const RHYTHMS: Readonly<
+const FAULT_TIMING: Readonly<
   Record<FaultKind, { readonly everyUs: readonly [Us, Us]; readonly forUs: readonly [Us, Us] }>
 > = {
   crash: { everyUs: [4_000 * MS, 800 * MS], forUs: [20 * MS, 2_000 * MS] },
@@ -189,11 +189,11 @@ export function drawTimeline(
     const strength = draw.int(0, 5);
     // Off in half of the runs, weak in a third, strong in the rest.
     if (strength < 3) continue;
-    const rhythm = RHYTHMS[kind];
-    const everyUs = rhythm.everyUs[strength === 5 ? 1 : 0];
+    const timing = FAULT_TIMING[kind];
+    const everyUs = timing.everyUs[strength === 5 ? 1 : 0];
     let atUs = draw.int(0, everyUs);
     while (atUs < config.healAtUs) {
-      const forUs = Math.min(draw.int(...rhythm.forUs), config.healAtUs - atUs);
+      const forUs = Math.min(draw.int(...timing.forUs), config.healAtUs - atUs);
       faults.push(drawFault(draw, kind, atUs, forUs, config.peers));
       atUs += draw.int(1, 2 * everyUs);
     }

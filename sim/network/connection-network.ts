@@ -28,7 +28,7 @@ import {
 } from '../node/events.ts';
 import type { NetworkConfig } from '../schedule/config.ts';
 import { InFlight } from './in-flight.ts';
-import { Network, type Fate, type Surroundings } from './network.ts';
+import { Network, type Fate, type NetworkContext } from './network.ts';
 import type { Kinds } from './streams.ts';
 
 const DISCONNECT = faultNamed('disconnect');
@@ -40,7 +40,7 @@ const MESSAGE_CUT = faultNamed('message-cut');
  * The longest that a stalled connection stays open. Real timeouts take minutes, but runs last only
  * seconds.
  */
-const PATIENCE_MAX_US: Us = 1_000_000;
+const MAX_STALL_US: Us = 1_000_000;
 
 /** The tie-break that puts the notifications of a break before all other events of the instant. */
 const FIRST = -1;
@@ -54,7 +54,7 @@ export interface Disconnected {
 }
 
 /** The part of the simulation that connections use. */
-export interface Ends extends Surroundings {
+export interface ConnectionWorld extends NetworkContext {
   readonly config: { readonly network: NetworkConfig };
   readonly seed: Seed;
   readonly size: number;
@@ -74,24 +74,24 @@ export class ConnectionNetwork extends Network {
   override readonly connections = this;
   /** The messages in flight. */
   inFlight: InFlight;
-  private readonly world: Ends;
+  private readonly world: ConnectionWorld;
   /** The number of breaks so far for each pair of servers, which keys the next draw. */
   private breaks = new Map<string, number>();
 
-  constructor(world: Ends) {
+  constructor(world: ConnectionWorld) {
     const { config, size, peer, seed } = world;
     super({ ...config.network, fifo: true, duplicatePpm: 0 }, size, peer, seed);
     this.world = world;
     this.inFlight = new InFlight(size);
   }
 
-  override send({ queue, tally, nowUs }: Surroundings, envelope: Envelope, word: number): Fate {
+  override send({ queue, tally, nowUs }: NetworkContext, envelope: Envelope, word: number): Fate {
     const { from, to, incarnation } = envelope;
     const { up, incarnation: present } = this.world.nodes[to]!;
     // A reply to a dead incarnation finds the connection closed.
     const isOpen = incarnation === ANY_INCARNATION || (up && incarnation === present);
     if (isOpen) this.inFlight.add(envelope);
-    else this.tell(envelope);
+    else this.notifySendFailed(envelope);
     // An untimed scheduler must see every message that was sent, including lost ones.
     if (!queue.timed) queue.push(arrivalOf(envelope, nowUs), 0);
     if (!isOpen) return 'lost';
@@ -107,7 +107,7 @@ export class ConnectionNetwork extends Network {
       this.clogged.push({ link, event });
       const isCut = this.isCut(from, to);
       tally.struck(isCut ? MESSAGE_CUT : MESSAGE_CLOGGED);
-      if (isCut) this.giveUpLater(from, to);
+      if (isCut) this.scheduleTimeout(from, to);
       return 'clogged';
     }
     // Tie-break 0 is reserved for held messages, which must arrive first (see `release`).
@@ -132,7 +132,7 @@ export class ConnectionNetwork extends Network {
     const { up, paused } = this.world.nodes[envelope.to]!;
     if (paused) return true;
     if (!up) {
-      this.giveUpLater(envelope.from, envelope.to);
+      this.scheduleTimeout(envelope.from, envelope.to);
       return false;
     }
     // Nothing arrives after a lost message. The break will discard this one as well.
@@ -150,9 +150,9 @@ export class ConnectionNetwork extends Network {
     const isDue = event.payload === null || event.payload === this.breaksOf(one, other);
     if (!isDue || (event.payload !== null && !this.isStuck(one, other))) return false;
     const { nodes } = this.world;
-    const still = [nodes[one]!, nodes[other]!].find(({ paused }) => paused);
-    if (still !== undefined) {
-      still.backlog.push(event);
+    const pausedEnd = [nodes[one]!, nodes[other]!].find(({ paused }) => paused);
+    if (pausedEnd !== undefined) {
+      pausedEnd.backlog.push(event);
       return false;
     }
     return this.break(one, other);
@@ -162,7 +162,7 @@ export class ConnectionNetwork extends Network {
   crashed(server: PeerId): void {
     if (!this.world.queue.timed) return;
     for (let id = 1; id < this.stride; id++) {
-      if (this.inFlight.isUsed(server, id)) this.giveUpLater(server, id);
+      if (this.inFlight.isUsed(server, id)) this.scheduleTimeout(server, id);
     }
   }
 
@@ -190,14 +190,14 @@ export class ConnectionNetwork extends Network {
     const ends = { node: Math.min(one, other), other: Math.max(one, other) };
     world.observer?.onNote?.({ kind: 'disconnected', ...ends, lost });
     for (const { arrived, onTheWay } of lanes) {
-      if (arrived !== null) this.tell(arrived);
-      for (const envelope of onTheWay) this.tell(envelope);
+      if (arrived !== null) this.notifySendFailed(arrived);
+      for (const envelope of onTheWay) this.notifySendFailed(envelope);
     }
     return true;
   }
 
   /** Sends `sendFailed` to the sender, if that incarnation is still up and handles the input. */
-  private tell(envelope: Envelope): void {
+  private notifySendFailed(envelope: Envelope): void {
     const { nodes, peer, queue, nowUs } = this.world;
     const sender = nodes[envelope.from]!;
     if (!sender.up || sender.incarnation !== envelope.fromIncarnation) return;
@@ -215,14 +215,14 @@ export class ConnectionNetwork extends Network {
   }
 
   /** Schedules a timeout that breaks the connection if it is still stalled by then. */
-  private giveUpLater(one: PeerId, other: PeerId): void {
+  private scheduleTimeout(one: PeerId, other: PeerId): void {
     const { queue, nowUs, seed } = this.world;
     const nth = this.breaksOf(one, other);
     const word = draw(
       streamKey(seed, 'connection', Math.min(one, other), Math.max(one, other)),
       nth,
     );
-    queue.push(disconnectEvent(one, other, nowUs + between(word, 1, PATIENCE_MAX_US), nth), 0);
+    queue.push(disconnectEvent(one, other, nowUs + between(word, 1, MAX_STALL_US), nth), 0);
   }
 
   private isStuck(one: PeerId, other: PeerId): boolean {

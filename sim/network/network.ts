@@ -26,7 +26,7 @@ const MESSAGE_STRAGGLING = faultNamed('message-straggling');
 export type Fate = 'sent' | 'lost' | 'cut' | 'clogged' | 'duplicated' | 'held-back';
 
 /** The part of the simulation that the network uses. */
-export interface Surroundings {
+export interface NetworkContext {
   /** The scheduler. Unless it is timed, it ignores the arrival times of the events. */
   readonly queue: { readonly timed: boolean; push(event: SimEvent, tie: number): void };
   readonly tally: Tally;
@@ -101,7 +101,7 @@ export class Network {
   }
 
   /** Sends a message: decides its outcome from `first` ({@link wordOf}) and queues its arrivals. */
-  send({ queue, tally, nowUs }: Surroundings, envelope: Envelope, first: number): Fate {
+  send({ queue, tally, nowUs }: NetworkContext, envelope: Envelope, first: number): Fate {
     if (!queue.timed) {
       // The scheduler decides when the message arrives, if ever.
       queue.push(arrivalOf(envelope, nowUs), 0);
@@ -183,7 +183,7 @@ export class Network {
   }
 
   /** Ends a clog. Messages on the links that are now free arrive in the order of sending. */
-  unclog(surroundings: Surroundings, links: readonly Link[]): void {
+  unclog(surroundings: NetworkContext, links: readonly Link[]): void {
     for (const [from, to] of links) this.clogs[from * this.stride + to]!--;
     this.release(surroundings);
   }
@@ -193,7 +193,7 @@ export class Network {
     return this.clogs[link]! > 0;
   }
 
-  protected release({ queue, nowUs }: Surroundings): void {
+  protected release({ queue, nowUs }: NetworkContext): void {
     const waiting = this.clogged;
     this.clogged = [];
     for (const held of waiting) {

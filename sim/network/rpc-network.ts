@@ -19,7 +19,7 @@ import { another, below, between, type Seed } from '../random/choose.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { arrivalOf } from '../node/events.ts';
 import type { Envelope } from '../node/envelope.ts';
-import { Network, type Fate, type Surroundings } from './network.ts';
+import { Network, type Fate, type NetworkContext } from './network.ts';
 import type { Kinds } from './streams.ts';
 import { faultNamed, type Tally } from '../coverage/tally.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -34,7 +34,7 @@ const HOLD_MIN_MS = 200;
 const HOLD_RANGE_MS = 2_000;
 
 /** The incarnation that stands for "no server registered". */
-const NOBODY = 0;
+const UNREGISTERED = 0;
 
 export interface RpcNetworkOptions<M extends PeerMessage> {
   readonly servers: number;
@@ -68,10 +68,10 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
 
   /** Whether a call through this end would reach a server now. */
   reaches(from: PeerId, to: PeerId): boolean {
-    return !this.isCut(from, to) && this.registered[to] !== NOBODY;
+    return !this.isCut(from, to) && this.registered[to] !== UNREGISTERED;
   }
 
-  override send({ queue, tally, nowUs }: Surroundings, envelope: Envelope, word: number): Fate {
+  override send({ queue, tally, nowUs }: NetworkContext, envelope: Envelope, word: number): Fate {
     const { from, to, incarnation, message } = envelope;
     const isReply = this.options.isReply(message as M);
     const reached = isReply ? !this.isCut(to, from) : this.reaches(from, to);

@@ -13,7 +13,7 @@ export interface Kinds {
 }
 
 /** More undeclared kinds than this in one run suggest that the peer generates their names. */
-const MOST_UNDECLARED = 64;
+const MAX_UNDECLARED = 64;
 
 export class Streams {
   private readonly stride: number;
@@ -38,7 +38,7 @@ export class Streams {
   admits(kind: number): boolean {
     const { undeclared } = this;
     if (this.kinds.declaresKinds || undeclared.has(kind)) return true;
-    if (undeclared.size === MOST_UNDECLARED) return false;
+    if (undeclared.size === MAX_UNDECLARED) return false;
     undeclared.add(kind);
     return true;
   }

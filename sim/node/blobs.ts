@@ -13,19 +13,19 @@ export const NO_BLOBS: Blobs = new Map();
 /**
  * Returns the blobs after a write. An append keeps its first `count` characters, bytes or records.
  */
-export function written(blobs: Blobs, effect: SaveBlob, count = Infinity): Blobs {
+export function applyBlobWrite(blobs: Blobs, effect: SaveBlob, count = Infinity): Blobs {
   const { key } = effect;
   const after = new Map(blobs);
   return after.set(
     key,
-    effect.append === true ? joined(blobs.get(key), effect.data, count) : effect.data,
+    effect.append === true ? concatenate(blobs.get(key), effect.data, count) : effect.data,
   );
 }
 
-function joined(held: unknown, piece: BlobPiece, count: number): BlobPiece {
+function concatenate(held: unknown, piece: BlobPiece, count: number): BlobPiece {
   const part = count < piece.length ? piece.slice(0, count) : piece;
   // Appending a different type is a contract violation, which has already ended the run.
-  if (held === undefined || !fits(held, part)) return part;
+  if (held === undefined || !canConcatenate(held, part)) return part;
   if (typeof part === 'string') return (held as string) + part;
   if (!isBytes(part)) return [...(held as readonly unknown[]), ...part];
   const before = held as Uint8Array;
@@ -36,7 +36,7 @@ function joined(held: unknown, piece: BlobPiece, count: number): BlobPiece {
 }
 
 /** Reports whether `piece` can be appended to `held`. Both must be text, bytes or lists. */
-export function fits(held: unknown, piece: unknown): boolean {
+export function canConcatenate(held: unknown, piece: unknown): boolean {
   const kind = kindOf(piece);
   return kind !== 'data' && (held === undefined || kindOf(held) === kind);
 }

@@ -48,15 +48,15 @@ function list(ids: readonly PeerId[]): string {
 }
 
 /** The highest sequence number recognised. It is low so that few other numbers match. */
-const SEQUENCES_SHOWN = 1_000;
+const MAX_RECOGNISED_SEQUENCE = 1_000;
 /** The maximum number of clients, not counting recovery probes. */
-export const MOST_CLIENTS = 100;
+export const MAX_CLIENTS = 100;
 
 /** Guesses whether a number in a peer's state is a command, and not a time in microseconds. */
 export function looksLikeCommand(value: number): boolean {
   const sequence = value % SEQUENCES;
-  const isClient = value >= SEQUENCES && value < (MOST_CLIENTS + 3) * SEQUENCES;
-  return isClient && sequence >= 1 && sequence <= SEQUENCES_SHOWN;
+  const isClient = value >= SEQUENCES && value < (MAX_CLIENTS + 3) * SEQUENCES;
+  return isClient && sequence >= 1 && sequence <= MAX_RECOGNISED_SEQUENCE;
 }
 
 /** `c1.7` for a client's command, JSON for anything else. */

@@ -128,13 +128,13 @@ function digestOfString(text: string): number {
 
 /** Caches the digests of object keys. It is bounded because commands may keep using new keys. */
 const KEYS = new Map<string, number>();
-const MOST_KEYS = 1_000;
+const MAX_CACHED_KEYS = 1_000;
 
 function digestOfKey(key: string): number {
   let digest = KEYS.get(key);
   if (digest === undefined) {
     digest = digestOfString(key);
-    if (KEYS.size < MOST_KEYS) KEYS.set(key, digest);
+    if (KEYS.size < MAX_CACHED_KEYS) KEYS.set(key, digest);
   }
   return digest;
 }

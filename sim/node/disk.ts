@@ -19,7 +19,7 @@ import {
 import { another, below } from '../random/choose.ts';
 import type { CrashMode } from '../schedule/config.ts';
 import type { Survival, Tear } from '../schedule/survival.ts';
-import { fits, NO_BLOBS, written, type Blobs, type SaveBlob } from './blobs.ts';
+import { canConcatenate, NO_BLOBS, applyBlobWrite, type Blobs, type SaveBlob } from './blobs.ts';
 import { LogImage } from './log-image.ts';
 
 /** The writes of one step, in flight. */
@@ -88,7 +88,7 @@ export class Disk {
     const { key, data } = effects[at] as SaveBlob;
     const earlier = [...this.pending.flatMap((write) => write.effects), ...effects.slice(0, at)];
     const last = earlier.findLast((each) => each.type === 'saveBlob' && each.key === key);
-    return fits(last === undefined ? this.blobs.get(key) : (last as SaveBlob).data, data);
+    return canConcatenate(last === undefined ? this.blobs.get(key) : (last as SaveBlob).data, data);
   }
 
   /** Draws from `word` which pending writes would survive a crash now. */
@@ -124,7 +124,7 @@ export class Disk {
     const whole = Math.min(parts, writes.length - 1);
     for (let i = 0; i < whole; i++) this.store(writes[i]!, Infinity);
     const partial = writes[whole];
-    if (partial === undefined || divisionsOf(partial) === null) return whole > 0;
+    if (partial === undefined || tearableUnits(partial) === null) return whole > 0;
     const cuts = partial.type === 'appendEntries' && partial.after < this.log.lastIndex;
     const begun = entries > 0 || (entries === 0 && cuts);
     if (begun) this.store(partial, entries);
@@ -147,7 +147,7 @@ export class Disk {
         break;
       }
       case 'saveBlob':
-        this.blobs = written(this.blobs, effect, entries);
+        this.blobs = applyBlobWrite(this.blobs, effect, entries);
         break;
       default:
         // The other effects are not writes.
@@ -198,7 +198,7 @@ export class Disk {
 function drawTear(write: PendingWrite, word: number): Tear {
   const writes = write.effects.filter(isWrite);
   const parts = below(word, writes.length);
-  const divisions = divisionsOf(writes[parts]!);
+  const divisions = tearableUnits(writes[parts]!);
   if (divisions === null) return { parts, entries: -1 };
   return { parts, entries: below(another(word), divisions + 1) - 1 };
 }
@@ -207,7 +207,7 @@ function drawTear(write: PendingWrite, word: number): Tear {
  * Returns the number of entries, characters, bytes or records at which a write can be torn, or null
  * if it is atomic.
  */
-function divisionsOf(write: Write): number | null {
+function tearableUnits(write: Write): number | null {
   if (write.type === 'appendEntries') return write.entries.length;
   return write.type === 'saveBlob' && write.append === true ? write.data.length : null;
 }

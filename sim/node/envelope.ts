@@ -32,7 +32,7 @@ export interface Described<M extends PeerMessage> {
 }
 
 /** Returns the name by which decisions refer to a message. */
-export function nameOf<M extends PeerMessage>(
+export function messageName<M extends PeerMessage>(
   peer: Pick<Described<M>, 'messageKinds' | 'describe'>,
   { from, to, kind, nth, message }: Envelope<M>,
 ): Required<MessageName> {

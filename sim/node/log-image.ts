@@ -9,10 +9,10 @@ import type { LogView } from '../../contract/view.ts';
  * A configuration, the index at which it takes effect, and the previous change. It is a linked list
  * so that copies of a log can share it; a faulty peer may write thousands.
  */
-interface Change {
+interface ConfigChange {
   readonly index: number;
   readonly configuration: Configuration;
-  readonly before: Change | null;
+  readonly before: ConfigChange | null;
 }
 
 export class LogImage {
@@ -21,7 +21,7 @@ export class LogImage {
   /** `entries[i]` has index `snapshotIndex + 1 + i`. */
   entries: LogEntry[] = [];
   /** The newest configuration change. The oldest in the list may come from the snapshot. */
-  private newest: Change | null = null;
+  private newest: ConfigChange | null = null;
   /** See {@link sharedIndex}. */
   private shared = Infinity;
   /** Whether a write has failed since the last append. */
@@ -42,7 +42,7 @@ export class LogImage {
     return this.changeAt(index)?.index ?? 0;
   }
 
-  private changeAt(index: number): Change | null {
+  private changeAt(index: number): ConfigChange | null {
     let change = this.newest;
     while (change !== null && change.index > index) change = change.before;
     return change;
@@ -166,11 +166,15 @@ export class LogImage {
 }
 
 /** Returns a list that starts with `configuration` at `index` and keeps the later changes. */
-function startingWith(configuration: Configuration, index: number, newest: Change | null): Change {
-  const behind: Change[] = [];
+function startingWith(
+  configuration: Configuration,
+  index: number,
+  newest: ConfigChange | null,
+): ConfigChange {
+  const later: ConfigChange[] = [];
   for (let change = newest; change !== null && change.index > index; change = change.before) {
-    behind.push(change);
+    later.push(change);
   }
-  const first: Change = { index, configuration, before: null };
-  return behind.reduceRight((before, change) => ({ ...change, before }), first);
+  const first: ConfigChange = { index, configuration, before: null };
+  return later.reduceRight((before, change) => ({ ...change, before }), first);
 }

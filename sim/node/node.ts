@@ -29,7 +29,7 @@ export interface HeldSend<M extends PeerMessage> {
 }
 
 /** The view of a server whose peer has not returned one yet. A faulty peer may never do so. */
-const UNSEEN: PeerView = {
+const INITIAL_VIEW: PeerView = {
   role: 'follower',
   term: 0,
   votedFor: NONE,
@@ -52,7 +52,7 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
    * sim/peer/mutable/replaying-peer.ts.
    */
   state!: S;
-  view = UNSEEN;
+  view = INITIAL_VIEW;
   readonly memory = new LogImage();
   disk: Disk;
   timers: Timers;
@@ -141,7 +141,6 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
     return copy;
   }
 }
-
 
 /** The read-only facts about a node that invariants and coverage counters may use. */
 export interface NodeFacts {

@@ -39,14 +39,14 @@ export class Service {
   private readonly machine: StateMachine | null;
   private waiting: Handed[] = [];
   /** The machine's state before the deferred entries, and its last reply. */
-  private known: unknown;
-  private replied: unknown = undefined;
+  private machineState: unknown;
+  private lastReply: unknown = undefined;
   /** Applied entries that a lazy machine has not run yet. They run when its state is read. */
-  private behind: LogEntry[] = [];
+  private deferred: LogEntry[] = [];
 
   constructor(machine: StateMachine | null = null) {
     this.machine = machine;
-    this.known = machine?.initial;
+    this.machineState = machine?.initial;
   }
 
   /** Resets the service to a snapshot, or to its initial state. */
@@ -61,13 +61,13 @@ export class Service {
   /** The state of the machine. */
   get state(): unknown {
     this.catchUp();
-    return this.known;
+    return this.machineState;
   }
 
   /** The machine's reply to the last applied entry. */
   get reply(): unknown {
     this.catchUp();
-    return this.replied;
+    return this.lastReply;
   }
 
   /** Returns the data for a snapshot of the current state. */
@@ -82,8 +82,8 @@ export class Service {
     this.digest = snapshot === null ? 0 : (stateDigestIn(snapshot) ?? 0);
     if (this.machine === null) return;
     const data = snapshot?.data as ServiceState | undefined;
-    this.known = data === undefined ? this.machine.initial : data.state;
-    this.behind = [];
+    this.machineState = data === undefined ? this.machine.initial : data.state;
+    this.deferred = [];
   }
 
   hand(work: Handed): void {
@@ -105,23 +105,26 @@ export class Service {
     this.appliedIndex++;
     if (machine === null) return;
     if (machine.lazy === true) {
-      this.behind.push(entry);
+      this.deferred.push(entry);
       return;
     }
     this.run(entry);
-    this.digest = mix32(this.digest, machine.digest?.(this.known) ?? structuralDigest(this.known));
+    this.digest = mix32(
+      this.digest,
+      machine.digest?.(this.machineState) ?? structuralDigest(this.machineState),
+    );
   }
 
   private catchUp(): void {
-    if (this.behind.length === 0) return;
-    for (const entry of this.behind) this.run(entry);
-    this.behind = [];
+    if (this.deferred.length === 0) return;
+    for (const entry of this.deferred) this.run(entry);
+    this.deferred = [];
   }
 
   private run(entry: LogEntry): void {
-    const [state, reply] = this.machine!.apply(this.known, entry);
-    this.known = state;
-    this.replied = reply;
+    const [state, reply] = this.machine!.apply(this.machineState, entry);
+    this.machineState = state;
+    this.lastReply = reply;
   }
 
   /** Restores a snapshot. Returns false, and does nothing, unless it is ahead of the service. */
@@ -135,9 +138,9 @@ export class Service {
 
   clone(): Service {
     const copy = new Service(this.machine);
-    copy.known = this.known;
-    copy.replied = this.replied;
-    copy.behind = this.behind.slice();
+    copy.machineState = this.machineState;
+    copy.lastReply = this.lastReply;
+    copy.deferred = this.deferred.slice();
     copy.appliedIndex = this.appliedIndex;
     copy.digest = this.digest;
     copy.busy = this.busy;

@@ -64,7 +64,7 @@ export function partText(value: unknown, limit: number): string {
 }
 
 /** Only the first `budget` characters of the result are accurate. The caller truncates the rest. */
-function format(value: unknown, depth: number, room: number): string {
+function format(value: unknown, depth: number, budget: number): string {
   if (typeof value === 'string') return depth === 0 ? value : JSON.stringify(value);
   if (typeof value === 'number' && looksLikeCommand(value)) return describeCommand(value);
   if (typeof value === 'bigint') return `${value}n`;
@@ -78,9 +78,9 @@ function format(value: unknown, depth: number, room: number): string {
   let length = 1;
   for (const [key, child] of childrenOf(value)) {
     // Stop early: the value may be huge or cyclic.
-    if (length > room) break;
+    if (length > budget) break;
     const name = isList ? '' : `${key}: `;
-    const text = format(child, depth + 1, room - length);
+    const text = format(child, depth + 1, budget - length);
     items.push(name + text);
     length += name.length + text.length + 2;
   }

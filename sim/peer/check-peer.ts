@@ -38,16 +38,16 @@ const FORMER = {
  * or has the wrong type. `source` and `at` say where the value came from.
  */
 export function checkPeer(value: unknown, source: string, at = ''): Peer {
-  let refusal: RaftSimError | null = null;
+  let rejection: RaftSimError | null = null;
   const fail = (member: string, found: string, expected: string, hint = ''): never => {
     const path = [at, member].filter((each) => each !== '').join(', ');
-    refusal = new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
-    throw refusal;
+    rejection = new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
+    throw rejection;
   };
   try {
     return checkMembers(value, fail);
   } catch (error) {
-    if (error === refusal) throw error;
+    if (error === rejection) throw error;
     // A getter or a proxy threw.
     return fail('', `a value that cannot be read: ${describeThrown(error)}`, A_PEER);
   }

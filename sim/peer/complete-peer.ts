@@ -33,13 +33,12 @@ import { checkResult, checkView, ShapeError } from './shapes.ts';
 import { describeThrown } from './thrown.ts';
 
 /** The limit over all runs of a process. A single run has a lower one: see `Streams`. */
-const MOST_KINDS = 1024;
+const MAX_KINDS = 1024;
 
 /** The methods that the simulator requires, some of which a user may omit. */
 type Methods<S, M extends PeerMessage> = Required<
   Pick<Peer<S, M, OptionalInput>, 'step' | 'view' | 'timer' | 'claims' | 'describe' | 'digest'>
 >;
-
 
 /** A peer that runs the audit on itself, inside its steps. */
 export interface Audited {
@@ -173,7 +172,7 @@ class Completed<S, M extends PeerMessage> extends Traits implements CompletePeer
     for (let kind = 0; kind < messageKinds.length; kind++) {
       if (messageKinds[kind] === name) return kind;
     }
-    if (this.declaresKinds || typeof name !== 'string' || messageKinds.length === MOST_KINDS) {
+    if (this.declaresKinds || typeof name !== 'string' || messageKinds.length === MAX_KINDS) {
       return -1;
     }
     this.meanings.push(null);
@@ -230,8 +229,7 @@ function isComplete<S, M extends PeerMessage>(peer: unknown): peer is CompletePe
   return typeof peer === 'object' && peer !== null && 'declaresKinds' in peer;
 }
 
-
-const LONGEST_VALUE = 60;
+const MAX_VALUE_LENGTH = 60;
 
 /** The default description of a message, such as `Vote term 3, granted true`. */
 export function describeFields(message: PeerMessage): string {
@@ -239,6 +237,6 @@ export function describeFields(message: PeerMessage): string {
   if (typeof message !== 'object' || message === null) return String(message);
   const fields = Object.entries(message)
     .filter(([name]) => name !== 'type')
-    .map(([name, value]) => `${name} ${partText(value, LONGEST_VALUE)}`);
+    .map(([name, value]) => `${name} ${partText(value, MAX_VALUE_LENGTH)}`);
   return [message.type, fields.join(', ')].join(' ').trim();
 }

@@ -17,7 +17,7 @@ export class FrozenError extends PlacedError {
 }
 
 /** How V8, JavaScriptCore and QuickJS report a write to a frozen object. Some name the field. */
-const SAYINGS = [
+const ENGINE_MESSAGES = [
   /^TypeError: Cannot assign to read only property '(?<field>.+?)' of /,
   /^TypeError: Cannot (?:add|define) property (?<field>.+?), object is not extensible/,
   /^TypeError: Cannot delete property '(?<field>.+?)' of /,
@@ -26,11 +26,11 @@ const SAYINGS = [
 ];
 
 /** Converts a write to a frozen object into a FrozenError, and returns other errors as they are. */
-function explained(error: unknown): unknown {
+function explainFrozenError(error: unknown): unknown {
   const text = describeThrown(error);
-  const saying = SAYINGS.map((each) => each.exec(text)).find((found) => found !== null);
-  if (saying === undefined) return error;
-  const field = saying?.groups?.['field'];
+  const match = ENGINE_MESSAGES.map((each) => each.exec(text)).find((found) => found !== null);
+  if (match === undefined) return error;
+  const field = match?.groups?.['field'];
   const what = field === undefined ? 'a field' : `the field '${field}'`;
   return new FrozenError(
     `it changed ${what} of a state, message or entry that it had returned or been given; change a copy`,
@@ -65,7 +65,7 @@ export class FrozenPeer<S, M extends PeerMessage> extends DecoratedPeer<S, M> {
     try {
       result = call();
     } catch (error) {
-      throw explained(error);
+      throw explainFrozenError(error);
     }
     if (this.states === 'immutable') deepFreeze(result.state);
     deepFreeze(result.effects);

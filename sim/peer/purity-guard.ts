@@ -27,9 +27,9 @@ let steppingInput = '';
 /** Whether the async tasks of peers may run between steps. */
 let areTasksOpen = false;
 /** Holds the number of steps begun in this thread; see {@link countStepsIn}. */
-let begun = new Int32Array(1);
+let stepCounter = new Int32Array(1);
 /** The installed tripwires, and the number of callers that need them. */
-let laid: Wire[] = [];
+let installed: Wire[] = [];
 let depth = 0;
 
 /** Marks the start of a peer's code; {@link leaveStep} marks its end. */
@@ -37,12 +37,12 @@ export function enterStep(peer: PeerId, input: string): void {
   steppingPeer = peer;
   lastPeer = peer;
   steppingInput = input;
-  begun[0]!++;
+  stepCounter[0]!++;
 }
 
 /** Counts steps in `cells[0]` from now on, so that another thread can detect a hang. */
 export function countStepsIn(cells: Int32Array): void {
-  begun = cells as Int32Array<ArrayBuffer>;
+  stepCounter = cells as Int32Array<ArrayBuffer>;
 }
 
 /** Re-enters the code of the peer that ran last. Returns the argument for {@link returnTo}. */
@@ -94,7 +94,7 @@ export function stepUnderWay(): StepUnderWay | null {
 export function openTasks(peer: PeerId = lastPeer): void {
   lastPeer = peer;
   areTasksOpen = true;
-  begun[0]!++;
+  stepCounter[0]!++;
 }
 
 /** Records that code of `peer` is called outside a step, so that a hang is attributed to it. */
@@ -112,7 +112,7 @@ export function codeUnderWay(): StepUnderWay | null {
 }
 
 /** Functions that would end the process, and with it all other runs, as if they had passed. */
-const ENDINGS: readonly string[] = [
+const EXIT_FUNCTIONS: readonly string[] = [
   'process.exit',
   'process.reallyExit',
   'process.abort',
@@ -127,7 +127,7 @@ function tripwire(name: string, original: Callable): Callable {
   const check = (): void => {
     const code = codeUnderWay();
     if (code !== null && !isCalledByHost()) {
-      const instead = ENDINGS.includes(name)
+      const instead = EXIT_FUNCTIONS.includes(name)
         ? 'throw an error instead, which ends the run and not the process'
         : 'ask the world instead (setTimer), so that runs can be replayed';
       throw new AmbientNondeterminismError(
@@ -214,9 +214,9 @@ export function layTripwires(): void {
   if (depth++ > 0) return;
   for (const source of SOURCES) {
     const wire = wireOf(source);
-    if (wire !== null) laid.push(wire);
+    if (wire !== null) installed.push(wire);
   }
-  for (const { owner, key, own, wrapped } of laid) {
+  for (const { owner, key, own, wrapped } of installed) {
     // Assign where possible: it is cheaper than defining a property.
     if (own.writable === true) owner[key] = wrapped;
     else {
@@ -234,11 +234,11 @@ export function layTripwires(): void {
 /** Removes the tripwires when the outermost caller is done. */
 export function removeTripwires(): void {
   if (--depth > 0) return;
-  for (const { owner, key, own, original } of laid) {
+  for (const { owner, key, own, original } of installed) {
     if (own.writable === true) owner[key] = original;
     else Object.defineProperty(owner, key, own);
   }
-  laid = [];
+  installed = [];
 }
 
 /** Runs `body` with the tripwires installed. Nested calls share them. */

@@ -33,7 +33,7 @@ export class ShapeError extends TypeError {
 }
 
 /** No run writes a longer log, so a view that reports one is wrong. */
-const MOST_ENTRIES = 10_000_000;
+const MAX_ENTRIES = 10_000_000;
 
 const COUNT = 'a whole number, 0 to 4294967295';
 
@@ -73,7 +73,7 @@ export function checkView(view: PeerView): PeerView {
   // Quick check: a non-number or fraction spoils the sum, and a negative number spoils the OR.
   const sum = term + votedFor + commitIndex + lastApplied + log.lastIndex;
   const isWhole = sum >>> 0 === sum && (term | votedFor | commitIndex | lastApplied) >= 0;
-  if (!isWhole || log.lastIndex > MOST_ENTRIES) checkNumbers(view);
+  if (!isWhole || log.lastIndex > MAX_ENTRIES) checkNumbers(view);
   return view;
 }
 
@@ -86,8 +86,8 @@ function checkNumbers(view: PeerView): void {
     if (!isCount(view.log[name])) throw new ShapeError(`view, log.${name}`, view.log[name], COUNT);
   }
   const { lastIndex, snapshotIndex } = view.log;
-  if (lastIndex - snapshotIndex > MOST_ENTRIES) {
-    const expected = `at most ${MOST_ENTRIES} entries after the snapshot`;
+  if (lastIndex - snapshotIndex > MAX_ENTRIES) {
+    const expected = `at most ${MAX_ENTRIES} entries after the snapshot`;
     throw new ShapeError('view, log.lastIndex', lastIndex, expected);
   }
 }
@@ -120,7 +120,7 @@ function checkLog(view: PeerView): void {
 }
 
 /** Validates the whole view. Throws ShapeError, or whatever the peer's getters throw. */
-export function checkAll(view: PeerView): void {
+export function checkWholeView(view: PeerView): void {
   checkProgress(view);
   if (view.configuration !== undefined) checkConfiguration(view.configuration);
   checkLog(view);
@@ -138,9 +138,9 @@ export function checkChanged(view: PeerView, before: PeerView): void {
 }
 
 /** Returns the error that reading the whole view throws, or null if there is none. */
-export function trapIn(view: PeerView): { readonly error: unknown } | null {
+export function findViewError(view: PeerView): { readonly error: unknown } | null {
   try {
-    checkAll(checkView(view));
+    checkWholeView(checkView(view));
     return null;
   } catch (error) {
     return { error };

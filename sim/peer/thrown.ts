@@ -7,13 +7,13 @@ import { originOf } from '../../lib/origins.ts';
 import { PlacedError } from '../../lib/placed-error.ts';
 
 /** Longer messages are truncated, because a peer may put its whole state into one. */
-const MOST_CHARACTERS = 1_000;
+const MAX_CHARACTERS = 1_000;
 
 /** `TypeError: x is not a function`. Name and message only, because stacks differ between engines. */
 export function describeThrown(error: unknown): string {
   return safely('something that cannot be read', () => {
     const text = isError(error) ? `${error.name}: ${error.message}` : String(error);
-    return text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}...` : text;
+    return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}...` : text;
   });
 }
 
@@ -22,14 +22,14 @@ export function describeThrown(error: unknown): string {
  * user's code called into this library or a package, it returns the line of that call.
  */
 export function thrownAt(error: unknown): string {
-  const told = safely('', () => (error instanceof PlacedError ? error.place : ''));
-  if (told !== '') return told;
+  const known = safely('', () => (error instanceof PlacedError ? error.place : ''));
+  if (known !== '') return known;
   const all = placesIn(error);
   // Frames beyond the engine belong to the caller of the simulation.
   const end = all.findIndex((place) => /^sim[/\\]engine[/\\]/.test(pathInLibrary(place) ?? ''));
   const places = end < 0 ? all : all.slice(0, end);
-  const own = places.filter((place) => !isOurs(place));
-  return own[0] ?? places.find((place) => isPeer(place)) ?? '';
+  const own = places.filter((place) => !isLibraryCode(place));
+  return own[0] ?? places.find((place) => isBuiltInRaft(place)) ?? '';
 }
 
 /** Lists the locations in a stack, innermost first, omitting those in packages. */
@@ -57,7 +57,7 @@ function pathInLibrary(place: string): string | null {
 }
 
 /** Reports whether a location is in the library's own code. */
-function isOurs(place: string): boolean {
+function isLibraryCode(place: string): boolean {
   const path = pathInLibrary(place);
   // Examples count as user code, because users are meant to edit them.
   if (path === null || /\.test\.|^lab[/\\]examples[/\\]/.test(path)) return false;
@@ -67,7 +67,7 @@ function isOurs(place: string): boolean {
 }
 
 /** Reports whether a location is in the built-in Raft. */
-function isPeer(place: string): boolean {
+function isBuiltInRaft(place: string): boolean {
   return /^raft[/\\]/.test(pathInLibrary(place) ?? '');
 }
 
@@ -75,10 +75,10 @@ function isError(error: unknown): error is Error {
   return typeof error === 'object' && error !== null && 'message' in error && 'name' in error;
 }
 
-function safely(otherwise: string, look: () => string): string {
+function safely(fallback: string, read: () => string): string {
   try {
-    return look();
+    return read();
   } catch {
-    return otherwise;
+    return fallback;
   }
 }

@@ -6,7 +6,7 @@
 import type { Chance, Clock, Us, PeerConfig } from '../../contract/index.ts';
 import { below, draw, between, type StreamKey } from './choose.ts';
 
-export class StepChance implements Chance {
+export class StepRandom implements Chance {
   // Private fields stay writable when strict mode freezes the configuration.
   #key: StreamKey = 0;
   #drawn = 0;
@@ -79,12 +79,12 @@ const NOTHING: Supplied = { key: 0, earliestUs: 0 };
 /** Returns the randomness and clock reading of the current step. */
 export function suppliedBy({ chance, clock }: PeerConfig): Supplied {
   if (chance === undefined && clock === undefined) return NOTHING;
-  const key = chance instanceof StepChance ? chance.key : 0;
+  const key = chance instanceof StepRandom ? chance.key : 0;
   return { key, earliestUs: clock?.earliestUs ?? 0 };
 }
 
 /** Restores the randomness and clock reading of a step, to replay it. */
 export function supplyAgain({ chance, clock }: PeerConfig, { key, earliestUs }: Supplied): void {
-  if (chance instanceof StepChance) chance.begin(key);
+  if (chance instanceof StepRandom) chance.begin(key);
   if (clock instanceof StepClock) clock.repeat(earliestUs);
 }

@@ -12,14 +12,14 @@ import { EventQueue } from './event-queue.ts';
 import { leaseEndBefore } from './named-events.ts';
 import { findAmong, type Order, type Waiting, type Reason } from '../world/scheduler.ts';
 
-export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
+export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Order {
   protected readonly world: World<S, M>;
   private readonly writesAtOnce: boolean;
   private readonly appliesAtOnce: boolean;
   /** Writes and applies that complete immediately. */
   private due: SimEvent[] = [];
   /** Notifications of a connection that just broke. They come first and take no time. */
-  private news: SimEvent[] = [];
+  private sendFailures: SimEvent[] = [];
   /** The timed queue that takes over in the heal phase. */
   private clock: EventQueue | null = null;
 
@@ -34,7 +34,7 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
   }
 
   get size(): number {
-    return this.clock?.size ?? this.left + this.due.length + this.news.length;
+    return this.clock?.size ?? this.left + this.due.length + this.sendFailures.length;
   }
 
   push(event: SimEvent, tie: number): void {
@@ -47,7 +47,7 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
         this.sent(event);
         break;
       case EventKind.SendFailed:
-        this.news.push(event);
+        this.sendFailures.push(event);
         break;
       case EventKind.Persisted:
         if (this.writesAtOnce) this.due.push(event);
@@ -63,8 +63,8 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
 
   pop(): SimEvent | null {
     if (this.clock !== null) return this.clock.pop();
-    const news = this.news.shift();
-    if (news !== undefined) return news;
+    const sendFailure = this.sendFailures.shift();
+    if (sendFailure !== undefined) return sendFailure;
     const [due] = this.due;
     if (due === undefined) return this.choose() ?? this.heal();
     const timeUs = this.atOnceUs();
@@ -122,7 +122,7 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
   }
 
   pending(): SimEvent[] {
-    return this.clock?.pending() ?? [...this.news, ...this.due];
+    return this.clock?.pending() ?? [...this.sendFailures, ...this.due];
   }
 
   messages(): readonly Waiting[] {
@@ -140,11 +140,11 @@ export abstract class ChosenOrder<S, M extends PeerMessage> implements Order {
     return findAmong(this.waiting(), name, again, kind);
   }
 
-  abstract clone(): ChosenOrder<S, M>;
+  abstract clone(): ChoiceScheduler<S, M>;
 
-  protected copyInto(copy: ChosenOrder<S, M>): void {
+  protected copyInto(copy: ChoiceScheduler<S, M>): void {
     copy.due = this.due.slice();
-    copy.news = this.news.slice();
+    copy.sendFailures = this.sendFailures.slice();
     copy.clock = this.clock?.clone() ?? null;
   }
 }

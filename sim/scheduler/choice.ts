@@ -13,11 +13,11 @@ import {
 import type { Decision, MessageName } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import {
-  applyOf,
-  captureOf,
-  failureOf,
-  interventionOf,
-  persistOf,
+  applyEvent,
+  snapshotEvent,
+  writeFailureEvent,
+  toInterventionEvent,
+  persistEvent,
   timeoutOf,
 } from './named-events.ts';
 import { messageIn } from './preconditions.ts';
@@ -77,7 +77,6 @@ export function keyOf(choice: Choice): string {
   }
 }
 
-
 /**
  * Returns the event that executes `choice` at `timeUs`. The choice must be enabled (see
  * `blockedReason`). For a timeout, this also makes the timer due. The scheduler remains responsible
@@ -100,27 +99,27 @@ export function eventOf<S, M extends PeerMessage>(
       return timeoutOf(node, node.timers.slot(choice.timer), timeUs);
     }
     case 'persist':
-      return persistOf(world.nodes[choice.node]!, timeUs);
+      return persistEvent(world.nodes[choice.node]!, timeUs);
     case 'fail-write':
-      return failureOf(world.nodes[choice.node]!, choice.reason, timeUs);
+      return writeFailureEvent(world.nodes[choice.node]!, choice.reason, timeUs);
     case 'apply':
-      return applyOf(world.nodes[choice.node]!, timeUs);
+      return applyEvent(world.nodes[choice.node]!, timeUs);
     case 'snapshot':
-      return captureOf(world.nodes[choice.node]!, timeUs);
+      return snapshotEvent(world.nodes[choice.node]!, timeUs);
     case 'propose': {
       const { node, command } = choice;
-      return interventionOf({ kind: 'propose', node, command }, timeUs);
+      return toInterventionEvent({ kind: 'propose', node, command }, timeUs);
     }
     case 'ask': {
       const { node, request } = choice;
-      return interventionOf({ kind: 'ask', node, request }, timeUs);
+      return toInterventionEvent({ kind: 'ask', node, request }, timeUs);
     }
     case 'crash': {
       const { node, writes, torn } = choice;
-      return interventionOf({ kind: 'crash', node, survival: { writes, torn } }, timeUs);
+      return toInterventionEvent({ kind: 'crash', node, survival: { writes, torn } }, timeUs);
     }
     case 'restart':
-      return interventionOf({ kind: 'boot', node: choice.node }, timeUs);
+      return toInterventionEvent({ kind: 'boot', node: choice.node }, timeUs);
     case 'disconnect':
       return disconnectEvent(choice.node, choice.other, timeUs);
     case 'client': {

@@ -7,7 +7,7 @@ import { allStrategies } from '../../search/strategies/index.ts';
 import { retrying } from '../../test/peers/refused-writes.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { Sequence } from '../random/choose.ts';
-import { nameOf } from '../node/envelope.ts';
+import { messageName } from '../node/envelope.ts';
 import { endsOf, EventKind, type SimEvent } from '../node/events.ts';
 import { suited } from '../faults/adapt-to-peer.ts';
 import { withLost } from '../schedule/lost-for-good.ts';
@@ -71,7 +71,7 @@ function choiceOf({ event, discarded }: Happening, world: World): Choice {
   const { kind, node, ordinal, envelope, payload } = event;
   switch (kind) {
     case EventKind.Deliver: {
-      const name = nameOf(world.peer, envelope!);
+      const name = messageName(world.peer, envelope!);
       return discarded === null ? { do: 'deliver', ...name } : { do: 'discard', ...name };
     }
     case EventKind.Timer:

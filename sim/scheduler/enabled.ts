@@ -5,14 +5,14 @@
  */
 import { DISK_ERRORS, type Command, type PeerMessage } from '../../contract/peer.ts';
 import { commandOf } from '../node/clients.ts';
-import { nameOf } from '../node/envelope.ts';
+import { messageName } from '../node/envelope.ts';
 import { EventKind } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import type { Decision } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import { isDecision, type Choice, type LocalDecision } from './choice.ts';
 import { requestsOf } from './requests.ts';
-import { refusal, refusalAt } from './preconditions.ts';
+import { refusal, blockedReasonAt } from './preconditions.ts';
 import { outcomesOf } from './survivals.ts';
 
 /**
@@ -56,7 +56,7 @@ function arrivals<S, M extends PeerMessage>(
 ): Choice[] {
   return queue.messages().flatMap(({ event, again }): Choice[] => {
     if (again && !repeated) return [];
-    const name = nameOf(peer, event.envelope as never);
+    const name = messageName(peer, event.envelope as never);
     if (again) return [{ do: 'deliver', again: true, ...name }];
     return [
       { do: 'deliver', ...name },
@@ -75,7 +75,7 @@ export function enabledAt<S, M extends PeerMessage>(node: Node<S, M>): LocalDeci
     { do: 'apply', node: id },
     { do: 'snapshot', node: id },
   ];
-  return possible.filter((decision) => refusalAt(node, decision) === null);
+  return possible.filter((decision) => blockedReasonAt(node, decision) === null);
 }
 
 /** Lists one crash of the server for each distinct resulting disk state. */

@@ -5,11 +5,11 @@ import { lonelyWalk } from '../../test/peers/lonely-walker.ts';
 import { Timers } from '../node/timers.ts';
 import { runSchedule } from '../run.ts';
 import { writeDown } from '../to-decisions.ts';
-import { leaseBefore, timerFired, timerSet, type Lessee } from './leases.ts';
+import { leaseBefore, timerFired, timerSet, type LeaseHolder } from './leases.ts';
 
 /** Two servers whose timers are set and fired by hand, `lease` being one at n1. */
 class Servers {
-  readonly nodes: readonly Lessee[] = [1, 2].map((id) => ({ id, timers: new Timers(id) }));
+  readonly nodes: readonly LeaseHolder[] = [1, 2].map((id) => ({ id, timers: new Timers(id) }));
 
   set(id: PeerId, timer: string, minUs: number, maxUs = minUs): void {
     const node = this.nodes[id - 1]!;

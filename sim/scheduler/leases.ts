@@ -14,20 +14,20 @@ import type { PeerId, Us } from '../../contract/index.ts';
 import type { Timers } from '../node/timers.ts';
 
 /** The part of a node that lease tracking uses. */
-export interface Lessee {
+export interface LeaseHolder {
   readonly id: PeerId;
   readonly timers: Timers;
 }
 
 /** Records that a timer was set for `minUs` to `maxUs`. Clocks drift by at most `driftPpm`. */
 export function timerSet(
-  nodes: readonly Lessee[],
-  node: Lessee,
+  nodes: readonly LeaseHolder[],
+  node: LeaseHolder,
   slot: number,
   { minUs, maxUs }: { readonly minUs: Us; readonly maxUs: Us },
   driftPpm: number,
 ): void {
-  const timer = nameOf(node, slot);
+  const timer = timerId(node, slot);
   for (const { id, timers } of nodes) {
     if (timers.leases.length === 0) continue;
     timers.leases = timers.leases.map((lease) => {
@@ -45,8 +45,8 @@ export function timerSet(
 }
 
 /** Marks as expired every lease that the fired timer outlasts. */
-export function timerFired(nodes: readonly Lessee[], node: Lessee, slot: number): void {
-  const timer = nameOf(node, slot);
+export function timerFired(nodes: readonly LeaseHolder[], node: LeaseHolder, slot: number): void {
+  const timer = timerId(node, slot);
   for (const { timers } of nodes) {
     if (!timers.leases.some(({ outlastedBy }) => outlastedBy.includes(timer))) continue;
     timers.leases = timers.leases.map((lease) =>
@@ -59,18 +59,18 @@ export function timerFired(nodes: readonly Lessee[], node: Lessee, slot: number)
  * Returns the slot of the lease that must fire before any other event at this server, or before its
  * timer `slot`. Returns -1 if there is none.
  */
-export function leaseBefore({ id, timers }: Lessee, slot = -1): number {
+export function leaseBefore({ id, timers }: LeaseHolder, slot = -1): number {
   const { leases } = timers;
   if (leases.length === 0 || timers.isOver(slot)) return -1;
   const over = leases.find((lease) => timers.isOver(lease.slot));
   if (over !== undefined || slot < 0) return over?.slot ?? -1;
-  const timer = nameOf({ id, timers }, slot);
+  const timer = timerId({ id, timers }, slot);
   return (
     leases.find((each) => timers.isRunning(each.slot) && each.outlastedBy.includes(timer))?.slot ??
     -1
   );
 }
 
-function nameOf({ id, timers }: Lessee, slot: number): string {
+function timerId({ id, timers }: LeaseHolder, slot: number): string {
   return `${id} ${timers.names[slot]}`;
 }

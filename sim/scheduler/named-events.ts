@@ -11,7 +11,7 @@ import {
   type SimEvent,
 } from '../node/events.ts';
 import { leaseBefore } from './leases.ts';
-import { placeOf, type Intervention } from '../world/interventions.ts';
+import { interventionNode, type Intervention } from '../world/interventions.ts';
 import type { Node } from '../node/node.ts';
 
 /** Makes a running timer due, and returns the event that fires it. */
@@ -37,21 +37,21 @@ export function leaseEndBefore<S, M extends PeerMessage>(
 }
 
 /** Returns the event that completes the node's oldest pending write. */
-export function persistOf<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
+export function persistEvent<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Persisted, timeUs, node.disk.oldestToken);
 }
 
 /** Returns the event that fails all of the node's pending writes. */
-export function failureOf<S, M extends PeerMessage>(
+export function writeFailureEvent<S, M extends PeerMessage>(
   node: Node<S, M>,
   reason: DiskError,
   timeUs: Us,
 ): SimEvent {
-  return failedWrite(persistOf(node, timeUs), reason);
+  return failedWrite(persistEvent(node, timeUs), reason);
 }
 
 /** Returns the event in which the node's service applies its queued work. */
-export function applyOf<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
+export function applyEvent<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Applied, timeUs, 0);
 }
 
@@ -61,11 +61,11 @@ export function canCapture<S, M extends PeerMessage>(node: Node<S, M>): boolean 
 }
 
 /** Returns the event in which the node's service takes a snapshot. */
-export function captureOf<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
+export function snapshotEvent<S, M extends PeerMessage>(node: Node<S, M>, timeUs: Us): SimEvent {
   return nodeEvent(node, EventKind.Compact, timeUs, node.service.appliedIndex, null);
 }
 
 /** Returns the event that executes an intervention. */
-export function interventionOf(action: Intervention, timeUs: Us): SimEvent {
-  return interventionEvent(placeOf(action), timeUs, action);
+export function toInterventionEvent(action: Intervention, timeUs: Us): SimEvent {
+  return interventionEvent(interventionNode(action), timeUs, action);
 }

@@ -41,13 +41,13 @@ export function refusal<S, M extends PeerMessage>(
     case 'heal':
       return canHeal(world) ? null : { code: 'no-heal' };
     case 'discard':
-      return refusalOfDiscard(world, find(choice, false));
+      return checkDiscard(world, find(choice, false));
     default:
-      return refusalOfDecision(world, choice, find);
+      return checkDecision(world, choice, find);
   }
 }
 
-function refusalOfDecision<S, M extends PeerMessage>(
+function checkDecision<S, M extends PeerMessage>(
   world: World<S, M>,
   decision: Decision,
   find: FindMessage,
@@ -56,14 +56,14 @@ function refusalOfDecision<S, M extends PeerMessage>(
   const place = placeOfDecision(decision);
   const node = nodes[place];
   if (node === undefined || place === NONE) return { code: 'no-server', node: place };
-  if (decision.do === 'disconnect') return refusalOfDisconnect(world, decision);
+  if (decision.do === 'disconnect') return checkDisconnect(world, decision);
   if (decision.do === 'ask' && !peer.inputs.includes(decision.request.type)) {
     return { code: 'not-handled', input: decision.request.type };
   }
   if (decision.do === 'fail-write' && !peer.inputs.includes('writeFailed')) {
     return { code: 'not-handled', input: 'writeFailed' };
   }
-  const reason = refusalAt(node, decision);
+  const reason = blockedReasonAt(node, decision);
   if (reason !== null || decision.do !== 'deliver') return reason;
   const message = find(decision, decision.again === true);
   if ('code' in message) return message;
@@ -72,23 +72,23 @@ function refusalOfDecision<S, M extends PeerMessage>(
   if (inFlight?.isNext(envelope!) === false) {
     return { code: inFlight.has(envelope!) ? 'behind-another' : 'not-on-its-way' };
   }
-  return isHeard(message, node) ? null : { code: 'earlier-incarnation', node: place };
+  return isForIncarnation(message, node) ? null : { code: 'earlier-incarnation', node: place };
 }
 
 /** An unused connection cannot break, because that would have no observable effect. */
-function refusalOfDisconnect<S, M extends PeerMessage>(
+function checkDisconnect<S, M extends PeerMessage>(
   { nodes, network }: World<S, M>,
   { node, other }: Extract<Decision, { do: 'disconnect' }>,
 ): Reason | null {
   if (nodes[other] === undefined || other === NONE) return { code: 'no-server', node: other };
-  const still = [node, other].find((end) => nodes[end]!.paused);
-  if (still !== undefined) return { code: 'paused', node: still };
+  const pausedEnd = [node, other].find((end) => nodes[end]!.paused);
+  if (pausedEnd !== undefined) return { code: 'paused', node: pausedEnd };
   const isUsed = network.connections?.inFlight.isUsed(node, other) === true;
   return isUsed ? null : { code: 'not-connected', node, other };
 }
 
 /** Checks only the preconditions that depend on the server's own state. */
-export function refusalAt<S, M extends PeerMessage>(
+export function blockedReasonAt<S, M extends PeerMessage>(
   node: Node<S, M>,
   decision: Exclude<Decision, { do: 'disconnect' }>,
 ): Reason | null {
@@ -125,11 +125,14 @@ export function refusalAt<S, M extends PeerMessage>(
 }
 
 /** Whether the receiver is the incarnation that a message is meant for. */
-function isHeard({ event }: Waiting, { incarnation }: { readonly incarnation: number }): boolean {
+function isForIncarnation(
+  { event }: Waiting,
+  { incarnation }: { readonly incarnation: number },
+): boolean {
   return event.incarnation === ANY_INCARNATION || event.incarnation === incarnation;
 }
 
-function refusalOfDiscard<S, M extends PeerMessage>(
+function checkDiscard<S, M extends PeerMessage>(
   { nodes, queue, network }: World<S, M>,
   message: Waiting | Reason,
 ): Reason | null {
@@ -138,7 +141,7 @@ function refusalOfDiscard<S, M extends PeerMessage>(
   // break.
   if (!queue.timed || network.connections !== null) return { code: 'not-on-its-way' };
   const node = nodes[message.event.node]!;
-  return node.up && isHeard(message, node) ? { code: 'heard' } : null;
+  return node.up && isForIncarnation(message, node) ? { code: 'heard' } : null;
 }
 
 function hasTurn<S, M extends PeerMessage>(

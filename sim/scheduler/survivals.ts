@@ -11,28 +11,28 @@ const MAX_ENTRIES = 256;
 const MIN_PARTS = 3;
 
 /** One outcome of a crash. */
-export interface Outcome {
+export interface CrashOutcome {
   readonly survival: Survival;
   /** The durable state from which the server restarts. */
   readonly durable: Durable;
 }
 
-export interface Outcomes {
+export interface CrashOutcomes {
   /** The distinct disk states, each with the simplest crash that produces it. */
-  readonly different: readonly Outcome[];
+  readonly different: readonly CrashOutcome[];
   /** The number of crashes tried, including those with the same result. */
   readonly ways: number;
 }
 
 /** Lists the outcomes of a crash: every prefix of the pending writes, and each tear of the next. */
-export function outcomesOf(disk: Disk): Outcomes {
-  const all: Outcome[] = [];
+export function outcomesOf(disk: Disk): CrashOutcomes {
+  const all: CrashOutcome[] = [];
   for (let writes = 0; writes <= disk.pendingWrites; writes++) {
-    all.push(outcomeOf(disk, { writes, torn: null }));
+    all.push(tryCrash(disk, { writes, torn: null }));
   }
   const whole = all.slice(1);
   whole.forEach((next, writes) => all.push(...tearsOf(disk, writes, next.durable)));
-  const different: Outcome[] = [];
+  const different: CrashOutcome[] = [];
   for (const outcome of all) {
     if (!different.some(({ durable }) => sameDurable(durable, outcome.durable))) {
       different.push(outcome);
@@ -45,9 +45,9 @@ export function outcomesOf(disk: Disk): Outcomes {
  * Lists the tears of the write that follows the first `writes`. It finds them by trial, because a
  * disk does not expose its pending writes. `whole` is the outcome without a tear.
  */
-function tearsOf(disk: Disk, writes: number, whole: Durable): Outcome[] {
-  const tears: Outcome[] = [];
-  let before: readonly Outcome[] = [];
+function tearsOf(disk: Disk, writes: number, whole: Durable): CrashOutcome[] {
+  const tears: CrashOutcome[] = [];
+  let before: readonly CrashOutcome[] = [];
   for (let parts = 0; parts < MAX_PARTS; parts++) {
     const now = cutsOf(disk, writes, parts);
     const isExhausted =
@@ -61,11 +61,11 @@ function tearsOf(disk: Disk, writes: number, whole: Durable): Outcome[] {
 }
 
 /** Lists the tears that keep `parts` whole parts and a growing prefix of the next. */
-function cutsOf(disk: Disk, writes: number, parts: number): Outcome[] {
-  const cuts: Outcome[] = [];
+function cutsOf(disk: Disk, writes: number, parts: number): CrashOutcome[] {
+  const cuts: CrashOutcome[] = [];
   for (let entries = -1; entries < MAX_ENTRIES; entries++) {
     const torn: Tear = { parts, entries };
-    const cut = outcomeOf(disk, { writes, torn });
+    const cut = tryCrash(disk, { writes, torn });
     // Each further entry, character, byte or record changes the disk, so no change means that none
     // is left. The truncation before the first entry may change nothing.
     if (entries > 0 && cuts.length > 0 && sameDurable(cut.durable, cuts.at(-1)!.durable)) break;
@@ -75,7 +75,7 @@ function cutsOf(disk: Disk, writes: number, parts: number): Outcome[] {
   return cuts;
 }
 
-function outcomeOf(disk: Disk, survival: Survival): Outcome & { readonly tears: boolean } {
+function tryCrash(disk: Disk, survival: Survival): CrashOutcome & { readonly tears: boolean } {
   const copy = disk.clone();
   const { torn: tears } = copy.crash(survival);
   return { survival, durable: copy.load(), tears };

@@ -68,6 +68,6 @@ export function perform<S, M extends PeerMessage>(
 }
 
 /** The server at which an intervention happens, or NONE. */
-export function placeOf(action: Intervention): PeerId {
+export function interventionNode(action: Intervention): PeerId {
   return 'node' in action ? action.node : NONE;
 }

@@ -96,7 +96,6 @@ export function observers<M extends PeerMessage>(
   };
 }
 
-
 /** Something notable within an event, as data. record/format/ turns notes into text. */
 export type Note =
   /** A fault started or ended. Both notes refer to the same `fault` object. */

@@ -43,12 +43,15 @@ function captureProgress(
 ): PeerView['progress'] {
   // An untyped peer may omit it.
   if (progress === null || progress === undefined) return null;
-  const copy = progress.map((each, id) => captureBeliefs(each, last?.[id] ?? null));
+  const copy = progress.map((each, id) => capturePeerProgress(each, last?.[id] ?? null));
   const isLast = copy.length === last?.length && copy.every((each, id) => each === last[id]);
   return isLast ? last : copy;
 }
 
-function captureBeliefs(now: ProgressView | null, last: ProgressView | null): ProgressView | null {
+function capturePeerProgress(
+  now: ProgressView | null,
+  last: ProgressView | null,
+): ProgressView | null {
   if (now === null || now === undefined) return null;
   const { matchIndex, nextIndex } = now;
   const isLast = last !== null && last.matchIndex === matchIndex && last.nextIndex === nextIndex;
@@ -65,7 +68,7 @@ function captureConfiguration(
 }
 
 /** Bounds the copy when a faulty peer reports an absurd `lastIndex`. */
-const MOST_ENTRIES = 1_000_000;
+const MAX_ENTRIES = 1_000_000;
 
 /**
  * An immutable copy of a mutable peer's log. Successive copies share their entries, so a copy costs
@@ -102,7 +105,7 @@ export class CapturedLog implements LogView {
     this.lastTerm = log.lastTerm;
     this.#entries = entries;
     this.#origin = origin;
-    const end = Math.min(log.lastIndex, log.snapshotIndex + MOST_ENTRIES);
+    const end = Math.min(log.lastIndex, log.snapshotIndex + MAX_ENTRIES);
     for (let index = kept + 1; index <= end; index++) entries.push(log.entryAt(index));
   }
 

@@ -57,7 +57,7 @@ export class Memento<S = unknown, M extends PeerMessage = PeerMessage> {
   }
 }
 
-interface Living<S, M extends PeerMessage> {
+interface LiveState<S, M extends PeerMessage> {
   readonly state: S;
   readonly moment: Moment<M>;
 }
@@ -65,7 +65,7 @@ interface Living<S, M extends PeerMessage> {
 export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Memento<S, M>, M> {
   readonly #own: CompletePeer<S, M>;
   /** The live state of each server. It is null after a step threw, which leaves it undefined. */
-  readonly #living: (Living<S, M> | null | undefined)[] = [];
+  readonly #living: (LiveState<S, M> | null | undefined)[] = [];
 
   constructor(peer: CompletePeer<S, M>) {
     super(peer as CompletePeer<never, M>);
@@ -142,19 +142,19 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
     const { id } = moment.config;
     const living = this.#living[id] ?? null;
     this.#living[id] = null;
-    const state = this.broughtTo(moment, living);
+    const state = this.replayTo(moment, living);
     this.#living[id] = { state, moment };
     return state;
   }
 
-  private broughtTo(moment: Moment<M>, living: Living<S, M> | null): S {
+  private replayTo(moment: Moment<M>, living: LiveState<S, M> | null): S {
     const ahead: Moment<M>[] = [];
     let from = moment;
     while (from !== living?.moment && from.saved === null && from.before !== null) {
       ahead.push(from);
       from = from.before;
     }
-    let state = living !== null && from === living.moment ? living.state : this.begun(from);
+    let state = living !== null && from === living.moment ? living.state : this.createState(from);
     for (const { config, cause, supplied } of ahead.toReversed()) {
       supplyAgain(config, supplied);
       state = this.#own.step(config, state, cause as AnyInput<M>).state;
@@ -163,7 +163,7 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
   }
 
   /** Creates the state of a moment that is either saved or a server's start. */
-  private begun({ config, cause, supplied, saved }: Moment<M>): S {
+  private createState({ config, cause, supplied, saved }: Moment<M>): S {
     if (saved !== null) return this.#own.restore(config, saved.state);
     supplyAgain(config, supplied);
     const { durable, incarnation } = cause as Start;
@@ -175,8 +175,7 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
       source: `the peer ${this.name}`,
       path: 'states',
       found: "'unrepeatable', so earlier states cannot be restored",
-      expected:
-        "'immutable' or 'mutable', which checkpoints, recordings and searches need",
+      expected: "'immutable' or 'mutable', which checkpoints, recordings and searches need",
       hint: 'Run it from the start instead, or make its state depend only on its inputs.',
     });
   }
@@ -201,7 +200,6 @@ export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Meme
     });
   }
 }
-
 
 /** How a server started. `incarnation` counts its starts. */
 export interface Start {
@@ -254,12 +252,13 @@ export class Moment<M extends PeerMessage> {
   }
 }
 
-
 /**
  * Wraps `peer` if its states are mutable. Its states are then mementos, which must pass through the
  * functions below before they are compared, saved or given to the user.
  */
-export function withValues<S, M extends PeerMessage>(peer: CompletePeer<S, M>): CompletePeer<S, M> {
+export function withImmutableStates<S, M extends PeerMessage>(
+  peer: CompletePeer<S, M>,
+): CompletePeer<S, M> {
   if (peer.states === 'immutable') return peer;
   return new RememberedPeer(peer) as unknown as CompletePeer<S, M>;
 }

@@ -15,7 +15,7 @@ import { endsOf, EventKind } from '../../node/events.ts';
 import type { Happening, Observer, Note } from '../../world/observer.ts';
 import type { FaultName } from '../../coverage/tally.ts';
 import type { Decision, MessageName } from '../../schedule/decision.ts';
-import { nameOf, type Described, type Envelope } from '../../node/envelope.ts';
+import { messageName, type Described, type Envelope } from '../../node/envelope.ts';
 
 /** The part of the simulation that the recorder reads. */
 export interface RecorderSource {
@@ -39,7 +39,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   private readonly names: MessageName[] = [];
   private readonly arrived: boolean[] = [];
   /** The crashes, restarts and requests within the current event, in order. */
-  private aside: Decision[] = [];
+  private sideEffects: Decision[] = [];
   /** The connections that broke in the current event. */
   private broken: Extract<Decision, { do: 'disconnect' }>[] = [];
   /** The node that crashed between a durable write and its waiting messages, or 0. */
@@ -55,7 +55,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   }
 
   onSend(envelope: Envelope<M>): void {
-    this.named(envelope.number, nameOf(this.peer, envelope));
+    this.named(envelope.number, messageName(this.peer, envelope));
   }
 
   /** Replaces {@link onSend} for callers that already have the message's name. */
@@ -68,19 +68,19 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     const before = cause === 'crash-before-send';
     if (before) this.diedBeforeSending = node;
     // The write that had just become durable counts as a survivor of the crash.
-    this.aside.push({ do: 'crash', node, writes: before ? writes + 1 : writes, torn });
+    this.sideEffects.push({ do: 'crash', node, writes: before ? writes + 1 : writes, torn });
   }
 
   onRestart(node: PeerId): void {
-    this.aside.push({ do: 'restart', node });
+    this.sideEffects.push({ do: 'restart', node });
   }
 
   onProposal(node: PeerId, command: Command): void {
-    this.aside.push({ do: 'propose', node, command });
+    this.sideEffects.push({ do: 'propose', node, command });
   }
 
   onRequest(node: PeerId, request: PeerRequest): void {
-    this.aside.push({ do: 'ask', node, request });
+    this.sideEffects.push({ do: 'ask', node, request });
   }
 
   onNote(note: Note): void {
@@ -93,7 +93,9 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
       this.beforeHeal = this.decisions.length;
       this.lastBeforeHeal = this.lastSent;
       // All connections break when a walk ends. Omit those that a restart breaks anyway.
-      const restarted = this.aside.flatMap((each) => (each.do === 'restart' ? each.node : []));
+      const restarted = this.sideEffects.flatMap((each) =>
+        each.do === 'restart' ? each.node : [],
+      );
       this.decisions.push(
         ...this.broken.filter(
           ({ node, other }) => !restarted.includes(node) && !restarted.includes(other),
@@ -103,9 +105,9 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     if (this.broken.length > 0) this.broken = [];
     const decision = discarded === null ? this.decisionOf(event) : null;
     if (decision !== null) this.decisions.push(decision);
-    if (this.aside.length > 0) {
-      this.decisions.push(...this.aside);
-      this.aside = [];
+    if (this.sideEffects.length > 0) {
+      this.decisions.push(...this.sideEffects);
+      this.sideEffects = [];
     }
     this.diedBeforeSending = 0;
   }

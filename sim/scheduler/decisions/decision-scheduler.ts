@@ -6,7 +6,7 @@
  * full delay when the heal phase starts.
  */
 import type { PeerMessage, Us } from '../../../contract/peer.ts';
-import { ChosenOrder } from '../choice-scheduler.ts';
+import { ChoiceScheduler } from '../choice-scheduler.ts';
 import { rescheduled, type SimEvent } from '../../node/events.ts';
 import type { World } from '../../world/world.ts';
 import type { Decision, MessageName } from '../../schedule/decision.ts';
@@ -16,7 +16,7 @@ import { STEP_US, type Inapplicable, type Reason } from '../../world/scheduler.t
 import { refusal } from '../preconditions.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 
-export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
+export class DecisionOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
   /** The decisions executed so far, with the names that their messages have in this run. */
   applied: Decision[] = [];
   /** The decisions that were skipped. */
@@ -63,7 +63,7 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
       const place = this.next++;
       const decision = this.decisions[place]!;
       this.current = decision;
-      const event = this.eventOf(decision, (place + 1) * STEP_US);
+      const event = this.eventForDecision(decision, (place + 1) * STEP_US);
       if (!('code' in event)) return event;
       this.inapplicable.push({ at: place, decision, reason: event });
     }
@@ -79,24 +79,24 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
   }
 
   /** Returns the event for a decision, or the reason why it cannot be executed. */
-  private eventOf(decision: Decision, timeUs: Us): SimEvent | Reason {
+  private eventForDecision(decision: Decision, timeUs: Us): SimEvent | Reason {
     const { world } = this;
     if (decision.do !== 'deliver') {
       const reason = refusal(world, decision);
       if (reason !== null) return reason;
-      this.carriedOut(decision);
+      this.markApplied(decision);
       return eventOf(world, decision, timeUs);
     }
-    const sent = this.meant(decision);
+    const sent = this.resolveMessage(decision);
     const reason = refusal(world, decision, () => sent);
     if (reason !== null || 'code' in sent) return reason ?? { code: 'not-on-its-way' };
     this.pool.arrive(sent);
-    this.carriedOut({ do: 'deliver', ...(sent.again ? { again: true } : {}), ...sent.name }, sent);
+    this.markApplied({ do: 'deliver', ...(sent.again ? { again: true } : {}), ...sent.name }, sent);
     return rescheduled(sent.event, timeUs);
   }
 
   /** Finds a decision's message by its origin if that is known, otherwise by its name. */
-  private meant(decision: Arrival): Sent | Reason {
+  private resolveMessage(decision: Arrival): Sent | Reason {
     const { from, to, kind } = decision;
     const again = decision.again === true;
     const origin = this.given?.get(decision);
@@ -126,7 +126,7 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     return { code: again ? 'not-arrived' : 'arrived' };
   }
 
-  private carriedOut(decision: Decision, sent?: Sent): void {
+  private markApplied(decision: Decision, sent?: Sent): void {
     this.applied.push(decision);
     this.outcome.set(this.current!, decision);
     if (sent !== undefined) this.arrivals.set(decision, this.origins.originOf(sent));

@@ -3,7 +3,7 @@
  * in the pool forever, so it can arrive at any later time, more than once, or never.
  */
 import type { PeerMessage } from '../../../contract/peer.ts';
-import { nameOf, type Described } from '../../node/envelope.ts';
+import { messageName, type Described } from '../../node/envelope.ts';
 import type { SimEvent } from '../../node/events.ts';
 import type { MessageName, Decision } from '../../schedule/decision.ts';
 import type { Waiting } from '../../world/scheduler.ts';
@@ -27,7 +27,7 @@ export class MessagePool<M extends PeerMessage> {
     const envelope = event.envelope!;
     const key = this.key(envelope.from, envelope.to, envelope.kind);
     const stream = this.streams.get(key);
-    const sent = { event, name: nameOf(this.peer, envelope), again: false };
+    const sent = { event, name: messageName(this.peer, envelope), again: false };
     if (stream === undefined) this.streams.set(key, [sent]);
     else stream.push(sent);
     return sent;

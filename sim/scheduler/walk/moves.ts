@@ -29,18 +29,18 @@ import type { Intervention } from '../../world/interventions.ts';
 import { STEP_US, type Waiting } from '../../world/scheduler.ts';
 import type { World } from '../../world/world.ts';
 import {
-  applyOf,
+  applyEvent,
   canCapture,
-  captureOf,
-  failureOf,
-  interventionOf,
-  persistOf,
+  snapshotEvent,
+  writeFailureEvent,
+  toInterventionEvent,
+  persistEvent,
   timeoutOf,
 } from '../named-events.ts';
 import { requestsOf } from '../requests.ts';
 
 /** The number of recently delivered messages that can be duplicated. */
-const REMEMBERED = 64;
+const MAX_DUPLICABLE = 64;
 
 export class Moves<S, M extends PeerMessage> {
   readonly world: World<S, M>;
@@ -78,7 +78,7 @@ export class Moves<S, M extends PeerMessage> {
   takeOver({ arrived, offered }: Takeover): void {
     this.ticks = this.world.nowUs / STEP_US;
     this.offers = new Offers(this.world, offered);
-    this.arrivals = this.past.push(...arrived.slice(-REMEMBERED));
+    this.arrivals = this.past.push(...arrived.slice(-MAX_DUPLICABLE));
   }
 
   /** Lists the messages in flight by link, followed by those that can be duplicated. */
@@ -118,9 +118,10 @@ export class Moves<S, M extends PeerMessage> {
     const event = this.onLink(from, to)[place];
     if (event === undefined || !this.node(to).up) return null;
     takeOut(this.links[from * this.stride + to]!, place);
-    if (!this.isHeard(event)) return null;
+    if (!this.isForIncarnation(event)) return null;
     // Connections never duplicate messages.
-    if (this.world.network.connections === null) this.past[this.arrivals++ % REMEMBERED] = event;
+    if (this.world.network.connections === null)
+      this.past[this.arrivals++ % MAX_DUPLICABLE] = event;
     return rescheduled(event, this.nextUs());
   }
 
@@ -132,7 +133,8 @@ export class Moves<S, M extends PeerMessage> {
   /** Delivers a message again. `which` is below {@link remembered}. */
   deliverAgain(which: number): SimEvent | null {
     const event = this.past[which];
-    if (event === undefined || !this.node(event.node).up || !this.isHeard(event)) return null;
+    if (event === undefined || !this.node(event.node).up || !this.isForIncarnation(event))
+      return null;
     return rescheduled(event, this.nextUs());
   }
 
@@ -148,7 +150,7 @@ export class Moves<S, M extends PeerMessage> {
   }
 
   /** Whether the receiver is the incarnation that the message is meant for. */
-  private isHeard({ incarnation, node }: SimEvent): boolean {
+  private isForIncarnation({ incarnation, node }: SimEvent): boolean {
     return incarnation === ANY_INCARNATION || incarnation === this.node(node).incarnation;
   }
 
@@ -198,25 +200,27 @@ export class Moves<S, M extends PeerMessage> {
   /** Completes the oldest pending write. */
   persist(id: PeerId): SimEvent | null {
     const node = this.node(id);
-    return node.up && node.disk.oldestToken !== 0 ? persistOf(node, this.nextUs()) : null;
+    return node.up && node.disk.oldestToken !== 0 ? persistEvent(node, this.nextUs()) : null;
   }
 
   /** Fails all pending writes. */
   refuse(id: PeerId, reason: DiskError): SimEvent | null {
     const node = this.node(id);
-    return node.up && node.disk.oldestToken !== 0 ? failureOf(node, reason, this.nextUs()) : null;
+    return node.up && node.disk.oldestToken !== 0
+      ? writeFailureEvent(node, reason, this.nextUs())
+      : null;
   }
 
   /** Lets the service apply its queued work. */
   apply(id: PeerId): SimEvent | null {
     const node = this.node(id);
-    return node.up && node.service.busy ? applyOf(node, this.nextUs()) : null;
+    return node.up && node.service.busy ? applyEvent(node, this.nextUs()) : null;
   }
 
   /** Lets the service take a snapshot. */
   capture(id: PeerId): SimEvent | null {
     const node = this.node(id);
-    return node.up && canCapture(node) ? captureOf(node, this.nextUs()) : null;
+    return node.up && canCapture(node) ? snapshotEvent(node, this.nextUs()) : null;
   }
 
   /** Proposes a command or, one time in four, sends another request that the peer handles. */
@@ -248,7 +252,7 @@ export class Moves<S, M extends PeerMessage> {
   }
 
   private act(action: Intervention | null): SimEvent | null {
-    return action && interventionOf(action, this.nextUs());
+    return action && toInterventionEvent(action, this.nextUs());
   }
 
   private nextUs(): Us {

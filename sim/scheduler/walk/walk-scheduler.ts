@@ -9,20 +9,20 @@ import type { WalkPlan } from '../../schedule/walk-plan.ts';
 import type { Intervention } from '../../world/interventions.ts';
 import type { Waiting } from '../../world/scheduler.ts';
 import type { World } from '../../world/world.ts';
-import { ChosenOrder } from '../choice-scheduler.ts';
+import { ChoiceScheduler } from '../choice-scheduler.ts';
 import { leaseBefore } from '../leases.ts';
 import { timeoutOf } from '../named-events.ts';
 import { Dice } from './dice.ts';
 import { Moves, type Takeover } from './moves.ts';
-import { walkerOf, type Walker } from './walker.ts';
+import { createWalker, type Walker } from './walker.ts';
 
-export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
+export class WalkOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
   private readonly plan: WalkPlan;
   private moves: Moves<S, M>;
   private walker: Walker;
   private diskErrors: DiskErrors | null = null;
   /** A chosen event that waits for an expired lease to fire first. */
-  private putOff: SimEvent | null = null;
+  private deferred: SimEvent | null = null;
 
   /**
    * Without `takeover` the walk starts at the beginning of the run. Throws RaftSimError E_SCHEMA if
@@ -38,7 +38,7 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
       this.diskErrors = new DiskErrors(threshold(refusedWritePpm), dice);
     }
     const dice = new Dice(streamKey(world.seed, 'walk', takeover?.variant));
-    this.walker = walkerOf(plan.walker, dice, world.size);
+    this.walker = createWalker(plan.walker, dice, world.size);
     if (takeover === undefined) return;
     this.moves.takeOver(takeover);
     for (const event of takeover.pending) this.push(event, 0);
@@ -54,8 +54,8 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
   }
 
   protected override choose(): SimEvent | null {
-    const { moves, putOff } = this;
-    this.putOff = null;
+    const { moves, deferred: putOff } = this;
+    this.deferred = null;
     const again = putOff === null ? null : moves.again(putOff);
     if (again !== null) return this.leaseFirst(again);
     if (moves.made >= this.plan.events) return null;
@@ -68,7 +68,7 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     const node = this.moves.node(event.node);
     const slot = leaseBefore(node, event.kind === EventKind.Timer ? event.ordinal : -1);
     if (slot < 0) return event;
-    this.putOff = event;
+    this.deferred = event;
     return timeoutOf(node, slot, event.timeUs);
   }
 
@@ -90,7 +90,7 @@ export class WalkOrder<S, M extends PeerMessage> extends ChosenOrder<S, M> {
     copy.moves = this.moves.clone();
     copy.walker = this.walker.clone();
     copy.diskErrors = this.diskErrors?.clone() ?? null;
-    copy.putOff = this.putOff;
+    copy.deferred = this.deferred;
     return copy;
   }
 }

@@ -18,7 +18,6 @@ export interface Walker {
   clone(): Walker;
 }
 
-
 /** Creates the walker for a cluster of `size` servers. It must take all randomness from `dice`. */
 export type MakeWalker<P extends WalkerPlan = WalkerPlan> = (
   plan: P,
@@ -41,7 +40,7 @@ export function registerWalker<P extends WalkerPlan>(kind: P['kind'], make: Make
 }
 
 /** Creates the walker that a plan names. Throws RaftSimError E_SCHEMA if it is not registered. */
-export function walkerOf(plan: WalkerPlan, dice: Dice, size: number): Walker {
+export function createWalker(plan: WalkerPlan, dice: Dice, size: number): Walker {
   const place = { source: 'the plan of a walk', path: 'walker.kind' };
   return (walkers.expect(plan.kind, 'E_SCHEMA', place) as MakeWalker)(plan, dice, size);
 }
