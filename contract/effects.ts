@@ -1,22 +1,30 @@
-/** What a peer may ask of the world. */
+/** Effects: the actions that a peer asks the simulator to perform. */
 import type { RequestId, WriteToken } from './inputs.ts';
 import type { LogEntry, PeerId, Snapshot } from './log.ts';
 import type { PeerMessage } from './messages.ts';
-import type { Us } from './time.ts';
 
-/** What can be appended to a file: text, bytes, or a list of records. */
+/** Data that can be appended to a blob: text, bytes, or a list of records. */
 export type BlobPiece = string | Uint8Array | readonly unknown[];
 
-/** Everything a peer may ask of the world, carried out in the order of the list. */
+/**
+ * An action requested by a peer. The simulator carries out the effects of a step in list order.
+ *
+ * Writes are asynchronous. Each carries a {@link WriteToken}, and a later `persisted` input reports
+ * that it is durable. A crash before then may lose it. An effect that cannot be carried out, such
+ * as a write that leaves a gap in the log, ends the run with a Peer Contract violation.
+ */
 export type Effect<M extends PeerMessage = PeerMessage> =
-  /** Store term and vote, atomically. */
+  /** Stores the term and the vote atomically. */
   | {
       readonly type: 'saveHardState';
       readonly token: WriteToken;
       readonly term: number;
       readonly votedFor: PeerId;
     }
-  /** Truncate the stored log after index `after`, then append. A crash may keep any prefix of `entries`. */
+  /**
+   * Truncates the stored log after index `after`, then appends `entries`. `after` must lie between
+   * the snapshot's index and the last index, inclusive. A crash may keep any prefix of `entries`.
+   */
   | {
       readonly type: 'appendEntries';
       readonly token: WriteToken;
@@ -24,20 +32,27 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly entries: readonly LogEntry[];
     }
   /**
-   * Store a snapshot, atomically with the log that goes with it. Entries up to `snapshot.index` are dropped; later entries
-   * are kept only if the stored entry at `snapshot.index` has `snapshot.term` (Raft §7, figure 13, rules 6-7).
+   * Stores a snapshot and compacts the log, atomically. Entries up to `snapshot.index` are dropped.
+   * Later entries are kept only if the stored entry at `snapshot.index` has `snapshot.term` (Raft
+   * §7, figure 13, rules 6-7).
    */
   | { readonly type: 'saveSnapshot'; readonly token: WriteToken; readonly snapshot: Snapshot }
-  /** Store a file of the peer's own, atomically: a crash leaves the old content or the new. See `Peer.storage`. */
+  /**
+   * Replaces the blob (a file in the peer's own format) named `key`, atomically: a crash leaves the
+   * old content or the new. Requires `Peer.storage`.
+   */
   | {
       readonly type: 'saveBlob';
       readonly token: WriteToken;
       readonly key: string;
-      /** Plain data, or bytes. Do not change them afterwards. */
+      /** Plain data or bytes. Do not modify the value afterwards. */
       readonly data: unknown;
       readonly append?: false;
     }
-  /** Put `data` behind what the file holds, which is of the same kind, or nothing. A crash may keep any prefix of `data`. */
+  /**
+   * Appends to the blob named `key`, which must be absent or hold the same type of data. A crash
+   * may keep any prefix of `data`.
+   */
   | {
       readonly type: 'saveBlob';
       readonly token: WriteToken;
@@ -45,7 +60,10 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly data: BlobPiece;
       readonly append: true;
     }
-  /** Send once all writes up to `requires` are durable (0: at once). The message is lost if the peer crashes before. */
+  /**
+   * Sends `message` to another server once all writes up to `requires` are durable. `requires` is a
+   * token that was already issued, or 0 to send at once. A crash before then loses the message.
+   */
   | {
       readonly type: 'send';
       readonly to: PeerId;
@@ -53,8 +71,9 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly requires: WriteToken;
     }
   /**
-   * (Re)start the named timer. The world draws its delay uniformly from `minUs..maxUs`, both ends included. A timer with no
-   * delay (0..0) fires at the end of the instant, after everything else in it, whatever the order of events.
+   * Starts or restarts the named timer. The simulator draws the delay uniformly from `minUs` to
+   * `maxUs`, inclusive. A timer with the range 0..0 fires after all other events of the current
+   * instant, however those are ordered.
    */
   | {
       readonly type: 'setTimer';
@@ -62,24 +81,35 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly minUs: Us;
       readonly maxUs: Us;
     }
+  /** Stops the named timer, if it is running. */
   | { readonly type: 'cancelTimer'; readonly timer: string }
-  /** Hand committed entries to the service: `entries[0]` has index `first`. Each index is handed over once, in order. */
+  /**
+   * Passes committed entries to the service. `entries[0]` has index `first`. Pass each index once,
+   * in order. An `applied` input reports the service's progress.
+   */
   | { readonly type: 'apply'; readonly first: number; readonly entries: readonly LogEntry[] }
-  /** Replace the service's state by this snapshot, in order with `apply`. */
+  /** Replaces the service's state with a snapshot. It is queued in order with `apply`. */
   | { readonly type: 'applySnapshot'; readonly snapshot: Snapshot }
-  /** The proposal `id` was appended at `index` in `term`. A later leader may still overwrite it. */
+  /**
+   * Reports that request `id` was appended at `index` in `term`. A later leader may still overwrite
+   * it.
+   */
   | {
       readonly type: 'proposalAccepted';
       readonly id: RequestId;
       readonly index: number;
       readonly term: number;
     }
-  /** The service may answer the read `id` once it has applied everything up to and including `index`. */
+  /** Allows the service to answer read `id` once it has applied up to and including `index`. */
   | { readonly type: 'readReady'; readonly id: RequestId; readonly index: number }
-  /** The request `id` comes to nothing here; `leader` is the peer to try, or NONE. */
+  /** Rejects request `id`. `leader` is the server that the client should try next, or NONE. */
   | { readonly type: 'requestDropped'; readonly id: RequestId; readonly leader: PeerId };
 
+/** The result of `Peer.init` or `Peer.step`: the next state, and the effects to carry out. */
 export interface StepResult<S, M extends PeerMessage = PeerMessage> {
   readonly state: S;
   readonly effects: readonly Effect<M>[];
 }
+
+/** A duration or an instant in virtual microseconds; always a non-negative safe integer. */
+export type Us = number;

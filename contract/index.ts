@@ -1,8 +1,6 @@
-/** The seam between a consensus peer and the world that runs it. */
+/** The peer interface: everything needed to write a consensus peer. Start with peer.ts. */
 export * from './meanings.ts';
 export type * from './model.ts';
-export * from './options.ts';
 export * from './peer.ts';
 export * from './quorum.ts';
 export type * from './service.ts';
-export * from './state-machine.ts';

@@ -1,44 +1,50 @@
-/** What can happen to a peer. */
+/** Inputs: the events that the simulator delivers to a peer. */
 import type { Command, PeerId } from './log.ts';
 import type { PeerMessage } from './messages.ts';
 
 /**
- * Names a group of writes. A peer numbers its writes 1, 2, 3, ... within one incarnation; they become durable in that
- * order. `0` means "no write", for a send that depends on nothing.
+ * Identifies a group of writes. A peer numbers its writes 1, 2, 3, ... within one incarnation (the
+ * time between a start and a crash), and they become durable in that order. A send that depends on
+ * no write uses 0.
  */
 export type WriteToken = number;
 
 /**
- * Names a client's request, such as `c3.9`, the 9th operation of client 3. The peer answers under this name. A client that
- * gets no answer retries under the same name, at this server or another. A crash forgets open requests.
+ * Identifies a client request; for example, `c3.9` is the 9th operation of client 3. The peer
+ * quotes it in its answer. A client that gets no answer retries with the same id, at the same
+ * server or another. A crash discards the server's open requests.
  */
 export type RequestId = string;
 
-/** Everything that can happen to any peer. One input is one event of the simulation. */
+/** The inputs that every peer must handle. Each input is one event of the simulation. */
 type CommonInput<M extends PeerMessage> =
-  /** A message arrived. It may be late, duplicated, or from a sender that has crashed since. */
+  /** A message arrived. It may be late or duplicated, and its sender may have crashed since. */
   | { readonly type: 'message'; readonly from: PeerId; readonly message: M }
   /** The named timer fired. A replaced or cancelled timer never fires. */
   | { readonly type: 'timer'; readonly timer: string }
-  /** A client proposes a command. Answer with `proposalAccepted` or `requestDropped`, now or in a later step. If it asks again: once is enough. */
+  /**
+   * A client proposes a command. Answer with `proposalAccepted` or `requestDropped`, in this step
+   * or a later one. If the client retries an open request, one answer suffices.
+   */
   | { readonly type: 'propose'; readonly id: RequestId; readonly command: Command }
   /** All writes up to and including `token` are durable. */
   | { readonly type: 'persisted'; readonly token: WriteToken }
   /** The service has applied everything up to and including `index`. */
   | { readonly type: 'applied'; readonly index: number }
-  /** The service captured its state as of `index` (already applied). The log up to there may be dropped. */
+  /** The service took a snapshot at the applied `index`. The log up to there may be compacted. */
   | { readonly type: 'snapshot'; readonly index: number; readonly data: unknown };
 
-/** What happens only to peers that declare it in `Peer.inputs`, by name. */
+/** The inputs that a peer receives only if it lists them in `Peer.inputs`. */
 interface OptionalInputs<M extends PeerMessage> {
   /**
-   * A client wants to read the state of the service. Answer with `readReady` or `requestDropped`, now or in a later step. The
-   * client gets the state of this server's service, as soon as that has applied the index in the answer.
+   * A client wants to read the service's state. Answer with `readReady` or `requestDropped`, in
+   * this step or a later one. The client reads this server's service as soon as it has applied the
+   * index in the answer.
    */
   readonly read: { readonly type: 'read'; readonly id: RequestId };
   /**
-   * An operator wants these servers to vote, and these to learn. Answer as to `propose`, when the configuration is in the log;
-   * how many steps lead there is up to the peer.
+   * An operator requests a configuration with these voters and learners. Answer as for `propose`,
+   * once the configuration is in the log. The peer chooses the intermediate steps.
    */
   readonly reconfigure: {
     readonly type: 'reconfigure';
@@ -46,12 +52,14 @@ interface OptionalInputs<M extends PeerMessage> {
     readonly voters: readonly PeerId[];
     readonly learners: readonly PeerId[];
   };
-  /** An operator wants server `to` to lead. No answer: the view shows who leads. */
+  /** An operator requests a leadership transfer to server `to`. No answer is expected. */
   readonly transfer: { readonly type: 'transfer'; readonly to: PeerId };
   /**
-   * The disk refused write `token`. It holds exactly what was issued before that write: neither the write nor any that this
-   * incarnation has issued since took place, and the messages that waited for one of them are lost. Whatever the peer writes
-   * from here on goes on top of that. A message that requires a refused write leaves at once, so do not send one.
+   * The disk rejected write `token`. It holds exactly what was issued before that write. The
+   * rejected write and all that this incarnation has issued since are discarded, and messages that
+   * waited for them are lost. New writes apply on top of that state.
+   *
+   * Do not send a message that requires a rejected write: it would be sent at once.
    */
   readonly writeFailed: {
     readonly type: 'writeFailed';
@@ -59,9 +67,9 @@ interface OptionalInputs<M extends PeerMessage> {
     readonly reason: DiskError;
   };
   /**
-   * The connection to server `to` broke, and `message` may not have arrived. Comes once for each message that was on its way,
-   * in the order in which they were sent, and for the last one before them, which did arrive. Only on a network of
-   * connections (see `NetworkConfig.transport`).
+   * The connection to server `to` broke, and `message` may not have arrived. The peer gets this
+   * input, in send order, for each message that was in flight and for the last one before them,
+   * which did arrive. It occurs only with the `connections` transport (`NetworkConfig.transport`).
    */
   readonly sendFailed: {
     readonly type: 'sendFailed';
@@ -70,13 +78,14 @@ interface OptionalInputs<M extends PeerMessage> {
   };
 }
 
-/** What clients and operators may ask of a server, beside proposals. */
+/** A request from a client or an operator, other than a proposal. */
 export type PeerRequest = OptionalInputs<PeerMessage>['read' | 'reconfigure' | 'transfer'];
 
-/** Why a disk refuses a write. */
+/** The reasons for which a disk rejects a write. */
 export const DISK_ERRORS = ['full', 'io-error'] as const;
 export type DiskError = (typeof DISK_ERRORS)[number];
 
+/** The names that `Peer.inputs` accepts. */
 export const OPTIONAL_INPUTS = [
   'read',
   'reconfigure',
@@ -87,12 +96,12 @@ export const OPTIONAL_INPUTS = [
 export type OptionalInput = (typeof OPTIONAL_INPUTS)[number];
 
 /**
- * Everything that can happen to a peer that declares the optional inputs `I`, so that a `switch` over `input.type` is
- * exhaustive without a case for what never comes.
+ * An input of a peer that declares the optional inputs `I`. Undeclared inputs are not in the union,
+ * so a `switch` over `input.type` is exhaustive without them.
  */
 export type Input<M extends PeerMessage = PeerMessage, I extends OptionalInput = never> =
   | CommonInput<M>
   | OptionalInputs<M>[I];
 
-/** Whatever the world may bring to some peer. */
+/** An input of any peer, including all optional inputs. */
 export type AnyInput<M extends PeerMessage = PeerMessage> = Input<M, OptionalInput>;

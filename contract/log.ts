@@ -1,31 +1,31 @@
-/** The replicated log: entries, the configurations among them, and the snapshot that replaces a prefix. Immutable data. */
+/** The replicated log: entries, configurations and snapshots. All are immutable plain data. */
 
-/** A server of the cluster: 1..n. {@link NONE} stands for "no server". */
+/** A server's id, from 1 to the cluster size. {@link NONE} means no server. */
 export type PeerId = number;
 
-/** "No server", as in an empty `votedFor` (etcd/raft uses the same convention). */
+/** The id 0, meaning no server, as in an empty `votedFor`. etcd/raft uses the same convention. */
 export const NONE: PeerId = 0;
 
-/** What a client asks to be replicated: plain data of any kind. */
+/** A value that a client wants replicated. It can be any plain data. */
 export type Command = unknown;
 
 /**
- * Who takes part in the cluster's decisions (Ongaro's dissertation, chapter 4). During a joint change a decision needs a
- * majority of `voters` and a majority of `outgoing`.
+ * The cluster's membership (Ongaro's dissertation, chapter 4). In a joint configuration, every
+ * decision needs a majority of `voters` and a majority of `outgoing`.
  */
 export interface Configuration {
   readonly voters: readonly PeerId[];
-  /** The voters that a joint change replaces; empty if no joint change is under way. */
+  /** The old voters of a joint configuration; otherwise empty. */
   readonly outgoing: readonly PeerId[];
   /** Servers that receive the log but do not vote. */
   readonly learners: readonly PeerId[];
 }
 
-/** One entry of the log. Its index is its position there. */
+/** A log entry. Its index is its position in the log, counted from 1. */
 export type LogEntry =
   | {
       readonly term: number;
-      /** Left out: a command. */
+      /** An entry without a kind is a command. */
       readonly kind?: 'command';
       readonly command: Command;
     }
@@ -39,8 +39,9 @@ export type LogEntry =
       readonly command?: never;
     };
 
-/** A prefix of the log, replaced by the state it produced (Raft §7). */
+/** The service state that replaces a prefix of the log (Raft §7). */
 export interface Snapshot {
+  /** The index and term of the last entry that the snapshot replaces. */
   readonly index: number;
   readonly term: number;
   /** The configuration as of `index`. Default: the cluster's initial one. */

@@ -1,9 +1,10 @@
 /**
- * What messages and timers are for, whatever a protocol names them. Coverage, strategies and pictures rely on these
- * meanings, never on names. So they understand a Raft with other names, more kinds of message, or one timer per lease round.
+ * The purposes of messages and timers, independent of their names. Coverage, search strategies and
+ * diagrams rely on these meanings, so they also work for a Raft with different names, extra message
+ * kinds, or one timer per lease round.
  */
 
-/** What a kind of message can be for. */
+/** The purposes that `Peer.kinds` can assign to a message kind. */
 export const MESSAGE_MEANINGS = [
   /** A candidate asks for a vote in its term (Raft §5.2). */
   'vote request',
@@ -24,24 +25,25 @@ export const MESSAGE_MEANINGS = [
 
 export type MessageMeaning = (typeof MESSAGE_MEANINGS)[number];
 
-/** What a timer can be for. */
+/** The purposes that `Peer.timer` can assign to a timer. */
 export const TIMER_MEANINGS = [
-  /** The server has not heard from a leader for too long and stands for election. */
+  /** The server has not heard from a leader for too long and starts an election. */
   'election',
   /** The leader is due to send heartbeats. */
   'heartbeat',
-  /** The instant is over: the peer sends what it batched during it. */
+  /** The current instant has ended, and the peer sends what it batched during it. */
   'flush',
   /**
-   * What the server may do by itself, such as answer reads, ends here. A server reads its clock before it does anything: a
-   * lease that is over fires before any other event at its server, also after a pause. Each round may have a name of its own.
+   * A lease expires, such as a leader's right to answer reads locally. This models a server that
+   * reads its clock before it acts: an expired lease timer fires before any other event at that
+   * server, even after a pause. Each lease round may use its own timer name.
    */
   'lease',
 ] as const;
 
 export type TimerMeaning = (typeof TIMER_MEANINGS)[number];
 
-/** The meaning of a timer whose peer does not declare one: its name, if that is a meaning. */
+/** Returns a timer's default meaning: its name if that is in TIMER_MEANINGS, otherwise null. */
 export function plainMeaning(timer: string): TimerMeaning | null {
   return TIMER_MEANINGS.find((meaning) => meaning === timer) ?? null;
 }

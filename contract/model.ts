@@ -1,20 +1,25 @@
-/** What clients did and what they were told: the raw material of every check. */
+/** Client operations, and the sequential model that a linearizability check compares them with. */
 
+/** One client operation in a history, from its invocation to its response. */
 export interface Operation<I = unknown, O = unknown> {
-  /** Who asked. A client waits for the end of one operation before it begins the next. */
+  /** The client. A client finishes one operation before it begins the next. */
   readonly process: string;
   readonly input: I;
-  /** The answer; undefined: nobody got it. Then the operation may take effect at any later time, or never. */
+  /**
+   * The response, or undefined if there was none. An operation without a response may take effect
+   * at any later time, or never.
+   */
   readonly output: O | undefined;
-  /** Its place among all beginnings and ends of the history, which order them as they took place. */
+  /** The position of its invocation among all invocations and responses of the history. */
   readonly began: number;
-  /** The same for its end; Infinity: it never ended. */
+  /** The position of its response, or Infinity if it never completed. */
   readonly ended: number;
 }
 
 /**
- * The object that clients used, as one that does one operation at a time. A history is linearizable if such an object could
- * have given the same answers, with each operation at one moment between its beginning and its end (Herlihy and Wing, 1990).
+ * A sequential specification of the object that clients use. A history is linearizable if the model
+ * can produce the same outputs with each operation taking effect at one instant between its
+ * invocation and its response (Herlihy and Wing, 1990).
  *
  * Inputs, outputs and states are plain data.
  *
@@ -28,30 +33,31 @@ export interface Operation<I = unknown, O = unknown> {
 export interface Model<S = unknown, I = unknown, O = unknown> {
   readonly name: string;
   readonly initial: S;
-  /** The state after `input`, and the answer. Pure, and right for any state. */
+  /** Returns the state after `input`, and the output. Must be pure and defined for every state. */
   apply(state: S, input: I): readonly [state: S, output: O];
   /**
-   * The part of the object that an operation uses, such as its key. Operations on different parts must know nothing of each
-   * other: then each part is checked by itself. Default: there is one part.
+   * Returns the partition that an operation uses, such as its key. Partitions are checked
+   * separately, so they must be independent. Default: a single partition.
    */
   part?(input: I): string;
   /**
-   * Whether an operation that was answered with `output` may have changed the state; undefined: nobody knows the answer. One that
-   * changed nothing, and whose answer is not known, says nothing. Default: it may.
+   * Whether an operation with this `output` (undefined if unknown) may have changed the state. The
+   * checker ignores operations that change nothing and have no output. Default: true.
    */
   changes?(input: I, output: O | undefined): boolean;
   /**
-   * The values that an operation is about; null: it may be about any. Who wrote and who read the same one are left out of a
-   * report together. Default: null.
+   * Returns the values that an operation involves, or null if it may involve any. When a
+   * counterexample is shrunk, the writers and readers of a value are removed together. Default:
+   * null.
    */
   values?(input: I, output: O | undefined): readonly unknown[] | null;
-  /** Whether one value may have been made of another, as a text to which others were appended. Default: it was not. */
+  /** Whether `value` may derive from `part`, as a string does by appending. Default: false. */
   contains?(value: unknown, part: unknown): boolean;
   /**
-   * Judges the operations of one part without a search, if there is a way: whether they are linearizable, or null if it cannot
-   * say.
+   * An optional fast path that decides without a search whether the operations of one partition are
+   * linearizable. Returns null if it cannot decide.
    */
   judge?(operations: readonly Operation<I, O>[]): boolean | null;
-  /** `write 3`, `read -> 3`. Default: input and output as JSON. */
+  /** Formats an operation, such as `write 3` or `read -> 3`. Default: input and output as JSON. */
   describe?(input: I, output: O | undefined): string;
 }

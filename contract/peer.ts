@@ -1,19 +1,19 @@
 /**
- * The seam between a consensus peer and the world that runs it.
+ * The interface between a consensus peer and the simulator.
  *
- * A peer is three pure functions: `init` builds a state from what was durable, `step` turns a state and an input into a new
- * state and a list of effects, `view` shows what observers may read. It has no clock, no random numbers and no I/O. The
- * world owns time and chance: a peer asks for a timer *by range*, and the world draws the delay. The simulator knows peers
- * only through this file, so any peer written against it can be fuzzed, replayed and shrunk.
+ * A peer is three pure functions. `init` builds a state from the disk's content, `step` turns a
+ * state and an input into a new state and a list of effects, and `view` exposes the state to the
+ * checker and the debugger.
+ *
+ * A peer has no clock, randomness or I/O of its own. For example, it requests a timer with a range
+ * of delays, and the simulator draws the delay. The simulator uses peers only through this
+ * interface, so any peer that implements it can be fuzzed, replayed and shrunk.
  */
-
-import type { StepResult } from './effects.ts';
+import type { StepResult, Us } from './effects.ts';
 import type { Input, OptionalInput } from './inputs.ts';
 import type { Configuration, LogEntry, PeerId, Snapshot } from './log.ts';
 import type { MessageMeaning, TimerMeaning } from './meanings.ts';
 import type { Claims, PeerMessage } from './messages.ts';
-import type { OptionSpecs, OptionValues } from './options.ts';
-import type { Us } from './time.ts';
 import type { Service } from './service.ts';
 import type { PeerView } from './view.ts';
 
@@ -21,18 +21,19 @@ export type * from './effects.ts';
 export * from './inputs.ts';
 export * from './log.ts';
 export type * from './messages.ts';
-export type * from './time.ts';
 export * from './view.ts';
 
-/** What the peer finds on its disk when it starts: the result of every write that became durable, and nothing more. */
+/** The content of a server's disk at start-up: the result of exactly the writes that survived. */
 export interface Durable {
+  /** The stored term; 0 on an empty disk. */
   readonly term: number;
+  /** The stored vote in `term`, or NONE. */
   readonly votedFor: PeerId;
   /** `null` until the first snapshot. */
   readonly snapshot: Snapshot | null;
-  /** The entries after `snapshot.index` (after 0 if there is none), in order, without a gap. */
+  /** The consecutive entries after `snapshot.index`, or from index 1 if there is no snapshot. */
   readonly entries: readonly LogEntry[];
-  /** The files that the peer has saved (`saveBlob`), by key. Absent if there are none. */
+  /** The blobs saved with `saveBlob`, by key. Absent if there are none. */
   readonly blobs?: Readonly<Record<string, unknown>>;
 }
 
@@ -40,72 +41,85 @@ export interface Durable {
 export const STORAGES = ['log', 'blobs', 'hidden'] as const;
 export type Storage = (typeof STORAGES)[number];
 
-/** What a peer may require from the world (see `Peer.needs`). */
+/** What a peer may request from the simulator (see `Peer.needs`). */
 export const NEEDS = ['chance', 'clock'] as const;
 export type Need = (typeof NEEDS)[number];
 
-/** What a step does to the state that it is given (see `Peer.states`). */
+/** How `step` may treat the state that it receives (see `Peer.states`). */
 export const STATES = ['immutable', 'mutable', 'unrepeatable'] as const;
 export type States = (typeof STATES)[number];
 
-/** Random numbers, drawn by the world so that runs can be replayed. Valid for one step only. */
+/**
+ * A source of random numbers that replays identically. It is valid only during the current step.
+ */
 export interface Chance {
-  /** A random integer, 0 .. 2^32-1. */
+  /** Returns a random integer from 0 to 2^32 - 1. */
   word(): number;
-  /** A random integer, 0 .. n-1, for n up to 2^32. */
+  /** Returns a random integer from 0 to n - 1. `n` is an integer from 1 to 2^32. */
   below(n: number): number;
 }
 
 /**
- * What a clock that knows its own error says: the true time lies within. Valid for one step only; the next one may be told
- * an earlier interval.
+ * A clock reading with bounded uncertainty: the true time lies between the two values. It is valid
+ * only during the current step, and the next step may get an earlier interval.
  */
 export interface Clock {
   readonly earliestUs: Us;
   readonly latestUs: Us;
 }
 
-/** What every peer is told at start. All durations are virtual microseconds. */
+/** The settings passed to `init` and `step`. All durations are virtual microseconds. */
 export interface PeerConfig {
+  /** This server's id. */
   readonly id: PeerId;
-  /** All servers there are, this one included, ascending. */
+  /** The ids of all servers, including this one, in ascending order. */
   readonly peers: readonly PeerId[];
   /**
-   * The cluster's first configuration, in effect until the log or the snapshot holds another (etcd/raft: the bootstrap
-   * ConfState). A server that it does not name starts outside the cluster.
+   * The initial configuration, which applies until the log or the snapshot holds another (the
+   * bootstrap ConfState in etcd/raft). A server that it omits starts outside the cluster.
    */
   readonly bootstrap: Configuration;
-  /** Range of the randomised election timeout, both ends included (Raft §5.2). 1 <= min <= max. */
+  /** The inclusive range of the randomised election timeout (Raft §5.2). 1 <= min <= max. */
   readonly electionTimeoutMinUs: Us;
   readonly electionTimeoutMaxUs: Us;
-  /** Interval between a leader's heartbeats; at least 1, sensibly a fraction of the election timeout. */
+  /** The heartbeat interval: at least 1, and normally a fraction of the election timeout. */
   readonly heartbeatUs: Us;
-  /** Whether a new leader appends an empty entry at once (Raft §8). The 6.824 lab wants none. */
+  /** Whether a new leader appends a no-op entry at once (Raft §8). False in the 6.824 lab. */
   readonly noopOnElection: boolean;
-  /** Upper bound on the entries of one AppendEntries; at least 1. */
+  /** The maximum number of entries in one AppendEntries; at least 1. */
   readonly maxEntriesPerMessage: number;
-  /** Upper bound on unacknowledged AppendEntries to one follower; at least 1 (etcd/raft: MaxInflightMsgs). */
+  /**
+   * The maximum number of unacknowledged AppendEntries per follower; at least 1 (MaxInflightMsgs in
+   * etcd/raft).
+   */
   readonly maxInflight: number;
   /**
-   * No server's timers run faster or slower than this, in parts per million of the true rate. A lease that is to end before
-   * a timeout of T elsewhere may last T * (1,000,000 - drift) / (1,000,000 + drift).
+   * The bound on each server's clock drift, in parts per million of the true rate. A lease that
+   * must expire before another server's timeout of T may last at most T * (1,000,000 - drift) /
+   * (1,000,000 + drift).
    */
   readonly clockDriftPpm: number;
-  /** The peer's own options (see `Peer.options`), all of them set. Present if the peer has any. */
+  /** The value of every option in `Peer.options`. Present if the peer declares any. */
   readonly options?: OptionValues;
-  /** Present if the peer needs it (see `Peer.needs`). */
+  /** Random numbers for this step. Present if `Peer.needs` includes `chance`. */
   readonly chance?: Chance;
-  /** Present if the peer needs it (see `Peer.needs`). */
+  /** The time of this step. Present if `Peer.needs` includes `clock`. */
   readonly clock?: Clock;
 }
 
 /**
- * A consensus protocol, as pure functions. `S` must be an immutable value, unless `states` says otherwise: the world keeps
- * old states and expects them to stay valid for ever. Nothing here may read a clock, draw random numbers, do I/O or keep
- * state outside `S`.
+ * A consensus protocol as pure functions.
  *
- * Only four members are required. Each optional one tells the world more, which enables more rules, more counted situations
- * and clearer reports.
+ * Only `name`, `init`, `step` and `view` are required. Each optional member gives the simulator
+ * more information, which enables more invariants, more coverage points and clearer reports.
+ *
+ * A peer must not read the real clock, use ambient randomness, do I/O or keep state outside `S`. If
+ * it throws or returns a malformed value, the run ends with a Peer Contract violation.
+ *
+ * @typeParam S The state of one server. The simulator keeps old states, so they must be immutable
+ * unless `states` says otherwise.
+ * @typeParam M The union of the peer's message types.
+ * @typeParam I The optional inputs that the peer handles; see `inputs`.
  */
 export interface Peer<
   S = unknown,
@@ -114,75 +128,102 @@ export interface Peer<
 > {
   /** Short name for reports and files, such as `raft`. */
   readonly name: string;
-  /** Builds the state of a fresh incarnation from what was durable, with the effects of starting (its first timer). */
+  /**
+   * Builds a server's state from its disk, at the first start and after every crash. The effects
+   * usually set the first timer.
+   */
   init(config: PeerConfig, durable: Durable): StepResult<S, M>;
+  /** Handles one input, and returns the next state and the effects to carry out. */
   step(config: PeerConfig, state: S, input: Input<M, I>): StepResult<S, M>;
+  /** Exposes a state to invariants and debuggers. It runs on the hot path, so keep it cheap. */
   view(state: S): PeerView;
 
   /**
-   * Bookkeeping rules that this peer opts into, by name, such as `Next Beyond Match`. They are not rules of Raft, but of one
-   * way to keep the books. Default: none.
+   * The names of opt-in invariants to enable, such as `Next Beyond Match`. They check
+   * implementation conventions that Raft itself does not require. Default: none.
    */
   readonly rules?: readonly string[] | undefined;
-  /** The peer's own options, by name. Schedules carry them, and `config.options` holds their values. */
+  /** Custom options, by name. Schedules store their values, and `config.options` provides them. */
   readonly options?: OptionSpecs;
   /**
-   * What the peer requires from the world. `chance`: random numbers, drawn from `config.chance`. The numbers drawn in a step
-   * depend on the seed, the server and the input, and on no other step. `clock`: the time, from `config.clock`; such a peer
-   * runs only where a clock decides what happens next.
+   * What the peer needs from the simulator. Default: nothing.
+   *
+   * - `chance`: random numbers in `config.chance`. The numbers of a step depend on the seed, the
+   *   server and the input, and not on any other step.
+   * - `clock`: the time in `config.clock`. Such a peer supports only timed runs, not random walks.
    */
   readonly needs?: readonly Need[];
   /**
-   * The optional inputs that this peer handles; name them in the type, too: `Peer<S, M, 'read' | 'transfer'>`. What it does
-   * not declare never comes. Default: none.
+   * The optional inputs that this peer handles; it receives no others. List them in the type as
+   * well: `Peer<S, M, 'read' | 'transfer'>`. Default: none.
    */
   readonly inputs?: readonly OptionalInput[];
   /**
-   * What `step` does to the state that it is given. Default: `immutable`.
+   * How `step` treats the state that it receives. Default: `immutable`.
    *
-   * - `immutable`: it leaves the state as it was, and returns another one.
-   * - `mutable`: it may change the state in place, as a class or a WebAssembly instance does, and return it. To go back, the
-   *   world starts another state and gives it the same inputs again. Effects are values all the same.
-   * - `unrepeatable`: the same, but code that the world does not run has a part in it, so the same inputs may lead elsewhere.
-   *   Such a peer only runs forwards: whatever needs an earlier state of it throws RaftSimError E_USAGE.
+   * - `immutable`: it leaves the state unchanged and returns a new one.
+   * - `mutable`: it may modify the state in place and return it, as a class or a WebAssembly
+   *   instance does. To rewind, the simulator creates a new state and replays the inputs. Effects
+   *   must still be immutable values.
+   * - `unrepeatable`: like `mutable`, but code outside the simulator's control is involved, so a
+   *   replay may diverge. Such a peer only runs forwards: any operation that needs an earlier state
+   *   throws RaftSimError E_USAGE.
    */
   readonly states?: States;
   /**
-   * Copies a mutable state, as plain data or bytes that later steps do not change. With it, the world need not repeat all
-   * inputs since the server's start. Called when an earlier state may be needed, not at each step.
+   * Copies a mutable state into plain data or bytes that later steps do not modify. This lets the
+   * simulator rewind without replaying every input since the server started. It is called only when
+   * an earlier state may be needed, not at every step.
    */
   save?(state: S): unknown;
-  /** Makes a new state of what `save` returned, which may be restored any number of times. */
+  /** Builds a new state from a result of `save`, which may be restored any number of times. */
   restore?(config: PeerConfig, saved: unknown): S;
   /**
-   * Where the peer keeps its term, vote and log; required of one that saves blobs. `log`: it stores them with
-   * `saveHardState`, `appendEntries` and `saveSnapshot`, and blobs beside. `blobs`: in files of its own, which the world
-   * cannot read; so the rules that compare a server with its disk do not watch it. `hidden`: the same, and `view` shows no
-   * more of the log than has been applied; so the rules about the rest of it do not watch either.
+   * Where the peer stores its term, vote and log. Required if the peer uses `saveBlob`.
+   *
+   * - `log`: with `saveHardState`, `appendEntries` and `saveSnapshot`. Blobs hold only other data.
+   * - `blobs`: in blobs, which the simulator cannot interpret. This disables the invariants that
+   *   compare a server with its disk.
+   * - `hidden`: like `blobs`, and `view` shows only the applied part of the log. This also disables
+   *   the invariants that read unapplied entries.
    */
   readonly storage?: Storage | undefined;
-  /** What the cluster does for its clients. Default: it keeps their commands in order, and clients only learn that. */
+  /**
+   * The service that the cluster provides; setting it enables the Linearizability check. By default
+   * commands are opaque, and clients learn only that they were applied.
+   */
   readonly service?: Service | undefined;
   /**
-   * The purpose of each kind of message, by name; null if no meaning fits. If omitted, each `type` is a kind of its own with
-   * an unknown purpose.
+   * The meaning of each message kind, by name, or null if none fits. If omitted, each `type` is a
+   * separate kind with an unknown meaning.
    */
   readonly kinds?: Readonly<Record<string, MessageMeaning | null>>;
   /**
-   * The kind of a message, if its `type` is not specific enough; one of `kinds`, if those are given. Decisions refer to
-   * messages by kind: "the 3rd AppendEntries from n1 to n2".
+   * Returns the kind of a message, if its `type` is not specific enough. It must be a key of
+   * `kinds`, if that is given. Decisions refer to messages by kind, as in "the 3rd AppendEntries
+   * from n1 to n2". Default: `message.type`.
    */
   kind?(message: M): string;
-  /** The purpose of a timer. Default: a timer named `election`, `heartbeat`, `flush` or `lease` has that purpose. */
+  /**
+   * Returns the meaning of a timer, or null. Default: a timer named `election`, `heartbeat`,
+   * `flush` or `lease` has that meaning.
+   */
   timer?(name: string): TimerMeaning | null;
   /**
-   * What `message`, sent from `from` to `to`, asserts about its sender; null if nothing. If omitted, no message asserts
-   * anything, and the rules that compare claims (Vote Once, Effect Ordering, Acknowledged Kept) have nothing to check.
+   * Returns what a message asserts about its sender, or null if it asserts nothing. Without this
+   * method, the invariants that read claims (Vote Once, Effect Ordering and Acknowledged Kept) are
+   * disabled.
    */
   claims?(message: M, from: PeerId, to: PeerId): Claims | null;
-  /** One line for traces, without sender and receiver: `AppendEntries t3 prev 5/2 [6/3] c4`. Default: its fields. */
+  /**
+   * Formats a message as one line, without sender and receiver, such as `AppendEntries t3 prev 5/2
+   * [6/3] c4`. Default: its fields.
+   */
   describe?(message: M): string;
-  /** A 32-bit integer that depends on the whole message; part of the trace hash. Default: the world computes one. */
+  /**
+   * Returns a 32-bit integer that depends on every field of the message. It enters the trace hash.
+   * Default: a generic digest.
+   */
   digest?(message: M): number;
 
   /** @deprecated Use `kinds`. */
@@ -194,3 +235,24 @@ export interface Peer<
   /** @deprecated Use `claims`. */
   claimedMatch?(message: M): number;
 }
+
+export type OptionValue = number | boolean | string;
+
+/**
+ * Declares one custom option of a peer. The simulator stores option values in schedules and passes
+ * them to every server without interpreting them.
+ */
+export interface OptionSpec {
+  readonly default: OptionValue;
+  /**
+   * The values that campaigns choose from, which need not include the default. If omitted,
+   * campaigns use only the default.
+   */
+  readonly tries?: readonly OptionValue[];
+}
+
+/** A peer's option declarations, by name. */
+export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
+
+/** The option values of a run, by name. */
+export type OptionValues = Readonly<Record<string, OptionValue>>;

@@ -1,16 +1,17 @@
 /**
- * Quorum arithmetic for peers, because hand-written counts break as soon as a learner joins. A joint configuration needs a
- * majority of its old voters and a majority of its new ones (Ongaro's dissertation, §4.3).
+ * Quorum arithmetic for peers. It ignores learners and handles joint configurations, which need a
+ * majority of both the old and the new voters (Ongaro's dissertation, §4.3).
  *
- * The simulator judges with a separate module that shares no code with this one.
+ * The checker has its own implementation, so a bug here cannot hide itself.
  */
 import type { Configuration, PeerId } from './log.ts';
 
-/** `lost`: the vote cannot be won any more, however the remaining servers answer. */
+/** The state of a vote. `lost` means that the remaining answers cannot produce a quorum. */
 export type VoteResult = 'won' | 'pending' | 'lost';
 
 /**
- * The state of a vote. `voteOf` returns true for yes, false for no, and undefined for a server that has not answered.
+ * Tallies a vote. `voteOf` returns true for granted, false for rejected, and undefined for a server
+ * that has not answered.
  *
  * @example
  * const configuration = { voters: [1, 2, 3], outgoing: [], learners: [4] };
@@ -42,13 +43,14 @@ function resultAmong(
   return yes + open >= needed ? 'pending' : 'lost';
 }
 
-/** The smallest number that is a majority of `voters`. */
+/** Returns the size of the smallest majority among `voters` voters, such as 3 for 4 or 5. */
 export function majorityOf(voters: number): number {
   return (voters >> 1) + 1;
 }
 
 /**
- * The highest index that a quorum holds. `matchOf` returns the index up to which a server holds the log.
+ * Returns the highest index that a quorum holds, or 0 if there are no voters. `matchOf` returns a
+ * server's match index. The caller must still check the entry's term before committing (§5.4.2).
  *
  * @example
  * committedIndex({ voters: [1, 2, 3], outgoing: [], learners: [] }, (id) => [0, 9, 7, 2][id]!); // 7
@@ -67,7 +69,7 @@ function indexAmong(voters: readonly PeerId[], matchOf: (id: PeerId) => number):
   return descending[majorityOf(voters.length) - 1]!;
 }
 
-/** A configuration in which all the given servers vote. */
+/** Returns a configuration in which exactly these servers vote and there are no learners. */
 export function votersOnly(voters: readonly PeerId[]): Configuration {
   return { voters, outgoing: [], learners: [] };
 }

@@ -1,38 +1,42 @@
-/** What a cluster does for its clients. */
+/** The replicated service: how committed entries change its state, and what clients request. */
+import type { LogEntry } from './log.ts';
 import type { Model } from './model.ts';
 
-/** Whose turn it is to ask for something. */
+/** The context in which a client chooses its next operation. */
 export interface ClientTurn {
   readonly client: number;
-  /** Counts the client's operations, from 1. */
+  /** The number of the operation within this client, from 1. */
   readonly sequence: number;
-  /** 32 random bits, the same whenever this turn is asked about. */
+  /** 32 random bits, which are the same on every call for this operation. */
   readonly word: number;
-  /** Whether it has to be something that changes nothing. */
+  /** Whether the operation must be read-only. */
   readonly reads: boolean;
 }
 
-/** What stands in the log. A client that hears nothing sends the same again, so it may stand there more than once. */
+/** A client operation in the log. Clients retry, so the same request may appear more than once. */
 export interface ClientRequest<I = unknown> {
   readonly client: number;
   readonly sequence: number;
   readonly input: I;
 }
 
-/** What each server runs: it applies the requests in the log in their order. All of it is pure, and `S` is plain data. */
+/**
+ * The code that each server runs to apply requests in log order. All methods must be pure, and `S`
+ * must be plain data.
+ */
 export interface Replica<S = unknown, I = unknown, O = unknown> {
   readonly initial: S;
-  /** The state after `request`, and the answer; undefined: the client gets none. */
+  /** Returns the state after `request`, and the output, or undefined to send no answer. */
   apply(state: S, request: ClientRequest<I>): readonly [state: S, output: O | undefined];
-  /** Answers what changes nothing, without the log. */
+  /** Answers a read-only operation without going through the log. */
   read(state: S, input: I): O;
-  /** What a snapshot keeps of the state; a server goes on from that. Default: all of it. */
+  /** Returns the part of the state that a snapshot keeps and restores. Default: all of it. */
   capture?(state: S): S;
 }
 
 /**
- * A service, as its users see it: one object that does one operation at a time. Clients of a peer with a service use it, and
- * each of their answers must be one that such an object could have given (Linearizability).
+ * A service as its clients see it: one object that executes one operation at a time. The simulated
+ * clients use it, and the Linearizability invariant checks their answers against this model.
  *
  * @example
  * const counter: Service<number, 'add' | 'get', number> = {
@@ -45,10 +49,42 @@ export interface Replica<S = unknown, I = unknown, O = unknown> {
  * export default { ...raft, service: counter };
  */
 export interface Service<S = unknown, I = unknown, O = unknown> extends Model<S, I, O> {
-  /** What a client asks for next. Pure. */
+  /** Generates a client's next operation. Must be pure. */
   request(turn: ClientTurn): I;
-  /** What the servers run. Default: this service behind sessions, which keep a repeated request from taking effect twice. */
+  /**
+   * The implementation that servers run. Default: this model wrapped in client sessions, which
+   * prevent a retried request from taking effect twice.
+   */
   readonly replica?: Replica<unknown, I, O>;
-  /** Whether servers run it only when somebody looks, see {@link StateMachine}. Default: no. */
+  /** Whether servers compute states only on demand; see {@link StateMachine}. Default: false. */
   readonly lazy?: boolean;
+}
+
+/**
+ * A state machine as pure functions. Replicas that apply the same entries must reach the same
+ * state. `S` must be immutable plain data, because snapshots store it without copying.
+ *
+ * @example
+ * const register: StateMachine<unknown, unknown> = {
+ *   initial: null,
+ *   // Stores the command and replies with the previous value.
+ *   apply: (state, entry) => [entry.kind === undefined ? entry.command : state, state],
+ * };
+ */
+export interface StateMachine<S = unknown, R = unknown> {
+  readonly initial: S;
+  /** Returns the state after `entry`, and the reply to the client that proposed it. */
+  apply(state: S, entry: LogEntry): readonly [state: S, reply: R];
+  /** Returns the part of the state that a snapshot keeps. Default: all of it. */
+  capture?(state: S): S;
+  /**
+   * Returns a 32-bit integer that depends on the whole state, for comparing replicas. Default: a
+   * generic digest.
+   */
+  digest?(state: S): number;
+  /**
+   * Whether states are computed only on demand. Replicas are then compared by their entries instead
+   * of their states, so the state must depend on nothing else. Default: false.
+   */
+  readonly lazy?: boolean | undefined;
 }

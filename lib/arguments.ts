@@ -1,12 +1,12 @@
 /**
- * Run-time checks for the arguments of public functions. JavaScript, tsx and swc do not check types,
- * and a wrong argument must not turn into a run that tests nothing and passes.
+ * Run-time checks for the arguments of public functions. JavaScript, tsx and swc do not check
+ * types, and a wrong argument must not turn into a run that tests nothing and passes.
  *
  * Every check throws RaftSimError E_USAGE, naming the function and the argument.
  */
 import { describeValue, RaftSimError } from './errors.ts';
 
-/** Checks the arguments of one function. Each method returns `this`, so that checks can be chained. */
+/** Checks the arguments of one function. Each method returns `this` for chaining. */
 export class Arguments {
   private readonly source: string;
 

@@ -1,9 +1,9 @@
 /**
- * The errors that users see: each says where it is, what was found there, what was expected, and what to do about it.
- * Values that come from files or the command line are shortened and made printable before they get into a message.
+ * User-facing errors, and helpers that build their messages. Values from files or the command line
+ * are truncated and escaped before they enter a message.
  */
 
-/** What went wrong, by a name that programs can rely on. */
+/** The category of a {@link RaftSimError}. Codes are stable, so programs can rely on them. */
 export type ErrorCode =
   | 'E_USAGE'
   | 'E_FILE'
@@ -29,21 +29,24 @@ export type ErrorCode =
   | 'E_WRITE';
 
 export interface ErrorDetails {
-  /** What it is about as a whole: a file's name, an option. */
+  /** The input that is wrong, such as a file name or an option. */
   readonly source: string;
-  /** Where in it, such as `faults[3].node`; empty for the whole. */
+  /** The location within `source`, such as `faults[3].node`; empty for the whole input. */
   readonly path?: string;
   readonly found: string;
   readonly expected: string;
   /** A sentence that replaces `SOURCE: found X, expected Y` as the message. */
   readonly message?: string;
-  /** What to do about it. */
+  /** Advice on how to fix the problem. */
   readonly hint?: string;
-  /** The error behind it, for callers who debug. */
+  /** The underlying error, for debugging. */
   readonly cause?: unknown;
 }
 
-/** An error that is the user's to fix: `failures/x.json: at faults[3].node: found 9, expected an integer from 1 to 5`. */
+/**
+ * An error in the user's input or environment, such as `failures/x.json: at faults[3].node: found
+ * 9, expected an integer from 1 to 5`.
+ */
 export class RaftSimError extends Error {
   override readonly name = 'RaftSimError';
   readonly code: ErrorCode;
@@ -70,8 +73,8 @@ export class RaftSimError extends Error {
 }
 
 /**
- * Text that is safe to print on one line: control characters (terminal escapes, line ends), invisible direction marks
- * and broken surrogates become `\u{..}`, and what exceeds `limit` characters is cut.
+ * Makes text safe to print on one line. Control characters (terminal escapes, line breaks),
+ * invisible marks and lone surrogates become `\u{..}`. Text beyond `limit` characters is cut.
  */
 export function printable(text: string, limit = Infinity): string {
   const cut = text.length > limit ? `${text.slice(0, limit)}...` : text;
@@ -80,7 +83,7 @@ export function printable(text: string, limit = Infinity): string {
   return cut.replace(UNSAFE_ALL, (unit) => `\\u{${unit.codePointAt(0)!.toString(16)}}`);
 }
 
-/** The same for a text of several lines. */
+/** Like {@link printable}, but keeps line breaks. */
 export function printableLines(text: string): string {
   return text
     .split('\n')
@@ -88,12 +91,12 @@ export function printableLines(text: string): string {
     .join('\n');
 }
 
-/** `value` as JSON that is as safe to print: the same characters, as escapes that every reader of JSON knows. */
+/** Like `JSON.stringify`, but also escapes the characters that {@link printable} escapes. */
 export function jsonText(value: unknown, indent = 0): string {
   const text = JSON.stringify(value, null, indent);
   if (!UNSAFE.test(text)) return text;
   return text.replace(UNSAFE_ALL, (unit) =>
-    // Outside of strings JSON has line ends; within, it has escaped them.
+    // A raw newline is indentation, because JSON.stringify escapes those inside strings.
     unit === '\n' ? unit : Array.from({ length: unit.length }, (_, i) => escaped(unit, i)).join(''),
   );
 }
@@ -102,13 +105,14 @@ function escaped(text: string, at: number): string {
   return `\\u${text.charCodeAt(at).toString(16).padStart(4, '0')}`;
 }
 
-// C0, DEL, C1; soft hyphen, zero-width and direction marks, fillers, line and paragraph separators, BOM, tags; lone surrogates.
+// C0, DEL and C1 controls; soft hyphen, zero-width and direction marks, fillers, line and paragraph
+// separators, BOM and tags; lone surrogates.
 const UNSAFE_CLASS =
   '[\\u{0}-\\u{1f}\\u{7f}-\\u{9f}\\u{ad}\\u{61c}\\u{115f}\\u{1160}\\u{17b4}\\u{17b5}\\u{180e}\\u{200b}-\\u{200f}\\u{2028}-\\u{202e}\\u{2060}-\\u{206f}\\u{3164}\\u{feff}\\u{ffa0}\\u{fff9}-\\u{fffb}\\u{d800}-\\u{dfff}\\u{e0000}-\\u{e007f}]';
 const UNSAFE = new RegExp(UNSAFE_CLASS, 'u');
 const UNSAFE_ALL = new RegExp(UNSAFE_CLASS, 'gu');
 
-/** A value in a few words: `9`, `"n1"`, `a list of 3`, `an object`, `nothing`. Never throws, whatever it is given. */
+/** Describes a value briefly: `9`, `"n1"`, `a list of 3`, `an object`, `nothing`. Never throws. */
 export function describeValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === null) return 'null';
@@ -119,7 +123,7 @@ export function describeValue(value: unknown): string {
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
 }
 
-/** A revoked proxy cannot even be asked. */
+/** Like `Array.isArray`, but does not throw on a revoked proxy. */
 function isList(value: unknown): value is readonly unknown[] {
   try {
     return Array.isArray(value);
@@ -128,7 +132,7 @@ function isList(value: unknown): value is readonly unknown[] {
   }
 }
 
-/** The candidate closest to `word`, if it is close enough to be a slip of the finger. */
+/** Returns the candidate closest to `word`, if it is close enough for `word` to be a typo. */
 export function closest(word: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined;
   let bestDistance = Math.max(2, Math.floor(word.length / 3)) + 1;
@@ -142,7 +146,7 @@ export function closest(word: string, candidates: readonly string[]): string | u
   return best;
 }
 
-/** `Did you mean 'chaos'?`, or what `otherwise` says if nothing is close. */
+/** Returns a hint such as `Did you mean 'chaos'?`, or `otherwise` if no candidate is close. */
 export function didYouMean(word: string, candidates: readonly string[], otherwise = ''): string {
   const guess = closest(word, candidates);
   return guess === undefined ? otherwise : `Did you mean '${guess}'?`;
@@ -160,4 +164,30 @@ function editDistance(a: string, b: string): number {
     row = next;
   }
   return row[b.length]!;
+}
+
+/** Describes an operating system error, such as `EACCES (permission denied)`, without its path. */
+export function describeSystemError(error: unknown): string {
+  const code = systemErrorCode(error);
+  const words: Readonly<Record<string, string>> = {
+    EACCES: 'permission denied',
+    EPERM: 'operation not permitted',
+    EROFS: 'read-only file system',
+    ENOSPC: 'no space left',
+    EDQUOT: 'disk quota exceeded',
+    ENOTDIR: 'a file where a directory should be',
+    EEXIST: 'a file where a directory should be',
+    EISDIR: 'a directory where a file should be',
+    ENOENT: 'no such file or directory',
+    ENAMETOOLONG: 'name too long',
+    ELOOP: 'too many symbolic links',
+  };
+  return Object.hasOwn(words, code) ? `${code} (${words[code]})` : code;
+}
+
+/** Returns a system error's code, such as `EACCES`, or the name of any other error. */
+export function systemErrorCode(error: unknown): string {
+  if (typeof error !== 'object' || error === null) return 'an unknown error';
+  if ('code' in error && typeof error.code === 'string') return error.code;
+  return error instanceof Error ? error.name : 'an unknown error';
 }

@@ -1,4 +1,4 @@
-/** Named things of one sort that a user can add to: strategies, walkers, exports. */
+/** A collection of named items that users can extend, such as strategies or export formats. */
 import { closest, describeValue, RaftSimError, type ErrorCode } from './errors.ts';
 
 export class Registry<T> {
@@ -7,12 +7,12 @@ export class Registry<T> {
   /** The registered items, then those of the project in use. */
   private items = new Map<string, T>();
 
-  /** `sort` says what is registered, for messages: `strategy`. */
+  /** `sort` names the kind of item in error messages, such as `strategy`. */
   constructor(sort: string) {
     this.sort = sort;
   }
 
-  /** In the order in which they were registered. */
+  /** The names, in order of registration. */
   get names(): readonly string[] {
     return [...this.items.keys()];
   }
@@ -21,7 +21,7 @@ export class Registry<T> {
     return [...this.items.values()];
   }
 
-  /** Throws RaftSimError E_USAGE if the name belongs to another one. */
+  /** Registers an item. Throws RaftSimError E_USAGE if a different item has this name. */
   add(name: string, item: T): void {
     this.requireFree(this.items, name, item);
     this.registered.set(name, item);
@@ -52,12 +52,12 @@ export class Registry<T> {
     }
   }
 
-  /** The one of this name; undefined if there is none. */
+  /** Returns the item with this name, or undefined. */
   get(name: string): T | undefined {
     return this.items.get(name);
   }
 
-  /** The same, where the name stands at `place`. Throws RaftSimError `code` if there is none. */
+  /** Returns the item with this name, or throws RaftSimError `code` with `place` as its source. */
   expect(name: string, code: ErrorCode, place: { source: string; path?: string }): T {
     const item = this.items.get(name);
     if (item !== undefined) return item;

@@ -1,4 +1,7 @@
-/** Closes an exhaustive `switch`: the compiler objects if a case is missing, and at run time foreign data is refused. */
+/**
+ * Ends an exhaustive `switch`. A missing case fails to compile, and an unexpected value throws at
+ * run time.
+ */
 export function unreachable(value: never): never {
   throw new TypeError(`not part of the contract: ${JSON.stringify(value)}`);
 }

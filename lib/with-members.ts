@@ -1,4 +1,4 @@
-/** An object with some members replaced. It may be an instance of a class, whose methods need their object. */
+/** Copies objects with some members replaced, including class instances. */
 
 const hiddenMembers = new WeakMap<object, Readonly<Record<string, unknown>>>();
 
@@ -15,10 +15,11 @@ export function addHiddenMembers<T extends object>(
   return target;
 }
 
+/** Like `{ ...given, ...members }`, but includes inherited members and binds methods to `given`. */
 export function withMembers<T extends object>(given: T, members: Partial<T>): T {
   const copy: Record<string, unknown> = {};
   let hidden: Record<string, unknown> | undefined;
-  // All that an object has of any realm's Object begins there.
+  // Stop at Object.prototype, which may belong to another realm.
   for (let from = given as object | null; from !== null && !Object.hasOwn(from, 'isPrototypeOf');) {
     for (const name of Object.getOwnPropertyNames(from)) {
       if (name === 'constructor' || name in copy) continue;
@@ -31,7 +32,6 @@ export function withMembers<T extends object>(given: T, members: Partial<T>): T 
     }
     from = Object.getPrototypeOf(from) as object | null;
   }
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has all that was given
   const result = { ...copy, ...members } as T;
   return hidden === undefined ? result : addHiddenMembers(result, hidden);
 }

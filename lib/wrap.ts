@@ -1,12 +1,12 @@
-/** Breaks text into lines for people, between words. */
+/** Word wrapping for terminal output. */
 
-/** What a terminal shows that nobody has made wider. */
+/** The default terminal width. */
 export const COLUMNS = 80;
 
-/** Room that a last column has at least. */
+/** The minimum width of a wrapped column. */
 const NARROWEST = 24;
 
-/** Lines of at most `width` characters, broken at spaces where there are any. At least one line. */
+/** Splits text into one or more lines of at most `width` characters, at spaces if possible. */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let rest = text;
@@ -19,16 +19,16 @@ export function wrap(text: string, width: number): string[] {
   return [...lines, rest];
 }
 
-/** A row whose last column begins behind `head`: what does not fit goes on below it. */
+/** Wraps a table row so that continuation lines align with the end of `head`. */
 export function wrapRow(head: string, text: string, width = COLUMNS): string[] {
   return wrapBelow(head + text, head.length, width);
 }
 
-/** Like {@link wrap}, but all lines but the first are set in by `indent`. */
+/** Like {@link wrap}, but indents every line after the first by `indent`. */
 export function wrapBelow(text: string, indent: number, width: number): string[] {
   const [first = '', ...rest] = wrap(text, width);
   if (rest.length === 0) return [first];
-  // A column of single words helps nobody.
+  // Reduce the indent rather than print a column of single words.
   const room = Math.max(width - indent, Math.min(NARROWEST, width));
   return [first, ...wrap(rest.join(' '), room).map((line) => ' '.repeat(width - room) + line)];
 }

@@ -53,7 +53,6 @@ export function check<S, I, O>(
     .object('model', model, 'apply')
     .list('history', history)
     .object('limits', limits);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it only ever gets the inputs of its own history
   const plain = model as Model;
   let steps = 0;
   let places = 0;

@@ -1,28 +1,118 @@
 /**
- * Runs the invariants over a simulation. The simulation reports plain facts (a step, a write, a send, ...). The checker
- * derives their meaning (elected, committed, match moved), asks the invariants concerned, and then records the fact in the
- * ledger. Most events change nothing of interest and cost a handful of comparisons.
+ * Evaluates the invariants during a simulation.
  *
- * The ledger holds all memory of the run. It is read through the world each time, so that a simulation can swap in a clone.
- * The checker's own state is small: see {@link Findings}.
+ * The simulation reports low-level events such as steps, writes and sends. The checker derives
+ * their meaning (an election, a commit, a new match index), calls the relevant hooks, and then
+ * records the event in the ledger. Most events change nothing of interest and cost a few
+ * comparisons.
+ *
+ * The ledger holds the history of the run. The checker always reads it through the world, so that a
+ * simulation can swap in a clone.
  */
-import { NONE, type LogEntry, type PeerView, type Snapshot } from '../../contract/peer.ts';
-import { heldEntry } from './explain.ts';
+import {
+  NONE,
+  type LogEntry,
+  type PeerView,
+  type Snapshot,
+  type PeerId,
+} from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { LogWrite, Step } from '../node/step.ts';
-import { Findings } from './findings.ts';
-import type { History } from './history.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
 import type { Read } from '../node/requests.ts';
 import type { Handed } from '../node/service.ts';
-import { type Violation, violationOf } from './violation.ts';
+import type { LogWrite, Step } from '../node/step.ts';
+import type { Unwatched } from './disabled.ts';
+import { heldEntry } from './explain.ts';
+import type { Finding } from './finding.ts';
+import type { History } from './history.ts';
+import { hooksOf, type HooksByName } from './hooks.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import { violationOf, type Violation } from './violation.ts';
 
-export class Checker extends Findings {
-  /** A peer asks to write `entries` behind `after`; call it before `node.memory` follows. */
+/** Whether any server has shown each optional view member; null until one could have. */
+type ViewMembers = Record<NonNullable<Invariant['readsView']>, boolean | null>;
+
+/** A checkpoint's copy of the checker's state; the ledger is saved separately. */
+export interface FindingsImage {
+  readonly violation: Violation | null;
+  readonly expected: Violation | null;
+  readonly excused: number;
+  readonly shows: ViewMembers;
+  readonly evaluations: readonly number[];
+}
+
+export class Checker {
+  /** The first violation, which stops the run. Liveness and contract checks also report here. */
+  violation: Violation | null = null;
+  /** The first violation that was excused because clocks left their bounds. */
+  expected: Violation | null = null;
+  /** The number of excused violations. */
+  excused = 0;
+  shows: ViewMembers = { progress: null, configuration: null };
+  /**
+   * Evaluation counts by position in `invariants`. An invariant is evaluated only when its subject
+   * changes.
+   */
+  readonly evaluations: Float64Array;
+
+  readonly invariants: readonly Invariant[];
+  readonly unwatched: readonly Unwatched[];
+  private readonly world: InvariantContext;
+  private readonly hooks: HooksByName;
+  /** Whether peers have set lease timers in a run whose clocks leave their bounds. */
+  readonly leasesAreUnsafe: () => boolean;
+
+  constructor(
+    world: InvariantContext,
+    invariants: readonly Invariant[],
+    unwatched: readonly Unwatched[] = [],
+    leasesAreUnsafe: () => boolean = () => false,
+  ) {
+    this.world = world;
+    this.leasesAreUnsafe = leasesAreUnsafe;
+    this.invariants = invariants;
+    this.unwatched = unwatched;
+    this.hooks = hooksOf(invariants);
+    this.evaluations = new Float64Array(invariants.length);
+  }
+
+  /** Records a violation found elsewhere in the simulator, unless its check is disabled. */
+  report(violation: Violation): void {
+    if (this.unwatched.some(({ name }) => name === violation.property)) return;
+    this.violation ??= violation;
+  }
+
+  /** Returns the evaluation count of invariant `at`, or 0 if the view lacks what it reads. */
+  timesEvaluated(at: number): number {
+    const { readsView } = this.invariants[at]!;
+    return readsView === undefined || this.shows[readsView] === true ? this.evaluations[at]! : 0;
+  }
+
+  /** Copies the checker's state between two events. The ledger is cloned separately. */
+  save(): FindingsImage {
+    const { violation, expected, excused } = this;
+    return {
+      violation,
+      expected,
+      excused,
+      shows: { ...this.shows },
+      evaluations: [...this.evaluations],
+    };
+  }
+
+  /** Restores what `save` returned. */
+  load(image: FindingsImage): void {
+    this.violation = image.violation;
+    this.expected = image.expected;
+    this.excused = image.excused;
+    this.shows = { ...image.shows };
+    this.evaluations.set(image.evaluations);
+  }
+
+  /** Checks a write of `entries` after index `after`. Call it before updating `node.memory`. */
   append({ node, before }: Step, after: number, entries: readonly LogEntry[]): void {
     const { memory } = node;
-    // A write that leaves a gap or cuts into the snapshot breaks the contract. The contract checks report it, not the
-    // invariants.
+    // A write that leaves a gap or overlaps the snapshot is reported by the contract checks.
     if (!(after >= memory.snapshotIndex && after <= memory.lastIndex)) return;
     for (const hook of this.hooks.onAppend) {
       this.note(hook.at, node.id, hook.run(this.world, node, after, entries, before));
@@ -37,8 +127,9 @@ export class Checker extends Findings {
   }
 
   /**
-   * A peer asks to store a snapshot, or hands one to its service (which may be one it does not store). Call this before
-   * `node.memory` is updated. `stateDigest` is undefined if the snapshot is opaque.
+   * Checks a snapshot that a peer stores or passes to its service (`isStored` is false if it only
+   * does the latter). Call it before updating `node.memory`. `stateDigest` is undefined if the
+   * snapshot is opaque.
    */
   snapshot(
     { node, before }: Step,
@@ -56,14 +147,14 @@ export class Checker extends Findings {
   }
 
   /**
-   * A message that makes claims about its sender leaves. All the writes it waited for are durable, as `node.durable` shows.
-   * If it leaves during a step, `view` is the sender's view before that step.
+   * Checks the claims of a message as it is sent. All writes that it waited for are in
+   * `node.durable`. If it is sent during a step, `view` is the sender's view before that step.
    */
   sent(node: NodeFacts, envelope: Envelope, view: PeerView): void {
     const { world } = this;
     const { term, vote, match } = envelope;
-    // A held message of an older term vouches for a log that the peer may since have truncated, with that write still in
-    // flight. Its match is no longer binding.
+    // A held message from an older term may acknowledge entries that the peer has since truncated,
+    // with that write still in flight. Its match index is no longer binding.
     const binding = term >= view.term ? match : 0;
     const revealed = world.ledger.revealed[node.id]!;
     // Most messages repeat claims that were already checked.
@@ -86,7 +177,7 @@ export class Checker extends Findings {
     if (binding > 0) revealed.recordMatch(term, binding);
   }
 
-  /** A step ended, and all its effects have been carried out. */
+  /** Checks a step after all its effects have been carried out. */
   stepped({ node, before, after, write }: Step): void {
     if (write !== null) this.judgeWrite(node, before, after, write);
     if (before === after) return;
@@ -104,14 +195,14 @@ export class Checker extends Findings {
     }
   }
 
-  /** A peer gives `work` to its service, which has been given everything up to `handedIndex`. */
+  /** Checks `work` that a peer passes to its service, which already has up to `handedIndex`. */
   handed(node: NodeFacts, work: Handed, handedIndex: number): void {
     for (const hook of this.hooks.onHandOver) {
       this.note(hook.at, node.id, hook.run(this.world, node, work, handedIndex));
     }
   }
 
-  /** A replica's service applied `entry` at `index`; `stateDigest` digests its state afterwards. */
+  /** Checks that a service applied `entry` at `index`, reaching the state with `stateDigest`. */
   applied(node: NodeFacts, index: number, entry: LogEntry, stateDigest: number): void {
     for (const hook of this.hooks.onApply) {
       this.note(hook.at, node.id, hook.run(this.world, node, index, entry, stateDigest));
@@ -122,10 +213,10 @@ export class Checker extends Findings {
   }
 
   /**
-   * A client reads `reply` from a replica that has applied everything up to `index`.
+   * Checks a client's read of `reply` from a replica that has applied up to `index`.
    *
-   * A lease on a clock outside its bounds explains one thing: that a deposed leader allowed a stale
-   * read. Such a read is excused for its age only. Its value and all other answers are checked.
+   * If clocks leave their bounds, a deposed leader's lease may allow a stale read. Only the
+   * staleness of such a read is excused: its value and all other answers are still checked.
    */
   read(node: NodeFacts, read: Read, index: number, reply?: unknown): void {
     const { ledger } = this.world;
@@ -152,7 +243,7 @@ export class Checker extends Findings {
     ledger.recordAnswer(index);
   }
 
-  /** What the invariants that trust clocks find in `history`, without counting or reporting it. */
+  /** Evaluates the clock-dependent invariants on `history` without counting or reporting. */
   private firstAnswerViolation(node: NodeFacts, history: History): Violation | null {
     for (const { at, run } of this.hooks.onAnswer) {
       const invariant = this.invariants[at]!;
@@ -162,14 +253,14 @@ export class Checker extends Findings {
     return null;
   }
 
-  /** `node` has answered a client, and `history` includes the answer. */
+  /** Checks `history`, which includes an answer that `node` has just given to a client. */
   answered(node: NodeFacts, history: History): void {
     for (const hook of this.hooks.onAnswer) {
       this.noteStrictly(hook.at, node.id, hook.run(this.world, node, history));
     }
   }
 
-  /** A new incarnation started. None of its effects has been carried out yet, so `node.memory` is a copy of its disk. */
+  /** Checks a new incarnation before its first effects, while `node.memory` equals its disk. */
   restarted({ node, after }: Step): void {
     this.shows.configuration ||= after.configuration !== undefined;
     for (const hook of this.hooks.onRestart) {
@@ -178,8 +269,8 @@ export class Checker extends Findings {
   }
 
   /**
-   * The effects of a start have been carried out. A server may start as leader, and may know of
-   * commits that it never showed, such as from a stored commit index.
+   * Checks a new incarnation after its first effects. A server may start as leader, or with commits
+   * that it never showed before, for example from a stored commit index.
    */
   started({ node, after }: Step): void {
     if (after.role === 'leader') {
@@ -190,12 +281,12 @@ export class Checker extends Findings {
     if (after.commitIndex > snapshotIndex) this.advanceCommit(node, snapshotIndex, after.term);
   }
 
-  /** Forgets everything below the lowest snapshot on any disk: no peer can be asked about it again. */
+  /** Discards ledger entries below the lowest snapshot on any disk. No check needs them again. */
   forget(minSnapshotIndex: number): void {
     this.world.ledger.forgetBelow(minSnapshotIndex);
   }
 
-  /** The slow path of `stepped`: something that observers may read has changed. */
+  /** The slow path of `stepped`, taken when the view has changed. */
   private changed(
     node: NodeFacts,
     before: PeerView,
@@ -244,7 +335,7 @@ export class Checker extends Findings {
     }
   }
 
-  /** The commit index of `node` rose from `known` to that of its view, in `term`. */
+  /** Checks that the commit index of `node` rose in `term` from `known` to its current value. */
   private advanceCommit(node: NodeFacts, known: number, term: number): void {
     const { ledger } = this.world;
     const to = node.view.commitIndex;
@@ -268,7 +359,9 @@ export class Checker extends Findings {
     }
   }
 
-  /** The meaning of a truncation depends on the role and term at the end of the step. */
+  /**
+   * Checks a log write at the end of its step, since the final role and term decide its meaning.
+   */
   private judgeWrite(
     node: NodeFacts,
     before: PeerView,
@@ -281,5 +374,26 @@ export class Checker extends Findings {
       }
     }
     if (after < lastIndex) this.world.ledger.revealed[node.id]!.recordCut(now.term, after);
+  }
+
+  /** Counts one evaluation and keeps the first finding of the run, unless clocks excuse it. */
+  private note(at: number, peer: PeerId, finding: Finding | null): void {
+    this.evaluations[at]!++;
+    if (finding === null) return;
+    const invariant = this.invariants[at]!;
+    const violation = violationOf(invariant, peer, finding);
+    if (invariant.trustsClocks === true && this.leasesAreUnsafe()) this.excuse(violation);
+    else this.violation ??= violation;
+  }
+
+  /** Like {@link note}, but never excuses the finding. */
+  private noteStrictly(at: number, peer: PeerId, finding: Finding | null): void {
+    this.evaluations[at]!++;
+    if (finding !== null) this.violation ??= violationOf(this.invariants[at]!, peer, finding);
+  }
+
+  private excuse(violation: Violation): void {
+    this.expected ??= violation;
+    this.excused++;
   }
 }

@@ -1,30 +1,31 @@
 /**
- * What a peer must not do, whatever its protocol. The parts of the world that carry out its effects detect it.
+ * The checks that apply to every peer, whatever its protocol. The simulator components that carry
+ * out effects detect the violations.
  *
- * A breach of Peer Contract ends every run, because the simulation cannot continue: a state is missing, a write or timer
- * cannot be carried out, a message has no name.
+ * A violation of Peer Contract always ends the run, because the simulation cannot continue: for
+ * example, a state is missing or a write cannot be carried out.
  *
- * Effect Consistency covers effects that contradict each other but can still be carried out. The world then continues as
- * after one of its own faults: an unanswered proposal counts as dropped, a message to nobody is lost, and entries that the
- * peer no longer shows stay on its disk. So it is a rule like any other, and can be left out.
+ * Effect Consistency covers effects that are contradictory but executable, so it can be disabled.
+ * The simulator then treats them like faults: an unanswered proposal counts as dropped, a message
+ * to an unknown server is lost, and entries that vanish from the view stay on disk.
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { breach, type FindingOf } from './finding.ts';
 import { peerName } from './explain.ts';
 import { violationOf, type Property, type Violation } from './violation.ts';
 
-// Words are those of what the server did, without their subject. What may be anything, as a peer without types gives it, is
-// kept as text.
+// The messages omit their subject; `contractViolation` adds the server's name. Values that come
+// from an untyped peer can be anything, so the facts hold them as strings.
 
 const BREACHES = {
-  /** `during`: the input; `error`: its name and message. */
+  /** `error` holds the error's name and message; `during` describes the input. */
   threw: breach<{ error: string; during: string }>({
     words: ({ error, during }) => `threw ${error} (${during})`,
   }),
-  /** `path`: the place in what it returned; `during`: the input. */
+  /** `path` locates the invalid part of the return value; `during` describes the input. */
   'returned-misshapen': breach<{ path: string; found: string; expected: string; during: string }>({
     words: ({ path, found, expected, during }) =>
-      `returned something misshapen (${during}) at ${path}: found ${found}, expected ${expected}`,
+      `returned a malformed value (${during}) at ${path}: found ${found}, expected ${expected}`,
   }),
   'returned-unknown-effect': breach<{ effect: string }>({
     words: ({ effect }) => `returned an unknown effect: ${effect}`,
@@ -40,11 +41,11 @@ const BREACHES = {
   }),
   'sent-unknown-kind': breach<{ message: string }>({
     words: ({ message }) =>
-      `sent a message of a kind that its \`kinds\` do not name, or of ever new kinds: ${message}`,
+      `sent a message whose kind is not in its \`kinds\`, or too many different kinds: ${message}`,
   }),
   'claimed-nonsense': breach<{ claims: string }>({
     words: ({ claims }) =>
-      `says of a message that it claims ${claims}, not null or a term with a vote and a match`,
+      `returned invalid claims for a message: found ${claims}, expected null or a term with a vote and a match`,
   }),
   'waits-for-unissued-write': breach<{ write: string }>({
     words: ({ write }) => `sent a message that waits for write ${write}, which it has not issued`,
@@ -62,14 +63,14 @@ const BREACHES = {
   }),
   'appended-other-data': breach<{ key: string }>({
     words: ({ key }) =>
-      `appended to blob '${key}' what cannot stand behind its content: text, bytes and lists do not mix`,
+      `appended data of another type to blob '${key}': text, bytes and lists do not mix`,
   }),
-  /** The caller cannot wait for a later answer, as in the lab. */
+  /** The caller needs the answer in the same step, as the lab does. */
   'answered-too-late': breach<{ request: string }>({
     words: ({ request }) =>
       `did not answer request ${request} in the step that brought it, as the lab's Start has to`,
   }),
-  /** Of a class with RPC methods, see lab/. */
+  /** Applies to classes with RPC methods; see lab/. */
   'lacks-method': breach<{ method: string; caller: PeerId }>({
     words: ({ method, caller }) =>
       `has no method '${method}', which ${caller === NONE ? 'a client' : peerName(caller)} called`,
@@ -89,26 +90,25 @@ const FINER_BREACHES = {
   }),
   'answered-something-else': breach<{ request: string; answer: string }>({
     words: ({ request, answer }) =>
-      `answered request ${request} with ${answer}, which is no answer to it`,
+      `answered request ${request} with ${answer}, which is the wrong kind of answer`,
   }),
   'sent-to-nobody': breach<{ to: string }>({
-    words: ({ to }) => `sent a message to n${to}, which is no other server`,
+    words: ({ to }) => `sent a message to n${to}, which is not another server`,
   }),
   'dropped-entries': breach<{ first: number; last: number }>({
-    words: ({ first, last }) =>
-      `dropped entries ${first} to ${last} of its log without writing that`,
+    words: ({ first, last }) => `dropped entries ${first} to ${last} from its log without a write`,
   }),
 };
 
 export type ContractFinding = FindingOf<typeof BREACHES> | FindingOf<typeof FINER_BREACHES>;
 
-/** Reports that a peer broke the contract; NONE if the peer is unknown. */
+/** Reports a contract violation. `peer` is NONE if the server is unknown. */
 export type Blame = (peer: PeerId, finding: ContractFinding) => void;
 
 export const peerContract: Property = {
   name: 'Peer Contract',
   kind: 'contract',
-  statement: 'a peer is a pure function that keeps to the contract of its effects',
+  statement: 'A peer does not throw, and it returns only well-formed states, views and effects.',
   source: 'contract/peer.ts',
   breaches: BREACHES,
   compares: 'own',
@@ -118,13 +118,16 @@ export const effectConsistency: Property = {
   name: 'Effect Consistency',
   kind: 'contract',
   statement:
-    'a peer answers each request once, sends to other servers only, and shows the log that it wrote',
+    'A peer answers each request once, sends only to other servers, and drops log entries only by a write.',
   source: 'contract/peer.ts',
   breaches: FINER_BREACHES,
   compares: 'own',
 };
 
-/** `place`: where in the peer's code, if that is known. It belongs to the words only: paths differ between machines. */
+/**
+ * Builds the violation for a contract finding. `place` is the location in the peer's code, if
+ * known. It goes only into the message, not the facts, because paths differ between machines.
+ */
 export function contractViolation(peer: PeerId, finding: ContractFinding, place = ''): Violation {
   const property = Object.hasOwn(FINER_BREACHES, finding.code) ? effectConsistency : peerContract;
   const violation = violationOf(property, peer, finding);

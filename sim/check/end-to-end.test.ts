@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { electionSafety } from './invariants/end-to-end/election-safety.ts';
+import { electionSafety } from './invariants/election.ts';
 import { entry, FakeCluster, write } from './testing.ts';
-import { leaderAppendOnly } from './invariants/end-to-end/leader-append-only.ts';
-import { leaderCompleteness } from './invariants/end-to-end/leader-completeness.ts';
-import { logMatching } from './invariants/end-to-end/log-matching.ts';
-import { replicaAgreement } from './invariants/end-to-end/replica-agreement.ts';
-import { stateMachineSafety } from './invariants/end-to-end/state-machine-safety.ts';
+import { leaderAppendOnly, logMatching } from './invariants/log.ts';
+import { leaderCompleteness } from './invariants/commit.ts';
+import { replicaAgreement, stateMachineSafety } from './invariants/state-machine.ts';
 
 const x = entry(1, 'x');
 const y = entry(1, 'y');

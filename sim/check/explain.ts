@@ -1,11 +1,12 @@
-/** Shared by several invariants: the entry a node holds at an index, entries as facts, and names for sentences. */
+/** Helpers that invariants share to look up log entries and to describe them in findings. */
 import type { LogEntry, PeerId } from '../../contract/peer.ts';
 import { describeEntry } from '../node/clients.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
 
 /**
- * The entry that `node` holds in memory at `index`; null if a snapshot covers it, undefined if the log does not reach it.
- * Issued writes take precedence. Entries that a peer batches before it writes them are in its view only.
+ * Returns the entry that `node` holds in memory at `index`: null if a snapshot covers it, undefined
+ * if the log ends earlier. Issued writes take precedence over the view, which alone has the entries
+ * that a peer is still batching.
  */
 export function heldEntry(node: NodeFacts, index: number): LogEntry | null | undefined {
   const { memory } = node;
@@ -16,20 +17,20 @@ export function heldEntry(node: NodeFacts, index: number): LogEntry | null | und
   return index <= log.snapshotIndex ? null : log.entryAt(index);
 }
 
-/** `n3` */
+/** Formats a server id, such as `n3`. */
 export function peerName(id: PeerId): string {
   return `n${id}`;
 }
 
-/** An entry as a fact. It keeps only the command's name, because a peer may put anything into a command. */
+/** An entry in a finding. The command is kept as text, because it can be any value. */
 export interface EntryFact {
   readonly index: number;
   readonly term: number;
-  /** `c1.7`, `{"op":"set"}`. */
+  /** For example `c1.7` or `{"op":"set"}`. */
   readonly command: string;
 }
 
-/** null: there is no entry. */
+/** Converts an entry for use in a finding. Returns null if there is no entry. */
 export function entryFact(index: number, entry: LogEntry): EntryFact;
 export function entryFact(index: number, entry: LogEntry | undefined): EntryFact | null;
 export function entryFact(index: number, entry: LogEntry | undefined): EntryFact | null {
@@ -37,7 +38,7 @@ export function entryFact(index: number, entry: LogEntry | undefined): EntryFact
   return { index, term: entry.term, command: describeEntry(entry) };
 }
 
-/** `5/2 c1.7`: index, term and command, as in the traces; `nothing` where there is no entry. */
+/** Formats index, term and command as in traces (`5/2 c1.7`), or `nothing` for null. */
 export function entryName(entry: EntryFact | null): string {
   return entry === null ? 'nothing' : `${entry.index}/${entry.term} ${entry.command}`;
 }

@@ -1,19 +1,24 @@
 /**
- * What a broken property reports: a code and facts, as plain data. Code that compares failures, traces their causes or draws
- * them reads these. The sentence for people is made once, when the run ends, and no code reads it.
+ * A finding is what a failed check returns: a code and facts, as plain data. Failure signatures,
+ * cause analysis and diagrams use these. The human-readable message is derived from them, and no
+ * code parses it.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
- * Plain data by name: servers, terms, indices, entries. Two findings with the same code are the same failure even if numbers
- * and entries differ. They are different failures if a text differs (kind of message, name of a timer), or if a fact is
- * missing or undefined in only one of them. Use null for a fact that is present but empty.
+ * Named plain values that describe a violation, such as servers, terms, indices and entries.
+ *
+ * Two findings with the same code count as the same failure even if their numbers and entries
+ * differ. They count as different failures if a string differs (such as a message kind or a timer
+ * name), or if a fact is missing or undefined in only one of them. Use null for a fact that is
+ * present but empty.
  */
 export type Facts = Readonly<Record<string, unknown>>;
 
 /**
- * Earlier steps of the run that a finding refers to, for the reader to look up next. record/cause/references.ts finds them.
+ * An earlier step of the run that a finding refers to. Counterexamples look it up and show it next
+ * to the violation.
  */
 export type Reference =
   /** `server` became leader of `term`. */
@@ -27,13 +32,13 @@ export type Reference =
     }
   /** `server` first sent a message of `term`. */
   | { readonly kind: 'first-of-term'; readonly server: PeerId; readonly term: number }
-  /** Some server first wrote an entry of `term` at `index`. */
+  /** The first write, by any server, of an entry of `term` at `index`. */
   | { readonly kind: 'first-write'; readonly index: number; readonly term: number }
-  /** Some server first committed `index`; `term` is the entry's term, if the story should mention it. */
+  /** The first commit of `index`. Set `term` to mention the entry's term in the counterexample. */
   | { readonly kind: 'first-commit'; readonly index: number; readonly term?: number }
-  /** Some server's service first applied `index`. */
+  /** The first time that any service applied `index`. */
   | { readonly kind: 'first-apply'; readonly index: number }
-  /** Servers acknowledged the log up to `index`: every server that did, or only `from`; to any server, or only `to`. */
+  /** The acknowledgements of the log up to `index`, optionally filtered by sender and receiver. */
   | {
       readonly kind: 'acknowledgements';
       readonly index: number;
@@ -54,13 +59,13 @@ export type Reference =
       readonly follower: PeerId;
       readonly index: number;
     }
-  /** `server` last wrote the entry at this index; or anything to its log; or a configuration; or its term and vote. */
+  /** The last write by `server` of the entry at an index, or of the named part of its state. */
   | {
       readonly kind: 'last-write';
       readonly server: PeerId;
       readonly of: number | 'log' | 'configuration' | 'term and vote';
     }
-  /** `server` last handed `index` to its service. */
+  /** `server` last passed `index` to its service. */
   | { readonly kind: 'handed-over'; readonly server: PeerId; readonly index: number }
   /** `server` last sent a message of this `type` and term to `to`. */
   | {
@@ -72,50 +77,65 @@ export type Reference =
     }
   /** A client first saw the effect of `index`. */
   | { readonly kind: 'first-shown'; readonly index: number }
-  /** A client first got the answer to `request` (`c3.9`); `operation` tells both in words. */
+  /** A client first got the answer to `request` (such as `c3.9`), as described by `operation`. */
   | { readonly kind: 'answered'; readonly request: string; readonly operation: string }
   /**
-   * Everything that happened at `server`, because the finding compares what it holds now. The story does not mention it, but
-   * it belongs to the violation's causal past.
+   * Every event at `server`, for findings that compare its current state. The counterexample does
+   * not mention this reference, but it belongs to the violation's causal past.
    */
   | { readonly kind: 'held-by'; readonly server: PeerId };
 
-/** What the offending server did: one side of a conflict. The first reference that is found is the other side. */
+/**
+ * The offending action, which is one side of a conflict. The first reference that can be found in
+ * the run is the other side.
+ */
 export interface Offence {
-  /** A main clause: `n2 was elected leader of term 1`. Default: the words of the breach. */
+  /** A clause such as `n2 was elected leader of term 1`. Default: the violation's message. */
   readonly words?: string;
-  /** The step that did it, if the rule may notice later, as when a vote waits for the disk. Default: the last step. */
+  /**
+   * The offending step, if the check may detect it later, as when a vote waits for the disk.
+   * Default: the last step.
+   */
   readonly at?: Reference;
   /** The log index in dispute. */
   readonly index?: number;
 }
 
-/** One way in which a property breaks. Methods, so that breaches of different facts go into one table. */
+/**
+ * One kind of violation of an invariant. The members are methods so that kinds with different facts
+ * fit into one table.
+ */
 export interface Breach<F extends Facts = Facts> {
-  /** Who broke it, where, with which values: one sentence. */
+  /** Returns the message: one sentence with the server, the place and the values involved. */
   words(facts: F): string;
-  /** What the offence conflicts with, the most telling first. Default: nothing. */
+  /** Returns the steps that the offence conflicts with, most relevant first. Default: none. */
   refersTo?(facts: F): readonly Reference[];
+  /** Describes the offending action. Default: the last step, described by the message. */
   offence?(facts: F): Offence;
-  /** Lines of a drawing that says it better than words. Default: none. */
+  /** Returns the lines of a text diagram that illustrates the violation. Default: none. */
   drawing?(facts: F): readonly string[];
 }
 
-/** By code: `second-leader`. */
+/** An invariant's violation kinds by code, such as `second-leader`. */
 export type Breaches = Readonly<Record<string, Breach>>;
 
-/** Which breach it was, and with which values. */
+/** The code of a violation kind, and the values involved. */
 export interface Finding<C extends string = string, F extends Facts = Facts> {
   readonly code: C;
   readonly facts: F;
 }
 
-/** The findings that a table of breaches can describe. */
+/** The union of the findings that the violation kinds `B` describe. */
 export type FindingOf<B extends Breaches> = {
   [C in keyof B & string]: Finding<C, Parameters<B[C]['words']>[0]>;
 }[keyof B & string];
 
-/** Declares the facts of a breach: `breach<{ server: PeerId; term: number }>({ words: ... })`. */
+/**
+ * Declares a violation kind and the type of its facts.
+ *
+ * @throws RaftSimError E_USAGE if `words` is not a function.
+ * @example breach<{ server: PeerId }>({ words: ({ server }) => `n${server} leads.` })
+ */
 export function breach<F extends Facts>(given: Breach<F>): Breach<F> {
   argumentsOf('breach').object('breach', given).function('words', Reflect.get(given, 'words'));
   return given;

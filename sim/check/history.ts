@@ -1,7 +1,9 @@
 /**
- * What clients asked for and what they were told, judged as it happens. As long as every answer is the one that the service
- * gives if it does everything in the order of the log, that order explains them all, and no search is needed. From the first
- * other answer on, every order is tried.
+ * The history of client operations, checked for linearizability as it grows.
+ *
+ * While every answer equals the one obtained by applying the operations in log order, that order is
+ * a valid linearization and no search is needed. After the first answer that differs, the checker
+ * searches all orders.
  */
 import type { Operation, RequestId, Service } from '../../contract/index.ts';
 import { check, type Limits } from '../../linearizability/check.ts';
@@ -9,13 +11,13 @@ import { smallest } from '../../linearizability/smallest.ts';
 import { describeCommand } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
 
-/** What a search may take. One that takes more proves nothing. */
+/** The budget of one search. A search that exceeds it is inconclusive. */
 const EFFORT: Limits = { steps: 200_000, places: 100_000 };
 
-/** Runs with more operations are judged up to there. */
+/** Operations beyond this number are not checked. */
 const MOST = 20_000;
 
-/** A command of a client, or the name of a read. */
+/** Identifies an operation: a client's command, or the id of a read. */
 export type Asked = number | RequestId;
 
 const NOTHING_TO_ALLOW = (): void => {};
@@ -25,7 +27,7 @@ class Entry {
   readonly input: unknown;
   /** Negative for a read that is allowed to be stale, which may take effect at any earlier time. */
   began: number;
-  /** What it comes to in the order of the log; undefined: it has had no effect so far. */
+  /** The output in log order; undefined until the operation takes effect. */
   expected: unknown = undefined;
   output: unknown = undefined;
   ended = Infinity;
@@ -49,11 +51,11 @@ export class History {
   readonly service: Service;
   private readonly inputOf: (asked: Asked) => unknown;
   private readonly entries: Entry[] = [];
-  /** Those that a new answer is for, by what was asked. */
+  /** The latest entry for each operation, which the next answer completes. */
   private readonly newest = new Map<unknown, Entry>();
-  /** Counts beginnings and ends. */
+  /** A logical clock that counts invocations and responses. */
   private time = 0;
-  /** The service after each index of the log. */
+  /** The state of the service after each log index. */
   private states: unknown[];
   /** Whether the order of the log explains every answer so far. */
   private isAsLogged = true;
@@ -70,14 +72,14 @@ export class History {
     this.states = [service.initial];
   }
 
-  /** Somebody asks for something, for the first time or again. */
+  /** Records the invocation of an operation. A retry has no effect. */
   begin(asked: Asked): void {
     if (this.newest.has(asked)) return;
     if (this.entries.length >= MOST) this.hasOverflowed = true;
     else this.add(new Entry(asked, this.inputOf(asked), this.time++));
   }
 
-  /** A replica applies the entry at `index`, which holds this command. */
+  /** Records that a replica applied `command` at `index`. */
   apply(index: number, command: unknown): void {
     const { service, states } = this;
     if (index !== states.length) return;
@@ -92,10 +94,10 @@ export class History {
     entry.expected = expected;
   }
 
-  /** A client is told what its command came to. */
+  /** Records that a client received the output of its command. */
   answer(command: Asked, output: unknown): void {
     const entry = this.newest.get(command);
-    // A client without an answer knows nothing. The same answer may come from several servers.
+    // A missing answer constrains nothing, and several servers may give the same answer.
     if (entry === undefined || output === undefined) return;
     if (entry.output !== undefined && sameCommand(entry.output, output)) return;
     this.end(entry, output, entry.expected);
@@ -113,7 +115,7 @@ export class History {
     const { service, states, isAsLogged } = this;
     const logged = index < states.length ? service.apply(states[index], first.input)[1] : undefined;
     const isFresh = index >= shown || states[index] === states[shown];
-    // A client that asks again reads again, and may see more.
+    // A retry reads again and may see a newer state.
     const entry = first.output === undefined ? first : new Entry(id, first.input, first.began);
     if (entry !== first) this.add(entry);
     this.end(entry, output, isFresh ? logged : undefined);
@@ -138,7 +140,7 @@ export class History {
     if (!sameCommand(expected, output)) this.isAsLogged = false;
   }
 
-  /** In the order of their beginnings. Each process does one thing, and is called by its command or read. */
+  /** The operations in order of invocation. Each has its own process, named after its request. */
   get operations(): readonly Operation[] {
     const entries = this.entries.toSorted((a, b) => a.began - b.began);
     return entries.map(({ asked, input, output, began, ended }) => ({
@@ -150,7 +152,7 @@ export class History {
     }));
   }
 
-  /** Answers that no order explains, as few as possible; null: there are none, as far as can be found out. */
+  /** Returns a minimal set of operations that is not linearizable, or null if none was found. */
   unexplained(): readonly Operation[] | null {
     this.hasGivenUp = false;
     if (this.isAsLogged) return null;

@@ -1,11 +1,15 @@
-/** Finds out once which invariants have which hook, so that a fact is shown to those alone that ask for it. */
-import { hookOf } from './accountable.ts';
+/**
+ * Indexes the hooks of a list of invariants by name, so that the checker calls only the invariants
+ * that an event concerns.
+ */
+import { NONE } from '../../contract/peer.ts';
 import type { Finding } from './finding.ts';
 import type { Hooks, Invariant } from './invariant.ts';
+import { violationOf } from './violation.ts';
 
 type HookName = keyof Hooks<Finding>;
 
-/** One hook of the invariant at place `at`. The place indexes the counters directly; a Map would cost a look-up per call. */
+/** A hook of the invariant at position `at`, which indexes the counters without a Map lookup. */
 interface Hook<F> {
   readonly at: number;
   readonly run: F;
@@ -26,11 +30,12 @@ function hooksNamed<K extends HookName>(
 export type HooksByName = { readonly [K in HookName]: readonly Hook<NonNullable<Invariant[K]>>[] };
 
 /**
- * Cached by list of invariants. Most runs share one list, and finding the hooks took a tenth of the time to build a world.
+ * Most runs share one list of invariants. Without this cache, indexing the hooks takes a tenth of a
+ * simulation's set-up time.
  */
 const known = new WeakMap<readonly Invariant[], HooksByName>();
 
-/** The hooks of `invariants`, by name. */
+/** Returns the hooks of `invariants`, grouped by hook name. */
 export function hooksOf(invariants: readonly Invariant[]): HooksByName {
   let hooks = known.get(invariants);
   if (hooks === undefined) {
@@ -54,4 +59,57 @@ export function hooksOf(invariants: readonly Invariant[]): HooksByName {
     known.set(invariants, hooks);
   }
   return hooks;
+}
+
+/**
+ * A custom invariant's hook threw or returned an invalid finding. This is neither the peer's fault
+ * nor the simulator's, so it has its own type. `cause` holds the original error.
+ */
+class HookError extends Error {
+  override readonly name = 'HookError';
+  readonly invariant: string;
+  readonly hook: string;
+
+  constructor(invariant: string, hook: string, cause: unknown) {
+    super(`${invariant}: ${hook} failed`, { cause });
+    this.invariant = invariant;
+    this.hook = hook;
+  }
+}
+
+/** Returns `error` if it is a HookError, otherwise null. Even `instanceof` can throw on a proxy. */
+export function asHookError(error: unknown): HookError | null {
+  try {
+    return error instanceof HookError ? error : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Built-in invariants. Their hooks are not wrapped, which saves several calls per event. */
+const ours = new WeakSet<Invariant>();
+
+/** Marks invariants as built in. */
+export function trust(invariants: readonly Invariant[]): void {
+  for (const each of invariants) ours.add(each);
+}
+
+type HookFunction = (...facts: readonly unknown[]) => Finding | null | undefined;
+
+/** Returns the named hook, if any. A custom hook is wrapped so that it throws only HookError. */
+function hookOf<K extends keyof Hooks<Finding>>(invariant: Invariant, name: K): Invariant[K] {
+  const run = invariant[name];
+  if (run === undefined || ours.has(invariant)) return run;
+  const accountable: HookFunction = (...facts) => {
+    try {
+      const finding = (run as HookFunction)(...facts);
+      if (finding === undefined) throw new TypeError(`${name} returned undefined`);
+      // Formatting the finding also runs user code, which may throw.
+      if (finding !== null) violationOf(invariant, NONE, finding);
+      return finding;
+    } catch (error) {
+      throw new HookError(invariant.name, name, error);
+    }
+  };
+  return accountable as Invariant[K];
 }

@@ -1,7 +1,9 @@
 /**
- * An invariant is a named property with hooks. Each hook looks at one thing that just happened and returns null (the
- * property holds) or a finding (how it broke). Hooks only read the ledger and the nodes. The checker calls them *before* it
- * records the same fact in the ledger, so a hook compares the new fact with everything known before it.
+ * An invariant is a named check with hooks. Each hook examines one event and returns null if the
+ * invariant holds, or a finding if it does not.
+ *
+ * Hooks must only read the ledger and the nodes. The checker calls them before it records the event
+ * in the ledger, so a hook compares the new event with everything that preceded it.
  */
 import type { LogEntry, PeerId, PeerView, Snapshot } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
@@ -14,28 +16,33 @@ import type { Handed } from '../node/service.ts';
 import type { Property } from './violation.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
+/** The part of the simulation that hooks may read. */
 export interface InvariantContext {
   readonly ledger: Ledger;
-  /** By peer id; slot 0 is a placeholder that is never read. */
+  /** Indexed by peer id; slot 0 is an unused placeholder. */
   readonly nodes: readonly NodeFacts[];
   /** Number of servers. */
   readonly size: number;
 }
 
-/** An invariant's hooks, all optional. A hook returns null if the property holds. */
+/** An invariant's hooks, all optional. A hook returns null if the invariant holds. */
 export interface Hooks<F extends Finding> {
-  /** After a step that changed anything observers may read, except the vote. `before` belongs to the same incarnation. */
+  /**
+   * Called after a step that changed the view, apart from the vote. `before` is from the same
+   * incarnation.
+   */
   readonly onStep?: (
     world: InvariantContext,
     node: NodeFacts,
     before: PeerView,
     after: PeerView,
   ) => F | null;
-  /** A peer became leader of `node.view.term`. */
+  /** Called when a peer becomes leader of `node.view.term`. */
   readonly onElected?: (world: InvariantContext, node: NodeFacts) => F | null;
   /**
-   * A peer writes entries after `after`, an index within its log. `node.memory` is the log before this write, `before` the
-   * view before the step, `node.view` the view at its end.
+   * Called when a peer writes entries after index `after`, which lies within its log. `node.memory`
+   * is the log before the write, `before` is the view before the step, and `node.view` is the view
+   * after it.
    */
   readonly onAppend?: (
     world: InvariantContext,
@@ -44,25 +51,31 @@ export interface Hooks<F extends Finding> {
     entries: readonly LogEntry[],
     before: PeerView,
   ) => F | null;
-  /** A peer that led the same term before and after this step wrote behind `after` when its log reached `lastIndex`. */
+  /**
+   * Called when a peer that leads the same term before and after a step writes after index `after`.
+   * `lastIndex` is the end of its log before the write.
+   */
   readonly onLeaderWrite?: (
     world: InvariantContext,
     node: NodeFacts,
     after: number,
     lastIndex: number,
   ) => F | null;
-  /** A peer's commit index passed `index`, where it holds `entry`. */
+  /** Called for each `index` that a peer's commit index passes, with the entry it holds there. */
   readonly onCommit?: (
     world: InvariantContext,
     node: NodeFacts,
     index: number,
     entry: LogEntry,
   ) => F | null;
-  /** `node` is the first to commit `index` (only the last index of an advance is reported), and holds an entry there. */
+  /**
+   * Called when `node` is the first to commit `index` and holds an entry there. If its commit index
+   * advances by several entries, only the last is reported.
+   */
   readonly onFirstCommit?: (world: InvariantContext, node: NodeFacts, index: number) => F | null;
   /**
-   * A peer hands `work` to its service, which has received everything up to `handedIndex` (as entries or a snapshot).
-   * `node.view` is the view at the end of the step.
+   * Called when a peer passes `work` to its service, which has already received everything up to
+   * `handedIndex` as entries or a snapshot. `node.view` is the view after the step.
    */
   readonly onHandOver?: (
     world: InvariantContext,
@@ -70,7 +83,7 @@ export interface Hooks<F extends Finding> {
     work: Handed,
     handedIndex: number,
   ) => F | null;
-  /** A replica applied `index`; `stateDigest` digests its service state afterwards. */
+  /** Called when a replica has applied `index`. `stateDigest` is the digest of its new state. */
   readonly onApply?: (
     world: InvariantContext,
     node: NodeFacts,
@@ -78,7 +91,7 @@ export interface Hooks<F extends Finding> {
     entry: LogEntry,
     stateDigest: number,
   ) => F | null;
-  /** A message leaves that reveals its sender's vote in `term`. */
+  /** Called when a message reveals its sender's vote in `term`. */
   readonly onVote?: (
     world: InvariantContext,
     node: NodeFacts,
@@ -87,9 +100,9 @@ export interface Hooks<F extends Finding> {
     envelope?: Envelope,
   ) => F | null;
   /**
-   * A message leaves, during a step or on its own, with a new claim about its sender: a vote, another term, a higher match.
-   * All writes that it waited for are durable. `match` is the claimed match, or 0 if the claim no longer binds because the
-   * server has moved on to a newer term.
+   * Called when a sent message makes a new claim about its sender: a vote, a different term or a
+   * higher match index. All writes that it waited for are durable. `match` is the claimed match
+   * index, or 0 if the claim is no longer binding because the sender is in a newer term.
    */
   readonly onSend?: (
     world: InvariantContext,
@@ -98,8 +111,8 @@ export interface Hooks<F extends Finding> {
     match: number,
   ) => F | null;
   /**
-   * A leader changed its belief about how much `follower` (or itself) holds durably. `matchBefore` is 0 for the first such
-   * belief of a leadership.
+   * Called when a leader changes its match index for `follower`, which may be the leader itself.
+   * `matchBefore` is 0 for the first value of a leadership.
    */
   readonly onMatch?: (
     world: InvariantContext,
@@ -109,8 +122,10 @@ export interface Hooks<F extends Finding> {
     matchAfter: number,
   ) => F | null;
   /**
-   * A peer stores a snapshot, its own or a leader's, or hands one to its service. `before` is the view before the step.
-   * `stateDigest` is the digest of the service state in the snapshot, undefined if opaque. `isStored` is false for one that is only handed over.
+   * Called when a peer stores a snapshot (its own or a leader's) or passes one to its service.
+   * `before` is the view before the step. `stateDigest` is the digest of the service state in the
+   * snapshot, or undefined if that is opaque. `isStored` is false if the snapshot only goes to the
+   * service.
    */
   readonly onSnapshot?: (
     world: InvariantContext,
@@ -120,26 +135,29 @@ export interface Hooks<F extends Finding> {
     before: PeerView,
     isStored?: boolean,
   ) => F | null;
-  /** A client reads the state that `node` has reached by applying `index`. */
+  /** Called when a client reads the state that `node` reached by applying `index`. */
   readonly onRead?: (
     world: InvariantContext,
     node: NodeFacts,
     read: Read,
     index: number,
   ) => F | null;
-  /** `node` has told a client what its command came to, or what it reads; `history` includes the answer. */
+  /** Called when `node` has answered a command or a read. `history` includes the answer. */
   readonly onAnswer?: (world: InvariantContext, node: NodeFacts, history: History) => F | null;
-  /** A new incarnation has loaded its disk; `view` is its first view. */
+  /** Called when a new incarnation has loaded its disk. `view` is its first view. */
   readonly onRestart?: (world: InvariantContext, node: NodeFacts, view: PeerView) => F | null;
 }
 
+/** A safety check that is evaluated during a run. Declare one with {@link invariant}. */
 export interface Invariant extends Property, Hooks<Finding> {
   readonly kind: 'end-to-end' | 'local';
 }
 
 /**
- * Declares an invariant, whose hooks may return any finding that its breaches describe. Pass it in `invariants`, and its
- * violations are counted, shrunk and reported like any other.
+ * Declares an invariant. Its hooks may return any finding that its `breaches` describe. Pass it in
+ * `invariants`, and its violations are counted, shrunk and reported like any other.
+ *
+ * @throws RaftSimError E_USAGE if the name, the kind or a hook is invalid.
  *
  * @example
  * const noLearnerLeads = invariant({
@@ -185,7 +203,7 @@ const HOOK_NAMES: Readonly<Record<keyof Hooks<Finding>, true>> = {
   onRestart: true,
 };
 
-/** Throws RaftSimError E_USAGE unless `given` is an invariant. A misspelt hook would never run. */
+/** Throws RaftSimError E_USAGE unless `given` is an invariant. Catches misspelt hook names. */
 export function checkInvariant(given: object, source: string): void {
   const check = argumentsOf(source).object('invariant', given);
   const { name, kind } = given as Invariant;

@@ -1,14 +1,14 @@
 /**
- * The ledger: what the world remembers of a run so that each event can be judged in constant time. It is the *ghost state*
- * of the invariants. The checker writes it from effects and messages alone; a peer never does. Cells that every disk has
- * compacted are forgotten, so memory stays flat in long runs.
+ * The ledger is the ghost state of the invariants: the history of a run, kept so that each event
+ * can be checked in constant time. Only the checker writes it, from effects and messages. Indices
+ * that every disk has compacted are discarded, so memory use stays flat in long runs.
  */
 import { NONE, type LogEntry, type PeerId } from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { History } from './history.ts';
 import type { RequestId } from '../../contract/index.ts';
 
-/** The term of an entry that was compacted away, and that nobody knows any more. */
+/** The term of an entry that has been compacted away. */
 export const UNKNOWN_TERM = -1;
 
 /** One entry ever appended at some index, with the term of the entry before it (or UNKNOWN_TERM). */
@@ -20,7 +20,7 @@ export interface Variant {
 
 /** All that is known about one log index. */
 class Cell {
-  /** The entry first appended here, with the term before it. `others` holds entries of other terms; most cells have none. */
+  /** The first entry appended here. `others` lists entries of other terms, which are rare. */
   entry: LogEntry | null = null;
   prevTerm = 0;
   others: Variant | null = null;
@@ -46,19 +46,19 @@ class Cell {
   }
 }
 
-/** What one peer has revealed to others, across its crashes. It must never contradict this. */
+/** What one peer's messages have revealed, across crashes. The peer must never contradict it. */
 export class Revealed {
   term = 0;
-  /** The vote revealed in each term (by `term`). */
+  /** The vote revealed in each term. */
   votes = new Map<number, PeerId>();
   /**
-   * The highest index the peer acknowledged in the newest leadership it answered, and that leadership's term. Lowered when a
-   * leader of a higher term makes the peer truncate its log.
+   * The newest term in which the peer acknowledged entries, and the highest index it acknowledged
+   * in that term. The index is lowered when a leader of a higher term makes the peer truncate.
    */
   matchTerm = 0;
   matchIndex = 0;
 
-  /** Records a revealed vote. Only the first vote of a term counts: later ones are judged against it. */
+  /** Records a revealed vote. Only the first of a term is kept; later ones are compared with it. */
   recordVote(term: number, vote: PeerId): void {
     if (!this.votes.has(term)) this.votes.set(term, vote);
   }
@@ -73,7 +73,7 @@ export class Revealed {
   }
 
   /**
-   * The peer truncated its log after `after` in `term`. That retracts nothing if it is still in the leadership it answered.
+   * Records a truncation after index `after`. It retracts acknowledgements of earlier terms only.
    */
   recordCut(term: number, after: number): void {
     if (term > this.matchTerm && after < this.matchIndex) this.matchIndex = after;
@@ -93,19 +93,19 @@ export class Ledger {
   /** `cells[i]` describes index `base + 1 + i`. */
   base = 0;
   private cells: Cell[] = [];
-  /** Who was elected in each term. */
+  /** The first leader elected in each term. */
   leaders = new Map<number, PeerId>();
-  /** Highest term in which anyone was elected. */
+  /** The highest term in which a leader was elected. */
   newestLeaderTerm = 0;
-  /** Highest index that anyone ever committed. */
+  /** The highest index that any server has committed. */
   committedIndex = 0;
-  /** The highest index of which a client has seen the effect: it was told that its command is applied, or it has read. */
+  /** The highest index whose effect a client has seen, through an answered command or a read. */
   answeredIndex = 0;
   /** For each read that no server has served yet, `answeredIndex` at its first attempt. */
   private openReads = new Map<RequestId, number>();
   /** By peer id; slot 0 unused. */
   revealed: Revealed[];
-  /** What clients were told, if the cluster does something for them. */
+  /** The history of client operations; null if the peer has no service. */
   history: History | null;
 
   constructor(peers: number, history?: History) {
@@ -125,7 +125,7 @@ export class Ledger {
     return this.cells[index - this.base - 1];
   }
 
-  /** The entry first committed at `index`; null if none was, undefined if it has been forgotten. */
+  /** Returns the entry first committed at `index`: null if none was, undefined if discarded. */
   committedAt(index: number): LogEntry | null | undefined {
     if (index <= this.base) return undefined;
     return this.cell(index)?.committed ?? null;
@@ -141,8 +141,8 @@ export class Ledger {
   }
 
   /**
-   * An entry that was once appended at `index` in the same term as `entry`, but differs in content or predecessor; null if
-   * none.
+   * Finds an earlier entry with the same index and term as `entry` but a different content or
+   * preceding term. Returns null if there is none.
    */
   clashingVariant(index: number, entry: LogEntry, prevTerm: number): Variant | null {
     const cell = this.cell(index);
@@ -177,7 +177,9 @@ export class Ledger {
     if (term > this.newestLeaderTerm) this.newestLeaderTerm = term;
   }
 
-  /** Returns the index that read `id` must show. A retry is the same read, begun at its first attempt. */
+  /**
+   * Returns the index that read `id` must reflect. A retry keeps the index of the first attempt.
+   */
   beginRead(id: RequestId): number {
     const shown = this.openReads.get(id) ?? this.answeredIndex;
     this.openReads.set(id, shown);
@@ -189,7 +191,7 @@ export class Ledger {
     this.openReads.delete(id);
   }
 
-  /** Clients have seen the effect of everything up to `index`. */
+  /** Records that clients have seen the effect of everything up to `index`. */
   recordAnswer(index: number): void {
     if (index > this.answeredIndex) this.answeredIndex = index;
   }
@@ -204,7 +206,7 @@ export class Ledger {
     if (index > this.committedIndex) this.committedIndex = index;
   }
 
-  /** Digest of the service state after `index` on the first replica that got there; undefined if unknown. */
+  /** Returns the first replica's state digest after `index`, or undefined if unknown. */
   stateDigestAt(index: number): number | undefined {
     const cell = this.cell(index);
     return cell === undefined || !cell.applied ? undefined : cell.stateDigest;
@@ -217,7 +219,9 @@ export class Ledger {
     cell.stateDigest = stateDigest;
   }
 
-  /** Forgets the cells below `index`. Safe once every disk's snapshot has reached it. Amortised O(1). */
+  /**
+   * Discards cells below `index`, which every disk's snapshot must have reached. Amortised O(1).
+   */
   forgetBelow(index: number): void {
     const drop = index - 1 - this.base;
     if (drop < 1024 || drop > this.cells.length) return;

@@ -14,7 +14,7 @@ import { runToEnd } from '../run.ts';
 import type { Drawn } from '../schedule/schedule.ts';
 import type { Seed } from '../random/choose.ts';
 import { History } from './history.ts';
-import { linearizability } from './invariants/end-to-end/linearizability.ts';
+import { linearizability } from './invariants/clients.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 4, nightly: 5_000 });

@@ -1,12 +1,10 @@
 /** The local invariants that look at disks, messages and restarts. */
 import { describe, expect, test } from '@jest/globals';
-import { commitDurability } from './invariants/local/commit-durability.ts';
-import { effectOrdering } from './invariants/local/effect-ordering.ts';
+import { commitDurability, matchTruth } from './invariants/commit.ts';
+import { effectOrdering, restartTruth } from './invariants/durability.ts';
 import { entry, FakeCluster, write } from './testing.ts';
-import { matchTruth } from './invariants/local/match-truth.ts';
-import { restartTruth } from './invariants/local/restart-truth.ts';
-import { snapshotTruth } from './invariants/local/snapshot-truth.ts';
-import { voteOnce } from './invariants/local/vote-once.ts';
+import { snapshotTruth } from './invariants/state-machine.ts';
+import { voteOnce } from './invariants/election.ts';
 
 const x = entry(1, 'x');
 const y = entry(1, 'y');

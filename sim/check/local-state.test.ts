@@ -3,18 +3,16 @@ import { describe, expect, test } from '@jest/globals';
 import { createRaftPeer } from '../../raft/index.ts';
 import { runSchedule } from '../run.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
-import { acknowledgedKept } from './invariants/local/acknowledged-kept.ts';
-import { committedNeverTruncated } from './invariants/local/committed-never-truncated.ts';
-import { commitWithinLog } from './invariants/local/commit-within-log.ts';
+import { acknowledgedKept, committedNeverTruncated } from './invariants/log.ts';
+import { commitWithinLog } from './invariants/commit.ts';
 import { entry, FakeCluster, write } from './testing.ts';
 import {
   monotoneApplied,
   monotoneCommit,
   monotoneMatch,
   monotoneTerm,
-} from './invariants/local/monotone.ts';
-import { logAsWritten } from './invariants/bookkeeping/log-as-written.ts';
-import { nextBeyondMatch } from './invariants/bookkeeping/next-beyond-match.ts';
+} from './invariants/monotone.ts';
+import { logAsWritten, nextBeyondMatch } from './invariants/bookkeeping.ts';
 
 const x = entry(1, 'x');
 const y = entry(1, 'y');
@@ -53,7 +51,7 @@ describe('Monotone Commit', () => {
   test('breaks when a commit index falls', () => {
     const cluster = settled(new FakeCluster(3, [monotoneCommit]));
     cluster.commit(1, 1);
-    expect(cluster.checker.violation?.message).toBe('n1 took its commit index back from 2 to 1.');
+    expect(cluster.checker.violation?.message).toBe('n1 lowered its commit index from 2 to 1.');
   });
 
   test('holds when a restart begins again at the snapshot', () => {
@@ -69,7 +67,7 @@ describe('Monotone Applied', () => {
     const cluster = settled(new FakeCluster(3, [monotoneApplied]));
     cluster.step(1, { lastApplied: 0 });
     expect(cluster.checker.violation?.message).toBe(
-      'n1 took its last applied index back from 2 to 0.',
+      'n1 lowered its last applied index from 2 to 0.',
     );
   });
 
@@ -87,7 +85,7 @@ describe('Monotone Match', () => {
     const cluster = settled(new FakeCluster(3, [monotoneMatch]));
     cluster.match(1, { 1: 2, 2: 1 });
     expect(cluster.checker.violation?.message).toBe(
-      'n1, leader of term 1, took match of n2 back from 2 to 1.',
+      'n1, leader of term 1, lowered match of n2 from 2 to 1.',
     );
   });
 
@@ -124,7 +122,7 @@ describe('Log As Written', () => {
     log.append(2, [entry(1, 'z')], 1);
     cluster.step(3, { log });
     expect(cluster.checker.violation?.message).toBe(
-      'n3 takes its log to be entries up to 3/1, and has written entries up to 2/1.',
+      'n3 shows a log with entries up to 3/1, but has written entries up to 2/1.',
     );
   });
 

@@ -1,12 +1,14 @@
 /**
- * Majorities, for the judge. The code is deliberately naive and shares nothing with the peers' quorum code, so that it does
- * not share their bugs. The voters come from the entries that a server has written, never from what it claims.
+ * Quorum arithmetic for the checker. It is deliberately naive and shares no code with
+ * contract/quorum.ts, so that it cannot share its bugs. Callers take the voters from the entries
+ * that a server has written, never from its view.
  */
 import type { Configuration, PeerId } from '../../contract/log.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
 
 /**
- * Whether the servers for which `has` is true form a majority of the voters and, in a joint change, of the old voters too.
+ * Whether the servers that satisfy `has` are a majority of the voters and, in a joint
+ * configuration, also of the outgoing voters.
  */
 export function isQuorum(
   { voters, outgoing }: Configuration,
@@ -21,17 +23,17 @@ function hasMost(voters: readonly PeerId[], has: (id: PeerId) => boolean): boole
   return lead > 0;
 }
 
-/** Everybody whose vote counts: in a joint change, the old voters too. */
+/** Returns all voters, including the outgoing ones of a joint configuration. */
 export function electorateOf({ voters, outgoing }: Configuration): readonly PeerId[] {
   return outgoing.length === 0 ? voters : [...new Set([...voters, ...outgoing])];
 }
 
-/** Everybody to whom a leader replicates. */
+/** Returns all servers that a leader replicates to: voters and learners. */
 export function membersOf(configuration: Configuration): readonly PeerId[] {
   return [...electorateOf(configuration), ...configuration.learners];
 }
 
-/** Whether a server has a vote by the configuration that is in effect at it. */
+/** Whether a server is a voter in its own current configuration. */
 export function hasVote({ id, configuration }: Pick<NodeFacts, 'id' | 'configuration'>): boolean {
   return electorateOf(configuration).includes(id);
 }

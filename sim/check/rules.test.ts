@@ -7,15 +7,11 @@ import { terse } from '../../test/peers/terse.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { runSchedule } from '../run.ts';
-import { CALM_CONFIG, type RuleChoice } from '../schedule/config.ts';
-import { withRules } from '../schedule/rule-choice.ts';
+import { CALM_CONFIG, withRules, type RuleChoice } from '../schedule/config.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { allInvariants, endToEndInvariants } from './invariants/index.ts';
-import { configurationTruth } from './invariants/local/configuration-truth.ts';
-import { freshReads } from './invariants/end-to-end/fresh-reads.ts';
-import { linearizability } from './invariants/end-to-end/linearizability.ts';
-import { oneChangeAtATime } from './invariants/local/one-change-at-a-time.ts';
-import { onlyVotersLead } from './invariants/local/only-voters-lead.ts';
+import { configurationTruth, oneChangeAtATime, onlyVotersLead } from './invariants/membership.ts';
+import { freshReads, linearizability } from './invariants/clients.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';
 
 const foreign: Peer = { ...raft, rules: undefined };
@@ -159,7 +155,7 @@ describe('a run goes on past a rule that does not watch', () => {
         ...effects,
         { type: 'send', to: 9, message: { type: 'RequestVote' } as never, requires: 0 },
       ]),
-      /sent a message to n9, which is no other server/,
+      /sent a message to n9, which is not another server/,
     ],
     [
       'says nothing to a proposal',

@@ -1,11 +1,13 @@
-/** Decides whether two failures are the same one. */
+/** Failure signatures, which decide whether two violations are the same failure. */
 import type { Violation } from './violation.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /**
- * Failures with the same signature count as one: the same property, broken in the same way (`code`), with the same facts
- * except for numbers, entries and votes. Shrinking must keep the signature, or it would slip from one bug to another. All
- * states of a cluster that does not recover are the same failure.
+ * Returns a string that identifies a failure: the check, the violation's `code`, the names of its
+ * facts, and their string values without numbers. Shrinking preserves the signature so that it
+ * cannot slip from one bug to another. All violations of one liveness check share a signature.
+ *
+ * @throws RaftSimError E_USAGE if `violation` is not a violation.
  */
 export function signatureOf(violation: Violation): string {
   argumentsOf('signatureOf').object('violation', violation, 'property', 'facts');
@@ -21,10 +23,7 @@ export function signatureOf(violation: Violation): string {
   return `${property}: ${[code, ...told].join(' ')}`;
 }
 
-/**
- * Texts among the facts come from the peer: what it threw, and its names for messages and timers. Numbers and digests in
- * them do not matter either.
- */
+/** Masks numbers and digests in text from the peer, such as error messages and timer names. */
 function withoutNumbers(text: string): string {
   return text.replaceAll(/\b[0-9a-f]{8}\b|[0-9]+/g, '#');
 }

@@ -1,6 +1,7 @@
 /**
- * A cluster without a protocol, for the tests of invariants: each call makes one server do one thing, right or wrong, and
- * tells the checker what the simulation would tell it, in the same order. Writes stay in memory until `flush`.
+ * A cluster without a protocol, for testing invariants. Each call makes one server perform one
+ * action, correct or not, and notifies the checker in the same order as the simulation would.
+ * Writes stay in memory until `flush`.
  */
 import type {
   Claims,
@@ -18,10 +19,9 @@ import { Step } from '../node/step.ts';
 import { Ledger } from './ledger.ts';
 import { LogImage } from '../node/log-image.ts';
 import { Checker } from './checker.ts';
-import { commitProgress } from './invariants/bookkeeping/commit-progress.ts';
-import { logAsWritten } from './invariants/bookkeeping/log-as-written.ts';
+import { commitProgress, logAsWritten } from './invariants/bookkeeping.ts';
 import { allInvariants } from './invariants/index.ts';
-import { linearizability } from './invariants/end-to-end/linearizability.ts';
+import { linearizability } from './invariants/clients.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
 
@@ -52,13 +52,13 @@ export class FakeNode implements NodeFacts {
   }
 }
 
-/** What a step writes before it ends. */
+/** A log write made during a step. */
 export interface FakeWrite {
   readonly after: number;
   readonly entries: readonly LogEntry[];
 }
 
-/** Fake leaders commit in a step of its own, and fake servers do nothing for clients. */
+/** The invariants that fit fake servers, which commit in a separate step and have no service. */
 export const patientInvariants = allInvariants.filter(
   (each) => each !== commitProgress && each !== logAsWritten && each !== linearizability,
 );
@@ -81,12 +81,12 @@ export class FakeCluster implements InvariantContext {
     return this.nodes[id]!;
   }
 
-  /** Name of the property that broke first, or null. */
+  /** The name of the first violated invariant, or null. */
   get broken(): string | null {
     return this.checker.violation?.property ?? null;
   }
 
-  /** One step: the writes in their order, then the fields that changed. The view's log follows the memory. */
+  /** Runs a step that makes `writes` in order and applies `change` to the view. */
   step(id: PeerId, change: Partial<PeerView>, ...writes: readonly FakeWrite[]): void {
     const node = this.node(id);
     const { memory } = node;
@@ -101,7 +101,7 @@ export class FakeCluster implements InvariantContext {
     this.checker.stepped(step);
   }
 
-  /** Votes for itself and wins: follower (or anything) to leader of `term`, with term and vote on its disk. */
+  /** Makes a server leader of `term`, with the term and its own vote on disk. */
   elect(id: PeerId, term: number, ...writes: readonly FakeWrite[]): void {
     const { durable } = this.node(id);
     durable.term = term;
@@ -110,14 +110,14 @@ export class FakeCluster implements InvariantContext {
     this.step(id, { role: 'leader', term, votedFor: id, leader: id, progress }, ...writes);
   }
 
-  /** Steps into `term` as a follower of `leader`, with the writes that its AppendEntries causes. */
+  /** Makes a server follow `leader` in `term`, with the writes that an AppendEntries causes. */
   follow(id: PeerId, term: number, leader: PeerId, ...writes: readonly FakeWrite[]): void {
     const { view } = this.node(id);
     const votedFor = term === view.term ? view.votedFor : NONE;
     this.step(id, { role: 'follower', term, leader, votedFor, progress: null }, ...writes);
   }
 
-  /** All writes of these servers become durable. */
+  /** Makes all writes of these servers durable. */
   flush(...ids: readonly PeerId[]): void {
     for (const id of ids) {
       const { view, memory, durable } = this.node(id);
@@ -138,12 +138,12 @@ export class FakeCluster implements InvariantContext {
     this.checker.sent(node, { from: id, to, ...name, message, term, vote, match }, node.view);
   }
 
-  /** The leader's book-keeping: match by id, next right behind it. */
+  /** Sets a leader's match indices by peer id. Each next index is one higher. */
   match(id: PeerId, matches: Readonly<Record<PeerId, number>>): void {
     this.step(id, { progress: this.progress(matches) });
   }
 
-  /** A client, to which `shown` had been shown before, reads the state at `index`. */
+  /** Reads the state at `index` for a client that has already seen index `shown`. */
   read(id: PeerId, index: number, shown: number): void {
     this.checker.read(this.node(id), { id: 'c1.1', shown, from: index }, index);
   }
@@ -157,7 +157,7 @@ export class FakeCluster implements InvariantContext {
     this.step(id, { lastApplied: index });
   }
 
-  /** Stores a snapshot, taken or received; `change` is what else the step does. */
+  /** Stores a snapshot, taken or received, and applies `change` to the view in the same step. */
   snapshot(
     id: PeerId,
     index: number,
@@ -177,7 +177,7 @@ export class FakeCluster implements InvariantContext {
     this.checker.stepped(step);
   }
 
-  /** Crashes and starts again from its disk, unless `loaded` says that it starts with something else. */
+  /** Restarts a server from its disk. `loaded` overrides fields of its first view. */
   restart(id: PeerId, loaded: Partial<PeerView> = {}): void {
     const node = this.node(id);
     const { durable, memory } = node;
@@ -220,7 +220,7 @@ function follower(term: number, votedFor: PeerId, log: LogView): PeerView {
   };
 }
 
-/** A step that changes nothing but `change`. The view keeps its log while the memory moves on. */
+/** Creates a step that applies `change` to the view, whose log does not follow the memory. */
 function become(node: FakeNode, change: Partial<PeerView>): Step<PeerMessage, FakeNode> {
   const before = node.view;
   node.view = { ...before, ...change };

@@ -1,71 +1,72 @@
-/** A violation: the finding that ended a run, the property it breaks, and the sentence for people. */
+/** The description that all checks share, and the violation that reports a failed one. */
 import type { OptionalInput, PeerId } from '../../contract/peer.ts';
 import type { Breaches, Facts, Finding, Offence, Reference } from './finding.ts';
 
-/** Something that must hold in every run. */
+/** A check: something that must hold in every run. */
 export interface Property {
-  /** As the field calls it: `Election Safety`. */
+  /** The conventional name, such as `Election Safety`. */
   readonly name: string;
   /**
-   * `end-to-end` properties are promised to users of the protocol. `local` ones are stricter rules about one peer: they
-   * break long before the damage shows, but another correct protocol might not keep them.
+   * `end-to-end` invariants are guarantees to the protocol's users. `local` ones are stricter and
+   * concern one server: they fail long before the damage shows, but another correct protocol might
+   * violate them.
    */
   readonly kind: 'end-to-end' | 'local' | 'liveness' | 'contract';
-  /** The property in one sentence, for reports. */
+  /** What must hold, in one sentence. Reports print it. */
   readonly statement: string;
-  /** Where it comes from: `Raft §5.2`. */
+  /** A citation, such as `Raft §5.2`. */
   readonly source: string;
-  /** Each way to break it. */
+  /** The kinds of violation, by code. */
   readonly breaches: Breaches;
   /**
-   * What a finding compares; events outside the causal past of that cannot have contributed. `own`: the history of the
-   * server that broke the property. `references`: that history, and the steps that the finding refers to. Omitted: the
-   * finding is about something missing, or about the whole run.
+   * What a finding depends on. Cause analysis ignores events outside the causal past of this.
+   *
+   * `own` means the history of the offending server. `references` adds the steps that the finding
+   * refers to. Omit it if the finding is about a missing event or about the whole run.
    */
   readonly compares?: 'own' | 'references';
   /**
-   * A rule of one way to keep the books, not of the protocol: a correct peer may break it all the time. It is checked only
-   * for peers that opt in (`Peer.rules`), and in runs that ask for it.
+   * Marks an opt-in check of an implementation convention, which a correct peer may violate. It is
+   * enabled only if the peer (`Peer.rules`) or the run requests it.
    */
   readonly bookkeeping?: true;
-  /**
-   * The rule checks servers against the claims of their messages (`Peer.claims`); without claims it has nothing to check.
-   */
+  /** The check reads the claims of messages, so it needs `Peer.claims`. */
   readonly judgesClaims?: true;
-  /** The rule judges what comes of this input, so it is one for peers that handle it only (`Peer.inputs`). */
+  /** The check applies only to peers that list this input in `Peer.inputs`. */
   readonly judges?: OptionalInput;
-  /** The rule judges what the cluster does for clients, so it is one for peers that say what that is (`Peer.service`). */
+  /** The check applies only to peers that have a `Peer.service`. */
   readonly judgesService?: true;
-  /** The rule reads what servers write of their logs; of a peer that keeps its log in blobs nothing can be read. */
+  /** The check reads log writes, so it is disabled for peers that store their log in blobs. */
   readonly readsDisk?: true;
-  /** The rule reads the log in the view, beyond what is applied; some peers do not show that. */
+  /** The check reads unapplied entries in the view, so it is disabled for `hidden` storage. */
   readonly readsLog?: true;
-  /** The check reads this member of the view, which a peer may leave out. */
+  /** The check reads this optional member of the view. */
   readonly readsView?: 'progress' | 'configuration';
   /**
-   * Peers with leases keep it only while clocks stay within their bounds. In a run whose clocks do
-   * not, a violation is excused: it is counted, and the run continues. In `onRead` and `onAnswer`
-   * that applies only to a stale read that a deposed leader's lease could have allowed.
+   * Peers with leases satisfy the check only while clocks stay within their bounds. If they do not,
+   * a violation is excused: it is counted, and the run continues. In `onRead` and `onAnswer` that
+   * applies only to a stale read that a deposed leader's lease could have allowed.
    */
   readonly trustsClocks?: true;
 }
 
-/** A property broken in a run: plain data, so that it can cross from a worker. */
+/** A failed check. It is plain data, so that it can be sent between threads. */
 export interface Violation extends Pick<Property, 'kind' | 'statement' | 'source' | 'compares'> {
+  /** The name of the check. */
   readonly property: string;
-  /** Which of the property's breaches it was, and with which values. */
+  /** The kind of violation; `facts` holds the values involved. */
   readonly code: string;
   readonly facts: Facts;
   readonly refersTo: readonly Reference[];
   readonly offence?: Offence;
-  /** One sentence for people about how it broke here; no code reads it. */
+  /** A human-readable sentence about this violation. Its wording may change between versions. */
   readonly message: string;
-  /** Lines of a drawing for people, if there is one. */
+  /** The lines of a text diagram, if there is one. */
   readonly drawing?: readonly string[];
   readonly peer: PeerId;
 }
 
-/** `finding` as a violation of `property` by `peer`. Throws if the property has no breach of its code. */
+/** Builds the violation of `property` by `peer`. Throws if the finding's code is undeclared. */
 export function violationOf(property: Property, peer: PeerId, finding: Finding): Violation {
   const { name, kind, statement, source, breaches, compares } = property;
   const { code, facts } = finding;
@@ -85,4 +86,27 @@ export function violationOf(property: Property, peer: PeerId, finding: Finding):
     ...(breach.drawing === undefined ? {} : { drawing: breach.drawing(facts) }),
     peer,
   };
+}
+
+/**
+ * Lets a wrapper that checks its peer end the run. When thrown from a step, it is reported as
+ * `violation` rather than as an error of the peer.
+ */
+export class BrokenRule extends Error {
+  override readonly name = 'BrokenRule';
+  readonly violation: Violation;
+
+  constructor(violation: Violation) {
+    super(violation.message);
+    this.violation = violation;
+  }
+}
+
+/** Returns the violation that `error` carries, or null. Even `instanceof` can throw on a proxy. */
+export function violationIn(error: unknown): Violation | null {
+  try {
+    return error instanceof BrokenRule ? error.violation : null;
+  } catch {
+    return null;
+  }
 }

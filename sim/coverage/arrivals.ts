@@ -1,4 +1,4 @@
-/** What is remembered of a run to recognise situations: of its links, its elections, and votes given before a crash. */
+/** The history that coverage points depend on: message order on links, elections and restarts. */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { NodeFacts } from '../node/node-facts.ts';
@@ -14,18 +14,18 @@ const STALE_MESSAGE = situation('stale-message');
 export type Arrival = 'in order' | 'overtaken' | 'second copy';
 
 export class Arrivals {
-  /** How the message arrived that came last. */
+  /** How the most recent message arrived. */
   latest: Arrival = 'in order';
-  /** The term that it claims; 0: none. */
+  /** The term that the most recent message claims, or 0. */
   latestTerm = 0;
   private readonly stride: number;
   /** The number of the message that arrived last on each link. */
   private last: Float64Array;
-  /** The term whose vote a server found on its disk when it restarted last; by id. */
+  /** By peer id, the term of the vote that the server loaded at its last restart. */
   private votedIn: Float64Array;
-  /** Whether a server has restarted since a leader was elected last; by id. */
+  /** By peer id, whether the server has restarted since the last election. */
   private restarted: Uint8Array;
-  /** Whether a server has led; by id. */
+  /** By peer id, whether the server has ever been leader. */
   private hasLed: Uint8Array;
   private latestLeader: PeerId = NONE;
 
@@ -37,7 +37,7 @@ export class Arrivals {
     this.hasLed = new Uint8Array(this.stride);
   }
 
-  /** A message reached a peer. */
+  /** Records that a message reached a peer. */
   note(
     tally: Tally,
     { from, to, number, term }: Envelope,
@@ -59,23 +59,23 @@ export class Arrivals {
     if (term !== 0 && term < node.view.term) tally.reached(STALE_MESSAGE);
   }
 
-  /** A server restarted, and found a vote of `term` on its disk; 0: none. */
+  /** Records a restart. `term` is that of the vote on the server's disk, or 0 if it has none. */
   noteRestart(id: PeerId, term: number): void {
     this.restarted[id] = 1;
     this.votedIn[id] = term;
   }
 
-  /** Whether a server has restarted since a leader was elected last. */
+  /** Whether a server has restarted since the last election. */
   hasRestarted(id: PeerId): boolean {
     return this.restarted[id] === 1;
   }
 
-  /** Whether the vote of a server in `term` was on its disk when it restarted last. */
+  /** Whether a server loaded a vote for `term` at its last restart. */
   hasFoundVote(id: PeerId, term: number): boolean {
     return this.votedIn[id] === term;
   }
 
-  /** A server became leader. Returns whether it had led before, others having led since. */
+  /** Records an election. Returns whether a former leader has returned after another's term. */
   noteLeader(id: PeerId): boolean {
     const returns = this.hasLed[id] === 1 && this.latestLeader !== id;
     this.hasLed[id] = 1;

@@ -1,7 +1,7 @@
 /**
- * The catalogue of what can happen to a peer: its role, the event, and for messages how the term and the sender's log
- * compare with its own. Declared in full, so that a campaign can say what it has *not* seen. Each combination is a cell
- * with one counter.
+ * The coverage matrix. A cell combines a peer's role, an event and, for messages, how the sender's
+ * term and log compare with the receiver's. Each cell has one counter. All cells are declared in
+ * advance, so that a campaign can report those that it never reached.
  */
 import {
   ROLES,
@@ -11,24 +11,16 @@ import {
   type Role,
   type TimerMeaning,
 } from '../../contract/index.ts';
-import {
-  declaredOfMessage,
-  declaredOfTimer,
-  REACHABLE,
-  speaksRaft,
-  UNKNOWN,
-  type Declared,
-} from './declared-cells.ts';
 
-/** The term of a message, beside that of its receiver. */
+/** The term of a message, relative to its receiver's. */
 export const TERM_RELATIONS = ['older', 'same', 'newer'] as const;
 export type TermRelation = (typeof TERM_RELATIONS)[number];
 
-/** The log of the sender, beside that of the receiver, when the message arrives. */
+/** The sender's log, relative to the receiver's when the message arrives. */
 export const LOG_RELATIONS = ['behind', 'equal', 'ahead', 'conflict'] as const;
 export type LogRelation = (typeof LOG_RELATIONS)[number];
 
-/** What is not a message, timers apart. */
+/** The events other than messages and timers. */
 export const OTHER_EVENTS = [
   'propose',
   'persisted',
@@ -40,22 +32,22 @@ export const OTHER_EVENTS = [
 export type OtherEvent = (typeof OTHER_EVENTS)[number] | OptionalInput;
 
 export interface Cell extends Declared {
-  /** `follower AppendEntries same behind`, `leader crash`. */
+  /** For example `follower AppendEntries same behind` or `leader crash`. */
   readonly name: string;
-  /** The role of the receiver before the event; of the incarnation that ended, for a restart. */
+  /** The receiver's role before the event. For a restart, the role before the crash. */
   readonly role: Role;
   /** A kind of message, `NAME timer`, or one of {@link OTHER_EVENTS}. */
   readonly event: string;
-  /** null where no message is involved, and of a peer whose messages claim no terms. */
+  /** Null if the event is not a message, or if the peer's messages claim no terms. */
   readonly term: TermRelation | null;
-  /** null where no message is involved. */
+  /** Null if the event is not a message. */
   readonly log: LogRelation | null;
 }
 
 const ROLE_COUNT = ROLES.length;
 const LOG_COUNT = LOG_RELATIONS.length;
 
-/** What a catalogue needs to know of a peer; see `CompletePeer`. */
+/** The members of a peer that determine its cells; see `CompletePeer`. */
 export interface Vocabulary {
   readonly messageKinds: readonly string[];
   readonly meanings: readonly (MessageMeaning | null)[];
@@ -64,19 +56,20 @@ export interface Vocabulary {
   readonly inputs: readonly OptionalInput[];
 }
 
+/** All coverage cells of a peer, and the mapping from events to their counters. */
 export class Catalogue {
-  /** The peer's kinds of message; a message is known by its number among them. One for all if it declares none. */
+  /** The peer's message kinds, or the single kind `message` if it declares none. */
   readonly kinds: readonly string[];
   readonly meanings: readonly (MessageMeaning | null)[];
-  /** How terms are compared; a single null if the peer's messages claim none. */
+  /** The term relations, or a single null if the peer's messages claim no terms. */
   readonly terms: readonly (TermRelation | null)[];
-  /** What the timers that are told apart are for; empty: all timers are one event. */
+  /** The timer meanings that are counted separately. If empty, all timers share one event. */
   readonly timers: readonly TimerMeaning[];
   /** The optional inputs that the peer handles. */
   readonly inputs: readonly OptionalInput[];
-  /** What else can happen to the peer: {@link OTHER_EVENTS}, and those inputs. */
+  /** The peer's remaining events: {@link OTHER_EVENTS} and its optional inputs. */
   readonly others: readonly OtherEvent[];
-  /** By counter. */
+  /** Indexed by counter. */
   readonly cells: readonly Cell[];
   private readonly declaresKinds: boolean;
   private readonly perRole: number;
@@ -92,7 +85,7 @@ export class Catalogue {
     this.declaresKinds = declaresKinds;
     this.terms = makesClaims ? TERM_RELATIONS : [null];
     this.perRole = this.terms.length * LOG_COUNT;
-    // Whether a peer has leases shows only when it sets one: most would miss them for ever.
+    // Lease timers are omitted: peers do not declare them, and most would never reach the cells.
     this.timers = isRaft ? TIMER_MEANINGS.filter((meaning) => meaning !== 'lease') : [];
     this.others = [...OTHER_EVENTS, ...inputs];
     this.firstTimer = kinds.length * ROLE_COUNT * this.perRole;
@@ -111,32 +104,32 @@ export class Catalogue {
         )
       : ROLES.map((role) => local(role, 'timer', UNKNOWN));
     const others = this.others.flatMap((event) => {
-      // That depends on the network.
+      // Whether a send can fail depends on the transport.
       const isReachable = isRaft && event !== 'sendFailed';
       return ROLES.map((role) => local(role, event, isReachable ? REACHABLE : UNKNOWN));
     });
     this.cells = [...messages, ...timers, ...others];
   }
 
-  /** The counter of a message's arrival; all arguments are places in the lists above. */
+  /** Returns the counter for a message. All arguments are positions in the lists above. */
   ofMessage(kind: number, role: number, term: number, log: number): number {
     const row = this.declaresKinds ? kind : 0;
     return (row * ROLE_COUNT + role) * this.perRole + term * LOG_COUNT + log;
   }
 
-  /** The counter of a timer that is for this; of none if that is not known. */
+  /** Returns the counter for a timer, or the spare counter if its meaning has no cell. */
   ofTimer(meaning: TimerMeaning | null, role: number): number {
     const { timers } = this;
     const place = timers.length === 0 ? 0 : meaning === null ? -1 : timers.indexOf(meaning);
     return place < 0 ? this.cells.length : this.firstTimer + place * ROLE_COUNT + role;
   }
 
-  /** The counter of one of the {@link others}, by its place. */
+  /** Returns the counter for the event at position `place` in {@link others}. */
   ofOther(place: number, role: number): number {
     return this.firstOther + place * ROLE_COUNT + role;
   }
 
-  /** The counter of an optional input. */
+  /** Returns the counter for an optional input. */
   ofInput(input: OptionalInput, role: number): number {
     return this.ofOther(OTHER_EVENTS.length + this.inputs.indexOf(input), role);
   }
@@ -148,20 +141,72 @@ function cell(what: Pick<Cell, 'role' | 'event' | 'term' | 'log'>, declared: Dec
   return { ...what, name, ...declared };
 }
 
-/** A cell in which no message is involved. */
+/** Creates a cell for an event that is not a message. */
 function local(role: Role, event: string, declared: Declared): Cell {
   return cell({ role, event, term: null, log: null }, declared);
 }
 
 const known = new WeakMap<readonly string[], Catalogue>();
 
-/** The catalogue for a peer. */
+/** Returns the catalogue for a peer, from a cache if possible. */
 export function catalogueOf(peer: Vocabulary): Catalogue {
-  // Decorators of a peer share its list.
+  // Wrappers around a peer share its list of kinds.
   let catalogue = known.get(peer.messageKinds);
   if (catalogue === undefined || catalogue.inputs !== peer.inputs) {
     catalogue = new Catalogue(peer);
     known.set(peer.messageKinds, catalogue);
   }
   return catalogue;
+}
+
+/**
+ * Whether the meanings of a peer's messages identify it as a Raft. Only then are cells declared
+ * reachable or impossible.
+ */
+function speaksRaft(meanings: readonly (MessageMeaning | null)[]): boolean {
+  return meanings.includes('vote request') && meanings.includes('append');
+}
+
+/** Messages that only the leader of their term sends. */
+const OF_LEADERS: readonly (MessageMeaning | null)[] = ['append', 'heartbeat', 'snapshot'];
+
+/** Classifies a message cell. `term` is null if the peer's messages claim no terms. */
+function declaredOfMessage(
+  meaning: MessageMeaning | null,
+  role: Role,
+  term: TermRelation | null,
+): Declared {
+  // Nothing is declared about pre-votes or about messages without a meaning.
+  if (meaning === null || meaning.startsWith('pre-vote')) return UNKNOWN;
+  if (role === 'leader' && term === 'same' && OF_LEADERS.includes(meaning)) {
+    return impossible(
+      'Election Safety: a leader receives no requests from another leader of its term',
+    );
+  }
+  return REACHABLE;
+}
+
+function declaredOfTimer(meaning: TimerMeaning, role: Role): Declared {
+  if (meaning === 'election') {
+    return role === 'leader' ? impossible('a new leader cancels its election timer') : REACHABLE;
+  }
+  return role === 'leader'
+    ? REACHABLE
+    : impossible('a leader that steps down cancels its heartbeat and flush timers');
+}
+
+/** `unknown`: nothing is declared about this event of this peer. */
+export type CellStatus = 'reachable' | 'impossible' | 'unknown';
+
+export interface Declared {
+  readonly status: CellStatus;
+  /** Why the cell is impossible; otherwise empty. */
+  readonly reason: string;
+}
+
+const REACHABLE: Declared = { status: 'reachable', reason: '' };
+const UNKNOWN: Declared = { status: 'unknown', reason: '' };
+
+function impossible(reason: string): Declared {
+  return { status: 'impossible', reason };
 }

@@ -1,10 +1,9 @@
-/** Counts what happens to peers in the cells of the catalogue: one counter an event, no allocation. */
+/** Counts events in the cells of the coverage matrix: one increment per event, no allocation. */
 import type { OptionalInput, PeerId, PeerView, Role, TimerMeaning } from '../../contract/index.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
 import type { LogImage } from '../node/log-image.ts';
+import type { NodeFacts } from '../node/node-facts.ts';
+import { OTHER_EVENTS, LOG_RELATIONS, type LogRelation } from './catalogue.ts';
 import type { Tally } from './tally.ts';
-import { OTHER_EVENTS } from './catalogue.ts';
-import { compareLogs } from './compare-logs.ts';
 
 export const PROPOSE = otherEvent('propose');
 export const PERSISTED = otherEvent('persisted');
@@ -21,15 +20,15 @@ function placeOf(role: Role): number {
   return role === 'follower' ? 0 : role === 'candidate' ? 1 : 2;
 }
 
-/** What counting a message needs to know of the world. */
+/** The part of the simulation that `countMessage` reads. */
 export interface Counted {
   readonly tally: Tally;
-  /** Has taken note of the message. */
+  /** Must already have recorded the message. */
   readonly arrivals: { readonly latestTerm: number };
   readonly nodes: readonly { readonly memory: LogImage }[];
 }
 
-/** `node` is about to handle a message of this kind. */
+/** Counts a message of this kind that `node` is about to handle. */
 export function countMessage(
   { tally, arrivals, nodes }: Counted,
   node: NodeFacts,
@@ -47,12 +46,12 @@ export function countMessage(
     cells[catalogue.ofMessage(kind, role, term, log)]!++;
     return;
   }
-  // One that claims no term is taken to be of the present, unless that cannot be: what is not known contradicts nothing.
+  // A message that claims no term counts as current, unless that would hit an impossible cell.
   const cell = catalogue.ofMessage(kind, role, catalogue.terms.length === 1 ? 0 : 1, log);
   if (catalogue.cells[cell]?.status !== 'impossible') cells[cell]!++;
 }
 
-/** A timer of a node that is for this runs out. */
+/** Counts a timer that fires. */
 export function countTimer(
   { catalogue, cells }: Tally,
   { view }: { readonly view: PeerView },
@@ -62,8 +61,8 @@ export function countTimer(
 }
 
 /**
- * Another event reaches a node: one of the constants above. For a restart its view still is that of the incarnation which
- * ended.
+ * Counts one of the events above, such as CRASH. For a restart, the view must still be that of the
+ * crashed incarnation.
  */
 export function countOther(
   { catalogue, cells }: Tally,
@@ -73,11 +72,45 @@ export function countOther(
   if (catalogue !== null) cells[catalogue.ofOther(event, placeOf(view.role))]!++;
 }
 
-/** A node is given an optional input. */
+/** Counts an optional input. */
 export function countInput(
   { catalogue, cells }: Tally,
   { view }: { readonly view: PeerView },
   input: OptionalInput,
 ): void {
   if (catalogue !== null) cells[catalogue.ofInput(input, placeOf(view.role))]!++;
+}
+
+const BEHIND = place('behind');
+const EQUAL = place('equal');
+const AHEAD = place('ahead');
+const CONFLICT = place('conflict');
+
+function place(name: LogRelation): number {
+  return LOG_RELATIONS.indexOf(name);
+}
+
+/**
+ * Compares the sender's log with the receiver's in constant time and returns a position in
+ * `LOG_RELATIONS`: `behind` if it is a proper prefix, `ahead` if it is an extension, and `conflict`
+ * if neither log is a prefix of the other.
+ *
+ * By Log Matching, the last entry of the shorter log decides. If the longer log has compacted that
+ * index, the shorter one counts as a prefix.
+ */
+export function compareLogs(sender: LogImage, receiver: LogImage): number {
+  const end = sender.lastIndex;
+  const ownEnd = receiver.lastIndex;
+  if (end === ownEnd) return agreesWith(sender, end, receiver) ? EQUAL : CONFLICT;
+  if (end < ownEnd) return agreesWith(sender, end, receiver) ? BEHIND : CONFLICT;
+  return agreesWith(receiver, ownEnd, sender) ? AHEAD : CONFLICT;
+}
+
+/** Whether `longer` holds or has compacted the last entry of `shorter`, which is at `end`. */
+function agreesWith(shorter: LogImage, end: number, longer: LogImage): boolean {
+  // Fast path: servers that hold the same entry usually share the object.
+  const entry = shorter.entryAt(end);
+  if (entry !== undefined && entry === longer.entryAt(end)) return true;
+  const term = longer.termAt(end);
+  return term < 0 || term === shorter.lastTerm;
 }

@@ -15,7 +15,7 @@ import type { Simulation } from '../engine/simulation.ts';
 import { addReports, SITUATION_NAMES, situationsOf, Tally, type TallyReport } from './tally.ts';
 import { catalogueOf, LOG_RELATIONS, OTHER_EVENTS, type Cell } from './catalogue.ts';
 import { completePeer } from '../peer/complete-peer.ts';
-import { compareLogs } from './compare-logs.ts';
+import { compareLogs } from './count.ts';
 import { countCells, matrixOf } from './matrix.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 

@@ -1,4 +1,4 @@
-/** The catalogue as tables: what reports print, in the order in which they print it. */
+/** Arranges the cells of a catalogue into the tables that coverage reports print. */
 import type { Role } from '../../contract/peer.ts';
 import {
   LOG_RELATIONS,
@@ -9,7 +9,7 @@ import {
 } from './catalogue.ts';
 import { ROLES } from '../../contract/index.ts';
 
-/** One line of a table, its cells in the order of the columns. */
+/** A table row, with its cells in column order. */
 export interface MatrixRow {
   readonly event: string;
   readonly term: TermRelation | null;
@@ -17,10 +17,10 @@ export interface MatrixRow {
 }
 
 export interface Matrix {
-  /** Role by role, in each all relations of the logs. */
+  /** Every log relation, grouped by role. */
   readonly columns: readonly { readonly role: Role; readonly log: LogRelation }[];
   readonly messages: readonly MatrixRow[];
-  /** Timers and the rest: a column for each role. */
+  /** Timers and other events, with one column per role. */
   readonly others: readonly MatrixRow[];
 }
 
@@ -40,7 +40,7 @@ export function matrixOf(catalogue: Catalogue): Matrix {
     term: null,
     cells: ROLES.map((_, role) => cells[counter(role)]!),
   });
-  // A peer about which nothing is known has one event for all its timers, whatever they are for.
+  // If the peer is not known to be a Raft, all its timers share one row.
   const told = timers.length === 0 ? [null] : timers;
   const others = [
     ...told.map((meaning) =>
@@ -54,17 +54,17 @@ export function matrixOf(catalogue: Catalogue): Matrix {
   return { columns, messages, others };
 }
 
-/** How many cells of a catalogue were reached, of those that are declared. */
+/** How many cells of a catalogue were reached. */
 export interface CellCount {
   /** Reached, and not declared impossible. */
   readonly reached: number;
-  /** Not declared impossible; of a peer about which nothing is declared, all that there are. */
+  /** The number of cells that are not declared impossible. */
   readonly possible: number;
-  /** Names of those that were reached although they are declared impossible. */
+  /** The names of cells that were reached although they are declared impossible. */
   readonly contradicted: readonly string[];
 }
 
-/** `counts`: as in a tally's report. */
+/** Summarises `counts`, which has the form of `TallyReport.cells`. */
 export function countCells(
   { cells }: Catalogue,
   counts: Readonly<Record<string, number>>,

@@ -1,16 +1,16 @@
 /**
- * Recognises Raft situations as a run passes through them, for the tally: in the lives of servers and in elections. Each
- * costs O(1), or O(n) at an election or a crash. Those that a single message leads to are in `coverage/`.
+ * Detects coverage points as a run reaches them. Each hook costs O(1), or O(servers) at an election
+ * or a crash.
  */
-import { NONE, type PeerId } from '../../contract/peer.ts';
+import { NONE, type PeerId, type Snapshot } from '../../contract/peer.ts';
+import type { Ledger } from '../check/ledger.ts';
 import { hasVote, isQuorum } from '../check/quorum.ts';
 import { sameEntry } from '../node/commands.ts';
+import type { NodeFacts } from '../node/node-facts.ts';
+import type { Step } from '../node/step.ts';
 import type { Arrivals } from './arrivals.ts';
 import { countOther, CRASH } from './count.ts';
 import { situation } from './situation-names.ts';
-import type { Step } from '../node/step.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
-import type { Ledger } from '../check/ledger.ts';
 import type { Tally } from './tally.ts';
 
 const LEADER_ELECTED = situation('leader-elected');
@@ -38,7 +38,7 @@ const JOINT_INHERITED = situation('joint-inherited');
 const RESTART_INTO_CHANGE = situation('restart-into-change');
 const LEADER_REMOVED = situation('leader-removed');
 
-/** What recognising needs to know of the world. */
+/** The part of the simulation that the detectors read. */
 export interface Recognised {
   readonly tally: Tally;
   readonly arrivals: Arrivals;
@@ -47,7 +47,7 @@ export interface Recognised {
   readonly nodes: readonly NodeFacts[];
 }
 
-/** A peer's role or term changed in a step. */
+/** Called after a step that changed a peer's role or term. */
 export function roleChanged(world: Recognised, { node, before, after }: Step): void {
   const { tally, ledger } = world;
   if (after.role === 'leader' && before.role !== 'leader') {
@@ -111,7 +111,7 @@ function tailAtElection(
   if (isQuorum(node.configuration, holds)) tally.reached(FIGURE_8_WINDOW);
 }
 
-/** The election of a candidate timed out. */
+/** Called when a candidate's election times out. */
 export function electionSplit(
   tally: Tally,
   { view }: NodeFacts,
@@ -126,7 +126,7 @@ export function electionSplit(
   if (candidates >= 3) tally.reached(THREE_WAY_SPLIT);
 }
 
-/** A node is about to crash. */
+/** Called just before a node crashes. */
 export function crashed(
   { tally, ledger, nodes }: Omit<Recognised, 'arrivals'>,
   node: NodeFacts & { readonly held: readonly unknown[] },
@@ -147,7 +147,7 @@ export function crashed(
   if (memory.lastIndex > ledger.committedIndex) tally.reached(TAIL_LOST);
 }
 
-/** A node came back from its disk. */
+/** Called after a node has restarted from its disk. */
 export function restarted(
   { tally, arrivals }: Pick<Recognised, 'tally' | 'arrivals'>,
   node: NodeFacts,
@@ -162,4 +162,91 @@ export function restarted(
 /** Whether the newest configuration in its log is not known to be committed. */
 function isChanging({ memory, view }: NodeFacts): boolean {
   return memory.changedAt(memory.lastIndex) > view.commitIndex;
+}
+
+const VOTE_REFUSED_LOG = situation('vote-refused-log');
+const VOTE_REFUSED_GIVEN = situation('vote-refused-given');
+const VOTE_ASKED_AFTER_RESTART = situation('vote-asked-after-restart');
+const VOTE_ARRIVED_TWICE = situation('vote-arrived-twice');
+const LATE_APPEND = situation('late-append');
+const APPEND_BACKED_OFF = situation('append-backed-off');
+const OLD_ACKNOWLEDGEMENT = situation('old-acknowledgement');
+const SNAPSHOT_UNNEEDED = situation('snapshot-unneeded');
+const SNAPSHOT_KEEPS_SUFFIX = situation('snapshot-keeps-suffix');
+const SNAPSHOT_DROPS_CONFLICT = situation('snapshot-drops-conflict');
+const CHANGE_TAKEN_BACK = situation('change-taken-back');
+const SUFFIX_TRUNCATED = situation('suffix-truncated');
+const OWN_TAIL_TRUNCATED = situation('own-tail-truncated');
+const OLDER_TERM_COMMITTED = situation('older-term-committed');
+const COMMIT_BEFORE_OWN_DISK = situation('commit-before-own-disk');
+
+/** Called after a peer has handled a message. */
+export function messageHandled(world: Recognised, { node, envelope, before, after }: Step): void {
+  const { tally, arrivals } = world;
+  if (tally.catalogue === null || envelope === null) return;
+  const { from, kind, match } = envelope;
+  const { latest, latestTerm } = arrivals;
+  switch (tally.catalogue.meanings[kind]) {
+    case 'vote request':
+      if (latestTerm === after.term) voteAsked(world, node, from);
+      return;
+    case 'vote reply':
+      if (latest !== 'second copy' || before.role !== 'candidate') return;
+      if (latestTerm === before.term) tally.reached(VOTE_ARRIVED_TWICE);
+      return;
+    case 'append':
+      if (latest === 'overtaken' && latestTerm === before.term) tally.reached(LATE_APPEND);
+      return;
+    case 'append reply': {
+      const known = before.progress?.[from];
+      if (known == null || after.progress === null) return;
+      const now = after.progress[from];
+      if (now != null && now.nextIndex < known.nextIndex) tally.reached(APPEND_BACKED_OFF);
+      if (latest === 'in order' || latestTerm !== before.term) return;
+      if (match > 0 && match < known.matchIndex) tally.reached(OLD_ACKNOWLEDGEMENT);
+      return;
+    }
+    case 'snapshot':
+      // Installing a snapshot would have raised the commit index.
+      if (latestTerm === after.term && before.commitIndex === after.commitIndex)
+        tally.reached(SNAPSHOT_UNNEEDED);
+      return;
+    default:
+  }
+}
+
+/** Classifies a server's answer to a vote request from `candidate` in its current term. */
+function voteAsked({ tally, arrivals }: Recognised, node: NodeFacts, candidate: PeerId): void {
+  const { term, votedFor } = node.view;
+  if (arrivals.hasFoundVote(node.id, term)) tally.reached(VOTE_ASKED_AFTER_RESTART);
+  if (votedFor === NONE) tally.reached(VOTE_REFUSED_LOG);
+  else if (votedFor !== candidate) tally.reached(VOTE_REFUSED_GIVEN);
+}
+
+/** Called after a step that raised a peer's commit index, once the node has been updated. */
+export function committed(tally: Tally, { node, before, after }: Step): void {
+  if (after.role !== 'leader') return;
+  const { commitIndex, term } = after;
+  if (node.memory.termAt(before.commitIndex + 1) < term) tally.reached(OLDER_TERM_COMMITTED);
+  if (node.durable.log.termAt(commitIndex) !== node.memory.termAt(commitIndex))
+    tally.reached(COMMIT_BEFORE_OWN_DISK);
+}
+
+/** Called before a peer truncates its log after index `after`. */
+export function cut({ tally, ledger }: Recognised, node: NodeFacts, after: number): void {
+  if (node.memory.changedAt(node.memory.lastIndex) > after) tally.reached(CHANGE_TAKEN_BACK);
+  tally.reached(SUFFIX_TRUNCATED);
+  if (ledger.leaders.get(node.memory.lastTerm) === node.id) tally.reached(OWN_TAIL_TRUNCATED);
+}
+
+/** Called before a peer stores a snapshot. Only one received from a leader is counted. */
+export function snapshotStored(
+  tally: Tally,
+  { memory, handedIndex }: NodeFacts & { readonly handedIndex: number },
+  { index, term }: Snapshot,
+): void {
+  if (index <= handedIndex) return;
+  const own = memory.termAt(index);
+  if (own === term && memory.lastIndex > index) tally.reached(SNAPSHOT_KEEPS_SUFFIX);
+  else if (own >= 0 && own !== term) tally.reached(SNAPSHOT_DROPS_CONFLICT);
 }

@@ -1,17 +1,17 @@
 /**
- * What a run went through: faults attempted and applied, and Raft situations reached. A campaign adds its runs up; a
- * fault that never took effect or a situation that was never reached means that something is *not* being tested.
+ * The coverage counters of a run: faults attempted and applied, coverage points, and matrix cells.
+ * A campaign sums them over its runs. A counter that stays at zero shows what was not tested.
  */
 import type { Catalogue } from './catalogue.ts';
 import { SITUATION_NAMES, type SituationName } from './situation-names.ts';
 import type { FaultKind } from '../schedule/fault.ts';
-import type { AdversaryName } from '../schedule/adversary.ts';
+import type { AdversaryName } from '../schedule/config.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export { situation, SITUATION_NAMES, SITUATIONS, situationsOf } from './situation-names.ts';
 export type { SituationName } from './situation-names.ts';
 
-/** Kinds of fault that are counted; `message-*` and `write-*` are those that strike single messages and writes. */
+/** The counted fault kinds. `message-*` and `write-*` affect a single message or write. */
 export const FAULT_NAMES = [
   'crash',
   'pause',
@@ -52,18 +52,18 @@ export const FAULT_NAMES = [
 
 export type FaultName = (typeof FAULT_NAMES)[number];
 
-/** A fault's counter. Look it up once, at the top of a module: counting happens in the hottest loops. */
+/** Returns a fault's counter. Call it once at module level, because counting is on the hot path. */
 export function faultNamed(name: FaultName): number {
   return FAULT_NAMES.indexOf(name);
 }
 
-/** Plain counts, as a campaign sums them up and reports print them. */
+/** The counters as plain data, for summing and reporting. */
 export interface TallyReport {
   readonly faults: Readonly<
     Record<FaultName, { readonly attempted: number; readonly applied: number }>
   >;
   readonly situations: Readonly<Record<SituationName, number>>;
-  /** How often each cell of the peer's catalogue was reached, by name; those that were not are left out. */
+  /** The count of each matrix cell, by name. Cells that were never reached are omitted. */
   readonly cells: Readonly<Record<string, number>>;
 }
 
@@ -71,9 +71,9 @@ export class Tally {
   private readonly attempted = new Float64Array(FAULT_NAMES.length);
   private readonly applied = new Float64Array(FAULT_NAMES.length);
   private readonly situations = new Float64Array(SITUATION_NAMES.length);
-  /** What the cells mean; null: steps are not counted, nor what is recognised in them (for measurements). */
+  /** The peer's cells. Null disables per-step coverage, for benchmarks. */
   readonly catalogue: Catalogue | null;
-  /** By the counters of the catalogue, one more for what it does not know. */
+  /** One counter per cell, plus a spare one for events that have no cell. */
   readonly cells: Float64Array;
 
   constructor(catalogue: Catalogue | null = null) {
@@ -96,7 +96,7 @@ export class Tally {
     this.situations[which]!++;
   }
 
-  /** Adds another tally, of the same catalogue, to this one. */
+  /** Adds another tally, which must have the same catalogue. */
   add(other: Tally): void {
     for (let i = 0; i < this.attempted.length; i++) {
       this.attempted[i]! += other.attempted[i]!;
@@ -138,7 +138,7 @@ export class Tally {
   }
 }
 
-/** The sum of two reports, for campaigns whose runs come back from workers. */
+/** Returns the sum of two reports. Throws RaftSimError E_USAGE if either is not a report. */
 export function addReports(a: TallyReport, b: TallyReport): TallyReport {
   argumentsOf('addReports').object('a', a, 'faults').object('b', b, 'faults');
   return {
@@ -158,7 +158,7 @@ export function addReports(a: TallyReport, b: TallyReport): TallyReport {
   };
 }
 
-/** Sums by name; a name that is missing on one side counts as 0 there. */
+/** Sums counts by name, treating missing names as 0. */
 export function addCounts(
   a: Readonly<Record<string, number>>,
   b: Readonly<Record<string, number>>,

@@ -1,10 +1,10 @@
-/** Checks schedules and configurations that programs pass in. Files have a stricter schema. */
+/** Validates schedules and configurations passed to the API. Files have a stricter schema. */
 import { type Arguments, argumentsOf, isObject } from '../../lib/arguments.ts';
 import { seedOf } from '../random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from './config.ts';
 import type { Schedule, ScheduleLike } from './schedule.ts';
 
-/** The schedule with its seed converted. Throws RaftSimError E_USAGE; `source` names the caller. */
+/** Validates a schedule and normalises its seed. Throws RaftSimError E_USAGE, naming `source`. */
 export function scheduleOf(given: ScheduleLike, source: string): Schedule {
   const check = argumentsOf(source)
     .object('schedule', given, 'config')
@@ -14,7 +14,7 @@ export function scheduleOf(given: ScheduleLike, source: string): Schedule {
   return seed === given.seed ? (given as Schedule) : { ...given, seed };
 }
 
-/** Throws RaftSimError E_USAGE at the first required field that is missing or has another type. */
+/** Throws RaftSimError E_USAGE at the first required field that is missing or has a wrong type. */
 export function checkSimulationConfig(config: SimulationConfig, source: string): void {
   const check = argumentsOf(source).object('config', config);
   check.integer('config.peers', config.peers, 1);

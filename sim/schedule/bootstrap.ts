@@ -1,18 +1,18 @@
-/** The configuration that a cluster starts with: every server votes, unless the schedule says who does. */
+/** A cluster's initial membership. Every server votes unless the schedule sets `bootstrap`. */
 import { votersOnly, type Configuration, type PeerId } from '../../contract/index.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import type { SimulationConfig } from './config.ts';
 
 type Bootstrapped = Pick<SimulationConfig, 'peers' | 'bootstrap'>;
 
-/** What is wrong with a field of `bootstrap`. */
+/** An invalid field of `bootstrap`. */
 interface Problem {
   readonly path: readonly ['voters' | 'learners', ...(readonly number[])];
   readonly found: unknown;
   readonly expected: string;
 }
 
-/** The first thing that is wrong with `bootstrap`; null if nothing is. */
+/** Returns the first problem in `bootstrap`, or null if it is valid. */
 export function bootstrapProblem({ peers, bootstrap }: Bootstrapped): Problem | null {
   if (bootstrap === undefined) return null;
   if (bootstrap.voters.length === 0) {
@@ -37,7 +37,7 @@ export function firstVoters({ peers, bootstrap }: Bootstrapped): readonly PeerId
   return bootstrap?.voters ?? Array.from({ length: peers }, (_, i) => i + 1);
 }
 
-/** The first configuration of a cluster. Throws RaftSimError E_SCHEMA if it cannot be one. */
+/** Returns the initial configuration. Throws RaftSimError E_SCHEMA if `bootstrap` is invalid. */
 export function bootstrapOf(config: Bootstrapped): Configuration {
   const problem = bootstrapProblem(config);
   if (problem === null) {
@@ -52,7 +52,7 @@ export function bootstrapOf(config: Bootstrapped): Configuration {
   });
 }
 
-/** `config` with this bootstrap; without the field if all servers vote, or if nobody is left who does. */
+/** Returns `config` with this bootstrap. The field is omitted if all servers vote, or none. */
 export function withBootstrap(
   config: SimulationConfig,
   bootstrap: SimulationConfig['bootstrap'],

@@ -1,25 +1,27 @@
 /**
- * What peers may rely on about clocks, and whether a run keeps to it. Peers are told how far rates are from true at most. A
- * run may break that promise on purpose; whoever trusted it, as a lease must, is then not to blame for what it breaks.
+ * The clock bounds that peers may rely on. A run may exceed them on purpose; violations that result
+ * from trusting them, as leases must, are then excused.
  */
 import type { Us } from '../../contract/index.ts';
 import type { SimulationConfig } from './config.ts';
 import type { Fault } from './fault.ts';
 
-/** A badly virtualised clock, the worst that configured rates are drawn from. Crystals are good to 200 ppm. */
+/**
+ * The default drift bound, which models a badly virtualised clock. Crystals stay within 200 ppm.
+ */
 export const DEFAULT_DRIFT_PPM = 50_000;
 
-/** What a public time service guarantees on a bad day. */
+/** The default clock uncertainty: a pessimistic figure for a public time service. */
 export const DEFAULT_UNCERTAINTY_US: Us = 10_000;
 
-/** How far rates are from true at most, as the peers of a run are told. */
+/** Returns the drift bound that peers receive as `clockDriftPpm`. */
 export function driftPpmOf({ clocks }: Pick<SimulationConfig, 'clocks'>): number {
   return clocks.driftPpm ?? DEFAULT_DRIFT_PPM;
 }
 
 /**
- * Whether a clock leaves its stated bound in a run: by its configured rate, by skews that add up, or because it jumps. Known
- * from the schedule alone.
+ * Whether the schedule makes any clock exceed the drift bound: through its configured rate, through
+ * skews that add up, or through a jump.
  */
 export function clocksStray(config: SimulationConfig, faults: readonly Fault[]): boolean {
   const { clocks, healAtUs, peers } = config;

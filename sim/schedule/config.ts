@@ -1,116 +1,117 @@
 /**
- * The configuration of one simulated cluster: plain data, stored in every schedule. All durations are virtual
- * microseconds, all probabilities parts per million (ppm), so that no decision rests on a float.
+ * The configuration of a simulated cluster: plain data that is stored in every schedule. Durations
+ * are virtual microseconds and probabilities are parts per million (ppm), so that no decision
+ * depends on floating-point arithmetic.
  */
-import type { Configuration, OptionValues, PeerConfig, PeerId, Us } from '../../contract/index.ts';
-import type { AdversaryConfig } from './adversary.ts';
+import type { Configuration, OptionValues, PeerConfig, PeerId, Us } from '../../contract/peer.ts';
 
-/** What the peers are told, but for who they are. */
+/** The protocol settings that all peers share. */
 export type RaftConfig = Omit<
   PeerConfig,
   'id' | 'peers' | 'bootstrap' | 'clockDriftPpm' | 'options' | 'chance' | 'clock'
 >;
 
 /**
- * What carries the messages. `datagrams`: each by itself, as UDP does. `connections`: one connection between any two servers, as
- * TCP does (see network/connection-network.ts).
+ * How messages travel. `datagrams` are independent, as in UDP. `connections` gives each pair of
+ * servers one ordered connection that can break, as in TCP.
  */
 export type Transport = 'datagrams' | 'connections';
 
 export interface NetworkConfig {
-  /** Left out: `datagrams`. */
+  /** Default: `datagrams`. */
   readonly transport?: Transport | undefined;
-  /** One-way latency, uniform, both ends included. */
+  /** The inclusive range of the one-way latency, which is drawn uniformly. */
   readonly latencyMinUs: Us;
   readonly latencyMaxUs: Us;
-  /** Chance that a message is lost; on connections, that the connection breaks under it. */
+  /** The probability that a message is lost. On connections, the connection breaks instead. */
   readonly lossPpm: number;
-  /** Chance that a message arrives twice, each copy with its own latency. Never on connections. */
+  /** The probability that a message arrives twice, with separate latencies. Datagrams only. */
   readonly duplicatePpm: number;
-  /** Chance that a message is held up by a further 0..stragglerMaxUs. */
+  /** The probability that a message is delayed by a further 0 to `stragglerMaxUs`. */
   readonly stragglerPpm: number;
   readonly stragglerMaxUs: Us;
-  /** Whether each link keeps the order of its messages, although it may lose some. Connections always do. */
+  /** Whether each link delivers in order, although it may lose messages. Connections always do. */
   readonly fifo: boolean;
 }
 
 /**
- * What a crash does to writes that were not yet durable: `keep` lets them all reach the disk, `lose` lets a random number
- * of the oldest ones reach it, `tear` may also cut the first lost one in the middle (a prefix of its entries survives).
+ * What a crash does to writes that are not yet durable. `keep` completes them all. `lose` completes
+ * a random number of the oldest. `tear` is like `lose`, but a prefix of the first lost write may
+ * also survive.
  */
 export type CrashMode = 'keep' | 'lose' | 'tear';
 
 export interface DiskConfig {
-  /** Time from issuing a write to its being durable, uniform; writes of one node complete in order. */
+  /** The range of a write's latency, drawn uniformly. A node's writes complete in order. */
   readonly writeMinUs: Us;
   readonly writeMaxUs: Us;
   readonly onCrash: CrashMode;
 }
 
 export interface ServiceConfig {
-  /** Time to apply what was handed over, uniform. */
+  /** The range of the time to apply a batch of entries, drawn uniformly. */
   readonly applyMinUs: Us;
   readonly applyMaxUs: Us;
-  /** The service captures a snapshot each time it has applied this many entries; 0 = never. */
+  /** The number of applied entries between snapshots; 0 disables snapshots. */
   readonly snapshotEvery: number;
 }
 
 export interface ClientConfig {
   /** Number of clients, 0..100; each has at most one proposal outstanding. */
   readonly count: number;
-  /** Pause between an answer and the next proposal, uniform. */
+  /** The range of the pause between an answer and the next proposal, drawn uniformly. */
   readonly thinkMinUs: Us;
   readonly thinkMaxUs: Us;
-  /** A client that has had no answer for this long proposes the same command again, elsewhere. At least 1. */
+  /** How long a client waits for an answer before it retries at another server. At least 1. */
   readonly timeoutUs: Us;
-  /** Pause after a refusal. At least 1. */
+  /** The pause after a rejection. At least 1. */
   readonly retryUs: Us;
-  /** Chance that an operation is a read, if the peer serves reads (`Peer.inputs`). Left out: one in four. */
+  /** The probability that an operation is a read, if the peer serves reads. Default: 250,000. */
   readonly readPpm?: number | undefined;
-  /** Chance that a client that has had no answer in time leaves for good, and another takes its place. Left out: none does. */
+  /** The probability that a client that times out is replaced by a new one. Default: 0. */
   readonly leavePpm?: number | undefined;
 }
 
 export interface ClockConfig {
-  /** How much faster (or slower, if negative) each node's timers run, by node from n1; missing nodes run true. */
+  /** How much faster (or slower, if negative) each node's clock runs, from n1 on. Default: 0. */
   readonly ratePpm: readonly number[];
-  /** How far rates are from true at most, as peers are told. Left out: {@link DEFAULT_DRIFT_PPM}. */
+  /** The drift bound that peers may rely on. Default: {@link DEFAULT_DRIFT_PPM}. */
   readonly driftPpm?: number | undefined;
-  /** Decisions taken from a run in which clocks left that bound: no timer tells anything about another. */
+  /** Set on decisions recorded from a run that exceeded the bound. Timers may fire in any order. */
   readonly unbounded?: true | undefined;
-  /** Width of the interval that peers with a clock are told. Left out: {@link DEFAULT_UNCERTAINTY_US}. */
+  /** The width of the interval in `config.clock`. Default: {@link DEFAULT_UNCERTAINTY_US}. */
   readonly uncertaintyUs?: Us | undefined;
 }
 
 export interface LimitConfig {
-  /** Events in one run. */
+  /** The maximum number of events in a run. */
   readonly maxEvents: number;
-  /** Events at one virtual instant: more means that time stands still (Zeno). */
+  /** The maximum number of events at one instant. It stops runs in which time never advances. */
   readonly maxEventsPerInstant: number;
 }
 
-/** Which rules watch a run; `allRules` lists them by name. */
+/** Selects the checks of a run. `allRules` lists their names. */
 export interface RuleChoice {
   /**
-   * `end-to-end`: only what users of the protocol are promised, and that a peer can be run at all. Left out: the rules for
-   * single servers as well.
+   * Set to `end-to-end` to check only the guarantees to users and Peer Contract. By default the
+   * local invariants are checked too.
    */
   readonly checks?: 'end-to-end' | undefined;
-  /** Rules that do not watch. Left out: none. */
+  /** The names of checks to disable. Default: none. */
   readonly without?: readonly string[] | undefined;
-  /** Rules that watch although by default, or with `checks`, they would not. Left out: none but those of `Peer.rules`. */
+  /** The names of checks to enable in addition to the defaults, `checks` and `Peer.rules`. */
   readonly with?: readonly string[] | undefined;
 }
 
-/** Who votes and who learns when a cluster starts; a server that is in neither list starts outside. */
+/** The initial voters and learners. A server in neither list starts outside the cluster. */
 export type Bootstrap = Pick<Configuration, 'voters' | 'learners'>;
 
 export interface SimulationConfig extends RuleChoice {
   /** Number of servers, 1..15. */
   readonly peers: number;
-  /** The run ends here. At most MAX_TIME_US. */
+  /** The length of the run; at most MAX_TIME_US. */
   readonly durationUs: Us;
-  /** The chaos phase ends here; what is left is for the cluster to recover in. `durationUs` or more: no heal phase. */
+  /** When faults stop and the heal phase begins. At `durationUs` or later there is none. */
   readonly healAtUs: Us;
   readonly raft: RaftConfig;
   readonly network: NetworkConfig;
@@ -120,17 +121,20 @@ export interface SimulationConfig extends RuleChoice {
   readonly clocks: ClockConfig;
   readonly adversaries: readonly AdversaryConfig[];
   readonly limits: LimitConfig;
-  /** The peer's own options, by name; those that are missing have their defaults. */
+  /** Values for the peer's custom options. Omitted options take their defaults. */
   readonly options?: OptionValues | undefined;
-  /** The cluster's first configuration. Left out: all servers vote. */
+  /** The initial membership. Default: all servers vote. */
   readonly bootstrap?: Bootstrap | undefined;
-  /** Servers that crash when the chaos phase ends and do not come back, each once: fewer than half of the voters, and any others. Left out: none. */
+  /**
+   * Servers that fail permanently when the heal phase begins. The list must have no duplicates and
+   * contain fewer than half of the voters. Default: none.
+   */
   readonly lostForGood?: readonly PeerId[] | undefined;
 }
 
 export const DEFAULT_LIMITS: LimitConfig = { maxEvents: 10_000_000, maxEventsPerInstant: 10_000 };
 
-/** A calm five-server cluster: 30 s, a LAN without losses, quick disks, one client. The base that scenarios vary. */
+/** The base of all scenarios: five servers, 30 s, a lossless LAN, fast disks and one client. */
 export const CALM_CONFIG: SimulationConfig = {
   peers: 5,
   durationUs: 30_000_000,
@@ -165,3 +169,132 @@ export const CALM_CONFIG: SimulationConfig = {
   adversaries: [],
   limits: DEFAULT_LIMITS,
 };
+
+/** The latest instant that the event queue can order: 2^37 - 1 microseconds, about 38 hours. */
+export const MAX_TIME_US = 137_438_953_471;
+
+/**
+ * Adversaries inject faults at Raft's most vulnerable moments. Each has a trigger and a
+ * probability. They inject ordinary faults, so reports and replays need no special handling. Each
+ * random draw is keyed by the adversary and by how often it has been triggered.
+ */
+export const ADVERSARIES = {
+  'isolate-committer':
+    'isolates a leader just after its commit index rises, before it can announce that',
+  'crash-before-send':
+    'crashes a node after a write is durable, before the messages that waited for it are sent',
+  'crash-mid-write': 'crashes a node while a write is in flight',
+  'release-stale': 'holds messages until a newer leader is elected, and then delivers them',
+  'isolate-mid-change':
+    'isolates a server that has just received a configuration, a transfer or a snapshot',
+  'crash-mid-change':
+    'crashes a server that has just received a configuration, a transfer or a snapshot',
+  lockstep: 'rounds election timeouts up to a common grid, so that candidates collide',
+} as const;
+
+export type AdversaryName = keyof typeof ADVERSARIES;
+
+export interface AdversaryConfig {
+  readonly name: AdversaryName;
+  /** The probability of injecting the fault at each trigger. */
+  readonly chancePpm: number;
+  /** The duration of the fault, or the grid width for `lockstep`. At least 1. */
+  readonly forUs: Us;
+}
+
+/** Whether a selection leaves the default checks unchanged. */
+export function choosesNothing({ checks, without = [], with: asked = [] }: RuleChoice): boolean {
+  return checks === undefined && without.length === 0 && asked.length === 0;
+}
+
+/** Merges a selection of checks into `config`. On a conflict, `choice` wins. */
+export function withRules(config: SimulationConfig, choice: RuleChoice): SimulationConfig {
+  if (choosesNothing(choice)) return config;
+  const { checks: ownChecks, without: ownWithout = [], with: ownWith = [], ...rest } = config;
+  const { checks = ownChecks, without = [], with: asked = [] } = choice;
+  const off = new Set([...ownWithout.filter((name) => !asked.includes(name)), ...without]);
+  const on = new Set([...ownWith.filter((name) => !without.includes(name)), ...asked]);
+  return {
+    ...rest,
+    // Omit empty fields, as files do.
+    ...(checks === undefined ? {} : { checks }),
+    ...(off.size === 0 ? {} : { without: [...off] }),
+    ...(on.size === 0 ? {} : { with: [...on] }),
+  };
+}
+
+/**
+ * Copies a configuration with every field set, in a fixed order. Scenarios, files and tests build
+ * configurations in many ways, and giving them all one hidden class keeps V8's field accesses
+ * monomorphic on the hot path.
+ */
+export function uniformConfig(config: SimulationConfig): SimulationConfig {
+  const { network, disk, service, clients, clocks, limits } = config;
+  return {
+    peers: config.peers,
+    durationUs: config.durationUs,
+    healAtUs: config.healAtUs,
+    raft: config.raft,
+    network: {
+      transport: network.transport,
+      latencyMinUs: network.latencyMinUs,
+      latencyMaxUs: network.latencyMaxUs,
+      lossPpm: network.lossPpm,
+      duplicatePpm: network.duplicatePpm,
+      stragglerPpm: network.stragglerPpm,
+      stragglerMaxUs: network.stragglerMaxUs,
+      fifo: network.fifo,
+    },
+    disk: { writeMinUs: disk.writeMinUs, writeMaxUs: disk.writeMaxUs, onCrash: disk.onCrash },
+    service: {
+      applyMinUs: service.applyMinUs,
+      applyMaxUs: service.applyMaxUs,
+      snapshotEvery: service.snapshotEvery,
+    },
+    clients: {
+      count: clients.count,
+      thinkMinUs: clients.thinkMinUs,
+      thinkMaxUs: clients.thinkMaxUs,
+      timeoutUs: clients.timeoutUs,
+      retryUs: clients.retryUs,
+      readPpm: clients.readPpm,
+      leavePpm: clients.leavePpm,
+    },
+    clocks: {
+      ratePpm: clocks.ratePpm,
+      driftPpm: clocks.driftPpm,
+      unbounded: clocks.unbounded,
+      uncertaintyUs: clocks.uncertaintyUs,
+    },
+    adversaries: config.adversaries,
+    limits: { maxEvents: limits.maxEvents, maxEventsPerInstant: limits.maxEventsPerInstant },
+    options: config.options,
+    bootstrap: config.bootstrap,
+    lostForGood: config.lostForGood,
+    checks: config.checks,
+    without: config.without,
+    with: config.with,
+  };
+}
+
+/** Builds one peer's configuration, also with a fixed field order. */
+export function peerConfigOf(
+  id: PeerId,
+  peers: readonly PeerId[],
+  bootstrap: Configuration,
+  raft: RaftConfig,
+  clockDriftPpm: number,
+): PeerConfig {
+  return {
+    id,
+    peers,
+    bootstrap,
+    electionTimeoutMinUs: raft.electionTimeoutMinUs,
+    electionTimeoutMaxUs: raft.electionTimeoutMaxUs,
+    heartbeatUs: raft.heartbeatUs,
+    noopOnElection: raft.noopOnElection,
+    maxEntriesPerMessage: raft.maxEntriesPerMessage,
+    maxInflight: raft.maxInflight,
+    clockDriftPpm,
+  };
+}

@@ -1,58 +1,77 @@
 /**
- * Decisions: a run told as the order in which things happen, each by a name that means something to people ("n2's election
- * timer runs out", "the 3rd AppendEntries from n1 reaches n2", "n3 crashes, one unfinished write survives").
+ * Decisions describe a run as an ordered list of named events, such as "n2's election timer fires"
+ * or "the 3rd AppendEntries from n1 reaches n2".
  *
- * A peer sees no clock: all it can ever learn of time is the order of its inputs. So an order of events says everything
- * about a run; how long each thing took does not matter. What no decision names does not happen: a message stays on its
- * way for ever, a timer does not run out, a write does not end. That makes every selection of decisions a schedule, which
- * is what shrinking lives on (after the external and internal events of DEMi, Scott et al., NSDI 2016).
+ * A peer without a clock observes time only through the order of its inputs, so that order
+ * determines the run. An event that no decision names never happens: the message stays in flight,
+ * the timer does not fire, the write does not complete. Every subsequence of decisions is therefore
+ * a valid schedule, which shrinking relies on (after DEMi; Scott et al., NSDI 2016).
  */
 import type { Command, DiskError, PeerId, PeerRequest } from '../../contract/peer.ts';
-import type { Survival } from './survival.ts';
 
-/** A message by its name. */
+/** Identifies a message within a run. */
 export interface MessageName {
   readonly from: PeerId;
   readonly to: PeerId;
-  /** One of the peer's `messageKinds`. */
+  /** One of the peer's message kinds. */
   readonly kind: string;
-  /** Its place among the messages of this kind on this link, from 1. */
+  /** Its position among the messages of this kind on this link, from 1. */
   readonly nth: number;
   /**
-   * What it says, in the words of the peer's `describe`. When the code of a peer has changed and sends more or fewer
-   * messages, this is what finds the one that is meant; absent: only the place counts.
+   * Its text from the peer's `describe`. This identifies the message after a code change has
+   * shifted the positions. If absent, only `nth` is used.
    */
   readonly says?: string | undefined;
 }
 
+/** One event of a run. */
 export type Decision =
-  /** A message reaches its receiver; `again`: one that has reached it before does so once more. */
+  /** A message is delivered. With `again`, a message that was already delivered is duplicated. */
   | ({ readonly do: 'deliver'; readonly again?: true | undefined } & MessageName)
-  /** A timer runs out. */
+  /** A timer fires. */
   | { readonly do: 'timeout'; readonly node: PeerId; readonly timer: string }
-  /** The oldest unfinished write of a node is durable. */
+  /** The node's oldest pending write becomes durable. */
   | { readonly do: 'persist'; readonly node: PeerId }
-  /** The disk refuses the oldest unfinished write of a node, and with it all others; its peer handles that (`writeFailed`). */
+  /** The disk rejects all pending writes of the node. Requires the `writeFailed` input. */
   | { readonly do: 'fail-write'; readonly node: PeerId; readonly reason: DiskError }
-  /** The service of a node applies what it was handed. */
+  /** The node's service applies its pending work. */
   | { readonly do: 'apply'; readonly node: PeerId }
-  /** The service of a node captures a snapshot of what it has applied. */
+  /** The node's service takes a snapshot of its applied state. */
   | { readonly do: 'snapshot'; readonly node: PeerId }
-  /** A client asks a server for something. */
+  /** A client proposes a command. */
   | { readonly do: 'propose'; readonly node: PeerId; readonly command: Command }
-  /** A client or an operator asks a server for anything else; its peer handles that (`Peer.inputs`). */
+  /** A client or an operator makes another request, which must be in `Peer.inputs`. */
   | { readonly do: 'ask'; readonly node: PeerId; readonly request: PeerRequest }
-  /** A process dies; of its unfinished writes so many reach the disk, and of the next one the torn part. */
+  /** The node crashes. {@link Survival} says which of its pending writes reach the disk. */
   | ({ readonly do: 'crash'; readonly node: PeerId } & Survival)
-  /** A process starts again from its disk. */
+  /** The node restarts from its disk. */
   | { readonly do: 'restart'; readonly node: PeerId }
   /**
-   * The connection between two servers breaks. What is on its way is lost in both directions, and both ends are told at once.
-   * On a network of connections only.
+   * The connection between two servers breaks. Messages in flight are lost in both directions, and
+   * both ends are notified at once. Requires the `connections` transport.
    */
   | { readonly do: 'disconnect'; readonly node: PeerId; readonly other: PeerId };
 
-/** The server at which it happens; of two, the one named first. */
+/** Returns the server at which a decision takes effect; for `disconnect`, the first one. */
 export function placeOfDecision(decision: Decision): PeerId {
   return decision.do === 'deliver' ? decision.to : decision.node;
+}
+
+/** How much of a torn write reaches the disk. */
+export interface Tear {
+  /** The number of its parts (hard state, entries, snapshot) that survive whole; not all. */
+  readonly parts: number;
+  /**
+   * The number of entries, characters, bytes or records that survive of the next part, if that
+   * appends to the log or a blob. -1 means that even the truncation before the entries is lost.
+   */
+  readonly entries: number;
+}
+
+/** What a crash leaves of the writes that were not yet durable. */
+export interface Survival {
+  /** The number of writes that reach the disk, oldest first. */
+  readonly writes: number;
+  /** What survives of the next write; null if nothing does. */
+  readonly torn: Tear | null;
 }

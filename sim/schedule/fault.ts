@@ -1,13 +1,14 @@
 /**
- * Faults as data. A fault begins at one instant and lasts for a while; a timeline is a list of them, drawn from the seed
- * or written by hand. The world applies each one if it can (a node that is down cannot crash) and counts both.
+ * Faults as data. A timeline is a list of faults, generated from a seed or written explicitly. The
+ * simulator applies each fault if it can (a node that is down cannot crash), and counts both
+ * attempted and applied faults.
  *
- * Not modelled: Byzantine peers, corrupted messages or sectors, disks that lie about durability, a wiped disk under the
- * same identity.
+ * Not modelled: Byzantine peers, corrupted messages or sectors, disks that lie about durability,
+ * and a wiped disk under the same identity.
  */
 import type { DiskError, PeerId, Us } from '../../contract/peer.ts';
 
-/** A directed link: messages from the first to the second. */
+/** A directed link between two servers. */
 export type Link = readonly [from: PeerId, to: PeerId];
 
 interface Span {
@@ -15,31 +16,32 @@ interface Span {
   readonly forUs: Us;
 }
 
+/** A fault that begins at `atUs` and lasts for `forUs` virtual microseconds. */
 export type Fault =
-  /** The process dies: volatile state, held sends and unfinished writes go; it restarts from its disk afterwards. */
+  /** The node loses volatile state, held sends and pending writes, and later restarts from disk. */
   | (Span & { readonly kind: 'crash'; readonly node: PeerId })
-  /** The process stands still (a stop-the-world collection, a suspended machine): everything waits, nothing is lost. */
+  /** The node freezes, as in a garbage collection pause. Its events wait, and nothing is lost. */
   | (Span & { readonly kind: 'pause'; readonly node: PeerId })
   /** Everything that reaches the node takes up to `extraUs` longer. */
   | (Span & { readonly kind: 'slow'; readonly node: PeerId; readonly extraUs: Us })
   /** Writes of the node take `extraUs` longer. */
   | (Span & { readonly kind: 'stall-disk'; readonly node: PeerId; readonly extraUs: Us })
-  /** The disk of the node refuses writes. Only for peers that handle that (`writeFailed`). */
+  /** The node's disk rejects writes. Requires the `writeFailed` input. */
   | (Span & { readonly kind: 'disk-error'; readonly node: PeerId; readonly reason: DiskError })
-  /** Messages sent over these links are lost. `shape` says what the cut looks like, for people. */
+  /** Messages sent over these links are lost. `shape` is a label for reports. */
   | (Span & { readonly kind: 'partition'; readonly shape: string; readonly links: readonly Link[] })
   /** Messages sent over these links wait and all arrive when the clog ends. */
   | (Span & { readonly kind: 'clog'; readonly shape: string; readonly links: readonly Link[] })
   /** The node's timers run faster (or slower, if negative) by `ratePpm` than before. */
   | (Span & { readonly kind: 'skew-clock'; readonly node: PeerId; readonly ratePpm: number })
-  /** The node's clock leaps: running timers come due earlier, or later if `byUs` is negative. `forUs` is 0. */
+  /** The node's clock jumps: timers fire earlier, or later if `byUs` is negative. `forUs` is 0. */
   | (Span & { readonly kind: 'jump-clock'; readonly node: PeerId; readonly byUs: number })
   /**
-   * An operator asks whoever leads, and whoever still believes so, to hand over to the node. Only for peers that handle that
-   * (`transfer`), as the next for those with `reconfigure`. `forUs` is 0.
+   * An operator asks every server that believes it is leader to transfer leadership to the node.
+   * Requires the `transfer` input. `forUs` is 0.
    */
   | (Span & { readonly kind: 'transfer'; readonly node: PeerId })
-  /** An operator wants another configuration. */
+  /** An operator requests a new configuration. Requires the `reconfigure` input. `forUs` is 0. */
   | (Span & {
       readonly kind: 'reconfigure';
       readonly voters: readonly PeerId[];

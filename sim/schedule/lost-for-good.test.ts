@@ -111,7 +111,7 @@ describe('servers that are lost for good', () => {
     const { liveness, violation } = simulation;
     expect(violation).toBeNull();
     expect(liveness).toMatchObject({ verdict: 'legitimately stuck' });
-    expect(liveness!.reason).toContain('2 of 5 servers are up, which is no majority; ');
+    expect(liveness!.reason).toContain('2 of 5 servers are up, which is not a majority; ');
   });
 });
 

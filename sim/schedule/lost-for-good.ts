@@ -1,7 +1,8 @@
 /**
- * Servers that crash when the faults stop and do not come back: a minority, so that the others can go on. Bugs that need
- * the votes or the logs of just those others stay hidden as long as everybody returns (after TigerBeetle's VOPR, which
- * heals a core of its cluster and makes the other faults permanent).
+ * Permanently failed servers: a minority that crashes when the heal phase begins and never
+ * restarts. This exposes bugs that stay hidden when every server returns, because recovery must use
+ * the votes and logs of the survivors. TigerBeetle's VOPR similarly heals only a core of its
+ * cluster.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import type { SimulationConfig } from './config.ts';
@@ -10,12 +11,15 @@ import { describeValue, RaftSimError } from '../../lib/errors.ts';
 
 type Lost = Pick<SimulationConfig, 'peers' | 'bootstrap' | 'lostForGood'>;
 
-/** How many of so many voters may be lost: fewer than half, as a majority must be left. */
+/** Returns how many of `voters` voters may fail while leaving a majority. */
 export function mostLost(voters: number): number {
   return (voters - 1) >> 1;
 }
 
-/** What is wrong with `lostForGood`: where in the list (-1: with all of it) and what was expected; null if nothing is. */
+/**
+ * Returns the first problem in `lostForGood`, or null. `at` is the position in the list, or -1 for
+ * the whole list.
+ */
 export function lostProblem(
   config: Lost,
 ): { readonly at: number; readonly expected: string } | null {
@@ -36,7 +40,7 @@ export function lostProblem(
   return null;
 }
 
-/** The servers of `config` that are lost for good. Throws RaftSimError E_SCHEMA if they cannot be. */
+/** Returns the permanently failed servers. Throws RaftSimError E_SCHEMA if the list is invalid. */
 export function lostServers(config: Lost): readonly PeerId[] {
   const { lostForGood = [] } = config;
   const problem = lostProblem(config);
@@ -50,7 +54,7 @@ export function lostServers(config: Lost): readonly PeerId[] {
   });
 }
 
-/** `config` with these servers lost for good; without the field if there are none. */
+/** Returns `config` with these servers permanently failed. An empty list omits the field. */
 export function withLost(
   config: SimulationConfig,
   lostForGood: readonly PeerId[],

@@ -1,29 +1,28 @@
 /**
- * A schedule: everything that decides a run, as plain data. Schedule in, run out, the same on any machine. Fuzzing draws
- * schedules, replay runs them, files carry them (see schedule-file.ts).
+ * A schedule is the plain data that determines a run, identically on every machine. Fuzzing
+ * generates schedules, replay runs them, and files store them (see file/schedule-file.ts).
  */
 import type { Seed, SeedLike } from '../random/choose.ts';
 import type { SimulationConfig } from './config.ts';
 import type { Decision } from './decision.ts';
 import type { Fault } from './fault.ts';
-import type { WalkPlan } from './walk-plan.ts';
 
-/** How a run goes, as it is drawn from a seed. */
+/** The part of a schedule that is generated from a seed. */
 export interface Drawn {
   readonly config: SimulationConfig;
-  /** The fault timeline, in order of time. Strikes of adversaries follow from the run and are not part of it. */
+  /** The fault timeline in order of time. Adversaries add their faults during the run. */
   readonly faults: readonly Fault[];
-  /** If present, a walker chooses what happens next, event by event, and `faults` is empty (see walk/walk-plan.ts). */
+  /** If present, the run is a walk and `faults` is empty. */
   readonly walk?: WalkPlan | undefined;
 }
 
 export interface Schedule extends Drawn {
-  /** Name of the scenario that it was drawn from; decides which peer runs. */
+  /** The name of the scenario that generated the schedule. It determines the peer. */
   readonly scenario: string;
   readonly seed: Seed;
   /**
-   * If present, what happens is this, in this order, and `faults` is empty; seed and configuration decide the heal phase
-   * only, if there is one.
+   * If present, exactly these events happen, in order, and `faults` is empty. The seed and the
+   * configuration then determine only the heal phase, if there is one.
    */
   readonly decisions?: readonly Decision[] | undefined;
 }
@@ -31,4 +30,28 @@ export interface Schedule extends Drawn {
 /** A schedule whose seed may have any accepted form. */
 export interface ScheduleLike extends Omit<Schedule, 'seed'> {
   readonly seed: SeedLike;
+}
+
+/** Names a walker (see sim/scheduler/walk/) and holds its generated parameters, as plain data. */
+export interface WalkerPlan {
+  readonly kind: string;
+}
+
+/**
+ * The parameters of a walk: an untimed run in which a walker chooses each event from all that are
+ * possible. A peer without a clock sees only the order of events, so walks can reach every order
+ * that timed runs can.
+ */
+export interface WalkPlan {
+  /** The number of events to choose. The walk ends earlier if no event is possible. */
+  readonly events: number;
+  /** Whether writes and applies complete in the next event, rather than when the walker chooses. */
+  readonly writesAtOnce: boolean;
+  readonly appliesAtOnce: boolean;
+  readonly walker: WalkerPlan;
+  /**
+   * The probability that a disk rejects its pending writes before the walker's next choice.
+   * Requires the `writeFailed` input. Default: 0.
+   */
+  readonly refusedWritePpm?: number | undefined;
 }

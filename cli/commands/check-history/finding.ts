@@ -20,7 +20,6 @@ export interface Finding {
 export const model = register as Model;
 
 export function findingOf(part: Part): Finding {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the model of registers has made them
   const operations = smallest(model, part) as readonly Operation<RegisterInput>[];
   return { key: part.name, operations, reason: reasonOf(operations) };
 }

@@ -1,12 +1,12 @@
 /**
- * The catalogue of all checks, and what became of each in a run or a campaign. Reports are built
+ * The catalogue of all checks, and the status of each in a run or a campaign. Reports are built
  * from it, so that a check that never ran cannot look like one that passed.
  */
 import { effectConsistency, peerContract } from '../contract.ts';
 import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
-import { livenessAfterHeal } from '../liveness/breaches.ts';
+import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
-import type { Unwatched } from '../unwatched.ts';
+import type { Unwatched } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
 import type { Judged } from './rules.ts';
@@ -18,7 +18,7 @@ export interface Check extends Omit<Property, 'breaches'> {
   readonly group: CheckGroup;
 }
 
-/** Every check: the invariants, including registered ones, then liveness, contract, audit and lab. */
+/** Lists every check: invariants (including custom ones), liveness, contract, audit and lab. */
 export function allChecks(): readonly Check[] {
   return [
     ...allInvariants.map((each) => inGroup('invariant', each)),
@@ -47,7 +47,7 @@ function declared(
   });
 }
 
-/** What a peer can turn out to lack only by running, and what it must then provide. */
+/** Features whose absence shows only at run time, each with what the peer must provide. */
 const LACKS = {
   progress: 'the view of a leader must have `progress`',
   configuration: 'the view must have `configuration`',
@@ -57,7 +57,7 @@ const LACKS = {
 export type Lack = keyof typeof LACKS;
 export const LACK_NAMES = Object.keys(LACKS) as readonly Lack[];
 
-/** What the checks did in one or more runs. Plain data. */
+/** Evaluation counts of one or more runs, as plain data. */
 export interface CheckCounts {
   /** How often each check was evaluated, by name. */
   readonly evaluations: Readonly<Record<string, number>>;
@@ -83,7 +83,7 @@ export const CHECK_STATUSES = [
   'not applicable',
 ] as const;
 
-/** What became of one check. Only `evaluated` says anything about the peer. */
+/** The status of one check. Only `evaluated` says anything about the peer. */
 export interface CheckResult extends Pick<Check, 'name' | 'kind' | 'group'> {
   readonly status: (typeof CHECK_STATUSES)[number];
   /** How often it was evaluated; 0 for any other status. */
@@ -123,7 +123,7 @@ export function skippedFor(why: Unwatched['why']): Skipped {
   return SKIPPED[why];
 }
 
-/** One result for each check. `whySkipped` explains one that was never evaluated, if it can. */
+/** Returns one result per check. `whySkipped` may explain why a check was never evaluated. */
 export function resultsOf(
   { evaluations }: CheckCounts,
   whySkipped: (check: Check) => Skipped | null,
@@ -137,7 +137,10 @@ export function resultsOf(
   });
 }
 
-/** The results for a pure peer. `unwatched` is from `rulesFor`, `without` from the configuration. */
+/**
+ * Returns the results for a pure peer. `unwatched` lists the disabled checks from `rulesFor`;
+ * `without` comes from the configuration.
+ */
 export function checkResults(
   peer: Judged,
   counts: CheckCounts,

@@ -1,34 +1,24 @@
-/** All invariants, the protocol's promises first: if one event breaks several, the gravest is reported. */
-import { trust } from '../accountable.ts';
-import { acknowledgedKept } from './local/acknowledged-kept.ts';
-import { applyOrder, commitBeforeApply } from './end-to-end/apply-order.ts';
-import { commitDurability } from './local/commit-durability.ts';
-import { commitProgress } from './bookkeeping/commit-progress.ts';
-import { logAsWritten } from './bookkeeping/log-as-written.ts';
-import { commitWithinLog } from './local/commit-within-log.ts';
-import { committedNeverTruncated } from './local/committed-never-truncated.ts';
-import { configurationTruth } from './local/configuration-truth.ts';
-import { effectOrdering } from './local/effect-ordering.ts';
-import { electionSafety } from './end-to-end/election-safety.ts';
+/** All invariants, in order of severity. If one event violates several, the first is reported. */
+import { trust } from '../hooks.ts';
+import { acknowledgedKept, committedNeverTruncated, leaderAppendOnly, logMatching } from './log.ts';
+import {
+  applyOrder,
+  commitBeforeApply,
+  replicaAgreement,
+  snapshotTruth,
+  stateMachineSafety,
+} from './state-machine.ts';
+import { commitDurability, commitWithinLog, leaderCompleteness, matchTruth } from './commit.ts';
+import { commitProgress, logAsWritten, nextBeyondMatch } from './bookkeeping.ts';
+import { configurationTruth, oneChangeAtATime, onlyVotersLead } from './membership.ts';
+import { effectOrdering, restartTruth } from './durability.ts';
+import { electionSafety, voteOnce } from './election.ts';
 import { checkInvariant, type Invariant } from '../invariant.ts';
-import { freshReads } from './end-to-end/fresh-reads.ts';
-import { leaderAppendOnly } from './end-to-end/leader-append-only.ts';
-import { leaderCompleteness } from './end-to-end/leader-completeness.ts';
-import { linearizability } from './end-to-end/linearizability.ts';
-import { logMatching } from './end-to-end/log-matching.ts';
-import { matchTruth } from './local/match-truth.ts';
-import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './local/monotone.ts';
-import { nextBeyondMatch } from './bookkeeping/next-beyond-match.ts';
-import { oneChangeAtATime } from './local/one-change-at-a-time.ts';
-import { onlyVotersLead } from './local/only-voters-lead.ts';
-import { replicaAgreement } from './end-to-end/replica-agreement.ts';
-import { restartTruth } from './local/restart-truth.ts';
-import { snapshotTruth } from './local/snapshot-truth.ts';
-import { stateMachineSafety } from './end-to-end/state-machine-safety.ts';
-import { voteOnce } from './local/vote-once.ts';
+import { freshReads, linearizability } from './clients.ts';
+import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './monotone.ts';
 import { Registry } from '../../../lib/registry.ts';
 
-/** The protocol's promises to its users. */
+/** The guarantees that the protocol gives to its users. */
 export let endToEndInvariants: readonly Invariant[] = [
   electionSafety,
   leaderAppendOnly,
@@ -41,7 +31,7 @@ export let endToEndInvariants: readonly Invariant[] = [
   linearizability,
 ];
 
-/** Stricter rules about single servers, which break long before the damage shows. */
+/** Stricter invariants about single servers. They fail long before a user could see the damage. */
 export let localInvariants: readonly Invariant[] = [
   voteOnce,
   commitDurability,
@@ -72,8 +62,10 @@ const registry = new Registry<Invariant>('invariant');
 for (const each of allInvariants) registry.add(each.name, each);
 
 /**
- * Checks `invariant` in every run from now on; runs with `checks: 'end-to-end'` include it only if it is of that kind. For a
- * single run, pass a list of invariants to `runSchedule` instead. Throws RaftSimError E_USAGE if the name is taken.
+ * Enables `invariant` in every later run. Runs with `checks: 'end-to-end'` include it only if it is
+ * of that kind. For a single run, pass a list of invariants to `runSchedule` instead.
+ *
+ * @throws RaftSimError E_USAGE if the invariant is invalid or its name is taken.
  *
  * @example
  * registerInvariant(invariant({ name: 'No Term Above 9', kind: 'end-to-end', ..., onStep: ... }));
@@ -91,7 +83,7 @@ export function useProjectInvariants(invariants: readonly Invariant[]): void {
   publish();
 }
 
-/** Makes new lists, because checkers cache their hooks by list. */
+/** Builds new lists, because checkers cache their hooks by list identity. */
 function publish(): void {
   endToEndInvariants = registry.all.filter(({ kind }) => kind === 'end-to-end');
   localInvariants = registry.all.filter(({ kind }) => kind !== 'end-to-end');

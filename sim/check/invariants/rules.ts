@@ -1,30 +1,30 @@
 /**
- * Selects the rules for a run: all except those that the run leaves out, and the bookkeeping rules that its peer does not
- * opt into. A breach that makes a run impossible to continue always ends it (see ../contract.ts), so Peer Contract is not a
- * rule that can be named here.
+ * Selects the checks for a run. All are enabled except those that the run disables, those that do
+ * not apply to the peer, and opt-in checks that were not requested. Peer Contract cannot be
+ * disabled (see ../contract.ts).
  */
 import type { OptionalInput, Service, Storage } from '../../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import type { RuleChoice } from '../../schedule/config.ts';
 import type { Checker } from '../checker.ts';
-import type { Unwatched } from '../unwatched.ts';
+import type { Unwatched } from '../disabled.ts';
 import { effectConsistency } from '../contract.ts';
 import type { Invariant } from '../invariant.ts';
-import { livenessAfterHeal } from '../liveness/breaches.ts';
+import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
 import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 
-/** What watches a run. */
+/** The checks selected for a run. */
 export interface RuleSet {
   readonly invariants: readonly Invariant[];
-  /** The rules that are not checked, including those that are not invariants. */
+  /** The disabled checks, including those that are not invariants. */
   readonly unwatched: readonly Unwatched[];
 }
 
-/** The parts of a peer that decide its rules; see `CompletePeer`. */
+/** The members of a peer that determine which checks apply; see `CompletePeer`. */
 export interface Judged {
   readonly name: string;
   readonly rules: readonly string[];
@@ -35,7 +35,7 @@ export interface Judged {
   readonly isAudited?: boolean | undefined;
 }
 
-/** Every rule that can be left out or asked for. */
+/** Lists the simulator's checks that can be enabled or disabled by name. */
 export function allRules(): readonly Property[] {
   return [...allInvariants, effectConsistency, livenessAfterHeal, economyAfterHeal];
 }
@@ -46,13 +46,14 @@ export function optionalCheckNames(): readonly string[] {
   return [...names, ...Object.keys(AUDIT_CHECKS), ...Object.keys(LAB_CHECKS)];
 }
 
-/** Cached by the chosen names: most runs share their rules, and checkers cache their hooks by list. */
+/** Most runs share one selection. Caching it also lets checkers reuse their hook index. */
 const known = new Map<string, RuleSet>();
 let knownInvariants = allInvariants;
 
 /**
- * The rules for a run of `peer` with this configuration. Throws RaftSimError E_SCHEMA if either names one that does not
- * exist.
+ * Selects the checks for a run of `peer`.
+ *
+ * @throws RaftSimError E_SCHEMA if the choice or the peer names an unknown check.
  */
 export function rulesFor(choice: RuleChoice, peer: Judged): RuleSet {
   argumentsOf('rulesFor').object('choice', choice).object('peer', peer, 'rules', 'inputs');
@@ -83,7 +84,7 @@ function choose(choice: RuleChoice, peer: Judged): RuleSet {
   return { invariants, unwatched };
 }
 
-/** A rule about reads is none for a peer that serves no reads. */
+/** Whether the peer has the input or the service that a check is about. */
 function isFor(
   { judges, judgesService }: Property,
   { inputs, service }: Pick<Judged, 'inputs' | 'service'>,
@@ -107,7 +108,7 @@ function whyUnwatched(
   return bookkeeping === true && !rules.includes(name) ? 'not-asked-for' : null;
 }
 
-/** The rules for `peer` that `checker` did not check, whoever chose its invariants. */
+/** Lists the checks that apply to `peer` but are disabled in `checker`, for any reason. */
 export function unwatchedBy(
   { invariants, unwatched }: Checker,
   peer: Pick<Judged, 'inputs' | 'service'>,
@@ -117,22 +118,22 @@ export function unwatchedBy(
   return [...unwatched, ...others.map(({ name }): Unwatched => ({ name, why: 'not-listed' }))];
 }
 
-/** What is wrong with a choice of rules. */
+/** An error in a selection of checks. */
 export interface RulesProblem {
-  /** `without[0]`. */
+  /** For example `without[0]`. */
   readonly path: string;
   readonly found: string;
   readonly expected: string;
   readonly hint: string;
 }
 
-/** The first rule that does not exist, or that is both left out and asked for; null if the choice is valid. */
+/** Finds the first check that is unknown, or both enabled and disabled. Null if there is none. */
 export function rulesProblem({ without = [], with: asked = [] }: RuleChoice): RulesProblem | null {
   const unknown = unknownIn('without', without) ?? unknownIn('with', asked);
   if (unknown !== null) return unknown;
   const at = asked.findIndex((name) => without.includes(name));
   if (at < 0) return null;
-  const expected = 'a rule that is not left out as well';
+  const expected = 'a check that is not also disabled';
   return { path: `with[${at}]`, found: describeValue(asked[at]), expected, hint: '' };
 }
 
@@ -143,7 +144,7 @@ function unknownIn(
 ): RulesProblem | null {
   const at = given.findIndex((name) => !names.includes(name));
   if (at < 0) return null;
-  const expected = `the name of a rule: ${names.join(', ')}`;
+  const expected = `the name of a check: ${names.join(', ')}`;
   const hint = didYouMean(given[at]!, names);
   return { path: `${list}[${at}]`, found: describeValue(given[at]), expected, hint };
 }

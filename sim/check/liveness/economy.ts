@@ -1,9 +1,10 @@
 /**
- * Economy After Heal: a cluster that has recovered does little more than its heartbeats and its commands take. Liveness alone
- * accepts a Raft that floods its network or its disks.
+ * Economy After Heal checks the efficiency of a recovered cluster. The liveness check alone would
+ * accept a Raft that floods its network or its disks.
  *
- * The bounds are generous: they find waste that grows with time or with the log, not a message too many. Only the live members
- * count, since nobody can know what a silent server needs.
+ * The bounds are generous: they catch waste that grows with time or with the log, not a single
+ * extra message. Only traffic between live members counts, because a leader cannot know what a
+ * silent server needs.
  */
 import type { PeerId, Us } from '../../../contract/index.ts';
 import type { Envelope } from '../../node/envelope.ts';
@@ -14,7 +15,7 @@ import { membersOf } from '../quorum.ts';
 import { violationOf, type Property, type Violation } from '../violation.ts';
 import { leaderOf, longestRoundUs, type RecoveringWorld } from './liveness.ts';
 
-/** What a server may spend on each heartbeat and on each entry. A leader may send that much to each follower. */
+/** A server's budget per heartbeat and per entry. A leader may send this much to each follower. */
 const ALLOWED = {
   messages: { heartbeat: 2, entry: 4 },
   bytes: { heartbeat: 256, entry: 1_024 },
@@ -37,7 +38,7 @@ export const economyAfterHeal: Property = {
   name: 'Economy After Heal',
   kind: 'liveness',
   statement:
-    'Once a cluster has recovered, its messages, bytes and writes are in proportion to its heartbeats and commands.',
+    'Once a cluster has recovered, its messages, bytes, snapshots and writes stay proportional to its heartbeats and new entries.',
   source: 'Raft §9.3',
   breaches: Object.fromEntries(RESOURCES.map((each) => [`too-many-${each}`, wasteOf(each)])),
   bookkeeping: true,
@@ -49,7 +50,7 @@ interface MeteredWorld extends RecoveringWorld {
   })[];
 }
 
-/** How things stood when the meter started. */
+/** The state of the cluster when the measurement began. */
 interface Start {
   readonly atUs: Us;
   readonly leader: PeerId;
@@ -57,10 +58,13 @@ interface Start {
   readonly lastIndex: number;
 }
 
-/** Counts what the members spend under one leader. */
+/** Measures the messages, bytes, snapshots and writes of each member during one leadership. */
 export class Meter {
   private readonly start: Start;
-  /** By peer id; null: no live member. Disks count their own writes, so `writes` is that count at the start. */
+  /**
+   * Usage by peer id; null unless it is a live member. Disks count their own writes, so `writes`
+   * holds that count at the start.
+   */
   private readonly accounts: readonly (Spent | null)[];
 
   private constructor(start: Start, accounts: readonly (Spent | null)[]) {
@@ -68,7 +72,7 @@ export class Meter {
     this.accounts = accounts;
   }
 
-  /** One that starts now; null unless every live member has applied all of the leader's log. */
+  /** Starts a measurement. Returns null until every live member has applied the leader's log. */
   static start(world: MeteredWorld): Meter | null {
     const { nodes, nowUs: atUs } = world;
     const leader = leaderOf(world);
@@ -84,7 +88,7 @@ export class Meter {
     return new Meter({ atUs, leader, term: view.term, lastIndex }, accounts);
   }
 
-  /** A message leaves. The size of a snapshot is up to the service, so snapshots are counted, not weighed. */
+  /** Counts a sent message. Snapshots add no bytes, because the service determines their size. */
   count({ from, to, message }: Envelope, isSnapshot: boolean): void {
     const account = this.accounts[from];
     if (account == null || this.accounts[to] == null) return;
@@ -93,14 +97,14 @@ export class Meter {
     else account.bytes += bytesOf(message);
   }
 
-  /** The first bound that a server has exceeded; null: none, or an election has disturbed the measurement. */
+  /** Returns the first exceeded bound. Null if there is none, or if the leader has changed. */
   waste({ nodes, nowUs, config }: MeteredWorld): Violation | null {
     const { atUs, leader, term, lastIndex } = this.start;
     const { view } = nodes[leader]!;
     if (view.role !== 'leader' || view.term !== term) return null;
     const entries = view.log.lastIndex - lastIndex;
     const heartbeats = Math.ceil((nowUs - atUs) / config.raft.heartbeatUs);
-    // What is not answered yet may be sent again with each heartbeat.
+    // An unacknowledged entry may be resent with each heartbeat.
     const copies = 1 + Math.floor(longestRoundUs(config) / config.raft.heartbeatUs);
     const followers = this.accounts.filter((each, id) => each !== null && id !== leader).length;
     for (const [server, account] of this.accounts.entries()) {
@@ -109,7 +113,7 @@ export class Meter {
       for (const resource of RESOURCES) {
         const { heartbeat, entry } = ALLOWED[resource];
         const shares = server === leader && resource !== 'writes' ? followers : 1;
-        // One of each may have been under way at the start.
+        // One heartbeat and one entry may have been in flight at the start.
         const most = shares * (heartbeat * (heartbeats + 1) + entry * (entries + 1) * copies);
         if (all[resource] <= most) continue;
         const forMs = Math.round((nowUs - atUs) / 1_000);
@@ -128,7 +132,7 @@ export class Meter {
   }
 }
 
-/** The size of plain data on a wire that carries no field names: texts and bytes by their length, and 8 for any other value. */
+/** Estimates a wire size without field names: strings and bytes by length, other values as 8. */
 function bytesOf(value: unknown): number {
   if (typeof value === 'string') return value.length;
   if (typeof value !== 'object' || value === null) return 8;

@@ -1,7 +1,7 @@
 /**
- * Who could win an election, by the rules of Raft, among the servers that are up. A configuration that is still being
- * replaced may need more servers than a majority of the cluster: then a few crashes leave nobody who can lead, and no
- * protocol like Raft recovers.
+ * Determines whether any running server could win a Raft election. During a membership change an
+ * election may need more than a majority of the cluster, so a few crashes can leave no electable
+ * server. No Raft-like protocol recovers from that.
  */
 import type { PeerId } from '../../../contract/index.ts';
 import type { LogImage } from '../../node/log-image.ts';
@@ -12,17 +12,17 @@ import { electorateOf, isQuorum } from '../quorum.ts';
 /** Why a server that is up cannot win. */
 export interface Obstacle {
   readonly candidate: PeerId;
-  /** Whether it has no vote itself, so that it does not stand for election. */
+  /** Whether it is a non-voter, which does not start elections. */
   readonly isNoVoter: boolean;
-  /** The voters that it cannot win over: they are down, it does not reach them, or their logs are newer (Raft §5.4.1). */
+  /** The voters that it cannot win: down, unreachable, or with a newer log (Raft §5.4.1). */
   readonly down: readonly PeerId[];
   readonly cutOff: readonly PeerId[];
   readonly newer: readonly PeerId[];
 }
 
 /**
- * What keeps each server that is up from winning; null if one of them can win. `nodes` has a placeholder in slot 0. `reach` says
- * whether two servers can talk to each other.
+ * Returns what prevents each running server from winning, or null if one can win. `nodes` has a
+ * placeholder in slot 0. `reach` says whether two servers can communicate.
  */
 export function whyNobodyCanLead(
   nodes: readonly NodeFacts[],
@@ -49,13 +49,13 @@ function isNewer(a: LogImage, b: LogImage): boolean {
   return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex > b.lastIndex);
 }
 
-/** Whoever a change removes may have to lead until the change is committed (Ongaro's dissertation, §4.2.2). */
+/** A server being removed may have to lead until the change commits (dissertation §4.2.2). */
 function mayStand(node: NodeFacts): boolean {
   const configurations = [node.configuration, node.configurationAt(node.view.commitIndex)];
   return configurations.some((each) => electorateOf(each).includes(node.id));
 }
 
-/** `n1 needs n2 (down) and n3 (newer log)` */
+/** Formats an obstacle, such as `n1 needs n2 (down) and n3 (newer log)`. */
 export function inWords({ candidate, isNoVoter, down, cutOff, newer }: Obstacle): string {
   if (isNoVoter) return `${peerName(candidate)} has no vote`;
   const needed = [

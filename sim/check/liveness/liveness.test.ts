@@ -45,7 +45,7 @@ describe('is no failure of the protocol', () => {
   const slow = { ...SHORT.service, applyMinUs: 150 * SECOND, applyMaxUs: 150 * SECOND };
 
   test.each([
-    ['a client that comes back after a minute', { clients: waiting }, 'come to ask'],
+    ['a client that comes back after a minute', { clients: waiting }, 'may not reach the leader'],
     ['a service that applies for minutes', { service: slow }, 'may apply'],
   ])('%s', (_what, config, reason) => {
     const { verdict, recovery, recoveryReason } = restarted(config);

@@ -1,33 +1,41 @@
 /**
- * Did the cluster recover after the faults stopped? It needs a leader and a newly committed command, which every live server
- * must have applied, except those lost for good. The cluster has the heal phase to get there. A cluster that has a leader
- * and is merely slow, because lagging servers are still catching up, gets more time.
+ * Liveness After Heal checks that the cluster recovers once faults stop. Within the heal phase it
+ * must elect a leader and commit a new command, and every member that has not permanently failed
+ * must apply that command. A cluster that has a leader and is still catching up gets more time.
  *
- * Sometimes the world itself prevents recovery: Raft needs a majority that is up, and election timeouts well above the time
- * for a round of messages and writes (Raft §5.6). Such a cluster is *legitimately* stuck, which is reported but is no
- * violation.
+ * Raft can only recover if a majority is up and election timeouts are well above the time for a
+ * round of messages and writes (Raft §5.6). If the run denies it that, the cluster is reported as
+ * legitimately stuck, which is not a violation.
  */
-import type { PeerId, Us } from '../../../contract/index.ts';
+import {
+  NONE,
+  type PeerId,
+  type Us,
+  type Configuration,
+  type Role,
+} from '../../../contract/peer.ts';
+import { describeConfiguration } from '../../node/clients.ts';
 import type { NodeFacts } from '../../node/node-facts.ts';
 import type { SimulationConfig } from '../../schedule/config.ts';
-import { inWords, whyNobodyCanLead } from './electability.ts';
+import { peerName } from '../explain.ts';
+import { breach, type FindingOf } from '../finding.ts';
 import type { Ledger } from '../ledger.ts';
-import { livenessAfterHeal, type Missing, type Standing } from './breaches.ts';
 import { isQuorum, membersOf } from '../quorum.ts';
-import { violationOf, type Violation } from '../violation.ts';
+import { violationOf, type Violation, type Property } from '../violation.ts';
+import { inWords, whyNobodyCanLead } from './electability.ts';
 
 /**
- * Once nothing fails, a cluster elects a leader and keeps it. Correct ones need up to four leaderships for that (measured in
- * 40,000 runs); without heartbeats, at least thirteen follow each other in the same time.
+ * The number of leaders that may be elected in one heal phase. Correct clusters needed at most 4 in
+ * 40,000 measured runs; clusters without heartbeats had at least 13.
  */
 const MOST_LEADERSHIPS = 8;
 
 export interface LivenessReport {
   readonly verdict: 'recovered' | 'legitimately stuck' | 'stuck';
-  /** Why the cluster is stuck, with the cause first; empty if it recovered. Names the live and the lost servers. */
+  /** Why the cluster is stuck, followed by the state of each server; empty if it recovered. */
   readonly reason: string;
   readonly violation: Violation | null;
-  /** Whether everything still missing has made progress since {@link progressOf} was called. */
+  /** Whether the cluster is still catching up: all that is missing has recently made progress. */
   readonly closing: boolean;
 }
 
@@ -46,7 +54,7 @@ export interface RecoveringWorld {
 /** The progress of the cluster and of each server; distinguishes slow from stuck. */
 export interface Progress {
   readonly committed: number;
-  /** How many leaderships there have been. */
+  /** The number of terms that have had a leader. */
   readonly leaderships: number;
   /** Applied indices, by peer id. */
   readonly applied: readonly number[];
@@ -63,15 +71,18 @@ export function progressOf(world: RecoveringWorld): Progress {
   };
 }
 
-/** Where the log on a disk ends; of one that the world cannot read, where the peer says that its log ends. */
+/** Returns the last index on disk, or the one in the view if the disk is opaque. */
 function storedIndex({ durable, view }: NodeFacts): number {
   return durable.isOpaque ? view.log.lastIndex : durable.log.lastIndex;
 }
 
 /**
- * Judges the end of a run. `index` is where a server first applied the command proposed after the faults stopped, 0 if none
- * has. `earlier` is the progress one heal phase ago. `healedUs` is when the faults stopped, `aftermathUs` when their last
- * effect wears off.
+ * Checks liveness at the end of a run.
+ *
+ * @param index Where the command proposed after healing was first applied; 0 if it was not.
+ * @param earlier The progress one heal phase ago.
+ * @param healedUs When the faults stopped.
+ * @param aftermathUs When the last effect of a fault wears off.
  */
 export function judgeLiveness(
   world: RecoveringWorld,
@@ -110,7 +121,8 @@ function whatIsMissing(
     return { missing: { code: 'no-leader', facts }, closing: false };
   }
   if (index === 0) {
-    // A leader commits nothing before it has replicated the tail it inherited, so growing logs count as progress too.
+    // A leader must replicate its inherited tail before it can commit, so growing logs count as
+    // progress too.
     const { lastIndex } = nodes[leader]!.view.log;
     const changing = ids.filter((id) => storedIndex(nodes[id]!) !== earlier.stored[id]);
     const complete = ids.filter((id) => storedIndex(nodes[id]!) >= lastIndex);
@@ -125,7 +137,7 @@ function whatIsMissing(
     };
   }
   const { configuration } = nodes[leader]!;
-  // Nobody replicates to a server outside the configuration.
+  // Servers outside the configuration receive no entries.
   const members = membersOf(configuration);
   const behind = ids.filter(
     (id) => members.includes(id) && nodes[id]!.service.appliedIndex < index,
@@ -133,7 +145,7 @@ function whatIsMissing(
   if (behind.length === 0) {
     const leaderships = ledger.leaders.size - earlier.leaderships;
     const isSteady = leaderships <= MOST_LEADERSHIPS;
-    // An operator asks for the voters that there shall be, not for a step on the way.
+    // A joint configuration is only an intermediate step, which the leader must complete.
     const isJoint = configuration.outgoing.length > 0;
     if (!isSteady) return lacking({ code: 'leaders-change', facts: { afterMs, leaderships } });
     if (isJoint) return lacking({ code: 'still-joint', facts: { afterMs, leader, configuration } });
@@ -157,14 +169,14 @@ function lacking(missing: Missing): ReturnType<typeof whatIsMissing> {
   return { missing, closing: false };
 }
 
-/** Why no Raft-like protocol could have recovered here; null if one should have. */
+/** Explains why no Raft-like protocol could have recovered; null if it should have. */
 export function whatStandsInTheWay(world: RecoveringWorld, aftermathUs: Us): string | null {
   const { size, nowUs, nodes } = world;
   const obstacles = whyNobodyCanLead(nodes);
   if (obstacles !== null) {
     const up = nodes.filter((node) => node.up).length;
-    if (2 * up <= size) return `${up} of ${size} servers are up, which is no majority`;
-    return `nobody can win an election: ${obstacles.map(inWords).join('; ')}`;
+    if (2 * up <= size) return `${up} of ${size} servers are up, which is not a majority`;
+    return `no server can win an election: ${obstacles.map(inWords).join('; ')}`;
   }
   const { raft, network, service, clients, healAtUs, durationUs } = world.config;
   const phaseUs = durationUs - healAtUs;
@@ -172,24 +184,24 @@ export function whatStandsInTheWay(world: RecoveringWorld, aftermathUs: Us): str
   const { electionTimeoutMinUs, electionTimeoutMaxUs, heartbeatUs } = raft;
   const neededUs = Math.max(roundUs, heartbeatUs + network.latencyMaxUs);
   if (electionTimeoutMinUs < neededUs) {
-    return `election timeouts from ${electionTimeoutMinUs} us on are too short: a heartbeat, or a round of messages and writes, may take ${neededUs} us`;
+    return `the minimum election timeout of ${electionTimeoutMinUs} us is too short: a heartbeat, or a round of messages and writes, may take ${neededUs} us`;
   }
   if (electionTimeoutMaxUs - electionTimeoutMinUs < roundUs) {
-    return `election timeouts ${electionTimeoutMinUs}..${electionTimeoutMaxUs} us lie closer together than a round of messages and writes of up to ${roundUs} us, so votes may split for ever`;
+    return `election timeouts ${electionTimeoutMinUs}..${electionTimeoutMaxUs} us lie closer together than a round of messages and writes of up to ${roundUs} us, so votes may split forever`;
   }
   if (phaseUs < 20 * electionTimeoutMaxUs) {
     return `a heal phase of ${phaseUs} us is shorter than 20 election timeouts`;
   }
-  // Half of the phase is reserved for what comes first: electing a leader, and applying a log.
+  // Half of the phase is reserved for electing a leader and applying the log.
   const askingUs = clients.timeoutUs + size * clients.retryUs;
   if (phaseUs < 2 * askingUs) {
-    return `in a heal phase of ${phaseUs} us a client may not come to ask the leader: until it has asked every server ${askingUs} us may pass`;
+    return `in a heal phase of ${phaseUs} us a client may not reach the leader: trying every server can take ${askingUs} us`;
   }
   if (phaseUs < 4 * service.applyMaxUs) {
     return `a heal phase of ${phaseUs} us is shorter than four times the ${service.applyMaxUs} us for which a service may apply`;
   }
   if (aftermathUs + phaseUs > nowUs) {
-    return `what faults have delayed arrives as late as ${aftermathUs} us`;
+    return `events delayed by faults arrive as late as ${aftermathUs} us`;
   }
   return null;
 }
@@ -224,4 +236,82 @@ function standingsIn({ config, nodes }: RecoveringWorld): Standing[] {
     const does = lostForGood.includes(id) ? 'lost for good' : up ? role : 'down';
     return { id, does, term, votedFor, lastIndex, lastTerm, commitIndex };
   });
+}
+
+/** The state of a server when the heal phase ends. */
+export interface Standing {
+  readonly id: PeerId;
+  readonly does: Role | 'down' | 'lost for good';
+  readonly term: number;
+  readonly votedFor: PeerId;
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+  readonly commitIndex: number;
+}
+
+/** The ways in which a cluster can fail to recover within `afterMs` of the last fault. */
+const MISSING = {
+  'no-leader': breach<{ afterMs: number; servers: readonly Standing[] }>({
+    words: ({ afterMs, servers }) =>
+      `no leader ${afterMs} ms after all faults had stopped (${standings(servers)})`,
+  }),
+  'not-committed': breach<{
+    afterMs: number;
+    leader: PeerId;
+    servers: readonly Standing[];
+  }>({
+    words: ({ afterMs, leader, servers }) =>
+      `a command proposed after all faults had stopped was not committed within ${afterMs} ms (leader ${peerName(leader)}; ${standings(servers)})`,
+  }),
+  'not-applied': breach<{
+    afterMs: number;
+    behind: readonly PeerId[];
+    index: number;
+    committedIndex: number;
+    servers: readonly Standing[];
+  }>({
+    words: ({ afterMs, behind, index, committedIndex, servers }) =>
+      `${behind.map(peerName).join(', ')} had not applied index ${index} ${afterMs} ms after all faults had stopped, ${committedIndex} being committed (${standings(servers)})`,
+  }),
+  'not-read': breach<{ afterMs: number }>({
+    words: ({ afterMs }) =>
+      `the cluster had recovered, and a client wanted to read; ${afterMs} ms later it had no answer`,
+  }),
+  'not-handed-over': breach<{ afterMs: number; to: PeerId }>({
+    words: ({ afterMs, to }) =>
+      `the cluster had recovered, and an operator wanted ${peerName(to)} to lead; ${afterMs} ms later it did not`,
+  }),
+  'not-reconfigured': breach<{ afterMs: number; voters: readonly PeerId[] }>({
+    words: ({ afterMs, voters }) =>
+      `the cluster had recovered, and an operator wanted ${voters.map(peerName).join(', ')} to be its voters; ${afterMs} ms later they were not`,
+  }),
+  'leaders-change': breach<{ afterMs: number; leaderships: number }>({
+    words: ({ afterMs, leaderships }) =>
+      `leadership was unstable: ${leaderships} leaders were elected in the ${afterMs} ms after all faults had stopped`,
+  }),
+  'still-joint': breach<{ afterMs: number; leader: PeerId; configuration: Configuration }>({
+    words: ({ afterMs, leader, configuration }) =>
+      `${afterMs} ms after all faults had stopped, leader ${peerName(leader)} had not ended the joint configuration ${describeConfiguration(configuration)}`,
+  }),
+};
+
+export type Missing = FindingOf<typeof MISSING>;
+
+export const livenessAfterHeal: Property = {
+  name: 'Liveness After Heal',
+  kind: 'liveness',
+  statement:
+    'Once faults stop, a leader is elected, a new command commits, every live member applies it, and supported reads, transfers and membership changes complete.',
+  source: 'Raft §5.6; dissertation §3.9',
+  breaches: MISSING,
+};
+
+function standings(servers: readonly Standing[]): string {
+  return servers
+    .map(({ id, does, term, votedFor, lastIndex, lastTerm, commitIndex }) => {
+      if (does === 'lost for good') return `${peerName(id)} lost for good`;
+      const vote = votedFor === NONE ? 'no vote' : `vote ${peerName(votedFor)}`;
+      return `${peerName(id)} ${does} t${term} ${vote} last ${lastIndex}/${lastTerm} commit ${commitIndex}`;
+    })
+    .join('; ');
 }

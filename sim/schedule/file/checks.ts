@@ -1,17 +1,17 @@
-/** What the schema of a schedule file cannot say: how its fields must fit together. */
+/** Checks the constraints between fields of a schedule file, which its schema cannot express. */
 import type { PeerRequest } from '../../../contract/index.ts';
 import type { Decision } from '../decision.ts';
 import { rulesProblem } from '../../check/invariants/rules.ts';
 import { describeValue, RaftSimError } from '../../../lib/errors.ts';
 import { bootstrapProblem } from '../bootstrap.ts';
 import { lostProblem } from '../lost-for-good.ts';
-import { formatPath } from './scan.ts';
+import { formatPath } from './checked-json.ts';
 import type { RawScheduleFile } from './schema.ts';
 
 type Config = RawScheduleFile['config'];
 type RawFault = RawScheduleFile['faults'][number];
 
-/** Throws RaftSimError (E_SCHEMA) at the first field that contradicts another. `source` names the file in it. */
+/** Throws RaftSimError E_SCHEMA at the first inconsistent field. `source` names the file. */
 export function checkTogether(file: RawScheduleFile, source: string): void {
   const check = checkIn(source);
   checkConfig(file.config, check);
@@ -38,7 +38,7 @@ function checkIn(source: string): Check {
   };
 }
 
-/** The same for the recorded outcome of a run with so many servers. */
+/** Checks only the recorded outcome of a run with `peers` servers. */
 export function checkOutcome(
   expect: NonNullable<RawScheduleFile['expect']>,
   peers: number,
@@ -100,7 +100,7 @@ function checkConfig(config: Config, check: Check): void {
   });
 }
 
-/** Throws RaftSimError (E_SCHEMA) if a rule is named that does not exist, or could not be named in this version. */
+/** Throws RaftSimError E_SCHEMA if a check is unknown or this format version cannot name checks. */
 function checkRules(
   { formatVersion, config }: RawScheduleFile,
   source: string,
@@ -153,7 +153,7 @@ function checkFault(fault: RawFault, i: number, peers: number, check: Check): vo
   });
 }
 
-/** Decisions take the place of all that would happen by itself, so that nothing else may be on. */
+/** Decisions replace all generated events, so faults, adversaries and clients must be off. */
 function checkDecisions(
   { formatVersion, config, faults }: RawScheduleFile,
   decisions: readonly Decision[],

@@ -1,13 +1,16 @@
-/** Turns what the schema says about a schedule file into an error that people understand. */
+/** Turns schema failures into readable errors, and checks the format header of a file. */
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
-import { formatPath } from './scan.ts';
+import { formatPath } from './checked-json.ts';
 import type { scheduleFileSchema } from './schema.ts';
 
 type Issue = NonNullable<
   ReturnType<typeof scheduleFileSchema.safeParse>['error']
 >['issues'][number];
 
-/** The first issue as an error; an unknown field goes before what may follow from its being misspelt. */
+/**
+ * Converts the first issue to an error. An unknown field takes precedence, because a misspelt name
+ * also causes a missing field.
+ */
 export function schemaError(
   parsed: unknown,
   issues: readonly Issue[],
@@ -46,7 +49,7 @@ function expectedBy(issue: Issue): string {
   }
   if (issue.code === 'too_small') return `a list of ${issue.minimum}`;
   if (issue.code === 'too_big') return `a list of ${issue.maximum}`;
-  // Our own checks say in their message what they expect; so do those of the kinds of fault.
+  // Custom validators and discriminated unions put the expected value in their message.
   return issue.message;
 }
 
@@ -54,14 +57,17 @@ export function isRecord(value: unknown): value is Readonly<Record<PropertyKey, 
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** An own property of a parsed value; undefined if there is none. */
+/** Returns an own property of a parsed value, or undefined. */
 export function fieldOf(value: unknown, key: PropertyKey): unknown {
   if (typeof value !== 'object' || value === null) return undefined;
   const own: unknown = Object.getOwnPropertyDescriptor(value, key)?.value;
   return own;
 }
 
-/** Throws RaftSimError E_FORMAT if the file is of another format, E_FORMAT_TOO_NEW if its version is above `newest`. */
+/**
+ * Throws RaftSimError E_FORMAT if the file has a different format, or E_FORMAT_TOO_NEW if its
+ * version is above `newest`.
+ */
 export function checkFormat(
   parsed: unknown,
   source: string,

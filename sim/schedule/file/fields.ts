@@ -1,11 +1,11 @@
-/** The kinds of value that schedule files are made of, each with the words for what is expected. */
+/** Schemas for primitive fields. Each error message completes the sentence "expected ...". */
 import { z } from 'zod';
 import { DISK_ERRORS } from '../../../contract/index.ts';
-import { MAX_TIME_US } from '../time.ts';
+import { MAX_TIME_US } from '../config.ts';
 
 export const MAX_PEERS = 15;
 
-/** An integer in min .. max. The message is what an error says was expected. */
+/** An integer from `min` to `max`, inclusive. */
 export function int(min: number, max: number): z.ZodType<number> {
   return z.custom<number>(
     (value) =>
@@ -17,14 +17,14 @@ export function int(min: number, max: number): z.ZodType<number> {
   );
 }
 
-/** One of these words. */
+/** One of the given strings. */
 export function oneOf<const T extends string>(values: readonly T[]): z.ZodType<T> {
   return z.custom<T>((value) => (values as readonly unknown[]).includes(value), {
     error: `one of ${values.map((value) => `"${value}"`).join(', ')}`,
   });
 }
 
-/** A text of at most so many characters. */
+/** A string of at most `max` characters. */
 export function text(max: number): z.ZodType<string> {
   return z.custom<string>((value) => typeof value === 'string' && value.length <= max, {
     error: `a text of at most ${max} characters`,
@@ -37,7 +37,7 @@ export const bool = z.custom<boolean>((value) => typeof value === 'boolean', {
 export const us = int(0, MAX_TIME_US);
 export const ppm = int(0, 1_000_000);
 export const node = int(1, MAX_PEERS);
-/** A clock may run at a tenth of the true rate, or eleven times as fast. */
+/** A clock may run from a tenth of the true rate to eleven times as fast. */
 export const ratePpm = int(-900_000, 10_000_000);
 export const hash = z.custom<string>(
   (value) => typeof value === 'string' && /^[0-9a-f]{16}$/.test(value),

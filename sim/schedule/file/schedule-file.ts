@@ -1,26 +1,23 @@
 /**
- * Schedule files: a run as JSON, to be kept, sent and replayed. Pure: text in, schedule out, and back.
+ * Parses and prints schedule files, which store a run as JSON. This module does no I/O.
  *
- * A file is data and nothing else. It names a scenario, which is looked up among the registered ones; it holds no path,
- * pattern or code. Reading copies every field into fresh objects after checking it.
+ * A file is only data: it names a registered scenario and holds no code. Parsing validates every
+ * field and copies it into fresh objects.
  */
 import type { z } from 'zod';
 import type { PeerId, Us } from '../../../contract/peer.ts';
-import { parseCheckedJson } from './checked-json.ts';
+import { parseCheckedJson, MAX_STRING } from './checked-json.ts';
 import { formatSeed, parseSeed } from '../../random/choose.ts';
 import { describeValue, jsonText, RaftSimError } from '../../../lib/errors.ts';
-import type { SimulationConfig } from '../config.ts';
+import { withRules, type SimulationConfig } from '../config.ts';
 import type { Decision } from '../decision.ts';
 import { allRules } from '../../check/invariants/rules.ts';
 import type { Violation } from '../../check/violation.ts';
-import { withRules } from '../rule-choice.ts';
 import type { Schedule } from '../schedule.ts';
 import { checkTogether } from './checks.ts';
 import { checkFormat, fieldOf, schemaError } from './errors.ts';
-import { MAX_STRING } from './scan.ts';
-import { decisionSchema } from './decision-schema.ts';
-import { MAX_PEERS } from './fields.ts';
 import {
+  decisionSchema,
   faultSchema,
   MAX_CHECKPOINTS,
   MAX_DECISIONS,
@@ -28,26 +25,30 @@ import {
   MAX_RULES,
   scheduleFileSchema,
 } from './schema.ts';
+import { MAX_PEERS } from './fields.ts';
 
 export const SCHEDULE_FORMAT = 'raft-sim/schedule';
 export const FORMAT_VERSION = 3;
 /**
- * Bumped whenever the trace hash of any schedule changes: only runs of the same semantics compare byte for byte. Since 2 the
- * clocks run true in the heal phase; since 3 a cluster that has recovered is asked for more; since 4 clients in a walk with a
- * plan repeat several commands at a time.
+ * Incremented whenever the trace hash of any schedule changes. Hashes are comparable only between
+ * runs with the same semantics.
+ *
+ * - 2: clocks have no drift in the heal phase.
+ * - 3: a recovered cluster gets further requests.
+ * - 4: clients in a planned walk retry several commands at a time.
  */
 export const ENGINE_SEMANTICS = 4;
 
-/** How far a run has come, by its hash: position and hash at that position. */
+/** The trace hash after `position` events. */
 export type HashCheckpoint = readonly [position: number, hash: string];
 
 /** The outcome of a run when it was recorded. */
 export interface Expectation {
   readonly verdict: 'pass' | 'violation' | 'limit';
-  /** The violated property, else null. */
+  /** The name of the violated check, or null. */
   readonly property: string | null;
   readonly kind: Violation['kind'] | null;
-  /** Who broke it, if it is one server's doing. */
+  /** The offending server, if there is a single one. */
   readonly peer: PeerId | null;
   /** Number of events executed. */
   readonly position: number;
@@ -56,10 +57,12 @@ export interface Expectation {
   readonly checkpoints: readonly HashCheckpoint[];
 }
 
-/** Whose run it is. */
+/** Identifies the peer that a run was recorded with. */
 export interface PeerOrigin {
   readonly name: string;
-  /** The module that exports it, as the command line named it, and a digest of its code; absent for the peers of this project. */
+  /**
+   * The module path given on the command line and a hash of its code; absent for built-in peers.
+   */
   readonly file?: string | undefined;
   readonly code?: string | undefined;
 }
@@ -68,15 +71,15 @@ export interface ScheduleFile {
   readonly engine: { readonly name: string; readonly version: string; readonly semantics: number };
   readonly peer: PeerOrigin;
   readonly schedule: Schedule;
-  /** null: nothing is known of the outcome, as in a file written by hand. */
+  /** Null if the outcome is unknown, as in a file that was not recorded from a run. */
   readonly expect: Expectation | null;
 }
 
 /**
- * Reads a schedule file. `source` names it in errors.
+ * Parses the text of a schedule file. `source` names the file in errors.
  *
- * Throws RaftSimError, whose code tells what is wrong: E_EMPTY, E_ENCODING, E_TOO_LARGE, E_TOO_DEEP, E_TRUNCATED, E_SYNTAX,
- * E_KEY, E_FORMAT, E_FORMAT_TOO_NEW or E_SCHEMA. Never throws anything else.
+ * @throws RaftSimError E_EMPTY, E_ENCODING, E_TOO_LARGE, E_TOO_DEEP, E_TRUNCATED, E_SYNTAX, E_KEY,
+ * E_FORMAT, E_FORMAT_TOO_NEW or E_SCHEMA, and nothing else.
  */
 export function parseScheduleFile(text: string, source: string): ScheduleFile {
   const parsed = parseCheckedJson(text, source, 'a schedule');
@@ -86,7 +89,7 @@ export function parseScheduleFile(text: string, source: string): ScheduleFile {
   if (!result.success) throw schemaError(parsed, result.error.issues, source);
   const { data } = result;
   const each = <T>(name: string, items: readonly unknown[], schema: z.ZodType<T>): T[] =>
-    // One by one, to stop at the first that is wrong: a million complaints are one too many.
+    // Validate one item at a time, to stop at the first error rather than collect millions.
     items.map((item, i) => {
       const checked = schema.safeParse(item, { jitless: true });
       if (checked.success) return checked.data;
@@ -108,7 +111,10 @@ export function parseScheduleFile(text: string, source: string): ScheduleFile {
   return { engine, peer, schedule, expect };
 }
 
-/** Before version 3 every rule watched every run. One that has to be asked for today is, if it is what the run broke. */
+/**
+ * Before version 3, every check was always enabled. If an older file records a violation of a check
+ * that is now opt-in, this enables that check.
+ */
 function withWatchedRule({
   formatVersion,
   config,
@@ -119,10 +125,13 @@ function withWatchedRule({
   return broken?.bookkeeping === true ? withRules(config, { with: [broken.name] }) : config;
 }
 
-/** The text of a schedule file: fields in a fixed order, one fault, decision or checkpoint a line, so that files compare well. */
+/**
+ * Prints a schedule file. Fields have a fixed order, and each fault, decision and checkpoint has
+ * its own line, so that diffs are readable. Throws if the schedule still has a `walk`.
+ */
 export function printScheduleFile(file: ScheduleFile): string {
   const { engine, peer, schedule, expect } = file;
-  // Walks depend on the code of their strategy: a file holds the decisions that they led to (see write-down.ts).
+  // A walk depends on its strategy's code, so files store the resulting decisions instead.
   if (schedule.walk !== undefined)
     throw new Error('printScheduleFile: a walk is to be written down first');
   const fields: readonly (readonly [string, string])[] = [
@@ -143,7 +152,7 @@ export function printScheduleFile(file: ScheduleFile): string {
   return `{\n${fields.map(([name, value]) => `  "${name}": ${value}`).join(',\n')}\n}\n`;
 }
 
-/** Without the words of a message if they are too long to be read again: its place still names it. */
+/** Drops a message's text if it is too long to parse back. Its position still identifies it. */
 function readable(decision: Decision): Decision {
   if (decision.do !== 'deliver' || decision.says === undefined) return decision;
   if (jsonText(decision.says).length <= MAX_STRING) return decision;
@@ -167,7 +176,7 @@ function indent(text: string): string {
   return text.replaceAll('\n', '\n  ');
 }
 
-/** No list may be longer than it can sensibly be, before anybody looks at its items. */
+/** Rejects oversized lists before their items are validated. */
 function checkSizes(parsed: unknown, source: string): void {
   const config = fieldOf(parsed, 'config');
   const bootstrap = fieldOf(config, 'bootstrap');

@@ -1,13 +1,19 @@
 /**
- * The shape of a schedule file: every field, every range. Unknown fields are errors, so that a misspelt one cannot switch
- * something off in silence. What relates several fields is in checks.ts.
+ * The schema of a schedule file. Unknown fields are errors, so that a misspelt name cannot silently
+ * disable something. Constraints between fields are in checks.ts.
  */
-import type { OptionValue } from '../../../contract/index.ts';
 import { z } from 'zod';
-import { ADVERSARIES, type AdversaryName } from '../adversary.ts';
+import type { OptionValue, PeerRequest } from '../../../contract/index.ts';
 import { parseSeed } from '../../random/choose.ts';
-import type { RuleChoice, SimulationConfig } from '../config.ts';
-import { MAX_TIME_US } from '../time.ts';
+import {
+  ADVERSARIES,
+  MAX_TIME_US,
+  type AdversaryName,
+  type RuleChoice,
+  type SimulationConfig,
+} from '../config.ts';
+import type { Decision } from '../decision.ts';
+import type { Fault } from '../fault.ts';
 import {
   MAX_PEERS,
   bool,
@@ -21,13 +27,11 @@ import {
   text,
   us,
 } from './fields.ts';
-import type { Decision } from '../decision.ts';
-import type { Fault } from '../fault.ts';
 
 export const MAX_FAULTS = 1_000_000;
 export const MAX_DECISIONS = 10_000_000;
 const MAX_EVENTS = 10_000_000;
-/** More than there will ever be. */
+/** The maximum length of `with` and `without`; far above the number of checks. */
 export const MAX_RULES = 1_000;
 /** One for every 1,000 events. */
 export const MAX_CHECKPOINTS = MAX_EVENTS / 1_000;
@@ -41,7 +45,7 @@ const adversaryName = z.custom<AdversaryName>(
 
 const ruleNames = z.array(text(100)).readonly();
 
-/** Which rules watch; whether there are such rules is not looked at. */
+/** The selection of checks. The schema does not verify that the names exist. */
 export const ruleChoice = z.strictObject({
   checks: oneOf(['end-to-end']).optional(),
   /** Since version 3. */
@@ -192,8 +196,70 @@ export const scheduleFileSchema = z.strictObject({
   expect: expectation.nullable(),
 });
 
-/** A file of the right shape, its faults and decisions too. */
+/** A file that matches the schema, including each of its faults and decisions. */
 export type RawScheduleFile = Omit<z.infer<typeof scheduleFileSchema>, 'faults' | 'decisions'> & {
   readonly faults: readonly Fault[];
   readonly decisions: readonly Decision[] | null;
 };
+
+const DECISION_KINDS =
+  'one of deliver, timeout, persist, fail-write, apply, snapshot, propose, ask, crash, restart, disconnect';
+
+const count = int(0, 1_000_000_000);
+
+/** Whether a value survives a JSON round trip. `-0` and `1e999` do not. */
+function isKept(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
+  if (typeof value !== 'object' || value === null) return value !== undefined;
+  return Object.values(value).every(isKept);
+}
+
+const command = z.custom<z.core.util.JSONType>(isKept, {
+  error: 'JSON without numbers that cannot be kept, such as -0',
+});
+
+const request = z.discriminatedUnion('type', [
+  z.strictObject({ type: z.literal('read'), id: text(100) }),
+  z.strictObject({
+    type: z.literal('reconfigure'),
+    id: text(100),
+    voters: z.array(node).readonly(),
+    learners: z.array(node).readonly(),
+  }),
+  z.strictObject({ type: z.literal('transfer'), to: node }),
+]) satisfies z.ZodType<PeerRequest>;
+
+/** One decision; the file's list is checked item by item. */
+export const decisionSchema = z.discriminatedUnion(
+  'do',
+  [
+    z.strictObject({
+      do: z.literal('deliver'),
+      again: z.custom<true>((value) => value === true, { error: 'true' }).optional(),
+      from: node,
+      to: node,
+      kind: text(100),
+      nth: int(1, 1_000_000_000),
+      says: text(10_000).optional(),
+    }),
+    z.strictObject({ do: z.literal('timeout'), node, timer: text(100) }),
+    z.strictObject({ do: z.literal('persist'), node }),
+    /** Since version 3. */
+    z.strictObject({ do: z.literal('fail-write'), node, reason: diskError }),
+    z.strictObject({ do: z.literal('apply'), node }),
+    z.strictObject({ do: z.literal('snapshot'), node }),
+    z.strictObject({ do: z.literal('propose'), node, command }),
+    /** Since version 3. */
+    z.strictObject({ do: z.literal('ask'), node, request }),
+    z.strictObject({
+      do: z.literal('crash'),
+      node,
+      writes: count,
+      torn: z.strictObject({ parts: count, entries: int(-1, 1_000_000_000) }).nullable(),
+    }),
+    z.strictObject({ do: z.literal('restart'), node }),
+    /** Since version 3. */
+    z.strictObject({ do: z.literal('disconnect'), node, other: node }),
+  ],
+  { error: (issue) => (issue.code === 'invalid_union' ? DECISION_KINDS : undefined) },
+) satisfies z.ZodType<Decision>;

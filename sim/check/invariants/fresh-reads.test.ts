@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { LogEntry } from '../../../../contract/index.ts';
-import { entry, FakeCluster, write } from '../../testing.ts';
-import { freshReads } from './fresh-reads.ts';
+import type { LogEntry } from '../../../contract/index.ts';
+import { entry, FakeCluster, write } from '../testing.ts';
+import { freshReads } from './clients.ts';
 
 const NOOP: LogEntry = { term: 1, kind: 'noop' };
 const CONFIG: LogEntry = {

@@ -41,7 +41,7 @@ describe('an invariant ends the run with its name, the seed and the line, if it'
   test.each<[string, Partial<Invariant>, RegExp]>([
     ['throws', { onElected: boom }, /onElected, in event \d+ of seed 5: found Error: boom, thrown/],
     // Here the step of a peer is under way, which is not to blame.
-    ['throws in the midst of a step', { onAppend: boom }, /onAppend, .*accountable\.test\.ts:\d+:/],
+    ['throws in the midst of a step', { onAppend: boom }, /onAppend, .*hooks\.test\.ts:\d+:/],
     [
       'returns nothing',
       // A user without types.

@@ -1,0 +1,19 @@
+/** Array helpers. The explorer's page bundles this module, so it must have no dependencies. */
+
+/** Counts the elements of the ascending list `numbers` that are below `limit`, in O(log n). */
+export function countBelow(numbers: ArrayLike<number>, limit: number): number {
+  let low = 0;
+  let high = numbers.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (numbers[middle]! < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Removes the element at the valid index `place`. Unlike `splice`, it allocates nothing. */
+export function takeOut(list: unknown[], place: number): void {
+  for (let i = place + 1; i < list.length; i++) list[i - 1] = list[i];
+  list.pop();
+}

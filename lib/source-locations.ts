@@ -1,0 +1,31 @@
+/** Source locations for error reports, where the stack trace does not show the user's code. */
+
+type OriginOf = (line: number, column: number) => string | null;
+
+const scripts = new Map<string, OriginOf>();
+
+/**
+ * Registers a source map for the script that stack traces call `path`. The function returns the
+ * original location of a line and column, or null.
+ */
+export function tellOrigins(path: string, tell: OriginOf): void {
+  scripts.set(path, tell);
+}
+
+/** Maps `path:line:column` to its original location. Unmapped locations are returned unchanged. */
+export function originOf(place: string): string {
+  const [, path = '', line, column] = /^(.*):([0-9]+):([0-9]+)$/.exec(place) ?? [];
+  return scripts.get(path)?.(Number(line), Number(column)) ?? place;
+}
+
+/** An error that carries its own source location, for code that is not JavaScript. */
+export class PlacedError extends Error {
+  override readonly name: string = 'PlacedError';
+  /** The location that reports print after `at`, in place of the stack's. */
+  readonly place: string;
+
+  constructor(message: string, place: string) {
+    super(message);
+    this.place = place;
+  }
+}

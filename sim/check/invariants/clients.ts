@@ -1,0 +1,113 @@
+/** Invariants about the answers that clients receive. */
+import type { Operation, Service } from '../../../contract/index.ts';
+import type { PeerId, RequestId } from '../../../contract/peer.ts';
+import { drawLanes } from '../../../linearizability/lanes.ts';
+import { describeOperation } from '../../../linearizability/model/operation.ts';
+import { peerName } from '../explain.ts';
+import { breach } from '../finding.ts';
+import { invariant } from '../invariant.ts';
+
+/**
+ * A server answers a command when it applies the entry. From then on, every read at any server must
+ * reflect that command. The same holds once another read has reflected it. A read may miss no-ops
+ * and configuration entries, which change nothing that a client can see.
+ *
+ * This checks indices only. Replica Agreement checks the resulting states.
+ */
+export const freshReads = invariant({
+  name: 'Fresh Reads',
+  kind: 'end-to-end',
+  statement: 'A read reflects every command whose effect a client had seen before the read began.',
+  source: 'dissertation §6.4',
+  breaches: {
+    stale: breach<{ server: PeerId; request: RequestId; index: number; shown: number }>({
+      words: ({ server, request, index, shown }) =>
+        `${peerName(server)} answered read ${request} with the state at index ${index}, but clients had seen the effect of index ${shown} before it began.`,
+      refersTo: ({ shown }) => [
+        { kind: 'first-shown', index: shown },
+        { kind: 'first-apply', index: shown },
+      ],
+      offence: ({ server, index, request, shown }) => ({
+        words: `${peerName(server)} answered the later read ${request} with the state at index ${index}`,
+        index: shown,
+      }),
+    }),
+  },
+  compares: 'references',
+  judges: 'read',
+  trustsClocks: true,
+  onRead: ({ ledger }, { id: server }, { id: request, shown }, index) => {
+    for (let missed = shown; missed > index; missed--) {
+      const kind = ledger.committedAt(missed)?.kind ?? 'command';
+      if (kind === 'command') return { code: 'stale', facts: { server, request, index, shown } };
+    }
+    return null;
+  },
+});
+
+/**
+ * An operation in a finding. `link` is the text that joins it to the previous one, and `isLast`
+ * marks the answer that made the history non-linearizable.
+ */
+type Told = {
+  readonly request: string;
+  readonly operation: string;
+  readonly link: string;
+  readonly isLast: boolean;
+};
+
+/**
+ * Linearizability (Herlihy and Wing, 1990) looks only at the clients' requests and answers. It
+ * therefore catches bugs that no log invariant can, such as a service that executes a retried
+ * request twice or forgets what it has answered.
+ */
+export const linearizability = invariant({
+  name: 'Linearizability',
+  kind: 'end-to-end',
+  statement:
+    'Each client operation appears to take effect atomically at one instant between its request and its answer.',
+  source: 'dissertation §6.3',
+  breaches: {
+    'no-order': breach<{ operations: readonly Told[]; lanes: readonly string[] }>({
+      words: ({ operations }) =>
+        `No order of these operations explains their answers: ${operations.map(({ link, request, operation }) => `${link}${request} ${operation}`).join('')}.`,
+      refersTo: ({ operations }) =>
+        operations
+          .filter(({ isLast }) => !isLast)
+          .toReversed()
+          .map(({ request, operation }) => ({ kind: 'answered', request, operation })),
+      offence({ operations }) {
+        const last = operations.find(({ isLast }) => isLast);
+        return last === undefined
+          ? {}
+          : { words: `${last.request} was answered: ${last.operation}` };
+      },
+      drawing: ({ lanes }) => lanes,
+    }),
+  },
+  judgesService: true,
+  trustsClocks: true,
+  onAnswer(_world, _node, history) {
+    const operations = history.unexplained();
+    if (operations === null) return null;
+    const { service } = history;
+    const lanes = drawLanes(service, operations);
+    return { code: 'no-order', facts: { operations: inWords(service, operations), lanes } };
+  },
+});
+
+/** Describes operations and their overlap: `c1 write "x" 1`, `, then c2 read "x" -> nothing`. */
+function inWords(service: Service, operations: readonly Operation[]): readonly Told[] {
+  const last = Math.max(...operations.map((each) => each.ended).filter(Number.isFinite));
+  let ended = -1;
+  return operations.map((operation, i) => {
+    const link = i === 0 ? '' : ended < operation.began ? ', then ' : ', meanwhile ';
+    ended = Math.max(ended, operation.ended);
+    return {
+      request: operation.process,
+      operation: describeOperation(service, operation),
+      link,
+      isLast: operation.ended === last,
+    };
+  });
+}

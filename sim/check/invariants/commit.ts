@@ -1,0 +1,234 @@
+/** Invariants about when an entry is committed and who must then hold it. */
+import type { LogEntry, PeerId, PeerView } from '../../../contract/peer.ts';
+import { sameEntry } from '../../node/commands.ts';
+import type { NodeFacts } from '../../node/node-facts.ts';
+import { entryFact, entryName, heldEntry, peerName, type EntryFact } from '../explain.ts';
+import { breach } from '../finding.ts';
+import { invariant } from '../invariant.ts';
+import { electorateOf, isQuorum } from '../quorum.ts';
+
+/**
+ * Given Log Matching and a single committed log, it suffices to check the last entry committed in a
+ * lower term: a new leader that holds it also holds all earlier entries (Raft figure 3).
+ *
+ * A leader may learn of its majority after a successor was elected. The entry was on a majority
+ * before the successor won, so the successor must hold it too. That case is checked at the commit.
+ */
+export const leaderCompleteness = invariant({
+  name: 'Leader Completeness',
+  kind: 'end-to-end',
+  statement:
+    'An entry committed in a term is present in the logs of the leaders of all higher terms.',
+  source: 'Raft §5.4',
+  breaches: {
+    'leader-lacks-committed': breach<{
+      leader: PeerId;
+      term: number;
+      committed: EntryFact;
+      commitTerm: number;
+      held: EntryFact | null;
+    }>({
+      words: ({ leader, term, committed, commitTerm, held }) =>
+        `${peerName(leader)} leads term ${term} without ${entryName(committed)}, committed in term ${commitTerm}; it holds ${entryName(held)} there.`,
+      // Either the commit or the election may have come last.
+      refersTo: ({ leader, term, committed }) => [
+        { kind: 'first-commit', index: committed.index, term: committed.term },
+        { kind: 'elected', server: leader, term },
+        { kind: 'held-by', server: leader },
+      ],
+      offence: ({ leader, term, committed }) => ({
+        words: `${peerName(leader)} was elected leader of term ${term} without ${entryName(committed)}`,
+        at: { kind: 'elected', server: leader, term },
+        index: committed.index,
+      }),
+    }),
+  },
+  compares: 'references',
+  readsLog: true,
+  onElected: (world, node) => {
+    const { ledger } = world;
+    // A leader elected late in an old term need not hold entries committed in higher terms.
+    for (let index = ledger.committedIndex; index > ledger.base; index--) {
+      const committed = ledger.committedAt(index) ?? null;
+      const commitTerm = ledger.commitTermAt(index);
+      if (committed !== null && commitTerm < node.view.term) {
+        return missing(node, index, committed, commitTerm);
+      }
+    }
+    return null;
+  },
+  onFirstCommit: (world, node, index) => {
+    const { role, term } = node.view;
+    if (role !== 'leader' || world.ledger.newestLeaderTerm <= term) return null;
+    const entry = heldEntry(node, index) ?? null;
+    if (entry === null) return null;
+    for (let id = 1; id <= world.size; id++) {
+      const other = world.nodes[id]!;
+      if (!other.up || other.view.role !== 'leader' || other.view.term <= term) continue;
+      const finding = missing(other, index, entry, term);
+      if (finding !== null) return finding;
+    }
+    return null;
+  },
+});
+
+function missing(leader: NodeFacts, index: number, committed: LogEntry, commitTerm: number) {
+  const held = heldEntry(leader, index);
+  if (held === null || (held !== undefined && sameEntry(held, committed))) return null;
+  return {
+    code: 'leader-lacks-committed',
+    facts: {
+      leader: leader.id,
+      term: leader.view.term,
+      committed: entryFact(index, committed),
+      commitTerm,
+      held: entryFact(index, held),
+    },
+  } as const;
+}
+
+/**
+ * An entry is committed once a majority of disks hold it (Raft §5.3, §5.4.2). The leader counts
+ * only if the entry is on its own disk. Each advance of the commit index is checked at its last
+ * index; Log Matching covers the rest.
+ *
+ * In a correct cluster, no server of that majority can lose the entry before the commit, even if
+ * the leader learns of the majority late. A leader of a higher term needed a vote from that
+ * majority, so it holds the entry too.
+ */
+export const commitDurability = invariant({
+  name: 'Commit Durability',
+  kind: 'local',
+  statement: 'When an entry is first committed, a majority of the voters hold it durably.',
+  source: 'Raft §5.3',
+  breaches: {
+    'held-by-minority': breach<{
+      server: PeerId;
+      entry: EntryFact;
+      term: number;
+      holders: number;
+      servers: number;
+    }>({
+      words: ({ server, entry, term, holders, servers }) =>
+        `${peerName(server)} committed ${entryName(entry)} in term ${term} while ${holders} of ${servers} disks held it.`,
+      refersTo: ({ server, entry }) => [
+        { kind: 'acknowledgements', to: server, index: entry.index },
+        { kind: 'last-write', server, of: entry.index },
+      ],
+      offence: ({ entry }) => ({ index: entry.index }),
+    }),
+  },
+  readsDisk: true,
+  onFirstCommit: (world, node, index) => {
+    const entry = heldEntry(node, index) ?? null;
+    if (entry === null) return null;
+    const holds = (id: PeerId): boolean => {
+      const { log } = world.nodes[id]!.durable;
+      if (index <= log.snapshotIndex) return true;
+      const stored = log.entryAt(index);
+      return stored !== undefined && sameEntry(stored, entry);
+    };
+    const { configuration } = node;
+    if (isQuorum(configuration, holds)) return null;
+    const voters = electorateOf(configuration);
+    return {
+      code: 'held-by-minority',
+      facts: {
+        server: node.id,
+        entry: entryFact(index, entry),
+        term: node.view.term,
+        holders: voters.filter(holds).length,
+        servers: voters.length,
+      },
+    };
+  },
+});
+
+/**
+ * A leader that overestimates `matchIndex` commits too early (Raft figure 2). Its own slot
+ * describes its own disk.
+ *
+ * Only a leader without an elected successor is checked. A successor may legitimately make the
+ * follower truncate what it acknowledged: if the old leader could commit that entry, the successor
+ * would hold it. A higher term without a leader changes no log.
+ */
+export const matchTruth = invariant({
+  name: 'Match Truth',
+  kind: 'local',
+  statement:
+    'When the newest leader raises its match index for a server, that server durably holds the leader’s log up to that index.',
+  source: 'Raft §5.3',
+  breaches: {
+    'match-not-held': breach<{
+      server: PeerId;
+      term: number;
+      follower: PeerId;
+      matchIndex: number;
+      wanted: EntryFact | null;
+      stored: EntryFact | null;
+    }>({
+      words: ({ server, term, follower, matchIndex, wanted, stored }) =>
+        `${peerName(server)}, leader of term ${term}, set match of ${peerName(follower)} to ${matchIndex}, where it holds ${entryName(wanted)} itself and the disk of ${peerName(follower)} holds ${entryName(stored)}.`,
+      refersTo: ({ server, follower, matchIndex }) => [
+        { kind: 'acknowledgements', from: follower, to: server, index: matchIndex },
+        { kind: 'last-write', server: follower, of: matchIndex },
+        { kind: 'last-write', server: follower, of: 'log' },
+        { kind: 'held-by', server: follower },
+      ],
+      offence: ({ matchIndex }) => ({ index: matchIndex }),
+    }),
+  },
+  compares: 'references',
+  readsView: 'progress',
+  readsDisk: true,
+  onMatch: (world, node, follower, matchBefore, matchAfter) => {
+    const { ledger } = world;
+    if (matchAfter <= matchBefore || ledger.newestLeaderTerm > node.view.term) return null;
+    const { log } = world.nodes[follower]!.durable;
+    if (matchAfter <= log.snapshotIndex) return null;
+    const held = heldEntry(node, matchAfter);
+    const stored = log.entryAt(matchAfter);
+    // The leader compacts only committed entries. If the ledger has discarded this one, trust the
+    // follower's copy.
+    const wanted = held === null ? (ledger.committedAt(matchAfter) ?? stored) : held;
+    if (wanted !== undefined && stored !== undefined && sameEntry(wanted, stored)) return null;
+    return {
+      code: 'match-not-held',
+      facts: {
+        server: node.id,
+        term: node.view.term,
+        follower,
+        matchIndex: matchAfter,
+        wanted: entryFact(matchAfter, wanted),
+        stored: entryFact(matchAfter, stored),
+      },
+    };
+  },
+});
+
+/**
+ * A server whose commit index is beyond its log would treat whatever it receives there next as
+ * committed (Raft figure 2, AppendEntries rule 5: "index of last new entry").
+ */
+export const commitWithinLog = invariant({
+  name: 'Commit Within Log',
+  kind: 'local',
+  statement: 'A server’s commit index never exceeds the last index of its log.',
+  source: 'Raft §5.3',
+  breaches: {
+    'commit-behind-end': breach<{ server: PeerId; commitIndex: number; lastIndex: number }>({
+      words: ({ server, commitIndex, lastIndex }) =>
+        `${peerName(server)} has commit index ${commitIndex}, but its log ends at ${lastIndex}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
+      offence: ({ commitIndex }) => ({ index: commitIndex }),
+    }),
+  },
+  compares: 'own',
+  onStep: (_world, node, _before, after) => beyond(node, after),
+  onRestart: (_world, node, view) => beyond(node, view),
+});
+
+function beyond({ id }: NodeFacts, { commitIndex, log: { lastIndex } }: PeerView) {
+  if (commitIndex <= lastIndex) return null;
+  return { code: 'commit-behind-end', facts: { server: id, commitIndex, lastIndex } } as const;
+}

@@ -1,0 +1,216 @@
+/** Invariants about what must be on disk when a server sends a message or restarts. */
+import { NONE, type PeerId, type PeerView } from '../../../contract/peer.ts';
+import { sameEntry } from '../../node/commands.ts';
+import type { Envelope } from '../../node/envelope.ts';
+import type { NodeFacts } from '../../node/node-facts.ts';
+import { peerName, entryFact, entryName, type EntryFact } from '../explain.ts';
+import { breach, type Offence } from '../finding.ts';
+import { invariant } from '../invariant.ts';
+import type { Revealed } from '../ledger.ts';
+
+/** A sent message; `message` is its type. */
+type Sent = {
+  readonly server: PeerId;
+  readonly to: PeerId;
+  readonly message: string;
+  readonly term: number;
+};
+
+/**
+ * Raft figure 2 requires state to be "updated on stable storage before responding to RPCs".
+ *
+ * A held message may be sent after its sender has moved to a newer term. Then only its vote is
+ * checked, and only while the disk is still in the message's term, because a newer leader may have
+ * truncated the entries that the message acknowledges.
+ */
+export const effectOrdering = invariant({
+  name: 'Effect Ordering',
+  kind: 'local',
+  statement: 'No message reveals a term, a vote or entries that its sender does not hold durably.',
+  source: 'Raft figure 2',
+  breaches: {
+    'unsaved-term': breach<Sent & { storedTerm: number }>({
+      words: ({ storedTerm, ...sent }) => `${sends(sent)}, but its disk is in term ${storedTerm}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
+      offence: sending,
+    }),
+    'unsaved-vote': breach<Sent & { vote: PeerId; storedVote: PeerId | null }>({
+      words: ({ vote, storedVote, ...sent }) => {
+        const stored = storedVote === null ? 'no vote' : `a vote for ${peerName(storedVote)}`;
+        return `${sends(sent)}, a vote for ${peerName(vote)}, but its disk holds ${stored}.`;
+      },
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
+      offence: sending,
+    }),
+    'unsaved-entries': breach<Sent & { matchIndex: number; storedIndex: number }>({
+      words: ({ matchIndex, storedIndex, ...sent }) =>
+        `${sends(sent)}, vouching for its log up to ${matchIndex}, but its disk ends at ${storedIndex}.`,
+      refersTo: ({ server, storedIndex }) => [{ kind: 'last-write', server, of: storedIndex }],
+      offence: (facts) => ({ ...sending(facts), index: facts.matchIndex }),
+    }),
+  },
+  compares: 'own',
+  judgesClaims: true,
+  readsDisk: true,
+  onSend: (_world, { durable }, envelope, match) => {
+    const { term, vote } = envelope;
+    if (term > durable.term) {
+      const facts = { ...sentIn(envelope), storedTerm: durable.term };
+      return { code: 'unsaved-term', facts };
+    }
+    if (term < durable.term) return null;
+    if (vote !== NONE && vote !== durable.votedFor) {
+      const storedVote = durable.votedFor === NONE ? null : durable.votedFor;
+      return { code: 'unsaved-vote', facts: { ...sentIn(envelope), vote, storedVote } };
+    }
+    if (match !== 0 && match > durable.log.lastIndex) {
+      const ends = { matchIndex: match, storedIndex: durable.log.lastIndex };
+      return { code: 'unsaved-entries', facts: { ...sentIn(envelope), ...ends } };
+    }
+    return null;
+  },
+});
+
+function sentIn({ from, to, message, term }: Envelope): Sent {
+  return { server: from, to, message: message.type, term };
+}
+
+function sends({ server, to, message, term }: Sent): string {
+  return `${peerName(server)} sent ${message} of term ${term} to ${peerName(to)}`;
+}
+
+function sending({ server, to, message, term }: Sent): Offence {
+  return { at: { kind: 'last-send', server, to, type: message, term } };
+}
+
+/** The term and vote that the server started with. */
+type Loaded = {
+  readonly server: PeerId;
+  readonly term: number;
+  readonly votedFor: PeerId;
+};
+
+/**
+ * The log may be shorter than the server once acknowledged if a leader of a higher term made it
+ * truncate. The ledger lowers the acknowledged index as soon as that write is issued, because a
+ * crash may tear the write anywhere after the truncation.
+ */
+export const restartTruth = invariant({
+  name: 'Restart Truth',
+  kind: 'local',
+  statement:
+    'A server restarts with exactly the state on its disk, including every term, vote and acknowledgement that it has sent.',
+  source: 'Raft figure 2',
+  breaches: {
+    'forgot-term': breach<{ server: PeerId; term: number; revealedTerm: number }>({
+      words: ({ server, term, revealedTerm }) =>
+        `${peerName(server)} restarted in term ${term} after it had sent messages of term ${revealedTerm}.`,
+      refersTo: ({ server, revealedTerm }) => [
+        { kind: 'first-of-term', server, term: revealedTerm },
+      ],
+      offence: ({ server, term }) => ({ words: `${peerName(server)} restarted in term ${term}` }),
+    }),
+    'forgot-vote': breach<Loaded & { revealedVote: PeerId }>({
+      words: ({ revealedVote, ...loaded }) =>
+        `${restarts(loaded)} after it had voted for ${peerName(revealedVote)}.`,
+      refersTo: ({ server, term, revealedVote }) => [
+        { kind: 'first-vote', server, term, vote: revealedVote },
+      ],
+      offence: (facts) => ({ words: restarts(facts) }),
+    }),
+    'forgot-entries': breach<{
+      server: PeerId;
+      lastIndex: number;
+      matchIndex: number;
+      matchTerm: number;
+    }>({
+      words: ({ server, lastIndex, matchIndex, matchTerm }) =>
+        `${peerName(server)} restarted with a log up to ${lastIndex} after it had vouched for its log up to ${matchIndex} in term ${matchTerm}.`,
+      refersTo: ({ server, matchIndex }) => [
+        { kind: 'acknowledgements', from: server, index: matchIndex },
+      ],
+      offence: ({ server, lastIndex, matchIndex }) => ({
+        words: `${peerName(server)} restarted with a log up to ${lastIndex}`,
+        index: matchIndex,
+      }),
+    }),
+    'disk-holds-other-term-or-vote': breach<Loaded & { storedTerm: number; storedVote: PeerId }>({
+      words: ({ storedTerm, storedVote, ...loaded }) =>
+        `${restarts(loaded)}, but its disk holds term ${storedTerm}, votedFor ${storedVote}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
+    }),
+    'disk-holds-other-range': breach<{ server: PeerId; loaded: Range; stored: Range }>({
+      words: ({ server, loaded, stored }) =>
+        `${peerName(server)} restarted with entries ${rangeName(loaded)}, but its disk holds ${rangeName(stored)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
+      offence: ({ stored }) => ({ index: stored[1] }),
+    }),
+    'disk-holds-other-entry': breach<{
+      server: PeerId;
+      loaded: EntryFact | null;
+      stored: EntryFact | null;
+    }>({
+      words: ({ server, loaded, stored }) =>
+        `${peerName(server)} restarted with ${entryName(loaded)}, but its disk holds ${entryName(stored)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
+    }),
+  },
+  compares: 'own',
+  onRestart: (world, node, view) =>
+    forgotten(node, view, world.ledger.revealed[node.id]!) ?? unlikeDisk(node, view),
+});
+
+type Range = readonly [first: number, last: number];
+
+function rangeName([first, last]: Range): string {
+  return `${first}..${last}`;
+}
+
+function restarts({ server, term, votedFor }: Loaded): string {
+  return `${peerName(server)} restarted in term ${term} with votedFor ${votedFor}`;
+}
+
+function forgotten({ id: server, durable }: NodeFacts, view: PeerView, revealed: Revealed) {
+  const { term, votedFor } = view;
+  if (term < revealed.term) {
+    const facts = { server, term, revealedTerm: revealed.term };
+    return { code: 'forgot-term', facts } as const;
+  }
+  const revealedVote = revealed.votes.get(term) ?? votedFor;
+  if (votedFor !== revealedVote) {
+    return { code: 'forgot-vote', facts: { server, term, votedFor, revealedVote } } as const;
+  }
+  // Truncations are invisible if the peer stores its log in blobs.
+  if (durable.isOpaque) return null;
+  const { lastIndex } = view.log;
+  const { matchIndex, matchTerm } = revealed;
+  if (lastIndex < matchIndex) {
+    const facts = { server, lastIndex, matchIndex, matchTerm };
+    return { code: 'forgot-entries', facts } as const;
+  }
+  return null;
+}
+
+function unlikeDisk({ id: server, durable }: NodeFacts, { term, votedFor, log }: PeerView) {
+  if (durable.isOpaque) return null;
+  // A server may start an election on start-up. That write is among the effects of `init`.
+  const hasCampaigned = term === durable.term + 1 && votedFor === server;
+  if (!hasCampaigned && (term !== durable.term || votedFor !== durable.votedFor)) {
+    const stored = { storedTerm: durable.term, storedVote: durable.votedFor };
+    const facts = { server, term, votedFor, ...stored };
+    return { code: 'disk-holds-other-term-or-vote', facts } as const;
+  }
+  const { snapshotIndex, lastIndex } = durable.log;
+  if (log.snapshotIndex !== snapshotIndex || log.lastIndex !== lastIndex) {
+    const loaded: Range = [log.snapshotIndex + 1, log.lastIndex];
+    const stored: Range = [snapshotIndex + 1, lastIndex];
+    return { code: 'disk-holds-other-range', facts: { server, loaded, stored } } as const;
+  }
+  const stored = durable.log.entryAt(lastIndex);
+  const loaded = log.entryAt(lastIndex);
+  if (stored !== undefined && (loaded === undefined || !sameEntry(loaded, stored))) {
+    const entries = { loaded: entryFact(lastIndex, loaded), stored: entryFact(lastIndex, stored) };
+    return { code: 'disk-holds-other-entry', facts: { server, ...entries } } as const;
+  }
+  return null;
+}

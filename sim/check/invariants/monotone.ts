@@ -1,0 +1,107 @@
+/**
+ * Invariants about values that "increase monotonically" (Raft figure 2). The term, commit index and
+ * last applied index are checked within one incarnation, since a crash may reset volatile state.
+ * The match index is checked within one leadership.
+ */
+import type { PeerId } from '../../../contract/peer.ts';
+import { peerName } from '../explain.ts';
+import { breach } from '../finding.ts';
+import { invariant } from '../invariant.ts';
+
+export const monotoneTerm = invariant({
+  name: 'Monotone Term',
+  kind: 'local',
+  statement: 'The term of a running server never decreases.',
+  source: 'Raft figure 2',
+  breaches: {
+    'term-fell': breach<{ server: PeerId; from: number; to: number }>({
+      words: ({ server, from, to }) =>
+        `${peerName(server)} went back from term ${from} to term ${to}.`,
+      refersTo: ({ server, from }) => [{ kind: 'reached', server, field: 'term', value: from }],
+    }),
+  },
+  compares: 'own',
+  onStep: (_world, { id }, before, after) =>
+    after.term >= before.term
+      ? null
+      : { code: 'term-fell', facts: { server: id, from: before.term, to: after.term } },
+});
+
+export const monotoneCommit = invariant({
+  name: 'Monotone Commit',
+  kind: 'local',
+  statement: 'The commit index of a running server never decreases.',
+  source: 'Raft figure 2',
+  breaches: {
+    'commit-index-fell': breach<{ server: PeerId; from: number; to: number }>({
+      words: ({ server, from, to }) =>
+        `${peerName(server)} lowered its commit index from ${from} to ${to}.`,
+      refersTo: ({ server, from }) => [
+        { kind: 'reached', server, field: 'commitIndex', value: from },
+      ],
+      offence: ({ from }) => ({ index: from }),
+    }),
+  },
+  compares: 'own',
+  onStep: (_world, { id }, before, after) =>
+    after.commitIndex >= before.commitIndex
+      ? null
+      : {
+          code: 'commit-index-fell',
+          facts: { server: id, from: before.commitIndex, to: after.commitIndex },
+        },
+});
+
+export const monotoneApplied = invariant({
+  name: 'Monotone Applied',
+  kind: 'local',
+  statement: 'The last applied index of a running server never decreases.',
+  source: 'Raft figure 2',
+  breaches: {
+    'applied-index-fell': breach<{ server: PeerId; from: number; to: number }>({
+      words: ({ server, from, to }) =>
+        `${peerName(server)} lowered its last applied index from ${from} to ${to}.`,
+      refersTo: ({ server, from }) => [
+        { kind: 'reached', server, field: 'lastApplied', value: from },
+      ],
+      offence: ({ from }) => ({ index: from }),
+    }),
+  },
+  compares: 'own',
+  onStep: (_world, { id }, before, after) =>
+    after.lastApplied >= before.lastApplied
+      ? null
+      : {
+          code: 'applied-index-fell',
+          facts: { server: id, from: before.lastApplied, to: after.lastApplied },
+        },
+});
+
+export const monotoneMatch = invariant({
+  name: 'Monotone Match',
+  kind: 'local',
+  statement: 'Within one term, a leader’s match index for a server never decreases.',
+  source: 'Raft figure 2',
+  breaches: {
+    'match-index-fell': breach<{
+      server: PeerId;
+      term: number;
+      follower: PeerId;
+      from: number;
+      to: number;
+    }>({
+      words: ({ server, term, follower, from, to }) =>
+        `${peerName(server)}, leader of term ${term}, lowered match of ${peerName(follower)} from ${from} to ${to}.`,
+      refersTo: ({ server, follower, from }) => [
+        { kind: 'matched', server, follower, index: from },
+      ],
+      offence: ({ from }) => ({ index: from }),
+    }),
+  },
+  compares: 'own',
+  readsView: 'progress',
+  onMatch: (_world, { id, view: { term } }, follower, from, to) =>
+    to >= from
+      ? null
+      : { code: 'match-index-fell', facts: { server: id, term, follower, from, to } },
+});

@@ -1,0 +1,247 @@
+/** Invariants about what servers apply to their state machines, including snapshots. */
+import type { LogEntry, PeerId } from '../../../contract/peer.ts';
+import { sameEntry } from '../../node/commands.ts';
+import { entryFact, entryName, peerName, type EntryFact } from '../explain.ts';
+import { breach, type Reference } from '../finding.ts';
+import { invariant } from '../invariant.ts';
+import type { Ledger } from '../ledger.ts';
+
+/** The server's `entry`, and the `agreed` one that server `by` had committed in `term`. */
+type Differing = {
+  readonly server: PeerId;
+  readonly entry: EntryFact;
+  readonly agreed: EntryFact;
+  readonly by: PeerId;
+  readonly term: number;
+};
+
+const firstCommit = ({ entry: { index } }: { readonly entry: EntryFact }): readonly Reference[] => [
+  { kind: 'first-commit', index },
+];
+
+/**
+ * Checked when the commit index passes an entry and again when the service applies it, because a
+ * faulty peer may apply a different entry than it committed (Raft figure 3).
+ */
+export const stateMachineSafety = invariant({
+  name: 'State Machine Safety',
+  kind: 'end-to-end',
+  statement: 'No two servers ever commit or apply different entries at the same index.',
+  source: 'Raft §5.4.3',
+  breaches: {
+    'committed-another': breach<Differing>({
+      words: (facts) => differ('committed', facts),
+      refersTo: firstCommit,
+      offence: ({ server, entry }) => ({
+        words: `${peerName(server)} committed ${entryName(entry)}`,
+        index: entry.index,
+      }),
+    }),
+    'applied-another': breach<Differing>({
+      words: (facts) => differ('applied', facts),
+      refersTo: firstCommit,
+      offence: ({ server, entry }) => ({
+        words: `${peerName(server)} applied ${entryName(entry)}`,
+        index: entry.index,
+      }),
+    }),
+    'applied-uncommitted': breach<{ server: PeerId; entry: EntryFact }>({
+      words: ({ server, entry }) =>
+        `${peerName(server)} applied ${entryName(entry)}, which no server has committed.`,
+      refersTo: firstCommit,
+      offence: ({ entry }) => ({ index: entry.index }),
+    }),
+  },
+  compares: 'references',
+  onCommit: ({ ledger }, { id }, index, entry) => {
+    const facts = differing(ledger, id, index, entry);
+    return facts === null ? null : { code: 'committed-another', facts };
+  },
+  onApply: ({ ledger }, { id }, index, entry) => {
+    if (index > ledger.committedIndex) {
+      const facts = { server: id, entry: entryFact(index, entry) };
+      return { code: 'applied-uncommitted', facts };
+    }
+    const facts = differing(ledger, id, index, entry);
+    return facts === null ? null : { code: 'applied-another', facts };
+  },
+});
+
+function differing(
+  ledger: Ledger,
+  server: PeerId,
+  index: number,
+  entry: LogEntry,
+): Differing | null {
+  const agreed = ledger.committedAt(index) ?? null;
+  if (agreed === null || sameEntry(agreed, entry)) return null;
+  return {
+    server,
+    entry: entryFact(index, entry),
+    agreed: entryFact(index, agreed),
+    by: ledger.committedByAt(index),
+    term: ledger.commitTermAt(index),
+  };
+}
+
+function differ(verb: string, { server, entry, agreed, by, term }: Differing): string {
+  return `${peerName(server)} ${verb} ${entryName(entry)}, but ${entryName(agreed)} was committed there by ${peerName(by)} in term ${term}.`;
+}
+
+/**
+ * This is the purpose of the log (Raft figure 1). It also catches bugs that the log cannot show: a
+ * nondeterministic service, a repeated or skipped entry, or a badly restored snapshot.
+ */
+export const replicaAgreement = invariant({
+  name: 'Replica Agreement',
+  kind: 'end-to-end',
+  statement: 'After applying the same index, all replicas are in the same state.',
+  source: 'Raft §2',
+  breaches: {
+    'other-state': breach<{ server: PeerId; index: number; state: number; agreed: number }>({
+      words: ({ server, index, state, agreed }) =>
+        `${peerName(server)} applied index ${index} and reached state ${hex(state)}, where the first replica reached ${hex(agreed)}.`,
+      refersTo: ({ index }) => [{ kind: 'first-apply', index }],
+      offence: ({ server, index }) => ({
+        words: `${peerName(server)} applied entry ${index} and reached another state`,
+        index,
+      }),
+    }),
+  },
+  compares: 'references',
+  onApply: (world, { id }, index, _entry, state) => {
+    const agreed = world.ledger.stateDigestAt(index);
+    if (agreed === undefined || agreed === state) return null;
+    return { code: 'other-state', facts: { server: id, index, state, agreed } };
+  },
+});
+
+function hex(digest: number): string {
+  return (digest >>> 0).toString(16).padStart(8, '0');
+}
+
+/** `handedIndex` is the last index that the service had received. */
+type Handed = {
+  readonly server: PeerId;
+  readonly index: number;
+  readonly handedIndex: number;
+};
+
+/**
+ * A command that is applied twice counts twice, and a skipped one is lost, even if all replicas
+ * agree. This checks only the indices; State Machine Safety checks the entries, and Snapshot Truth
+ * the snapshots.
+ */
+export const applyOrder = invariant({
+  name: 'Apply Order',
+  kind: 'end-to-end',
+  statement: 'A server applies entries in log order, without repeating or skipping any.',
+  source: 'Raft §5.3',
+  breaches: {
+    'applied-again': breach<Handed>({
+      words: ({ server, index, handedIndex }) =>
+        `${peerName(server)} gave index ${index} to its service again, after index ${handedIndex}.`,
+      refersTo: ({ server, handedIndex }) => [{ kind: 'handed-over', server, index: handedIndex }],
+      offence: ({ index }) => ({ index }),
+    }),
+    'left-out': breach<Handed>({
+      words: ({ server, index, handedIndex }) =>
+        `${peerName(server)} gave index ${index} to its service right after index ${handedIndex}.`,
+      refersTo: ({ server, handedIndex }) => [{ kind: 'handed-over', server, index: handedIndex }],
+      offence: ({ index }) => ({ index }),
+    }),
+  },
+  compares: 'own',
+  onHandOver: (_world, { id: server }, work, handedIndex) => {
+    if (work.type !== 'apply' || work.first === handedIndex + 1) return null;
+    const code = work.first <= handedIndex ? 'applied-again' : 'left-out';
+    return { code, facts: { server, index: work.first, handedIndex } };
+  },
+});
+
+/**
+ * Raft figure 2 applies an entry "if commitIndex > lastApplied". This is a local invariant: a
+ * server could run ahead of its own commit index and still apply only committed entries.
+ */
+export const commitBeforeApply = invariant({
+  name: 'Commit Before Apply',
+  kind: 'local',
+  statement: 'A server applies no entry beyond its own commit index.',
+  source: 'Raft figure 2',
+  breaches: {
+    'beyond-commit-index': breach<{ server: PeerId; index: number; commitIndex: number }>({
+      words: ({ server, index, commitIndex }) =>
+        `${peerName(server)} gave index ${index} to its service, but has commit index ${commitIndex}.`,
+      refersTo: ({ server, commitIndex }) => [
+        { kind: 'reached', server, field: 'commitIndex', value: commitIndex },
+      ],
+      offence: ({ index }) => ({ index }),
+    }),
+  },
+  compares: 'own',
+  onHandOver: (_world, { id: server, view: { commitIndex } }, work) => {
+    const index =
+      work.type === 'apply' ? work.first + work.entries.length - 1 : work.snapshot.index;
+    if (index <= commitIndex) return null;
+    return { code: 'beyond-commit-index', facts: { server, index, commitIndex } };
+  },
+});
+
+type Stored = {
+  readonly server: PeerId;
+  readonly index: number;
+  readonly term: number;
+};
+
+/**
+ * A snapshot replaces entries permanently, so it is checked whether the server took it or received
+ * it from a leader.
+ */
+export const snapshotTruth = invariant({
+  name: 'Snapshot Truth',
+  kind: 'local',
+  statement:
+    'A snapshot ends at a committed entry and holds the state that results from applying the log up to that entry.',
+  source: 'Raft §7',
+  breaches: {
+    uncommitted: breach<Stored & { committedIndex: number }>({
+      words: ({ committedIndex, ...stored }) =>
+        `${stores(stored)}, but only ${committedIndex} was the highest index ever committed.`,
+      refersTo: ({ committedIndex }) => [{ kind: 'first-commit', index: committedIndex }],
+      offence: ({ index }) => ({ index }),
+    }),
+    'other-term': breach<Stored & { committedTerm: number }>({
+      words: ({ committedTerm, ...stored }) =>
+        `${stores(stored)}, but the entry committed there is of term ${committedTerm}.`,
+      refersTo: ({ index }) => [{ kind: 'first-commit', index }],
+      offence: ({ index }) => ({ index }),
+    }),
+    'other-state': breach<Stored>({
+      words: (stored) =>
+        `${stores(stored)} whose state is not the one that replicas reached by applying that index.`,
+      refersTo: ({ index }) => [{ kind: 'first-apply', index }],
+      offence: ({ index }) => ({ index }),
+    }),
+  },
+  onSnapshot: (world, { id: server }, { index, term }, stateDigest) => {
+    const { ledger } = world;
+    const { committedIndex } = ledger;
+    if (index > committedIndex) {
+      return { code: 'uncommitted', facts: { server, index, term, committedIndex } };
+    }
+    const committed = ledger.committedAt(index) ?? null;
+    if (committed !== null && committed.term !== term) {
+      const facts = { server, index, term, committedTerm: committed.term };
+      return { code: 'other-term', facts };
+    }
+    const agreed = ledger.stateDigestAt(index);
+    if (stateDigest !== undefined && agreed !== undefined && stateDigest !== agreed) {
+      return { code: 'other-state', facts: { server, index, term } };
+    }
+    return null;
+  },
+});
+
+function stores({ server, index, term }: Stored): string {
+  return `${peerName(server)} stored a snapshot up to ${index}/${term}`;
+}
