@@ -15,7 +15,7 @@ import { runToEnd } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import type { Recording } from '../record/recording.ts';
 import { countBelow } from '../lib/ascending.ts';
-import type { RunMessage } from '../record/recorder/run-message.ts';
+import type { RunMessage } from '../record/recorder/run-event.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 

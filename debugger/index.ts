@@ -12,7 +12,7 @@ export type { Trace } from '../record/exports/trace/trace.ts';
 export { verifyTrace } from '../record/exports/trace/verify.ts';
 export type { TraceDifference } from '../record/exports/trace/verify.ts';
 export { describeFault, describeNote } from '../record/format/notes.ts';
-export type { Stretch } from '../record/faults-in-time.ts';
+export type { Stretch } from '../record/fault-intervals.ts';
 export { fatesOf } from '../record/message-fate.ts';
 export type { MessageFate, MessageOutcome } from '../record/message-fate.ts';
 export type { Pending } from './pending.ts';
@@ -21,7 +21,7 @@ export type { Predicate, PredicateFacts, Vocabulary } from '../record/predicates
 export { Recording } from '../record/recording.ts';
 export { RunEvent } from '../record/recorder/run-event.ts';
 export type { EventName, RunAnswer, RunCrash, Touch } from '../record/recorder/run-event.ts';
-export { RunMessage } from '../record/recorder/run-message.ts';
+export { RunMessage } from '../record/recorder/run-event.ts';
 export { placeAt, serverAt } from '../record/server.ts';
 export type { Server } from '../record/server.ts';
 export { Session } from './session.ts';
@@ -34,8 +34,8 @@ export { textOf } from '../sim/node/values.ts';
 export type { ValueOrigin } from './why.ts';
 export { conflictOf } from '../record/cause/conflict.ts';
 export type { Conflict, Misstep, Side } from '../record/cause/conflict.ts';
-export { align, differencesOf } from '../record/compare/align.ts';
-export type { Alignment, Row } from '../record/compare/align.ts';
+export { align, differencesOf } from '../record/align.ts';
+export type { Alignment, Row } from '../record/align.ts';
 export * from '../deprecated/debugger/index.ts';
 export type { Turn } from './branch.ts';
 export {

@@ -6,8 +6,7 @@
 import type { PeerId, PeerMessage, Us } from '../contract/peer.ts';
 import { countBelow } from '../lib/ascending.ts';
 import type { Recording } from '../record/recording.ts';
-import type { RunEvent } from '../record/recorder/run-event.ts';
-import type { RunMessage } from '../record/recorder/run-message.ts';
+import type { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 import { describeNote } from '../record/format/notes.ts';
 import { ANY_INCARNATION, endsOf } from '../sim/node/events.ts';
 import type { Node } from '../sim/node/node.ts';

@@ -6,25 +6,24 @@
  * No user interface, no clock, no I/O. Moving to any position is cheap, backwards as well as forwards.
  */
 import type { Peer, PeerId, PeerMessage } from '../contract/peer.ts';
-import type { Inapplicable } from '../sim/world/reason.ts';
-import { describeReason } from '../record/format/notes.ts';
-import { RaftSimError } from '../lib/errors.ts';
-import type { ScheduleLike } from '../sim/schedule/schedule.ts';
-import { branchOff, describeWhatIf, happensAtOnce, type WhatIf } from './branch.ts';
-import { Causality } from '../record/causality.ts';
-import { factsOf } from './event-facts.ts';
-import { pendingAt, type Pending } from './pending.ts';
-import type { Predicate } from '../record/predicates/predicate.ts';
-import { countBelow } from '../lib/ascending.ts';
-import { Recording } from '../record/recording.ts';
-import type { RunEvent } from '../record/recorder/run-event.ts';
-import type { TextDifference } from '../record/diff.ts';
-import { changesIn } from '../record/server.ts';
-import type { Path } from '../record/paths.ts';
-import { changesRole, changesTerm } from './turning-points.ts';
-import { originOf, type ValueOrigin } from './why.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
 import { argumentsOf } from '../lib/arguments.ts';
+import { countBelow } from '../lib/ascending.ts';
+import { RaftSimError } from '../lib/errors.ts';
+import { Causality } from '../record/causality.ts';
+import type { TextDifference } from '../record/diff.ts';
+import { describeReason } from '../record/format/notes.ts';
+import type { Path } from '../record/paths.ts';
+import type { Predicate } from '../record/predicates/predicate.ts';
+import type { RunEvent } from '../record/recorder/run-event.ts';
+import { Recording } from '../record/recording.ts';
+import { changesIn } from '../record/server.ts';
+import type { ScheduleLike } from '../sim/schedule/schedule.ts';
+import type { Inapplicable } from '../sim/world/reason.ts';
+import { branchOff, describeWhatIf, happensAtOnce, type WhatIf } from './branch.ts';
+import { factsOf } from './event-facts.ts';
+import { pendingAt, type Pending } from './pending.ts';
+import { originOf, type ValueOrigin } from './why.ts';
 
 /** 1: to the next; -1: to the previous. */
 export type Direction = 1 | -1;
@@ -242,4 +241,32 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
     this.causalities.set(this.current, made);
     return made;
   }
+}
+
+/** The events that people look for first: a server changes its role, or the cluster its term. */
+
+/** Whether event `number` changes a server's role; being down counts as a role. */
+export function changesRole<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  number: number,
+): boolean {
+  const roleAt = (node: PeerId, at: number): string => recording.viewAt(node, at)?.role ?? 'down';
+  return recording.events[number]!.touches.some(
+    ({ node }) => roleAt(node, number) !== roleAt(node, number + 1),
+  );
+}
+
+/** Whether event `number` changes the highest term of all servers that are up. */
+export function changesTerm<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  number: number,
+): boolean {
+  const highest = (at: number): number => {
+    let term = 0;
+    for (let id = 1; id <= recording.size; id++) {
+      term = Math.max(term, recording.viewAt(id, at)?.term ?? 0);
+    }
+    return term;
+  };
+  return recording.events[number]!.touches.length > 0 && highest(number) !== highest(number + 1);
 }

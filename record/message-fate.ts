@@ -1,7 +1,7 @@
 /** What became of each message: the whole run is known, so nothing need be guessed. */
 import type { PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
-import type { RunMessage } from './recorder/run-message.ts';
+import type { RunMessage } from './recorder/run-event.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /**

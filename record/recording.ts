@@ -5,22 +5,24 @@
 import type { Peer, PeerId, PeerMessage, PeerView } from '../contract/peer.ts';
 import { countBelow } from '../lib/ascending.ts';
 import { RaftSimError } from '../lib/errors.ts';
-import { completePeer, type CompletePeer } from '../sim/peer/complete-peer.ts';
 import type { Violation } from '../sim/check/violation.ts';
+import type { Simulation } from '../sim/engine/simulation.ts';
+import type { Described } from '../sim/node/envelope.ts';
+import { completePeer, type CompletePeer } from '../sim/peer/complete-peer.ts';
 import { Memento } from '../sim/peer/mutable/remembered-peer.ts';
 import { summarise, type RunResult } from '../sim/run.ts';
+import { scheduleOf } from '../sim/schedule/arguments.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
 import type { Schedule, ScheduleLike } from '../sim/schedule/schedule.ts';
+import {
+  DecisionRecorder,
+  type RecorderSource,
+} from '../sim/scheduler/decisions/decision-recorder.ts';
 import { simulate } from '../sim/simulate.ts';
-import type { Simulation } from '../sim/engine/simulation.ts';
-import { Portraits } from './portraits.ts';
-import { decidedRunOf, type DecidedRun } from './recorder/decided-run.ts';
-import { historiesOf, type ServerHistory } from './recorder/histories.ts';
-import { Keeper } from './recorder/keeper.ts';
-import type { RunEvent, Touch } from './recorder/run-event.ts';
-import type { RunMessage } from './recorder/run-message.ts';
+import type { RunEvent, Touch, RunMessage, Aside } from './recorder/run-event.ts';
+import { Keeper } from './recorder/run-recorder.ts';
 import { TimeTravel } from './recorder/time-travel.ts';
-import { scheduleOf } from '../sim/schedule/arguments.ts';
+import { Portraits } from './state-copies.ts';
 
 export interface RecordingOptions<S = unknown, M extends PeerMessage = PeerMessage> {
   /** Whether to freeze everything that crosses the seam, so that no peer can change the past. Default: true. */
@@ -189,4 +191,71 @@ function keptRun<S, M extends PeerMessage>(
   travel.explore();
   keeper.finish();
   return { keeper, result: summarise(simulation), travel };
+}
+
+/** A run seen from each server: the events that concern it, and its state between them. */
+
+export interface ServerHistory<S> {
+  /** The events at the server or that changed it, ascending. */
+  readonly events: readonly number[];
+  /** The events that changed the server, and its state after each: two lists of equal length, so that one can be searched. */
+  readonly numbers: readonly number[];
+  readonly states: readonly Touch<S>[];
+}
+
+/** By server id, starting from the states in `beginning`; slot 0 holds the events that belong to no server. */
+export function historiesOf<S, M extends PeerMessage>(
+  beginning: readonly Touch<S>[],
+  events: readonly RunEvent<S, M>[],
+): readonly ServerHistory<S>[] {
+  const histories = beginning.map((touch) => ({ events: [0], numbers: [-1], states: [touch] }));
+  for (const history of histories) history.events.pop();
+  for (const { number, node, touches } of events) {
+    histories[node]!.events.push(number);
+    for (const touch of touches) {
+      const { events: own, numbers, states } = histories[touch.node]!;
+      if (touch.node !== node) own.push(number);
+      numbers.push(number);
+      states.push(touch);
+    }
+  }
+  return histories;
+}
+
+/** Writes a recorded run down as decisions, so that other schedules can branch off from it. */
+
+export interface DecidedRun {
+  readonly decisions: readonly Decision[];
+  /** By event: how many of them had been taken before it. */
+  readonly counts: readonly number[];
+  /** How many of them came before the heal phase; -1: there was none. */
+  readonly beforeHeal: number;
+}
+
+export function decidedRunOf<S, M extends PeerMessage>(
+  peer: Described<M>,
+  events: readonly RunEvent<S, M>[],
+  source: RecorderSource,
+): DecidedRun {
+  const recorder = new DecisionRecorder<M>(peer);
+  recorder.attach(source);
+  const counts: number[] = [];
+  const tell = (asides: readonly Aside[]): void => {
+    for (const aside of asides) {
+      if (aside.kind === 'crash') {
+        const { node, survival, cause } = aside.crash;
+        recorder.onCrash(node, survival, cause);
+      } else if (aside.kind === 'restart') recorder.onRestart(aside.node);
+      else if (aside.kind === 'offer') recorder.onProposal(aside.node, aside.command);
+      else if (aside.kind === 'ask') recorder.onRequest(aside.node, aside.request);
+      else if (aside.kind === 'note') recorder.onNote(aside.note);
+    }
+  };
+  for (const { number, happened, arrived, discarded, asides } of events) {
+    counts.push(recorder.decisions.length);
+    if (arrived !== null) recorder.named(arrived.number, arrived);
+    tell(asides);
+    recorder.onEvent({ number, event: happened, discarded });
+  }
+  return { decisions: recorder.decisions, counts, beforeHeal: recorder.beforeHeal };
 }

@@ -11,7 +11,7 @@ import { overviewShapes } from '../explorer/app/diagram/overview-shapes.ts';
 import { sceneOf } from '../explorer/app/diagram/scene.ts';
 import { unpackRun } from '../explorer/decode.ts';
 import { packRun } from '../explorer/payload.ts';
-import { faultsOf } from '../record/faults-in-time.ts';
+import { faultsOf } from '../record/fault-intervals.ts';
 import { Recording } from '../record/recording.ts';
 import { printMermaidRun } from '../record/exports/mermaid.ts';
 import { findNecessity } from '../record/counterexample/necessity.ts';

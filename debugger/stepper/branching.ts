@@ -1,7 +1,13 @@
 /** Commands that ask "what if": each creates a branch and leaves its parent unchanged. */
-import { DISK_ERRORS, type PeerMessage } from '../../contract/peer.ts';
-import type { WhatIf } from '../branch.ts';
+import {
+  DISK_ERRORS,
+  type PeerMessage,
+  type PeerId,
+  type PeerRequest,
+  type RequestId,
+} from '../../contract/peer.ts';
 import { plural } from '../../record/format/format.ts';
+import type { WhatIf } from '../branch.ts';
 import type { BranchPoint, Line, Session } from '../session.ts';
 import {
   describePosition,
@@ -13,7 +19,6 @@ import {
   type StepperCommand,
   type Stepping,
 } from './command.ts';
-import { requestIn } from './requests.ts';
 
 /** The lines that `ls` may fill, so that its output and the prompt fit a 24-line terminal. */
 const SCREEN_LINES = 20;
@@ -262,3 +267,24 @@ export const BRANCHING: readonly StepperCommand[] = [
     },
   },
 ];
+
+/** What the command `ask` asks a server for. */
+
+/** Parses `n2 read`, `n2 transfer n3`, `n2 reconfigure n1,n2 n3`. Throws RaftSimError E_USAGE. */
+export function requestIn(args: readonly string[], size: number, id: RequestId): PeerRequest {
+  const [, type, first, second] = args;
+  const listed = (text: string): PeerId[] =>
+    text.split(',').map((each) => serverIn('ask', each, size));
+  switch (type) {
+    case 'read':
+      return { type, id };
+    case 'transfer':
+      return { type, to: serverIn('ask', first, size) };
+    case 'reconfigure': {
+      const learners = second === undefined ? [] : listed(second);
+      return { type, id, voters: listed(first ?? ''), learners };
+    }
+    default:
+      return refuse('ask', type ?? 'nothing', 'read, transfer or reconfigure');
+  }
+}

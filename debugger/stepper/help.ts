@@ -4,7 +4,7 @@ import { PREDICATE_HELP } from '../../record/predicates/predicate.ts';
 import { BRANCHING } from './branching.ts';
 import { commandNamed, type StepperCommand } from './command.ts';
 import { MOVING } from './moving.ts';
-import { SHOWING } from './showing.ts';
+import { SHOWING } from './inspecting.ts';
 
 const NO_BREAK = '\u{a0}';
 

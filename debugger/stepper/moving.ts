@@ -14,7 +14,7 @@ import {
 } from './command.ts';
 import { stepEvents } from '../../record/counterexample/settle.ts';
 import { conflictOf } from '../../record/cause/conflict.ts';
-import { printConflict } from './printing.ts';
+import { printConflict } from './inspecting.ts';
 
 const HOW_MANY = 'a number of events';
 

@@ -17,7 +17,7 @@ import {
 } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
-import { printConflict } from './printing.ts';
+import { printConflict } from './inspecting.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** After a longer move, only this many of the last events are printed. */

@@ -5,7 +5,7 @@ import {
   downtimesOf as downtimes,
   faultsOf as faults,
   type Stretch,
-} from '../../record/faults-in-time.ts';
+} from '../../record/fault-intervals.ts';
 import { valueAt as valueAtPath } from '../../record/paths.ts';
 import type { Server } from '../../record/server.ts';
 import { describeStretch } from '../../record/format/notes.ts';

@@ -6,9 +6,8 @@ import { HELD_OUT_MARKS, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../te
 import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { Recording } from '../recording.ts';
-import { describeCause, printSides } from './card.ts';
-import { conflictOf } from './conflict.ts';
-import { misstepIn } from './missteps.ts';
+import { describeCause, printSides, conflictOf } from './conflict.ts';
+import { misstepIn } from './deviations.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const ALL_MARKS = { ...MARKS, ...HELD_OUT_MARKS };

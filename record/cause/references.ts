@@ -1,10 +1,17 @@
 /** Finds the events of a run that a finding refers to, and says what happened there. */
-import type { Effect, PeerId, PeerView } from '../../contract/peer.ts';
+import {
+  NONE,
+  type Effect,
+  type PeerId,
+  type PeerView,
+  type LogEntry,
+  type LogView,
+} from '../../contract/peer.ts';
+import { entryFact, entryName } from '../../sim/check/explain.ts';
 import type { Reference } from '../../sim/check/finding.ts';
-import type { RunMessage } from '../recorder/run-message.ts';
+import { describeCommand } from '../../sim/node/clients.ts';
+import type { RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
-import { answersIn, type Answer } from './answers.ts';
-import { entryWords, firstWriteWords, handedUpTo, writeWords } from './writes.ts';
 
 /** A fact of a run, and the event that made it. */
 export interface Side {
@@ -189,4 +196,95 @@ function acknowledgements(
     if (each.term > (found.get(each.from)?.term ?? -1)) found.set(each.from, each);
   }
   return [...found.values()];
+}
+
+/** When clients were answered. Runs on decisions have no clients that would say so, so it is read off the servers. */
+
+export interface Answer {
+  readonly event: number;
+  readonly node: PeerId;
+  /** The name of the command or read: `c3.9`. */
+  readonly request: string;
+  /** The answer shows the log up to here. */
+  readonly index: number;
+}
+
+/** All answers in their order. A server answers a command when it applies the entry that it accepted for it. */
+export function* answersIn(recording: Recording): Generator<Answer> {
+  let open: (Omit<Answer, 'event'> & { readonly term: number })[] = [];
+  for (const { number: event, node, name, asides, effects } of recording.events) {
+    for (const aside of asides) {
+      if (aside.kind === 'read') {
+        yield { event, node: aside.node, request: aside.id, index: aside.index };
+      } else if (aside.kind === 'crash') {
+        open = open.filter((each) => each.node !== aside.crash.node);
+      }
+    }
+    for (const effect of effects) {
+      if (effect.type !== 'proposalAccepted') continue;
+      const { index, term } = effect;
+      const command = recording.viewAt(node, event + 1)?.log.entryAt(index)?.command;
+      open.push({ node, request: describeCommand(command), index, term });
+    }
+    if (name !== 'applied') continue;
+    const { lastApplied, log } = recording.touchAt(node, event + 1).view;
+    const applied = open.filter((each) => each.node === node && each.index <= lastApplied);
+    open = open.filter((each) => !applied.includes(each));
+    for (const { term, ...answer } of applied) {
+      if (log.entryAt(answer.index)?.term === term) yield { event, ...answer };
+    }
+  }
+}
+
+/** Recognises the effects that findings refer to, and has the words for them. */
+
+/** `wrote 2/3 no-op after term 2`, if the effects wrote an entry of this index and term to what is now `log`. */
+export function firstWriteWords(
+  effects: readonly Effect[],
+  log: LogView,
+  { index, term }: Extract<Reference, { kind: 'first-write' }>,
+): string | false {
+  const entry = effects.map((each) => writtenAt(each, index)).find((each) => each?.term === term);
+  if (entry === undefined) return false;
+  const previous = log.entryAt(index - 1)?.term ?? log.snapshotTerm;
+  return `wrote ${entryWords(index, entry)}${previous === 0 ? '' : ` after term ${previous}`}`;
+}
+
+/** What an effect wrote, if that is what `of` asks for. */
+export function writeWords(
+  effect: Effect,
+  of: Extract<Reference, { kind: 'last-write' }>['of'],
+): string | false {
+  if (effect.type === 'saveHardState') {
+    const vote = effect.votedFor === NONE ? 'no vote' : `a vote for n${effect.votedFor}`;
+    return of === 'term and vote' && `wrote term ${effect.term} and ${vote} to its disk`;
+  }
+  if (of === 'term and vote') return false;
+  if (effect.type === 'saveSnapshot') {
+    return of === 'log' && `stored a snapshot up to ${effect.snapshot.index}`;
+  }
+  if (effect.type !== 'appendEntries') return false;
+  const { after, entries } = effect;
+  if (of === 'log') return `wrote its log up to ${after + entries.length}`;
+  const index =
+    of === 'configuration'
+      ? after + 1 + entries.findLastIndex(({ kind }) => kind === 'config')
+      : of;
+  const entry = writtenAt(effect, index);
+  return entry !== undefined && `wrote ${entryWords(index, entry)}`;
+}
+
+function writtenAt(effect: Effect, index: number): LogEntry | undefined {
+  return effect.type === 'appendEntries' ? effect.entries[index - effect.after - 1] : undefined;
+}
+
+/** The last index that an effect hands to the service; -1: none. */
+export function handedUpTo(effect: Effect): number {
+  if (effect.type === 'apply') return effect.first + effect.entries.length - 1;
+  return effect.type === 'applySnapshot' ? effect.snapshot.index : -1;
+}
+
+/** `5/2 c1.7`, or `entry 5` if the log does not show it. */
+export function entryWords(index: number, entry: LogEntry | undefined): string {
+  return entry === undefined ? `entry ${index}` : entryName(entryFact(index, entry));
 }

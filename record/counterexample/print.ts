@@ -4,7 +4,7 @@
  */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { describeCause, printSides } from '../cause/card.ts';
+import { describeCause, printSides } from '../cause/conflict.ts';
 import type { Story, StoryState, StoryStep } from './counterexample.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';

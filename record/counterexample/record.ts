@@ -15,8 +15,7 @@ import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
 import { placeOfDecision } from '../../sim/schedule/decision.ts';
 import { STEP_US } from '../../sim/world/order.ts';
 import { compactLog } from '../format/format.ts';
-import type { RunEvent } from '../recorder/run-event.ts';
-import type { RunMessage } from '../recorder/run-message.ts';
+import type { RunEvent, RunMessage } from '../recorder/run-event.ts';
 import { Recording } from '../recording.ts';
 import type {
   RecordedStep,

@@ -7,7 +7,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { withDecisions } from '../../sim/write-down.ts';
 import { conflictOf, type Conflict, type Side } from '../cause/conflict.ts';
 import { eventsOf } from '../cause/references.ts';
-import { clocksOf, type Cone } from '../happens-before.ts';
+import { clocksOf, type Cone } from '../causality.ts';
 import { recordRun, type RunRecord } from './record.ts';
 import { settle } from './settle.ts';
 

@@ -1,15 +1,25 @@
-/** The registry of exports: what a recorded run can be written as. Pure: strings out. */
+/** The trace among the other exports. */
+import { argumentsOf } from '../../lib/arguments.ts';
 import { Registry } from '../../lib/registry.ts';
-import { etcdTrace } from './etcd/trace.ts';
+import { etcdTrace } from './etcd.ts';
+import type { ExportFormat } from './format/options.ts';
 import { history } from './history.ts';
 import { mermaid } from './mermaid.ts';
 import { itf, tla } from './model-states.ts';
-import type { ExportFormat } from './format/options.ts';
-import { perfetto } from './perfetto/perfetto.ts';
+import { perfetto } from './perfetto.ts';
 import { porcupine } from './porcupine.ts';
 import { shiviz } from './shiviz.ts';
-import { trace } from './trace/format.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
+import { traceOf } from './trace/from-recording.ts';
+import { printTrace } from './trace/print.ts';
+
+export const trace: ExportFormat = {
+  name: 'trace',
+  description: 'everything, one JSON text a line; hash-chained, and read back by export itself',
+  extension: 'jsonl',
+  print: (recording, options) => printTrace(traceOf(recording, options)),
+};
+
+/** The registry of exports: what a recorded run can be written as. Pure: strings out. */
 
 export type { AnyRecording, ExportFormat, ExportOptions, ExportTime } from './format/options.ts';
 

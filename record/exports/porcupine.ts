@@ -4,7 +4,7 @@
  */
 import { jsonText, printable } from '../../lib/errors.ts';
 import { NONE } from '../../contract/peer.ts';
-import { downtimesOf, faultsOf } from '../faults-in-time.ts';
+import { downtimesOf, faultsOf } from '../fault-intervals.ts';
 import { describeStretch } from '../format/notes.ts';
 import {
   windowOf,

@@ -5,9 +5,9 @@
  */
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
-import { clocksOf, type CausalStep } from '../happens-before.ts';
+import { clocksOf, type CausalStep } from '../causality.ts';
 import { wordsOf } from '../format/events.ts';
-import type { RunMessage } from '../recorder/run-message.ts';
+import type { RunMessage } from '../recorder/run-event.ts';
 import {
   windowOf,
   type AnyRecording,

@@ -13,8 +13,13 @@ import { describeConfiguration, describeCommand, describeRequest } from '../../s
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Survival } from '../../sim/schedule/survival.ts';
 import { changesOf, type Change } from '../changes.ts';
-import { waitingIn, type EventName, type RunEvent } from '../recorder/run-event.ts';
-import type { RunMessage, Speaker } from '../recorder/run-message.ts';
+import {
+  waitingIn,
+  type EventName,
+  type RunEvent,
+  type RunMessage,
+  type Speaker,
+} from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import {
   formatFate,

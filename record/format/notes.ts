@@ -7,7 +7,7 @@ import type { Intervention } from '../../sim/world/interventions.ts';
 import type { Note } from '../../sim/world/note.ts';
 import type { Reason } from '../../sim/world/reason.ts';
 import { plural } from './format.ts';
-import type { Stretch } from '../faults-in-time.ts';
+import type { Stretch } from '../fault-intervals.ts';
 
 /** `fault: crash n3 for 120 ms`, `n2 fails permanently`. */
 export function describeNote(note: Note): string {
@@ -45,7 +45,7 @@ export const DISK_ERROR_WORDS: Readonly<Record<DiskError, string>> = {
   'io-error': 'I/O error',
 };
 
-export { describeDiscarded } from '../recorder/discarded.ts';
+export { describeDiscarded } from '../recorder/run-event.ts';
 
 /** `crash n3 for 120 ms`, `n3 is down`. */
 export function describeStretch({ node, fault }: Pick<Stretch, 'node' | 'fault'>): string {

@@ -11,14 +11,19 @@
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
-import type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
+import {
+  EVENT_KINDS,
+  OUTCOMES,
+  type Predicate,
+  type PredicateFacts,
+  type Vocabulary,
+} from './facts.ts';
 import { failure, misspelt, named, tokensOf, type PredicateSource, type Token } from './tokens.ts';
 import { comparable, isFulfilled, ORDERS, valueOf, type Operand } from './values.ts';
-import { EVENT_KINDS, OUTCOMES } from './words.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
-export { EVENT_KINDS, PREDICATE_HELP } from './words.ts';
+export { EVENT_KINDS, PREDICATE_HELP } from './facts.ts';
 
 /**
  * For a predicate that has held nowhere: throws RaftSimError E_USAGE if it compares what was never there. A misspelt name is

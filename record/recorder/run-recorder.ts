@@ -19,11 +19,18 @@ import type { Envelope } from '../../sim/node/envelope.ts';
 import { EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Step } from '../../sim/node/step.ts';
 import type { Survival } from '../../sim/schedule/survival.ts';
+import type { RecorderSource } from '../../sim/scheduler/decisions/decision-recorder.ts';
 import type { Note } from '../../sim/world/note.ts';
 import type { Happening, Observer } from '../../sim/world/observer.ts';
-import { nameOf } from './event-name.ts';
-import { NOTHING, RunEvent, type Aside, type Touch } from './run-event.ts';
-import { RunMessage, type Speaker } from './run-message.ts';
+import {
+  NOTHING,
+  RunEvent,
+  RunMessage,
+  type Aside,
+  type Touch,
+  type Speaker,
+  type EventName,
+} from './run-event.ts';
 
 /** The parts of a `Simulation` that a recorder reads. */
 export interface RecordedWorld<S = unknown> {
@@ -205,4 +212,85 @@ function askedFor(asked: Asked): string {
 function touchOf<S>(node: RecordedWorld<S>['nodes'][number]): Touch<S> {
   const { id, up, incarnation, view, state } = node;
   return { node: id, up, incarnation, view, state };
+}
+
+/** Keeps all events and messages of a run, for a recording. */
+
+export class Keeper<S, M extends PeerMessage> extends RunRecorder<S, M> {
+  readonly events: RunEvent<S, M>[] = [];
+  readonly messages: RunMessage<M>[] = [];
+  /** The servers at position 0. */
+  beginning: readonly Touch<S>[] = [];
+  /** The timers of all servers; the world itself forgets the later ones when it is taken back. */
+  nodes: RecorderSource['nodes'] = [];
+
+  override attach(source: RecordedWorld<S>): void {
+    this.messages.push(...this.sent);
+    super.attach(source);
+    this.beginning = this.newest.slice();
+  }
+
+  /** The run is over. */
+  finish(): void {
+    this.isOver = true;
+    this.messages.push(...this.sent);
+    this.nodes = this.source.nodes.map(({ timers }) => ({
+      timers: { names: timers.names.slice() },
+    }));
+  }
+
+  protected override arrivalIn(number: number, envelope: Envelope<M>): RunMessage<M> {
+    const message = this.messages[envelope.number]!;
+    message.arrivals = message.arrivals.length === 0 ? [number] : [...message.arrivals, number];
+    return message;
+  }
+
+  protected override take(event: RunEvent<S, M>): void {
+    this.events.push(event);
+    for (const message of event.sent) this.messages.push(message);
+  }
+}
+
+/** What kind of event it was, as people call it. */
+
+function has(asides: readonly Aside[], kind: Aside['kind']): boolean {
+  return asides.some((aside) => aside.kind === kind);
+}
+
+function nameOfRequest(asides: readonly Aside[]): EventName | null {
+  if (has(asides, 'offer')) return 'propose';
+  return has(asides, 'ask') ? 'ask' : null;
+}
+
+export function nameOf({ kind }: SimEvent, asides: readonly Aside[]): EventName {
+  switch (kind) {
+    case EventKind.Deliver:
+      return 'deliver';
+    case EventKind.Timer:
+      return 'timer';
+    case EventKind.Persisted:
+      return 'persisted';
+    case EventKind.WriteFailed:
+      return 'refused';
+    case EventKind.Applied:
+      return 'applied';
+    case EventKind.Compact:
+      return 'snapshot';
+    case EventKind.Client:
+      return nameOfRequest(asides) ?? 'client';
+    case EventKind.Disconnect:
+      return 'disconnect';
+    case EventKind.SendFailed:
+      return 'sendFailed';
+    case EventKind.Heal:
+      return 'heal';
+    case EventKind.Wake:
+      return 'note';
+    case EventKind.Fault:
+    case EventKind.Intervention: {
+      if (has(asides, 'crash')) return 'crash';
+      if (has(asides, 'restart')) return 'restart';
+      return nameOfRequest(asides) ?? (kind === EventKind.Fault ? 'fault' : 'note');
+    }
+  }
 }

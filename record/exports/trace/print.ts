@@ -1,9 +1,8 @@
 /** Writes a trace as text, see docs/file-formats.md. */
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { jsonText } from '../../../lib/errors.ts';
-import { LineDigest } from './line-digest.ts';
-import { SCALARS, type ServerState } from './server-state.ts';
 import {
+  LineDigest,
   TRACE_FORMAT,
   TRACE_VERSION,
   type Trace,
@@ -12,6 +11,7 @@ import {
   type TraceKeyframe,
   type TraceSend,
 } from './trace.ts';
+import { SCALARS, type ServerState } from './server-state.ts';
 
 /** One JSON text a line, fields in a fixed order; what is empty is left out. */
 export function printTrace({ header, keyframes, events, violation, end }: Trace): string {

@@ -2,21 +2,42 @@
  * Builds a read-only recording from the events in a trace, without running anything. A trace with
  * other engine semantics can only be exported this way, because its schedule now gives another run.
  */
-import type { Effect, LogEntry, LogView, Peer } from '../../../../contract/peer.ts';
+import type {
+  Effect,
+  LogEntry,
+  LogView,
+  Peer,
+  Configuration,
+  ProgressView,
+  PeerMessage,
+} from '../../../../contract/peer.ts';
 import { RaftSimError } from '../../../../lib/errors.ts';
 import { withMembers } from '../../../../lib/with-members.ts';
-import { Tally } from '../../../../sim/coverage/tally.ts';
-import { completePeer } from '../../../../sim/peer/complete-peer.ts';
 import type { Violation } from '../../../../sim/check/violation.ts';
+import { Tally, type FaultName } from '../../../../sim/coverage/tally.ts';
+import { commandOf } from '../../../../sim/node/clients.ts';
 import { ANY_INCARNATION, EventKind, SimEvent } from '../../../../sim/node/events.ts';
+import { completePeer } from '../../../../sim/peer/complete-peer.ts';
 import type { RunResult } from '../../../../sim/run.ts';
-import { Keeper } from '../../../recorder/keeper.ts';
-import { RunEvent, type EventName } from '../../../recorder/run-event.ts';
+import type { Fault, Link } from '../../../../sim/schedule/fault.ts';
+import { fieldOf } from '../../../../sim/schedule/file/errors.ts';
+import { MAX_PEERS } from '../../../../sim/schedule/file/fields.ts';
+import type { Discarded, Note } from '../../../../sim/world/note.ts';
+import { describeFault } from '../../../format/notes.ts';
+import {
+  RunEvent,
+  RunMessage,
+  type EventName,
+  type Touch,
+  type Aside,
+} from '../../../recorder/run-event.ts';
+import { Keeper } from '../../../recorder/run-recorder.ts';
 import { Recording } from '../../../recording.ts';
-import type { Trace, TraceEffect, TraceEvent, TraceViolation } from '../trace.ts';
-import { StoredAsides } from './asides.ts';
-import { StoredMessages } from './messages.ts';
-import { StoredServer } from './server.ts';
+import { fromPlain, type Plain } from '../../format/plain.ts';
+import { leavesOf } from '../consistency.ts';
+import { decodeNote } from '../notes.ts';
+import type { ServerState } from '../server-state.ts';
+import type { Trace, TraceEffect, TraceEvent, TraceViolation, TraceSend } from '../trace.ts';
 
 /** Bounds the arrays that are sized by a number in the file. */
 const MAX_COUNT = 10_000_000;
@@ -219,4 +240,234 @@ function resultOf({ header, keyframes, events, violation, end }: Trace): RunResu
 
 function violationOf({ at: _at, node, ...described }: TraceViolation): Violation {
   return { ...described, peer: node, code: 'stored', facts: {}, refersTo: [] };
+}
+
+/** Rebuilds the successive states of a server from a keyframe and the changes in a trace. */
+
+export class StoredServer {
+  private scalars: Omit<ServerState, 'log' | 'progress'>;
+  private progress: readonly (ProgressView | null)[] = [];
+  /** Every entry that each index has held, so that all views can share one log without copies. */
+  private readonly entries = new Map<number, [since: number, entry: LogEntry | undefined][]>();
+  private length = 0;
+  private revision = 0;
+
+  constructor(state: ServerState) {
+    this.scalars = state;
+    for (const [path, value] of leavesOf(state)) this.set(path, value);
+  }
+
+  /** Applies one change. `path` is as in a trace: `term`, `log.6`, `progress.2`. */
+  set(path: string, value: Plain): void {
+    const [field, key] = path.split('.');
+    const index = Number(key);
+    const pair = Array.isArray(value) ? (value as readonly Plain[]) : null;
+    if (field === 'log') {
+      const history = this.entries.get(index) ?? [];
+      this.length += Number(pair !== null) - Number(history.at(-1)?.[1] !== undefined);
+      history.push([++this.revision, pair === null ? undefined : entryOf(pair)]);
+      this.entries.set(index, history);
+    } else if (field === 'progress') {
+      const next = pair && { matchIndex: Number(pair[0]), nextIndex: Number(pair[1]) };
+      this.progress = Array.from({ length: MAX_PEERS + 1 }, (_, id) =>
+        id === index ? next : (this.progress[id] ?? null),
+      );
+    } else {
+      this.scalars = { ...this.scalars, [path]: value };
+    }
+  }
+
+  /** The current state. Later changes do not affect it. */
+  touch(): Touch<unknown> {
+    const { revision, entries } = this;
+    const { node, up, incarnation, snapshotIndex, snapshotTerm, ...shown } = this.scalars;
+    const entryAt = (index: number): LogEntry | undefined =>
+      entries.get(index)?.findLast(([since]) => since <= revision)?.[1];
+    const lastIndex = snapshotIndex + this.length;
+    const lastTerm = entryAt(lastIndex)?.term ?? snapshotTerm;
+    const log = { snapshotIndex, snapshotTerm, lastIndex, lastTerm, entryAt };
+    const progress = this.progress.some((each) => each !== null) ? this.progress : null;
+    return { node, up, incarnation, view: { ...shown, log, progress }, state: null };
+  }
+}
+
+function entryOf([stored, content = null]: readonly Plain[]): LogEntry {
+  const term = Number(stored);
+  if (content === null) return { term, kind: 'noop' };
+  const command = fromPlain(content);
+  const configuration = fieldOf(command, 'config');
+  return isConfiguration(configuration)
+    ? { term, kind: 'config', configuration }
+    : { term, command };
+}
+
+function isConfiguration(value: unknown): value is Configuration {
+  return ['voters', 'learners', 'outgoing'].every((name) => Array.isArray(fieldOf(value, name)));
+}
+
+/** Rebuilds the messages of a trace, and links each to the effect that asked for it. */
+
+interface Waiting {
+  readonly event: TraceEvent;
+  readonly to: number;
+  readonly message: PeerMessage;
+}
+
+export class StoredMessages {
+  private readonly known: (RunMessage | undefined)[] = [];
+  private readonly descriptions = new Map<PeerMessage, string>();
+  private readonly requested = new Set<PeerMessage>();
+  private waiting: Waiting[] = [];
+
+  /** The description that the trace has for a message. */
+  readonly describe = (message: PeerMessage): string => this.descriptions.get(message) ?? '';
+
+  /** A message that waits for a write. A trace has its body only if it is sent later. */
+  request(event: TraceEvent, to: number, says: string): PeerMessage {
+    const message = { type: '' };
+    this.descriptions.set(message, says);
+    this.requested.add(message);
+    this.waiting.push({ event, to, message });
+    return message;
+  }
+
+  /** Whether `message` came from {@link request}. */
+  wasRequested(message: PeerMessage): boolean {
+    return this.requested.has(message);
+  }
+
+  /** Drops the waiting messages of a server that has crashed. */
+  crash(node: number): void {
+    this.waiting = this.waiting.filter(({ event }) => event.node !== node);
+  }
+
+  /** Records a message sent in `event`, or before the first stored event if that is omitted. */
+  send(send: TraceSend, event?: TraceEvent): RunMessage {
+    const at = this.waiting.findIndex(
+      (each) =>
+        (each.event === event || event?.name === 'persisted') &&
+        each.event.node === send.from &&
+        each.to === send.to &&
+        this.describe(each.message) === send.says,
+    );
+    const message = at < 0 ? { type: send.kind } : this.waiting.splice(at, 1)[0]!.message;
+    Object.assign(message, fromPlain(send.body));
+    this.descriptions.set(message, send.says);
+    return (this.known[send.message] = this.build(send, message, event));
+  }
+
+  /** The message that `event` delivers; null if it is not a delivery. */
+  deliver({ number, message, from, node: to, what: says, body }: TraceEvent): RunMessage | null {
+    if (message < 0) return null;
+    const arrived =
+      this.known[message] ??
+      this.send({ ...UNKNOWN, message, from, to, kind: says.split(' ')[0]!, says, body });
+    arrived.arrivals = [...arrived.arrivals, number];
+    return arrived;
+  }
+
+  /** All messages by number. A placeholder stands for each that lies outside the stored events. */
+  all(): RunMessage[] {
+    const placeholder = this.build(UNKNOWN, { type: '' });
+    return Array.from(this.known, (each) => each ?? placeholder);
+  }
+
+  private build(send: TraceSend, message: PeerMessage, event?: TraceEvent): RunMessage {
+    const { message: number, from, to, kind, nth, fate } = send;
+    const speaker = { messageKinds: [kind], describe: this.describe };
+    const envelope = { ...NOT_STORED, from, to, kind: 0, nth, number, message };
+    return new RunMessage(speaker, envelope, fate, event?.number ?? -1, event?.timeUs ?? 0);
+  }
+}
+
+const NOT_STORED = {
+  fromIncarnation: ANY_INCARNATION,
+  incarnation: ANY_INCARNATION,
+  term: 0,
+  vote: 0,
+  match: 0,
+};
+
+const UNKNOWN: TraceSend = {
+  message: 0,
+  from: 0,
+  to: 0,
+  kind: '',
+  nth: 0,
+  says: '',
+  fate: 'sent',
+  body: null,
+};
+
+/** Rebuilds the faults, crashes and client requests of an event, which a trace stores as text. */
+
+export class StoredAsides {
+  private readonly scheduled: ReadonlyMap<string, Fault>;
+  private readonly active: Fault[] = [];
+
+  constructor(faults: readonly Fault[]) {
+    this.scheduled = new Map(faults.map((fault) => [describeFault(fault), fault]));
+  }
+
+  /** Must be called for the events in order, because it pairs each fault with its end. */
+  of({ name, node, what, note, asides, crashes, answers, timeUs }: TraceEvent): Aside[] {
+    const all = asides.map((text): Aside => ({
+      kind: 'note',
+      note: this.noteOf(text, node, timeUs),
+    }));
+    if (name === 'propose') all.push({ kind: 'offer', node, command: parseCommand(what) });
+    for (const { node: crashed, cause, ...survival } of crashes) {
+      all.push({ kind: 'crash', crash: { node: crashed, survival, cause: cause as FaultName } });
+    }
+    for (const [server, command] of answers) {
+      all.push({ kind: 'answer', node: server, command: fromPlain(command) });
+    }
+    if (note !== null) {
+      const why: Discarded = note.includes('incarnation')
+        ? 'answers-earlier-incarnation'
+        : 'node-is-down';
+      all.push({ kind: 'discarded', why });
+    }
+    return all;
+  }
+
+  private noteOf(text: string, node: number, atUs: number): Note {
+    const [, phase, description = ''] = /^(fault|over): (.*)$/.exec(text) ?? [];
+    if (phase === 'fault') {
+      const known = this.scheduled.get(description) ?? parseStrike(description, atUs);
+      if (known !== null && describeFault(known) === description) {
+        const fault = { ...known, atUs };
+        this.active.push(fault);
+        return { kind: 'fault-begins', fault };
+      }
+    } else if (phase === 'over') {
+      const at = this.active.findIndex((fault) => describeFault(fault) === description);
+      if (at >= 0) return { kind: 'fault-ends', fault: this.active.splice(at, 1)[0]! };
+    }
+    return decodeNote(text, node);
+  }
+}
+
+/** Parses a fault that an adversary caused, which the schedule does not list. */
+function parseStrike(text: string, atUs: number): Fault | null {
+  const [, kind, node, shape, pairs = '', ms] =
+    /^(\w+) (?:n(\d+)|\(([\w-]+)\) (.*)) for (\d+) ms$/.exec(text) ?? [];
+  const forUs = Number(ms) * 1_000;
+  if (kind === 'crash' || kind === 'pause') return { kind, atUs, forUs, node: Number(node) };
+  if (kind !== 'partition' && kind !== 'clog') return null;
+  const links = [...pairs.matchAll(/n(\d+)([->])n(\d+)/g)].flatMap(([, a, sign, b]): Link[] => {
+    const link: Link = [Number(a), Number(b)];
+    return sign === '>' ? [link] : [link, [link[1], link[0]]];
+  });
+  return { kind, atUs, forUs, shape, links } as Fault;
+}
+
+function parseCommand(text: string): unknown {
+  const numbered = /^c(\d+)\.(\d+)$/.exec(text);
+  if (numbered !== null) return commandOf(Number(numbered[1]), Number(numbered[2]));
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
 }

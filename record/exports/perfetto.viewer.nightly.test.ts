@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { chromium } from 'playwright-core';
-import { recordingOf } from '../../../test/recordings.ts';
+import { recordingOf } from '../../test/recordings.ts';
 import { printPerfetto } from './perfetto.ts';
 
 const PLACES = [process.env['CHROMIUM'] ?? '', '/usr/bin/chromium', '/usr/bin/chromium-browser'];

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { raft } from '../../../raft/index.ts';
-import { CALM_CONFIG } from '../../../sim/schedule/config.ts';
-import type { Fault } from '../../../sim/schedule/fault.ts';
-import { sized } from '../../../test/tier.ts';
-import { Recording } from '../../recording.ts';
-import { readEtcdTrace } from '../testing/etcd-checks.ts';
-import { printEtcdTrace } from './trace.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { raft } from '../../raft/index.ts';
+import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import type { Fault } from '../../sim/schedule/fault.ts';
+import { sized } from '../../test/tier.ts';
+import { Recording } from '../recording.ts';
+import { readEtcdTrace } from './testing/etcd-checks.ts';
+import { printEtcdTrace } from './etcd.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const SECOND = 1_000_000;
 

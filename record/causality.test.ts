@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { runSchedule } from '../sim/run.ts';
-import { clocksOf, type CausalStep } from './happens-before.ts';
+import { clocksOf, type CausalStep } from './causality.ts';
 import { recordRun } from './counterexample/record.ts';
 import { settle } from './counterexample/settle.ts';
 import { decided, deliver, drawn, timeout, TWO_VOTES } from './counterexample/testing.ts';

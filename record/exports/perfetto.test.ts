@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { recordingOf, SAMPLES } from '../../../test/recordings.ts';
-import { readPerfetto } from '../testing/perfetto-checks.ts';
+import { recordingOf, SAMPLES } from '../../test/recordings.ts';
+import { readPerfetto } from './testing/perfetto-checks.ts';
 import { printPerfetto } from './perfetto.ts';
-import { leading } from '../../../test/tier.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
+import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 describe.each(['logical', 'virtual'] as const)('%s time', (time) => {
   test.each(leading(SAMPLES, 3))(

@@ -1,0 +1,404 @@
+/** Commands that print something and change nothing. */
+import type { PeerMessage, PeerView, PeerId } from '../../contract/peer.ts';
+import { COLUMNS } from '../../lib/wrap.ts';
+import { describeCause, printSides, conflictOf } from '../../record/cause/conflict.ts';
+import { describeUnwatched } from '../../record/format/checks.ts';
+import { sentenceOf } from '../../record/format/events.ts';
+import { fatesOf } from '../../record/message-fate.ts';
+import type { Path } from '../../record/paths.ts';
+import type { Recording } from '../../record/recording.ts';
+import { serverAt, placeAt, type Server } from '../../record/server.ts';
+import { describeConfiguration } from '../../sim/node/clients.ts';
+import { textOf, isLog } from '../../sim/node/values.ts';
+import type { Session } from '../session.ts';
+import { originOf } from '../why.ts';
+import {
+  fieldIn,
+  fitted,
+  numberAt,
+  parseEventNumber,
+  refuse,
+  messageIn,
+  type StepperCommand,
+  type Stepping,
+} from './command.ts';
+import { eventLine, headLine, roleMark } from './event-line.ts';
+
+const AROUND = 8;
+
+/** The event that a command refers to: the one in its argument, or the last one. */
+function eventIn<S, M extends PeerMessage>(
+  command: string,
+  { position, recording }: Session<S, M>,
+  args: readonly string[],
+): number {
+  const expected = `an event from #0 to #${recording.length - 1}`;
+  const number = parseEventNumber(command, args, expected, position - 1);
+  if (number >= 0 && number < recording.length) return number;
+  return refuse(command, number < 0 ? 'no event yet' : String(number), expected);
+}
+
+function list<S, M extends PeerMessage>({ session, io }: Stepping<S, M>, around: number): void {
+  const { recording, position } = session;
+  const from = Math.max(0, position - around);
+  const to = Math.min(recording.length, position + around);
+  io.out(`   ${headLine(recording, io.width)}`, 'dim');
+  for (let number = from; number < to; number++) {
+    const line = eventLine(recording, number, io.width);
+    const mark = number === position ? '=> ' : '   ';
+    io.out(fitted(mark + line, io.width), number === recording.violationAt ? 'red' : undefined);
+  }
+}
+
+export const SHOWING: readonly StepperCommand[] = [
+  {
+    names: ['l', 'list'],
+    usage: '[K]',
+    help: 'the K events before and after this point',
+    run: (stepping, args) =>
+      list(stepping, numberAt('list', args, 0, 'a number of events', AROUND)),
+  },
+  {
+    names: ['d', 'diff'],
+    usage: '[EVENT]',
+    help: 'what the last event (or EVENT) changed, by field',
+    run: (stepping, args) => {
+      const { session, io } = stepping;
+      const number = eventIn('diff', session, args);
+      io.out(`   ${eventLine(session.recording, number, io.width)}`);
+      for (const { node, changes } of session.diff(number)) {
+        for (const { path, before, after } of changes) {
+          const kind = before === null ? 'A' : after === null ? 'D' : 'M';
+          io.out(`  ${kind} n${node}.${path}: ${before ?? '-'} -> ${after ?? '-'}`);
+        }
+      }
+    },
+  },
+  {
+    names: ['s', 'servers'],
+    usage: '',
+    help: 'all servers, one line each',
+    run: ({ session, io }) => {
+      const { recording, position } = session;
+      for (let id = 1; id <= recording.size; id++) {
+        const document = serverAt(recording, id, position);
+        const shown = document.up
+          ? `${document.role} t${document.term} vote ${nameOf(document.votedFor)} leader ${nameOf(document.leader)} commit ${document.commitIndex} applied ${document.lastApplied} log ${textOf(document.log)}`
+          : 'down';
+        const config = configurationWords(recording.viewAt(id, position), recording.size);
+        const parts = [shown, ...config, ...aroundWords(document)];
+        io.out(`n${id} ${roleMark(recording, id, position).padEnd(5)} ${parts.join('; ')}`);
+      }
+    },
+  },
+  {
+    names: ['log', 'logs'],
+    usage: '[WIDTH]',
+    help: 'the logs of all servers side by side: terms by index, (uncommitted), ! disputed',
+    run: ({ session, io }, args) => {
+      const fitting = Math.min(12, entriesWithin(io.width));
+      const width = numberAt('log', args, 0, 'a number of entries', fitting);
+      for (const line of logMatrix(session.recording, session.position, Math.max(1, width)))
+        io.out(line);
+    },
+  },
+  {
+    names: ['p', 'print'],
+    usage: 'n2[.FIELD...]',
+    help: 'a server or a field of it: n2.log, n2.log.6, n2.disk.votedFor, n2.state',
+    run: printField,
+  },
+  {
+    names: ['m', 'message'],
+    usage: 'm77',
+    help: 'a message: its content, where it was sent, its fate',
+    run: printMessage,
+  },
+  {
+    names: ['why'],
+    usage: 'n2.FIELD',
+    help: 'the event that last changed the field, and the messages that led to it',
+    run: printWhy,
+  },
+  {
+    names: ['past'],
+    usage: '[EVENT]',
+    help: 'the causal past of the last event (or EVENT)',
+    run: (stepping, args) => {
+      const event = eventIn('past', stepping.session, args);
+      printReach(stepping, event, stepping.session.causality.pastOf(event), 'past');
+    },
+  },
+  {
+    names: ['future'],
+    usage: '[EVENT]',
+    help: 'the causal future of the last event (or EVENT)',
+    run: (stepping, args) => {
+      const event = eventIn('future', stepping.session, args);
+      printReach(stepping, event, stepping.session.causality.futureOf(event), 'future');
+    },
+  },
+  {
+    names: ['w', 'watch'],
+    usage: '[n2.FIELD]',
+    help: 'show the field after every move; again: stop; without a field: list them',
+    run: (stepping, args) => {
+      const { session, io, watched } = stepping;
+      const [field] = args;
+      if (field !== undefined) {
+        fieldIn('watch', field, session.recording.size);
+        stepping.watched = watched.includes(field)
+          ? watched.filter((each) => each !== field)
+          : [...watched, field];
+      }
+      io.out(stepping.watched.length === 0 ? 'nothing is watched' : stepping.watched.join('  '));
+    },
+  },
+  {
+    names: ['i', 'info'],
+    usage: '',
+    help: 'the run as a whole: schedule, verdict, violation',
+    run: ({ session, io }) => {
+      const { recording, line } = session;
+      const { schedule, result, length, size } = recording;
+      io.out(
+        `scenario ${schedule.scenario}, ${size} servers, ${length} events, hash ${result.hash}`,
+      );
+      if (line.origin !== null)
+        io.out(`branch ${line.number} of ${line.origin.parent}: ${line.origin.text}`);
+      const { violation } = recording;
+      if (violation === null) io.out(`verdict ${result.verdict}`);
+      else {
+        const { property, kind, statement, message } = violation;
+        const where =
+          recording.violationAt < length ? `in #${recording.violationAt}` : 'at the end';
+        io.out(`VIOLATION of ${property} (${kind}) ${where}`, 'red');
+        io.out(`  ${statement}`);
+        io.out(`  ${message}`);
+      }
+      const unwatched = describeUnwatched(result.unwatched);
+      if (unwatched !== '') io.out(`Disabled  ${unwatched}`);
+    },
+  },
+];
+
+/** The configuration that a server uses, unless all servers vote. */
+function configurationWords(view: PeerView | null, size: number): string[] {
+  const configuration = view?.configuration;
+  if (configuration === undefined) return [];
+  const { voters, outgoing } = configuration;
+  const isPlain = voters.length === size && outgoing.length === 0;
+  return isPlain ? [] : [`config ${describeConfiguration(configuration)}`];
+}
+
+/** What surrounds a peer; nothing in a run that can only be read. */
+function aroundWords({ disk, timers = {}, waiting = [], paused }: Server): string[] {
+  if (disk === undefined) return [];
+  return [
+    `disk t${disk.term} vote ${nameOf(disk.votedFor)} last ${disk.log.lastIndex}/${disk.log.lastTerm}`,
+    ...Object.entries(disk.blobs ?? {}).map(([key, size]) => `blob ${key} (${size})`),
+    ...(disk.unfinishedWrites > 0 ? [`${disk.unfinishedWrites} unfinished writes`] : []),
+    ...(waiting.length > 0 ? [`${waiting.length} messages wait for a write`] : []),
+    ...(paused === true ? ['PAUSED'] : []),
+    `timers ${Object.keys(timers).join(', ') || 'none'}`,
+  ];
+}
+
+function nameOf(id: number | undefined): string {
+  return id === undefined || id === 0 ? 'none' : `n${id}`;
+}
+
+/** Prints a single thing for the showing commands: a field, a message, the origin of a value, a causal past. */
+
+/** The number of log entries listed. */
+const LISTED = 30;
+/** The number of causes printed in a chain. */
+const CHAIN = 12;
+/** The number of events printed of a past or a future. */
+const REACH = 16;
+
+export function printField<S, M extends PeerMessage>(
+  { session, io }: Stepping<S, M>,
+  args: readonly string[],
+): void {
+  const { recording, position } = session;
+  const { node, path } = fieldIn('print', args[0], recording.size);
+  const value = placeAt(recording, node, position, path);
+  if (value === undefined) {
+    const fields = Object.keys(serverAt(recording, node, position)).join(', ');
+    refuse('print', `'${args[0]}'`, `a field: ${fields} or one below`);
+  }
+  if (isLog(value)) {
+    io.out(`n${node}.${path.join('.')}: ${textOf(value)}`);
+    const first = Math.max(value.snapshotIndex + 1, value.lastIndex - LISTED + 1);
+    for (let index = first; index <= value.lastIndex; index++) {
+      io.out(`  ${String(index).padStart(6)}  ${textOf(value.entryAt(index))}`);
+    }
+    return;
+  }
+  if (typeof value !== 'object' || value === null) {
+    io.out(`n${node}.${path.join('.')}: ${textOf(value, Infinity)}`);
+    return;
+  }
+  for (const [key, child] of Object.entries(value)) {
+    io.out(`n${node}.${[...path, key].join('.')}: ${textOf(child)}`);
+  }
+}
+
+export function printMessage<S, M extends PeerMessage>(
+  { session, io }: Stepping<S, M>,
+  args: readonly string[],
+): void {
+  const { recording } = session;
+  const number = messageIn('message', session, args[0]);
+  const { from, to, says, sentIn, arrivals, message, kind, nth } = recording.messages[number]!;
+  const { outcome, repeats, overtaken } = fatesOf(recording)[number]!;
+  const more = [
+    ...(repeats > 0 ? [`arrives ${repeats + 1} times`] : []),
+    ...(overtaken ? ['overtaken by a later one'] : []),
+  ];
+  io.out(`m${number} n${from} -> n${to} ${says} (${kind} number ${nth} of this link)`);
+  io.out(`  ${[outcome, ...more].join(', ')}`);
+  io.out(`  sent ${sentIn < 0 ? 'at start-up' : `in #${sentIn}`}`);
+  io.out(
+    `  arrives ${arrivals.length === 0 ? 'never' : `in ${arrivals.map((at) => `#${at}`).join(', ')}`}`,
+  );
+  // The only place at a terminal where a long message can be read to its end.
+  for (const [key, value] of Object.entries(message))
+    io.out(`  ${key}: ${textOf(value, Infinity)}`);
+}
+
+export function printWhy<S, M extends PeerMessage>(
+  { session, io }: Stepping<S, M>,
+  args: readonly string[],
+): void {
+  const { recording } = session;
+  const { node, path } = fieldIn('why', args[0], recording.size);
+  if (path.length === 0)
+    refuse('why', `'${args[0]}'`, 'a field of a server, such as n2.commitIndex');
+  const { event, before, after, cause } = session.why(node, path);
+  const name = `n${node}.${path.join('.')}`;
+  if (event < 0) {
+    if (after === null)
+      refuse('why', `'${args[0]}'`, 'a field that the server has, or had, as print shows');
+    io.out(`${name} has been ${after ?? 'nothing'} since the beginning`);
+    printNext(session, io, node, path);
+    return;
+  }
+  io.out(
+    `${name}: ${before ?? 'nothing'} -> ${after ?? 'nothing'} in ${sentenceOf(recording, event)}`,
+  );
+  let next = cause;
+  for (let i = 0; next >= 0 && i < CHAIN; i++) {
+    io.out(`  because of ${sentenceOf(recording, next)}`);
+    next = session.causality.causeOf(next);
+  }
+  if (next >= 0) io.out('  and so on');
+  printNext(session, io, node, path);
+}
+
+/** Just before a violation one asks for what it will have done. */
+function printNext<S, M extends PeerMessage>(
+  { recording, position }: Stepping<S, M>['session'],
+  io: Stepping<S, M>['io'],
+  node: PeerId,
+  path: Path,
+): void {
+  if (position >= recording.length) return;
+  const { event, after } = originOf(recording, node, path, position + 1);
+  if (event !== position) return;
+  io.out(`  #${event}, which comes next, makes it ${after ?? 'nothing'}: 'next' executes it`);
+}
+
+export function printReach<S, M extends PeerMessage>(
+  { session, io }: Stepping<S, M>,
+  event: number,
+  reach: readonly number[],
+  direction: 'past' | 'future',
+): void {
+  const { recording } = session;
+  const what = direction === 'past' ? 'could have led to' : 'could come from';
+  const share = Math.round((100 * reach.length) / recording.length);
+  io.out(`${reach.length} of ${recording.length} events (${share} %) ${what} #${event}`);
+  const shown = direction === 'past' ? reach.slice(-REACH) : reach.slice(0, REACH);
+  for (const number of shown)
+    io.out(fitted(`   ${eventLine(recording, number, io.width)}`, io.width));
+}
+
+/** The two facts that cannot both be, and the step that led to them. */
+export function printConflict<S, M extends PeerMessage>({ session, io }: Stepping<S, M>): void {
+  const conflict = conflictOf(session.recording);
+  if (conflict === null || session.recording.violation?.kind === 'liveness') return;
+  for (const line of printSides(conflict, Math.min(io.width, COLUMNS) - 2)) io.out(`  ${line}`);
+  const cause = describeCause(conflict);
+  if (cause !== null) io.out(`  Cause: ${cause}`);
+}
+
+/**
+ * The logs of all servers side by side: terms by index, what is committed, and what a leader believes about its followers.
+ */
+
+const CELL = 6;
+/** What stands around the cells. */
+const MARGIN = 26;
+
+/** How many entries fit beside each other into `width` characters. */
+export function entriesWithin(width: number): number {
+  return Math.max(1, Math.floor((width - MARGIN) / CELL));
+}
+
+/**
+ * The newest `width` indices at `position`. A cell is the term of an entry, in parentheses if its server does not know it to
+ * be committed. `s` means that a snapshot covers the index; `!` after a term, that servers hold different terms there.
+ */
+export function logMatrix<S, M extends PeerMessage>(
+  recording: Recording<S, M>,
+  position: number,
+  width = 12,
+): string[] {
+  const views: (PeerView | null)[] = [];
+  for (let id = 1; id <= recording.size; id++) views.push(recording.viewAt(id, position));
+  const last = Math.max(0, ...views.map((view) => view?.log.lastIndex ?? 0));
+  const first = Math.max(1, last - width + 1);
+  const indices = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+  const disputed = new Set(indices.filter((index) => termsAt(views, index).size > 1));
+  const lines = [`${''.padEnd(12)}${indices.map((i) => String(i).padStart(CELL)).join('')}`];
+  views.forEach((view, i) => {
+    const id = i + 1;
+    const head = `n${id} ${roleMark(recording, id, position)}`.padEnd(12);
+    if (view === null) {
+      lines.push(`${head}  (down)`);
+      return;
+    }
+    const cells = indices.map((index) => cell(view, index, disputed.has(index)).padStart(CELL));
+    lines.push(`${head}${cells.join('')}   commit ${view.commitIndex}`);
+    if (view.role === 'leader' && view.progress !== null) {
+      lines.push(`${''.padEnd(14)}believes ${beliefs(view, id)}`);
+    }
+  });
+  return lines;
+}
+
+function termsAt(views: readonly (PeerView | null)[], index: number): Set<number> {
+  const terms = views.map((view) => view?.log.entryAt(index)?.term);
+  return new Set(terms.filter((term) => term !== undefined));
+}
+
+function cell({ log, commitIndex }: PeerView, index: number, disputed: boolean): string {
+  if (index <= log.snapshotIndex) return 's';
+  const entry = log.entryAt(index);
+  if (entry === undefined) return '';
+  const text = `${entry.term}${disputed ? '!' : ''}`;
+  return index <= commitIndex ? text : `(${text})`;
+}
+
+/** `n2 holds up to 4, next 5`. */
+function beliefs({ progress }: PeerView, self: number): string {
+  return (progress ?? [])
+    .flatMap((each, id) =>
+      each === null || id === self || id === 0
+        ? []
+        : [`n${id} holds up to ${each.matchIndex}, next ${each.nextIndex}`],
+    )
+    .join('; ');
+}

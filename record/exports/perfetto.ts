@@ -1,0 +1,317 @@
+/**
+ * Chrome's trace-event JSON, which Perfetto and others draw: a lane of events for each server, its role on a lane of its
+ * own, arrows for messages, each message on its way as a slice of the network.
+ *
+ * Kept to what Perfetto's importer takes without complaint (json_trace_tokenizer.cc, json_trace_parser.cc,
+ * flow_tracker.cc): the rules are in testing/perfetto-checks.ts.
+ */
+import { NONE, type PeerView } from '../../contract/peer.ts';
+import { jsonText, printable } from '../../lib/errors.ts';
+import { formatSeed } from '../../sim/random/choose.ts';
+import { describeUnwatched } from '../format/checks.ts';
+import { wordsOf } from '../format/events.ts';
+import { fatesOf } from '../message-fate.ts';
+import {
+  windowOf,
+  type AnyRecording,
+  type ExportFormat,
+  type ExportOptions,
+  type ExportWindow,
+  type ExportTime,
+} from './format/options.ts';
+
+export const perfetto: ExportFormat = {
+  name: 'perfetto',
+  description: 'Chrome trace-event JSON for ui.perfetto.dev: lanes, arrows, counters',
+  extension: 'json',
+  timed: true,
+  print: printPerfetto,
+};
+
+/** Throws RaftSimError E_USAGE on a window that is none. */
+export function printPerfetto(recording: AnyRecording, options: ExportOptions = {}): string {
+  const window = windowOf(recording, options);
+  const timeline = new Timeline(recording, window, options.time ?? 'logical');
+  const { schedule, size, result } = recording;
+  const unwatched = describeUnwatched(result.unwatched);
+  const entries: Entry[] = [
+    ...eventEntries(recording, window, timeline),
+    ...roleEntries(recording, window, timeline),
+    ...networkEntries(recording, window, timeline),
+    ...violationEntries(recording, window, timeline),
+  ];
+  // Stable: an arrow stands behind the slice that it belongs to.
+  entries.sort((a, b) => a.ts! - b.ts!);
+  const title = printable(`${schedule.scenario}, seed ${formatSeed(schedule.seed)}`);
+  const lines = [...names(title, size), ...entries].map((entry) => jsonText(inMicros(entry)));
+  const head = {
+    displayTimeUnit: 'ns',
+    otherData: {
+      format: 'raft-sim/1',
+      scenario: printable(schedule.scenario),
+      seed: formatSeed(schedule.seed),
+      time: options.time ?? 'logical',
+      ...(unwatched === '' ? {} : { unwatched }),
+    },
+  };
+  return `${jsonText(head).slice(0, -1)},"traceEvents":[\n${lines.join(',\n')}\n]}\n`;
+}
+
+/** Microseconds, with the nanoseconds behind the point: exact, as the numbers are small enough. */
+function inMicros(entry: Entry): object {
+  const { ts, dur, ...rest } = entry;
+  return {
+    ...rest,
+    ...(ts === undefined ? {} : { ts: ts / 1_000 }),
+    ...(dur === undefined ? {} : { dur: Number(dur) / 1_000 }),
+  };
+}
+
+function process(pid: number, name: string): Entry {
+  return { ph: 'M', name: 'process_name', pid, args: { name } };
+}
+
+function lane(pid: number, tid: number, name: string, order: number): Entry[] {
+  return [
+    { ph: 'M', name: 'thread_name', pid, tid, args: { name } },
+    { ph: 'M', name: 'thread_sort_index', pid, tid, args: { sort_index: order } },
+  ];
+}
+
+function names(title: string, size: number): Entry[] {
+  const ids = Array.from({ length: size }, (_, i) => i + 1);
+  return [
+    process(CLUSTER, title),
+    ...ids.flatMap((id) => [
+      ...lane(CLUSTER, id, `n${id}`, 2 * id),
+      ...lane(CLUSTER, ROLES + id, `n${id} role`, 2 * id + 1),
+    ]),
+    ...lane(CLUSTER, size + 1, 'world', 0),
+    process(NETWORK, 'messages'),
+    ...lane(NETWORK, 1, 'on their way', 0),
+  ];
+}
+
+function eventEntries(recording: AnyRecording, window: ExportWindow, timeline: Timeline): Entry[] {
+  const { events, messages, size } = recording;
+  const entries: Entry[] = [];
+  for (let number = window.from; number < window.end; number++) {
+    const { name, node, timeUs, message, sent: left } = events[number]!;
+    const place = { pid: CLUSTER, tid: node === NONE ? size + 1 : node, ts: timeline.at(number) };
+    const { what, outcome } = wordsOf(recording, number);
+    entries.push({
+      ph: 'X',
+      name: printable(name === 'deliver' ? messages[message]!.kind : what, 100),
+      cat: name,
+      ...place,
+      dur: timeline.lengthOf(number),
+      args: {
+        event: number,
+        vt: timeUs,
+        what: printable(what, MOST_WORDS),
+        ...(message < 0 ? {} : { m: message, from: `n${events[number]!.from}` }),
+        ...(outcome.length > 0 ? { outcome: printable(outcome.join('; '), MOST_WORDS) } : {}),
+      },
+    });
+    for (const sent of left) {
+      // A message that leads nowhere in the window has no arrow.
+      if (!sent.arrivals.some((arrival) => arrival < window.end)) continue;
+      entries.push({ ph: 's', name: 'message', cat: 'message', id: sent.number + 1, ...place });
+    }
+    if (message >= 0 && messages[message]!.sentIn >= window.from) {
+      entries.push({
+        ph: 'f',
+        bp: 'e',
+        name: 'message',
+        cat: 'message',
+        id: message + 1,
+        ...place,
+      });
+    }
+  }
+  return entries;
+}
+
+function violationEntries(
+  { violation, violationAt, length }: AnyRecording,
+  { end }: ExportWindow,
+  timeline: Timeline,
+): Entry[] {
+  if (violation === null || end < length) return [];
+  return [
+    {
+      ph: 'i',
+      s: 'g',
+      name: printable(`INVARIANT ${violation.property}`, 100),
+      cat: 'check',
+      pid: CLUSTER,
+      tid: violation.peer === NONE ? 1 : violation.peer,
+      ts: violationAt < length ? timeline.at(violationAt) : timeline.end,
+      args: { event: violationAt, message: printable(violation.message, MOST_WORDS) },
+    },
+  ];
+}
+
+/** The lanes of a trace-event file beside those of the events: roles with counters, and messages on their way. */
+
+export const CLUSTER = 1;
+export const NETWORK = 2;
+/** Lanes of roles follow those of events: slices of one lane must nest. */
+export const ROLES = 100;
+export const MOST_WORDS = 500;
+
+/** An entry of `traceEvents`; `ts` and `dur` are nanoseconds here and microseconds in the file. */
+export type Entry = Readonly<Record<string, unknown>> & { readonly ts?: number };
+
+/** Each stretch in which a server keeps its role and its term, and what counts up there. */
+export function roleEntries(
+  recording: AnyRecording,
+  window: ExportWindow,
+  timeline: Timeline,
+): Entry[] {
+  const { size, events } = recording;
+  const entries: Entry[] = [];
+  if (window.from === window.end) return entries;
+  for (let id = 1; id <= size; id++) {
+    let since = timeline.at(window.from);
+    let view = recording.viewAt(id, window.from);
+    let name = roleOf(view);
+    const finish = (ts: number): void => {
+      entries.push({
+        ph: 'X',
+        name,
+        cat: 'role',
+        pid: CLUSTER,
+        tid: ROLES + id,
+        ts: since,
+        dur: ts - since,
+      });
+    };
+    entries.push(...counters(id, null, view, since));
+    for (const number of recording.historyOf(id)) {
+      if (number < window.from || number >= window.end) continue;
+      const touch = events[number]!.touches.find(({ node }) => node === id);
+      if (touch === undefined) continue;
+      const after = touch.up ? touch.view : null;
+      const ts = timeline.at(number);
+      entries.push(...counters(id, view, after, ts));
+      view = after;
+      const now = roleOf(after);
+      if (now === name) continue;
+      if (ts > since) finish(ts);
+      since = ts;
+      name = now;
+    }
+    finish(timeline.end);
+  }
+  return entries;
+}
+
+function roleOf(view: PeerView | null): string {
+  return view === null ? 'down' : `${view.role} T${view.term}`;
+}
+
+function counters(
+  id: number,
+  before: PeerView | null,
+  after: PeerView | null,
+  ts: number,
+): Entry[] {
+  if (after === null) return [];
+  return (['term', 'commitIndex'] as const)
+    .filter((name) => before?.[name] !== after[name])
+    .map((name) => ({
+      ph: 'C',
+      name,
+      pid: CLUSTER,
+      tid: id,
+      ts,
+      args: { [`n${id}`]: after[name] },
+    }));
+}
+
+/** Each message that left in the window, from there to its last arrival. */
+export function networkEntries(
+  recording: AnyRecording,
+  window: ExportWindow,
+  timeline: Timeline,
+): Entry[] {
+  const fates = fatesOf(recording);
+  const entries: Entry[] = [];
+  for (const { number, from, to, kind, says, sentIn, arrivals } of recording.messages) {
+    if (sentIn < window.from || sentIn >= window.end) continue;
+    const { outcome } = fates[number]!;
+    const place = {
+      name: printable(`${kind} n${from} -> n${to}`, 100),
+      cat: 'net',
+      id: number + 1,
+      pid: NETWORK,
+      tid: 1,
+    };
+    const start = timeline.at(sentIn);
+    const args = { m: number, says: printable(says, MOST_WORDS) };
+    entries.push({ ph: 'b', ...place, ts: start, args });
+    const seen = arrivals.filter((arrival) => arrival < window.end);
+    for (const arrival of seen.slice(0, -1)) {
+      entries.push({ ph: 'n', ...place, ts: timeline.at(arrival), args: { event: arrival } });
+    }
+    const last = seen.at(-1);
+    const isOver = outcome === 'lost' || outcome === 'cut';
+    const stop =
+      last !== undefined
+        ? timeline.at(last)
+        : isOver
+          ? start + timeline.lengthOf(sentIn)
+          : timeline.end;
+    const told = arrivals.length > 0 && last === undefined ? 'in-flight' : outcome;
+    entries.push({ ph: 'e', ...place, ts: stop, args: { outcome: told } });
+  }
+  return entries;
+}
+
+/** Where events stand on the time axis, in nanoseconds: no two at the same place, so that what follows what can be seen. */
+
+/** By order: from one event to the next, and how long each is drawn. */
+const SPACING_NS = 20_000;
+const LENGTH_NS = 10_000;
+
+export class Timeline {
+  private readonly from: number;
+  private readonly starts: readonly number[];
+  private readonly lengths: readonly number[];
+
+  constructor({ events }: AnyRecording, { from, end }: ExportWindow, time: ExportTime) {
+    this.from = from;
+    const told = events.slice(from, end);
+    let last = -1;
+    this.starts = told.map(({ number, timeUs }) => {
+      // Events of one instant follow one another by a nanosecond.
+      last = time === 'logical' ? number * SPACING_NS : Math.max(timeUs * 1_000, last + 1);
+      return last;
+    });
+    /** By lane: where the next event begins. */
+    const next = new Map<number, number>();
+    const lengths: number[] = [];
+    for (let i = told.length - 1; i >= 0; i--) {
+      const { node } = told[i]!;
+      const room = (next.get(node) ?? Infinity) - this.starts[i]!;
+      lengths[i] = Math.min(LENGTH_NS, room);
+      next.set(node, this.starts[i]!);
+    }
+    this.lengths = lengths;
+  }
+
+  at(event: number): number {
+    return this.starts[event - this.from]!;
+  }
+
+  /** For how long an event is drawn; none takes any time. */
+  lengthOf(event: number): number {
+    return this.lengths[event - this.from]!;
+  }
+
+  /** The end of the window. */
+  get end(): number {
+    return (this.starts.at(-1) ?? 0) + (this.lengths.at(-1) ?? 0);
+  }
+}
