@@ -33,7 +33,7 @@ describe('raft-sim fuzz', () => {
     expect(out).toContain('Scenario calm, 5 servers, seeds 1..2: 2 runs');
     expect(out).toContain('PASS: no property was violated');
     expect(out).toMatch(/Simulated +1 min 0 s of cluster time/);
-    expect(out).toMatch(/Recovered +2 of the 2 runs/);
+    expect(out).toMatch(/Recovery +checked in 2 runs, of which 2 recovered/);
     expect(out).toMatch(/Election Safety +[0-9]+/);
     expect(code).toBe(0);
   });
@@ -63,10 +63,12 @@ describe('raft-sim fuzz', () => {
     ]);
     expect(one.out).toContain('VIOLATION of ');
     // A clone prints another command than the installed package.
-    const told = one.out
+    const printed = one.out
       .replaceAll(`${directory}/`, '')
-      .replaceAll('npm run -s raft-sim -- ', 'npx --no raft-sim ');
-    expect(withoutSpeed(two.out).trimEnd()).toBe(withoutSpeed(told).trimEnd());
+      .replaceAll('npm run -s raft-sim -- ', 'npx --no -- raft-sim ')
+      // The longer path had a line to itself.
+      .replaceAll(/, see\n +/g, ', see ');
+    expect(withoutSpeed(two.out).trimEnd()).toBe(withoutSpeed(printed).trimEnd());
     expect([one.code, two.code]).toEqual([1, 1]);
     const command = /replay (failures\/\S+\.json)/.exec(two.out)?.[1] ?? '';
     const { expect: recorded } = readSchedule(join(directory, command)).file;
@@ -76,33 +78,30 @@ describe('raft-sim fuzz', () => {
     expect(again.out).toContain('reproduced: the same events and verdict');
   });
 
-  test('fails on gaps only if it is told to be strict (exit code 6)', async () => {
+  test('fails on gaps only with --strict (exit code 6)', async () => {
     const { code, out } = await fuzz('--seeds', '1', '--strict');
     expect(out).toContain('Not tested (with --strict this fails the campaign)');
     expect(code).toBe(6);
   });
 
-  test('refuses a directory that cannot be written before it runs anything', async () => {
+  test('rejects a directory that cannot be written before it runs anything', async () => {
     writeFileSync(join(directory, 'failures'), 'a file');
     const { code, out, err } = await fuzz('--seeds', '1..40', '--scenario', 'canary');
     expect([code, out]).toEqual([2, '']);
     expect(err).toContain('expected the name of a directory');
   });
 
-  ciTest(
-    'prints the verdict although the directory that nobody chose cannot be written',
-    async () => {
-      writeFileSync(join(directory, 'failures'), 'a file');
-      const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
-      const { code, out, err } = await runProgramAlone(args, { cwd: directory });
-      expect(err).toContain('E_WRITE');
-      expect(out).toMatch(/replay [0-9]+ --scenario canary --peers 5/);
-      expect(out).toContain('VIOLATED');
-      expect(code).toBe(1);
-    },
-  );
+  ciTest('prints the verdict although the default directory cannot be written', async () => {
+    writeFileSync(join(directory, 'failures'), 'a file');
+    const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
+    const { code, out, err } = await runProgramAlone(args, { cwd: directory });
+    expect(err).toContain('E_WRITE');
+    expect(out).toMatch(/replay [0-9]+ --scenario canary --peers 5/);
+    expect(out).toContain('VIOLATED');
+    expect(code).toBe(1);
+  });
 
-  ciTest('stops in order when interrupted (exit code 130), with the summary so far', async () => {
+  ciTest('stops cleanly when interrupted (exit code 130), with the summary so far', async () => {
     const child = start([
       'fuzz',
       '--time',
@@ -119,16 +118,36 @@ describe('raft-sim fuzz', () => {
     child.kill('SIGINT');
     const { code, out } = await outcome;
     expect(out).toMatch(/seeds 1\.\.[0-9]+: [0-9]+ runs; interrupted/);
-    expect(out).toMatch(/fuzz --resume failures\/campaign-[0-9a-f]{16}\.journal continues/);
+    expect(out).toMatch(/Continue .* fuzz --resume failures\/campaign-[0-9a-f]{16}\.journal$/m);
     expect(code).toBe(130);
   });
 });
 
-test('raft-sim list shows the scenarios', async () => {
-  const { code, out } = await run('list');
-  expect(out).toMatch(/chaos +correct/);
-  expect(out).toMatch(/canary +planted bug/);
-  expect(code).toBe(0);
+describe('raft-sim list', () => {
+  test('fits on a screen', async () => {
+    const { code, out } = await run('list');
+    expect(out).toContain('portfolio, chaos');
+    expect(out).toMatch(/list bugs +# \d+ planted bugs/);
+    expect(out.split('\n').length).toBeLessThan(24);
+    expect(code).toBe(0);
+  });
+
+  test('lists planted bugs apart from the scenarios, except the canary', async () => {
+    const [scenarios, bugs] = [await run('list', 'scenarios'), await run('list', 'bugs')];
+    expect(scenarios.out).toMatch(/^ {2}chaos +(?!planted)\w/m);
+    expect(scenarios.out).toMatch(/^ {2}canary +planted bug/m);
+    expect(scenarios.out).not.toContain('bug-double-vote');
+    expect(bugs.out).toMatch(/^ {2}bug-double-vote +\w/m);
+    expect(bugs.out).not.toMatch(/^ {2}chaos/m);
+  });
+
+  test.each(['scenarios', 'strategies', 'bugs', 'invariants', 'tests'])(
+    '%s fits 80 columns',
+    async (what) => {
+      const { out } = await run('list', what);
+      expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
+    },
+  );
 });
 
 ciTest(

@@ -33,7 +33,7 @@ const COMMANDS: Record<string, [string, number, RegExp]> = {
   ],
   bugs: ['double-vote --repeat 1 --strategy macros --peers 3', 0, /found 1 of 1/],
   coverage: [`${CANARY} --seeds 3`, 1, /VIOLATED/],
-  list: ['', 0, /TestFigure82C/],
+  list: ['tests', 0, /TestFigure82C/],
   init: ['pure --directory OUT/project', 0, /raft\.ts/],
 };
 

@@ -1,6 +1,6 @@
 /** The process around a command: its exit code, uncaught errors and the hang detector. */
 import { BISECT } from './commands/bisect/exit-code.ts';
-import { patienceMsOf } from './options/setup.ts';
+import { readStepTimeoutMs } from './options/setup.ts';
 import { runProgram } from './program.ts';
 import { ExitCode, exitCodeFor } from './output/exit-codes.ts';
 import { createTerminal, outputLost } from './output/terminal.ts';
@@ -8,8 +8,8 @@ import { watchForHangs } from './terminal/watchdog.ts';
 import { strayError } from '../campaign/engine/stray-errors.ts';
 import { printable, printableLines } from '../lib/errors.ts';
 
-/** Exit codes that we end the process with ourselves before there is a verdict. */
-const OWN: readonly number[] = [
+/** Exit codes with which raft-sim itself ends the process before there is a verdict. */
+const EARLY_EXIT_CODES: readonly number[] = [
   ExitCode.Limit,
   ExitCode.Internal,
   ExitCode.Interrupted,
@@ -21,16 +21,16 @@ export async function runProcess(args: readonly string[]): Promise<void> {
   const command = `raft-sim ${args.join(' ')}`;
   let verdict: ExitCode | null = null;
 
-  // Code under test that ends the process, or waits for what never comes, must not pass for a run without a failure.
+  // If the code under test ends the process or awaits forever, that must not look like a pass.
   process.on('exit', (code) => {
-    if (verdict !== null || OWN.includes(code)) return;
+    if (verdict !== null || EARLY_EXIT_CODES.includes(code)) return;
     process.exitCode = ExitCode.Limit;
     process.stderr.write(
       `raft-sim: ${printable(command)}: there is no verdict. The code under test ended the process, or awaits a promise that never settles.\n`,
     );
   });
 
-  // Not process.exit: what was printed may still be on its way.
+  // Timers and promises of the code under test can throw outside any run.
   process.on('uncaughtException', (error) => {
     const stray = strayError(error, command);
     if (stray !== null) {
@@ -45,20 +45,20 @@ export async function runProcess(args: readonly string[]): Promise<void> {
     process.exit(ExitCode.Internal);
   });
 
-  // Whatever else ends the process, git must not take it for a bad commit.
+  // If anything else ends the process, git must not conclude that the commit is bad.
   if (args[0] === BISECT) process.on('exit', skipCommit);
 
-  const stopWatching = watchForHangs(command, patienceOf(args));
+  const stopWatching = watchForHangs(command, stepTimeoutSeconds(args));
   const code = await runProgram(createTerminal(), args, process.env);
   stopWatching();
   process.off('exit', skipCommit);
   verdict = code;
   if (!outputLost()) {
     process.exitCode = code;
-    // The last word, behind listeners of the code under test.
+    // This listener is added last, so it overrides any that the code under test has added.
     process.on('exit', () => (process.exitCode = outputLost() ? ExitCode.Internal : verdict!));
   }
-  // A peer of the user's may have left a timer or socket behind, which would keep us waiting for nothing.
+  // A user's peer may have left a timer or socket open. Exit anyway, after output has drained.
   setTimeout(() => process.exit(), 1_000).unref();
 }
 
@@ -66,10 +66,10 @@ function skipCommit(): void {
   process.exitCode = ExitCode.Skip;
 }
 
-/** In seconds. What is no duration is for the command line to refuse. */
-function patienceOf(args: readonly string[]): number {
+/** The step timeout in seconds. A malformed value is rejected later, by the option's parser. */
+function stepTimeoutSeconds(args: readonly string[]): number {
   try {
-    return patienceMsOf(args) / 1_000;
+    return readStepTimeoutMs(args) / 1_000;
   } catch {
     return 0;
   }

@@ -34,7 +34,7 @@ function write(text: string, name = 'x.json'): string {
   return path;
 }
 
-describe('what is wrong on the command line is told (exit code 2)', () => {
+describe('a usage error is reported (exit code 2)', () => {
   test.each([
     [['fuz'], 'Did you mean fuzz?'],
     [['fuzz', '--sed', '1'], 'Did you mean --seeds?'],
@@ -79,7 +79,7 @@ describe('what is wrong on the command line is told (exit code 2)', () => {
     expect(code).toBe(2);
   });
 
-  test('and so is a variable that looks like its own', async () => {
+  test('and so is a RAFT_SIM_ variable', async () => {
     const { code, err } = await runIn({ PATH: '/bin', RAFT_SIM_SEED: '7' }, 'list');
     expect(err).toContain('the variable RAFT_SIM_SEED');
     expect(code).toBe(2);
@@ -158,7 +158,7 @@ describe('replaying', () => {
     expect(code).toBe(4);
   });
 
-  test('a bad file is told with its place in it (exit code 3)', async () => {
+  test('a bad file is reported with the position of the error (exit code 3)', async () => {
     const path = write(printScheduleFile(file).replace('"peers": 3', '"peers": "\\u001b[31m3"'));
     const { code, err } = await run('replay', path);
     expect(err).toBe(
@@ -167,7 +167,7 @@ describe('replaying', () => {
     expect(code).toBe(3);
   });
 
-  test('a missing file is told too (exit code 3)', async () => {
+  test('a missing file is reported too (exit code 3)', async () => {
     const { code, err } = await run('replay', join(directory, 'none.json'));
     expect(err).toContain('no such file or directory');
     expect(code).toBe(3);
@@ -191,7 +191,7 @@ describe('the lab', () => {
     expect(code).toBe(0);
   });
 
-  test('comes to the same hash for the same seed, and to another for another', async () => {
+  test('gives the same hash for the same seed, and to another for another', async () => {
     const hashes: string[] = [];
     for (const seeds of ['7', '7..7', '18446744073709551615']) {
       const { out } = await run('lab', 'TestReElection2A', '--seeds', seeds);
@@ -215,11 +215,11 @@ describe('the lab', () => {
   });
 
   test('is listed', async () => {
-    const { out } = await run('list');
-    expect(out).toMatch(/^TestBackup2B +a leader that searches for the common prefix/m);
+    const { out } = await run('list', 'tests');
+    expect(out).toMatch(/^ {2}TestBackup2B +a leader that searches for the common\s+prefix/m);
   });
 
-  test('refuses a peer that is not there (exit code 3)', async () => {
+  test('rejects a missing peer (exit code 3)', async () => {
     const { code, err } = await run('lab', '--peer', join(directory, 'none.ts'));
     expect(err).toContain('E_FILE');
     expect(code).toBe(3);
@@ -233,7 +233,7 @@ test('help and version are not errors', async () => {
   expect([help.code, version.code]).toEqual([0, 0]);
 });
 
-test('an error of its own is not taken for a verdict (exit code 70)', async () => {
+test('an internal error is not taken for a verdict (exit code 70)', async () => {
   const broken: Terminal = {
     out: () => {
       throw new Error('boom');

@@ -6,7 +6,7 @@ import { printableLines } from '../lib/errors.ts';
 import { COLUMNS } from '../lib/wrap.ts';
 import { BISECT, forGit } from './commands/bisect/exit-code.ts';
 import { helpHeading, loadCommands, type AddCommand } from './commands.ts';
-import { checkEnvironment, addSetupOptions, useSetupOf } from './options/setup.ts';
+import { checkEnvironment, addSetupOptions, loadSetupFor } from './options/setup.ts';
 import { printError } from './output/errors.ts';
 import { createTerminal, type Terminal } from './output/terminal.ts';
 import { filled } from './output/help.ts';
@@ -51,7 +51,7 @@ export async function runProgram(
     const asksForHelp = args.some((arg) => /^(-h|--help|-V|--version|help)$/.test(arg));
     if (!asksForHelp) {
       checkEnvironment(environment);
-      await useSetupOf(args);
+      await loadSetupFor(args);
     }
     const program = assembleProgram(terminal, commands, (code) => (exitCode = code));
     await program.parseAsync(args, { from: 'user' });

@@ -1,10 +1,12 @@
-/** Options that name where something is written. What cannot be written is refused when they are read, before any work. */
+/**
+ * Parsers for options that name an output. They reject an unwritable path before any work is done.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { requireWritable, requireWritableDirectory } from '../../project/files/artefact.ts';
 import { usage } from './parse.ts';
 
-/** Reads the name of a file to write. Throws RaftSimError: E_USAGE if it is none, E_WRITE if it cannot be written. */
+/** Returns a parser for a file name. It throws RaftSimError E_USAGE or E_WRITE. */
 export function outputFile(option: string): (path: string) => string {
   return (path) => {
     checkFileName(option, path);
@@ -13,7 +15,10 @@ export function outputFile(option: string): (path: string) => string {
   };
 }
 
-/** Reads the name of a directory to write to, which need not be there yet. Throws RaftSimError: E_USAGE or E_WRITE. */
+/**
+ * Returns a parser for a directory, which need not exist yet. It throws RaftSimError E_USAGE or
+ * E_WRITE.
+ */
 export function outputDirectory(option: string): (path: string) => string {
   return (path) => {
     const isFile = statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
@@ -23,7 +28,7 @@ export function outputDirectory(option: string): (path: string) => string {
   };
 }
 
-/** Throws RaftSimError E_USAGE if what is written to `path` would take the place of one of `taken`, by whatever name. */
+/** Throws RaftSimError E_USAGE if writing `path` would overwrite one of `taken`, even by a link. */
 export function requireOther(
   option: string,
   path: string,
@@ -39,7 +44,7 @@ function isSameFile(a: string, b: string): boolean {
   return one?.isFile() === true && one.ino === other?.ino && one.dev === other.dev;
 }
 
-/** Throws RaftSimError E_USAGE if no file can have this name. */
+/** Throws RaftSimError E_USAGE if `path` is empty or a directory. */
 function checkFileName(option: string, path: string): void {
   const isDirectory = /[/\\]$/.test(path) || (existsSync(path) && statSync(path).isDirectory());
   if (path === '' || isDirectory) throw usage(option, path, 'the name of a file');

@@ -1,4 +1,4 @@
-/** Reads the values of options. Each parser throws RaftSimError E_USAGE that says what it found and what it expected. */
+/** Numeric options and their parsers. A parser throws RaftSimError E_USAGE for a bad value. */
 import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Option } from 'commander';
@@ -10,7 +10,7 @@ const MAX_TIME_MS = 30 * 24 * 3_600_000;
 
 export interface SeedRange {
   readonly first: bigint;
-  /** undefined: there is no last one, so the time must end the campaign. */
+  /** Undefined for an open range. A time limit must then end the campaign. */
   readonly last: bigint | undefined;
 }
 
@@ -19,10 +19,12 @@ export interface PeerRange {
   readonly max: number;
 }
 
-/** What `from:TEXT` begins with. */
 const FROM = 'from:';
 
-/** `7`, `1..1000`, or `1001..` for all from there on; `from:TEXT` for seeds that this text decides, such as that of a commit. */
+/**
+ * Parses `7`, `1..1000`, the open range `1001..`, or `from:TEXT`, which derives the first seed from
+ * a text such as a commit hash.
+ */
 export function parseSeedRange(text: string): SeedRange {
   if (text.startsWith(FROM)) return seedsFrom(text);
   const expected =
@@ -38,23 +40,23 @@ export function parseSeedRange(text: string): SeedRange {
   throw usage('--seeds', text, 'a range that does not end before it begins');
 }
 
-/** Each text has seeds of its own, as far as one can tell, and always the same. */
+/** The same text always gives the same first seed, and different texts are unlikely to overlap. */
 function seedsFrom(text: string): SeedRange {
   const source = text.slice(FROM.length);
   if (source === '') throw usage('--seeds', text, `${FROM}TEXT, such as ${FROM}4f2a91c`);
   const digest = createHash('sha256').update(source).digest('hex');
-  // Twelve digits: short enough to be read out.
+  // Twelve digits are short enough to read aloud.
   return { first: BigInt(`0x${digest}`) % 1_000_000_000_000n, last: undefined };
 }
 
-/** A decimal seed; undefined for anything else. */
+/** Parses a decimal seed. Returns undefined for anything else. */
 export function parseSeedNumber(text: string): bigint | undefined {
   if (!/^(0|[1-9][0-9]{0,19})$/.test(text)) return undefined;
   const value = BigInt(text);
   return value > MAX_SEED ? undefined : value;
 }
 
-/** `500ms`, `60s`, `5m` or `2h`, in milliseconds. */
+/** Parses `500ms`, `60s`, `5m` or `2h` into milliseconds. */
 export function parseDuration(text: string): number {
   const match = /^([0-9]{1,9})(ms|s|m|h)$/.exec(text);
   const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
@@ -63,7 +65,7 @@ export function parseDuration(text: string): number {
   throw usage('--time', text, 'a duration of 1ms to 720h, such as 500ms, 60s, 5m or 2h');
 }
 
-/** `5` or `3..7`. */
+/** Parses `5` or `3..7`. */
 export function parsePeerRange(text: string): PeerRange {
   const match = /^([1-9][0-9]?)(?:\.\.([1-9][0-9]?))?$/.exec(text);
   const min = Number(match?.[1]);
@@ -76,7 +78,7 @@ export function parsePeerRange(text: string): PeerRange {
   );
 }
 
-/** A plain number of servers. */
+/** Parses a single number of servers. */
 export function parsePeers(text: string): number {
   return parseInteger('--peers', text, 1, MAX_PEERS);
 }
@@ -100,8 +102,6 @@ export function usageError(
   return new RaftSimError('E_USAGE', { ...details, found: describeValue(found), message });
 }
 
-/** Options that several commands have. */
-
 /** `--jobs N`: 1..256, by default one for each processor. */
 export function jobsOption(description = 'number of worker threads'): Option {
   return new Option('--jobs <N>', description)
@@ -109,7 +109,7 @@ export function jobsOption(description = 'number of worker threads'): Option {
     .default(availableParallelism());
 }
 
-/** `--seeds A..B` for commands that run them all, by default the first thousand. */
+/** `--seeds A..B` for commands that need a last seed. The default is the first thousand. */
 export function boundedSeedsOption(): Option {
   return new Option('--seeds <A..B>', 'the seeds to run, both ends included')
     .argParser((text) => {

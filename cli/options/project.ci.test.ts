@@ -93,7 +93,7 @@ test('--since continues, and reports a result that it cannot read', async () => 
   for (const name of journalsIn('history'))
     edit(join(cwd, 'history', name), ['done', 'totals', 'judged'], 'x');
   const { err } = await cli(since);
-  expect(err).toMatch(/as no result can be read.*at done\.totals\.judged/s);
+  expect(err).toMatch(/no result can be read.*at done\.totals\.judged/s);
 });
 
 test('the module of --peer sees the scenarios of the configuration as it loads', async () => {

@@ -5,8 +5,8 @@ import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/
 import type { CampaignReport, ReportedFailure } from '../../project/config/reporter.ts';
 import { run, type Outcome } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { annotationOf, summaryOf } from '../output/github.ts';
-import { junitOf } from '../output/junit.ts';
+import { formatAnnotation, formatJobSummary } from '../output/github.ts';
+import { formatJunit } from '../output/junit.ts';
 import { Reporters } from './reporters.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
@@ -24,7 +24,8 @@ beforeAll(async () => {
   report = JSON.parse(readFileSync(path('r.json'), 'utf8')) as CampaignReport;
 });
 
-test('json has everything, and the console nothing that nobody asked for', () => {
+test('json has everything, and the terminal only the verdict and the files', () => {
+  expect(ended.err).toContain(`raft-sim: FAILED; see ${path('r.json')}, ${path('r.xml')}`);
   expect([ended.code, ended.out]).toEqual([1, '']);
   expect(report).toMatchObject({
     format: 'raft-sim/report',
@@ -36,7 +37,7 @@ test('json has everything, and the console nothing that nobody asked for', () =>
   const [failure] = report.failures;
   expect(failure).toMatchObject({ property: 'Vote Once', kind: 'local', regression: null });
   expect(failure!.shrunk!.decisions).toBeLessThan(6);
-  expect(failure!.shrunk!.story.join('\n')).toContain('election timer runs out');
+  expect(failure!.shrunk!.story.join('\n')).toContain('election timer fires');
 });
 
 /** Validates files against a schema, in a process of its own: the library is a module of its kind. */
@@ -59,7 +60,7 @@ ciTest.each(['JUnit.xsd', 'jenkins-junit.xsd'])(
     };
     const others = { hostile: { ...report, failures: [hostile] }, undecided };
     const files = Object.entries(others).map(([each, data]) => {
-      writeFileSync(path(`${each}.xml`), junitOf(data as CampaignReport, new Date(0)));
+      writeFileSync(path(`${each}.xml`), formatJunit(data as CampaignReport, new Date(0)));
       return path(`${each}.xml`);
     });
     const schema = resolve('node_modules/mocha-junit-reporter/test/resources', name);
@@ -94,7 +95,7 @@ test.each(['1', '1..2'])(
       'passed',
       { first: '1', last: seeds.at(-1) },
     ]);
-    expect(junitOf(lab, new Date(0))).toContain('<testcase name="TestReElection2A"');
+    expect(formatJunit(lab, new Date(0))).toContain('<testcase name="TestReElection2A"');
   },
 );
 
@@ -108,7 +109,7 @@ describe('github', () => {
   };
 
   test('annotates in its own grammar', () => {
-    expect(annotationOf(failure)).toBe(
+    expect(formatAnnotation(failure)).toBe(
       '::error title=Vote%3A Once%2C 100%25 (seed 7)::two%0Alines, 50%25',
     );
   });
@@ -116,7 +117,7 @@ describe('github', () => {
   test('sums up with the story and its diagram, and nothing gets out of its block', () => {
     const [first] = report.failures;
     const shrunk = { ...first!.shrunk!, story: ['```', '# not a heading'] };
-    const summary = summaryOf({
+    const summary = formatJobSummary({
       ...report,
       failures: [{ ...first!, message: '<img> `x`', shrunk }],
     });
@@ -127,7 +128,7 @@ describe('github', () => {
   });
 });
 
-describe('who is told', () => {
+describe('the choice of reporters', () => {
   const terminal = {
     printed: [] as string[],
     out: (line: string): void => void terminal.printed.push(line),
@@ -145,7 +146,7 @@ describe('who is told', () => {
     else process.env['GITHUB_ACTIONS'] = GITHUB_ACTIONS;
   });
 
-  test('is github by itself in its actions, and nobody else elsewhere', async () => {
+  test('includes github by default only in GitHub Actions', async () => {
     process.env['GITHUB_ACTIONS'] = 'true';
     await new Reporters(terminal).end(report);
     expect(terminal.printed[0]).toMatch(/^::error title=Vote Once/);
@@ -155,7 +156,7 @@ describe('who is told', () => {
     expect(terminal.printed).toEqual([]);
   });
 
-  test('one that fails is told of, and the others are told still', async () => {
+  test('reports one that fails, and still calls the others', async () => {
     const heard: string[] = [];
     const broken = { onEnd: () => Promise.reject(new Error('no route to host')) };
     const mine = { onEnd: ({ title }: CampaignReport): void => void heard.push(title) };

@@ -1,4 +1,4 @@
-/** `--reporter`: who is told of a campaign, beside or in place of the console. */
+/** `--reporter`: sends the result of a campaign to reporters, with or instead of the console. */
 import { Option } from 'commander';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import type { CampaignReport, Reporter } from '../../project/config/reporter.ts';
@@ -8,31 +8,31 @@ import { usage } from './parse.ts';
 import { printUnwritten } from '../output/campaign.ts';
 import { ExitCode } from '../output/exit-codes.ts';
 import type { Terminal } from '../output/terminal.ts';
-import { annotationOf, appendSummary, summaryOf } from '../output/github.ts';
-import { junitOf } from '../output/junit.ts';
+import { formatAnnotation, appendSummary, formatJobSummary } from '../output/github.ts';
+import { formatJunit } from '../output/junit.ts';
 
 const OPTION = '--reporter';
 const CONSOLE = 'console';
 
-/** By name: what makes a reporter that writes to `file`, or to the terminal if that is null. */
+/** Factories by name. A reporter writes to `file`, or to the terminal if that is null. */
 const BUILT_IN: Readonly<Record<string, (file: string | null, terminal: Terminal) => Reporter>> = {
-  json: (file, terminal) => writing(file, terminal, (report) => `${jsonText(report, 2)}\n`),
+  json: (file, terminal) => fileReporter(file, terminal, (report) => `${jsonText(report, 2)}\n`),
   junit: (file, terminal) => {
     const startedAt = new Date();
-    const reporter = writing(file, terminal, (report) => junitOf(report, startedAt));
+    const reporter = fileReporter(file, terminal, (report) => formatJunit(report, startedAt));
     return { ...reporter, wantsStories: true };
   },
   github: (_, terminal) => ({
     wantsStories: true,
     onEnd(report) {
-      for (const failure of report.failures) terminal.out(annotationOf(failure));
-      const unwritten = appendSummary(summaryOf(report));
+      for (const failure of report.failures) terminal.out(formatAnnotation(failure));
+      const unwritten = appendSummary(formatJobSummary(report));
       if (unwritten !== null) terminal.err(`raft-sim: no summary in ${unwritten}`);
     },
   }),
 };
 
-/** The console is none of them: it is told all the time. */
+/** The console is not a `Reporter`, because it prints during the campaign as well. */
 const NAMES = [CONSOLE, ...Object.keys(BUILT_IN)];
 
 const VERDICTS: Readonly<Record<CampaignReport['verdict'], string>> = {
@@ -46,7 +46,7 @@ const VERDICTS: Readonly<Record<CampaignReport['verdict'], string>> = {
   untested: 'INCOMPLETE (something was not tested)',
 };
 
-function writing(
+function fileReporter(
   file: string | null,
   terminal: Terminal,
   textOf: (report: CampaignReport) => string,
@@ -60,7 +60,7 @@ function writing(
   };
 }
 
-/** What the user has named: `junit=report.xml`, or a reporter of the configuration file. */
+/** A name such as `junit=report.xml`, or a custom reporter from the configuration file. */
 export type ReporterChoice = string | Reporter;
 
 export function reporterOption(): Option {
@@ -73,7 +73,7 @@ export function reporterOption(): Option {
   });
 }
 
-/** Throws RaftSimError: E_USAGE if there is no such reporter, E_WRITE if its file cannot be written. */
+/** Throws RaftSimError: E_USAGE for an unknown reporter, E_WRITE for an unwritable file. */
 function checkReporter(text: string): void {
   const { name, file } = split(text);
   if (!NAMES.includes(name)) throw usage(OPTION, text, `one of ${NAMES.join(', ')}`);
@@ -87,9 +87,9 @@ function split(text: string): { readonly name: string; readonly file: string | n
     : { name: text.slice(0, at), file: text.slice(at + 1) };
 }
 
-/** All that are told of a campaign. */
+/** The reporters of one campaign. */
 export class Reporters {
-  /** Where the report for people goes; nowhere if nobody wants it. */
+  /** The terminal for the console report. It discards stdout if the console was not chosen. */
   readonly console: Terminal;
   readonly hasConsole: boolean;
   private readonly terminal: Terminal;
@@ -98,7 +98,7 @@ export class Reporters {
   private readonly reporters: readonly Reporter[];
 
   /** Throws RaftSimError as {@link checkReporter} does. */
-  constructor(terminal: Terminal, choices: readonly ReporterChoice[] = byDefault()) {
+  constructor(terminal: Terminal, choices: readonly ReporterChoice[] = defaultReporters()) {
     this.terminal = terminal;
     this.hasConsole = choices.includes(CONSOLE);
     this.console = this.hasConsole ? terminal : { ...terminal, out: () => undefined };
@@ -112,7 +112,7 @@ export class Reporters {
     });
   }
 
-  /** Whether nobody beside the console is to be told. */
+  /** Whether there is no reporter other than the console. */
   get areNone(): boolean {
     return this.reporters.length === 0;
   }
@@ -121,7 +121,7 @@ export class Reporters {
     return this.reporters.some(({ wantsStories }) => wantsStories === true);
   }
 
-  /** Tells them all. Returns `exitCode`, or another if that is a pass and one of them has failed. */
+  /** Calls all reporters and returns `exitCode`. If a reporter fails, a pass becomes an error. */
   async conclude(report: CampaignReport, exitCode: ExitCode): Promise<ExitCode> {
     const succeeded = await this.end(report);
     if (!this.hasConsole) {
@@ -133,7 +133,7 @@ export class Reporters {
     return succeeded || exitCode !== ExitCode.Pass ? exitCode : ExitCode.Usage;
   }
 
-  /** False: one of them has failed, which is printed. */
+  /** Calls all reporters. If one fails, prints the error, continues, and returns false. */
   async end(report: CampaignReport): Promise<boolean> {
     let succeeded = true;
     for (const reporter of this.reporters) {
@@ -149,6 +149,6 @@ export class Reporters {
   }
 }
 
-function byDefault(): readonly string[] {
+function defaultReporters(): readonly string[] {
   return process.env['GITHUB_ACTIONS'] === 'true' ? [CONSOLE, 'github'] : [CONSOLE];
 }

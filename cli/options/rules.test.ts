@@ -36,7 +36,9 @@ describe('a rule that is left out', () => {
       expect(unwatched).toEqual([{ name: 'Vote Once', why: 'left-out' }]);
       const fuzzed = await run('fuzz', ...canary);
       expect(fuzzed.out).toContain("--without 'Vote Once'");
-      const failure = readdirSync(folder).find((name) => name !== 'coverage.json')!;
+      const failure = readdirSync(folder).find(
+        (name) => name.endsWith('.json') && name !== 'coverage.json',
+      )!;
       const replayed = await run('replay', join(folder, failure), '--without', 'Vote Once');
       expect(replayed.out).toContain('reproduced: the same events');
     },
@@ -50,9 +52,9 @@ test('with promises only the report counts the other rules', async () => {
 
 test.each([
   [['--without', 'Vote Onze'], "Did you mean 'Vote Once'?"],
-  [['--without', 'Peer Contract'], 'the name of a rule: Election Safety'],
-  [['--without', 'Vote Once', '--with', 'Vote Once'], 'a rule that --without does not name'],
-])('%j is refused', async (options, words) => {
+  [['--without', 'Peer Contract'], 'the name of a check: Election Safety'],
+  [['--without', 'Vote Once', '--with', 'Vote Once'], "--with and --without both name 'Vote Once'"],
+])('%j is rejected', async (options, words) => {
   const { code, printed } = await run('replay', ...CANARY, ...options);
   expect(code).toBe(2);
   expect(printed).toContain(words);

@@ -1,4 +1,4 @@
-/** The options that say which rules watch a run. */
+/** The options that enable and disable checks. */
 import { Option } from 'commander';
 import { didYouMean } from '../../lib/errors.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
@@ -34,7 +34,7 @@ function ruleOption(name: string, text: string): Option {
   );
 }
 
-/** The rule of this name, whatever its case. Throws RaftSimError E_USAGE. */
+/** Finds a check by name, ignoring case. Throws RaftSimError E_USAGE if there is none. */
 function parseRule(option: string, text: string): string {
   const names = optionalCheckNames();
   const found = names.find((name) => name.toLowerCase() === text.toLowerCase());
@@ -46,7 +46,7 @@ function parseRule(option: string, text: string): string {
   throw usage(option, text, `the name of a check: ${names.join(', ')}`, hint);
 }
 
-/** What was chosen. Throws RaftSimError E_USAGE if a rule is both left out and asked for. */
+/** Throws RaftSimError E_USAGE if a check is both enabled and disabled. */
 export function choiceOf({ endToEnd, without = [], with: asked = [] }: RuleFlags): RuleChoice {
   const both = asked.find((name) => without.includes(name));
   if (both !== undefined) {

@@ -1,4 +1,4 @@
-/** The options that say what to run: a scenario, a strategy, a number of servers. */
+/** The options that select what to run: the scenario, the strategy and the number of servers. */
 import { Option } from 'commander';
 import { drawnBy as withStrategy, scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
@@ -39,7 +39,7 @@ export function strategyOption(): Option {
   return new Option('--strategy <name>', text).argParser(parseStrategy);
 }
 
-/** The scenario with its runs drawn by the strategy, if one was asked for. */
+/** Applies `--strategy`, if given. Throws RaftSimError E_USAGE if the scenario already has one. */
 export function chosen(scenario: Scenario, strategy: Strategy | undefined): Scenario {
   if (strategy === undefined) return scenario;
   if (scenario.name.includes('@')) {

@@ -25,6 +25,10 @@ function run(...args: readonly string[]): Promise<Ended> {
   return runProgramAlone(args, { cwd: directory });
 }
 
+function firstFailure(folder: string): string {
+  return readdirSync(join(directory, folder)).find((name) => name.endsWith('.json'))!;
+}
+
 let found: Ended;
 let file: string;
 
@@ -36,7 +40,7 @@ beforeAll(async () => {
     cwd: directory,
     fromSources: true,
   });
-  file = join('failures', readdirSync(join(directory, 'failures'))[0]!);
+  file = join('failures', firstFailure('failures'));
 });
 
 test('a campaign finds its bug, in worker threads, and names it in every command that it prints', () => {
@@ -44,7 +48,7 @@ test('a campaign finds its bug, in worker threads, and names it in every command
   expect(found.code).toBe(1);
   const commands = found.out
     .split('\n')
-    .filter((line) => / -- (replay|shrink|step|explore) /.test(line));
+    .filter((line) => / raft-sim (replay|shrink|step|explore) /.test(line));
   expect(commands.length).toBeGreaterThan(3);
   for (const line of commands) expect(line).toContain("--peer 'peer.ts#forgetful'");
 });
@@ -74,7 +78,7 @@ describe('the file of a failure', () => {
 test('a server in the style of the lab is one for the lab only', async () => {
   writeFileSync(join(directory, 'server.ts'), 'export default class Server {}\n');
   const { err, code } = await run('fuzz', '--seeds', '1..2', '--peer', 'server.ts');
-  expect(err).toContain('expected a pure peer');
+  expect(err).toContain("'fuzz' needs a pure peer");
   expect(code).toBe(2);
 });
 
@@ -105,10 +109,10 @@ describe('a configuration file', () => {
   test('is found from a folder below, and says what is tested, how, and where failures go', async () => {
     const { out, code } = await runBelow('fuzz', '--seeds', '1..60', '--end-to-end');
     expect(out).toContain('VIOLATION of No Term Three');
-    expect(out).toContain('Election Safety, Log Matching, Vote Once (left out)');
+    expect(out).toContain('Disabled   Election Safety, Log Matching, Vote Once;');
     expect(out).toContain('../found/no-term-three-');
     expect(code).toBe(1);
-    const again = join('..', 'found', readdirSync(join(directory, 'configured', 'found'))[0]!);
+    const again = join('..', 'found', firstFailure('configured/found'));
     const replayed = await runBelow('replay', again);
     expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('reproduced: ')]);
   });

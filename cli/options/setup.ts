@@ -1,6 +1,7 @@
 /**
- * What users bring along: a peer, a configuration file. They are loaded before the command line is parsed, which may name what
- * they add. The command line goes before the file.
+ * Loads the user's peer and configuration file. This happens before the command line is parsed,
+ * because its options may name scenarios, strategies and checks that the configuration registers.
+ * Options on the command line override the file.
  */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -28,27 +29,33 @@ const CONFIG_FILES = ['ts', 'mts', 'js', 'mjs'].map((ending) => `raft-sim.config
 /** Commands that run nothing, or only planted bugs. */
 const WITHOUT_PEER = ['list', 'bugs', 'trends'];
 
-/** Commands that also take servers in the lab's own style. Results say which command has left them; servers hear later what to open. */
+/**
+ * Commands that also accept lab-style servers. `merge` learns the kind of campaign from its
+ * results, and `dap` and `mcp` learn later what to open.
+ */
 const LAB = ['lab', 'merge', 'dap', 'mcp'];
 
-/** The command that writes a peer and a configuration file, and so needs none. */
+/** This command writes a peer and a configuration file, so it loads neither. */
 const INIT = 'init';
 
-/** Options that the configuration file has as well, those of paths first. */
+/** Options that the configuration file can also set. */
 const PATHS = ['failures', 'regressions'] as const;
 const RULES = ['without', 'with'] as const;
 const REPORTER = 'reporter';
 
-/** Loads what the command in `args` needs before it starts. An editor says later where its project is. Throws RaftSimError. */
-export async function useSetupOf(args: readonly string[]): Promise<void> {
+/**
+ * Loads what the command in `args` needs before it starts. `dap` loads later, when the editor has
+ * named the project. Throws RaftSimError.
+ */
+export async function loadSetupFor(args: readonly string[]): Promise<void> {
   if (args[0] !== INIT && args[0] !== 'dap') await loadSetup(args);
 }
 
-/** Loads what `args` name, and the nearest configuration file. Throws RaftSimError. */
+/** Loads `--peer`, and `--config` or else the nearest configuration file. Throws RaftSimError. */
 export async function loadSetup(args: readonly string[]): Promise<void> {
-  const named = valueOf(args, CONFIG);
+  const named = findOptionValue(args, CONFIG);
   const config = named ?? nearestConfig(process.cwd());
-  const peer = valueOf(args, PEER);
+  const peer = findOptionValue(args, PEER);
   await useSetup({
     config: config === null ? null : await translate(config),
     isConfigNamed: named !== null,
@@ -56,14 +63,17 @@ export async function loadSetup(args: readonly string[]): Promise<void> {
   });
 }
 
-/** How long code under test may keep this thread before we give it up; 0: for ever. Needed before any of it is loaded. */
-export function patienceMsOf(args: readonly string[]): number {
-  const text = valueOf(args, PATIENCE);
+/**
+ * Reads the step timeout (`--patience`), which is needed before any user code is loaded. 0 disables
+ * it.
+ */
+export function readStepTimeoutMs(args: readonly string[]): number {
+  const text = findOptionValue(args, PATIENCE);
   return text === null ? DEFAULT_PATIENCE_MS : parseDuration(text);
 }
 
-/** The value of an option that has yet to be parsed; the last one counts. */
-function valueOf(args: readonly string[], option: string): string | null {
+/** Finds the value of an option in unparsed arguments. The last occurrence wins. */
+function findOptionValue(args: readonly string[], option: string): string | null {
   const end = args.indexOf('--');
   const before = end < 0 ? args : args.slice(0, end);
   const at = before.findLastIndex((arg) => arg === option || arg.startsWith(`${option}=`));
@@ -71,7 +81,7 @@ function valueOf(args: readonly string[], option: string): string | null {
   return before[at] === option ? (before[at + 1] ?? null) : before[at]!.slice(option.length + 1);
 }
 
-/** The configuration file in `directory` or the nearest folder above it, as a path from here; null: there is none. */
+/** Finds the configuration file in `directory` or above. Returns a relative path, or null. */
 function nearestConfig(directory: string): string | null {
   const found = CONFIG_FILES.map((name) => join(directory, name)).find((path) => existsSync(path));
   if (found !== undefined) return relative(process.cwd(), found);
@@ -79,7 +89,7 @@ function nearestConfig(directory: string): string | null {
   return above === directory ? null : nearestConfig(above);
 }
 
-/** Gives all commands the options about it. */
+/** Adds `--config`, `--patience` and `--peer` to the commands that take them. */
 export function addSetupOptions(program: Command): void {
   for (const command of program.commands) {
     if (command.name() === INIT) continue;
@@ -103,17 +113,20 @@ export function addSetupOptions(program: Command): void {
       ),
     );
   }
-  program.hook('preAction', (_, command) => prepare(command));
+  program.hook('preAction', (_, command) => applyConfig(command));
 }
 
-/** Fills in what only the configuration file says. Throws RaftSimError E_USAGE if the command cannot run what is under test. */
-function prepare(command: Command): void {
+/**
+ * Fills unset options from the configuration file. Throws RaftSimError E_USAGE if the command
+ * cannot run the kind of peer under test.
+ */
+function applyConfig(command: Command): void {
   const name = command.name();
   if (name === INIT) return;
   setPatience((command.getOptionValue('patience') as number | undefined) ?? DEFAULT_PATIENCE_MS);
   const text = nameUnderTest() ?? 'the peer in the configuration file';
   const needsPure = !LAB.includes(name) && !WITHOUT_PEER.includes(name);
-  // Files of the lab's own runs say themselves who opens them.
+  // A recorded lab run can be opened with a lab-style server.
   if (subjectUnderTest().peer === null && needsPure && !isLabRunFile(command.args.at(-1) ?? '')) {
     throw usageError(`'${name}' needs a pure peer, but ${text} is a lab-style server`, {
       source: PEER,
@@ -124,28 +137,29 @@ function prepare(command: Command): void {
   }
   const config = configUnderTest();
   const folder = dirname(currentSetup().config?.path ?? '.');
-  const isOpen = (option: string): boolean =>
+  const isUnset = (option: string): boolean =>
     command.options.some((each) => each.attributeName() === option) &&
     command.getOptionValueSource(option) !== 'cli';
   for (const option of RULES) {
-    if (config[option] !== undefined && isOpen(option))
+    if (config[option] !== undefined && isUnset(option))
       command.setOptionValue(option, config[option]);
   }
-  if (config.reporters !== undefined && isOpen(REPORTER)) {
+  if (config.reporters !== undefined && isUnset(REPORTER)) {
     command.setOptionValue(REPORTER, config.reporters);
   }
   for (const option of PATHS) {
     const path = config[option];
-    if (path === undefined || !isOpen(option)) continue;
+    if (path === undefined || !isUnset(option)) continue;
     command.setOptionValue(option, relative(process.cwd(), resolve(folder, path)) || '.');
   }
 }
 
-/** raft-sim reads no variables of its own; one that looks like its own is a mistake that must not pass in silence. */
-
 const PREFIX = 'RAFT_SIM_';
 
-/** Throws RaftSimError E_USAGE if a variable begins with `RAFT_SIM_`. */
+/**
+ * Throws RaftSimError E_USAGE if a variable begins with `RAFT_SIM_`. raft-sim reads none, so the
+ * user would otherwise believe that it had an effect.
+ */
 export function checkEnvironment(environment: Readonly<Record<string, string | undefined>>): void {
   const name = Object.keys(environment)
     .sort((a, b) => (a < b ? -1 : 1))

@@ -34,10 +34,10 @@ describe('auto', () => {
     expect(parseShard('auto', environment)).toEqual({ index, count });
   });
 
-  test('needs the number from the user where an engine does not tell', () => {
+  test('needs the number from the user if the scheduler does not give it', () => {
     const environment = { JOB_COMPLETION_INDEX: '2' };
     expect(parseShard('auto/16', environment)).toEqual({ index: 3, count: 16 });
-    expect(errorOf(() => parseShard('auto', environment)).message).toContain('expected auto/N');
+    expect(errorOf(() => parseShard('auto', environment)).message).toContain('use --shard auto/N');
   });
 
   test('finds nothing on a laptop', () => {

@@ -1,6 +1,6 @@
 /**
- * `--shard`: which part of a campaign this machine does. What spreads the parts over machines says it in the environment.
- * `--results`: where it leaves what came of it, for `merge`.
+ * `--shard` selects this machine's share of a campaign, possibly from the CI environment.
+ * `--results` names the directory in which it leaves its result for `merge`.
  */
 import { Option, type Command } from 'commander';
 import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
@@ -9,7 +9,7 @@ import { filled } from '../output/help.ts';
 import { outputDirectory } from './output.ts';
 import { usage, usageError } from './parse.ts';
 
-/** Where parts of a campaign leave their results. */
+/** The default of `--results` in a sharded campaign. */
 const RESULTS = 'results';
 
 export interface ShardFlags {
@@ -17,9 +17,12 @@ export interface ShardFlags {
   readonly results?: string;
 }
 
-/** `help` with what there is to say of both, before its examples. `goesOn`: a part that was killed has a journal. */
-export function withShardHelp(help: string, goesOn = false): string {
-  const again = goesOn
+/**
+ * Inserts the paragraph about sharding before the examples of `help`. `isResumable` says whether a
+ * killed shard has a journal.
+ */
+export function withShardHelp(help: string, isResumable = false): string {
+  const again = isResumable
     ? 'If a shard is killed, the same command resumes it.'
     : 'If a shard is killed, it leaves no result; run the same command again.';
   const text = filled(
@@ -28,7 +31,7 @@ export function withShardHelp(help: string, goesOn = false): string {
   return help.replace('\nExamples\n', () => `\n${text}\n\nExamples\n`);
 }
 
-/** `what`: what there is a part of, such as `seeds`. */
+/** `what` names the things that are divided, such as `seeds`. */
 export function shardOption(what: string): Option {
   const text = `run shard i of n of the ${what}, for 'merge'; auto reads i/n from the CI environment`;
   return new Option('--shard <i/n>', text).argParser((part) => parseShard(part));
@@ -39,7 +42,10 @@ export function resultsOption(): Option {
   return new Option('--results <directory>', text).argParser(outputDirectory('--results'));
 }
 
-/** Where the result is kept; null: nowhere. Throws RaftSimError E_USAGE if the user wants `failures` elsewhere. */
+/**
+ * Returns the results directory, or null if no result is kept. Throws RaftSimError E_USAGE if
+ * `--failures` is given too.
+ */
 export function resultsOf({ shard, results }: ShardFlags, failures?: string): string | null {
   const directory = results ?? (shard === undefined ? null : RESULTS);
   if (directory === null || failures === undefined) return directory;
@@ -49,13 +55,13 @@ export function resultsOf({ shard, results }: ShardFlags, failures?: string): st
   );
 }
 
-/** What the command line says of `--failures`; undefined: nothing. */
+/** The value of `--failures`, if it was on the command line. */
 export function givenFailures(command: Command): string | undefined {
   const given: unknown = command.getOptionValue('failures');
   return command.getOptionValueSource('failures') === 'cli' ? String(given) : undefined;
 }
 
-/** What one part finds says nothing of the others, and the whole is judged when all are done. */
+/** A shard does not stop at a failure by default, because `merge` needs all of its seeds. */
 export function mostFailures(
   { shard, maxFailures }: ShardFlags & { readonly maxFailures: number },
   isGiven: boolean,
@@ -65,16 +71,16 @@ export function mostFailures(
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Variables that say which part, from which number they count, and how many there are. */
-interface Engine {
+/** The environment variables in which a job scheduler gives the shard. */
+interface Scheduler {
   readonly index: string;
-  /** The number of the first part, or the variable that has it. */
+  /** The index of the first shard, or the variable that holds it. */
   readonly first: number | string;
-  /** Missing where the engine does not tell. */
+  /** Absent if the scheduler does not give the number of shards. */
   readonly count?: string;
 }
 
-const ENGINES: readonly Engine[] = [
+const SCHEDULERS: readonly Scheduler[] = [
   // Slurm arrays
   { index: 'SLURM_ARRAY_TASK_ID', first: 'SLURM_ARRAY_TASK_MIN', count: 'SLURM_ARRAY_TASK_COUNT' },
   // GitLab CI
@@ -89,24 +95,27 @@ const ENGINES: readonly Engine[] = [
 
 const EXPECTED = `a shard such as 3/16 (of up to ${MAX_SHARDS}), auto, or auto/16`;
 
-/** `3/16`: the third of sixteen. `auto` asks the environment, `auto/16` only for the number. Throws RaftSimError E_USAGE. */
+/**
+ * Parses `3/16`, the third of sixteen shards. `auto` reads both numbers from the environment, and
+ * `auto/16` only the first. Throws RaftSimError E_USAGE.
+ */
 export function parseShard(text: string, environment: Environment = process.env): Shard {
   const match = /^(auto|[0-9]{1,7})(?:\/([0-9]{1,7}))?$/.exec(text);
   if (match === null) throw usage('--shard', text, EXPECTED);
   const [, part = '', parts] = match;
   const shard =
     part === 'auto'
-      ? shardOf(environment, parts)
+      ? shardFromEnvironment(environment, parts)
       : { index: Number(part), count: Number(parts ?? NaN) };
   const { index, count } = shard;
   if (index >= 1 && index <= count && count <= MAX_SHARDS) return shard;
   throw usage('--shard', part === 'auto' ? `${text} (shard ${index} of ${count})` : text, EXPECTED);
 }
 
-function shardOf(environment: Environment, parts: string | undefined): Shard {
-  const engine = ENGINES.find(({ index }) => environment[index] !== undefined);
-  if (engine === undefined) {
-    const names = ENGINES.map(({ index }) => index).join(', ');
+function shardFromEnvironment(environment: Environment, parts: string | undefined): Shard {
+  const scheduler = SCHEDULERS.find(({ index }) => environment[index] !== undefined);
+  if (scheduler === undefined) {
+    const names = SCHEDULERS.map(({ index }) => index).join(', ');
     const expected = `one of these variables to be set: ${names}`;
     throw usageError(`--shard auto needs ${expected}`, {
       source: '--shard',
@@ -114,7 +123,7 @@ function shardOf(environment: Environment, parts: string | undefined): Shard {
       expected,
     });
   }
-  const { index, first, count } = engine;
+  const { index, first, count } = scheduler;
   const total = parts ?? (count === undefined ? undefined : environment[count]);
   if (total === undefined) {
     throw usageError(`${index} gives the shard but not the number of shards; use --shard auto/N`, {

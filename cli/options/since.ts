@@ -1,4 +1,4 @@
-/** `--since`: the seeds behind those that results in a directory have done. */
+/** `--since`: continues after the seeds that the results in a directory have tested. */
 import { resolve } from 'node:path';
 import { continuationOf, type Continuation } from '../../campaign/history/continuation.ts';
 import { readHistory } from '../../campaign/history/past.ts';
@@ -12,19 +12,22 @@ import { usageError } from './parse.ts';
 
 export interface Since extends Continuation {
   readonly directory: string;
-  /** Whether the outcome is kept there as well. */
+  /** Whether the new result is written to the same directory. */
   readonly isKeptThere: boolean;
 }
 
-export interface ToGoOn {
+export interface SinceRequest {
   readonly scenario: Scenario;
   readonly spec: FuzzSpec;
-  /** Where the outcome is kept. */
+  /** The directory for the new result. */
   readonly results: string | null;
 }
 
-/** Throws RaftSimError E_USAGE if the campaign has an end, or if its parts would begin differently. */
-export function goOnSince(directory: string, { scenario, spec, results }: ToGoOn): Since {
+/**
+ * Finds the first untested seed. Throws RaftSimError E_USAGE if the seed range has an end, or if
+ * shards would write into the history and so start at different seeds.
+ */
+export function continueSince(directory: string, { scenario, spec, results }: SinceRequest): Since {
   if (spec.lastSeed !== MAX_SEED) {
     const found = `${spec.firstSeed}..${spec.lastSeed}`;
     const expected = `no last seed, such as ${spec.firstSeed}.., with --since`;
@@ -47,7 +50,7 @@ export function goOnSince(directory: string, { scenario, spec, results }: ToGoOn
   return { ...continuationOf(scenario, spec, history), directory, isKeptThere };
 }
 
-/** Says where it begins, and why. */
+/** Prints the first seed and the reason for it. */
 export function printSince(terminal: Terminal, since: Since): void {
   const { directory, firstSeed, behind, isOtherCode, unread } = since;
   const why =
@@ -64,7 +67,7 @@ export function printSince(terminal: Terminal, since: Since): void {
   printUnread(terminal, unread);
 }
 
-/** Files of a history that are passed over. */
+/** Warns about files of a history that could not be read. */
 export function printUnread(terminal: Terminal, unread: readonly RaftSimError[]): void {
   const [first, ...others] = unread;
   if (first === undefined) return;

@@ -1,4 +1,4 @@
-/** What the reports of all kinds of campaigns have in common: the verdict, what stood in its way, how to tell both. */
+/** The parts that all campaign reports share: the verdict, problems, missing shards and checks. */
 import type { Ending, Outcome } from '../../campaign/engine/campaign.ts';
 import type { RunId } from '../../campaign/engine/kind.ts';
 import { placeOf } from '../../campaign/failures/nondeterminism.ts';
@@ -13,7 +13,7 @@ import { ExitCode, exitCodeFor } from './exit-codes.ts';
 import { formatDuration, label, perSecond, plural, grouped } from './format.ts';
 import type { Style, Terminal } from './terminal.ts';
 
-/** What is said of a campaign beside how much it ran. */
+/** The suffix of the headline, by how the campaign ended. */
 export const ENDINGS: Readonly<Record<Ending, string>> = {
   done: '',
   time: '',
@@ -23,22 +23,29 @@ export const ENDINGS: Readonly<Record<Ending, string>> = {
   interrupt: '; interrupted',
 };
 
-/** How many runs there were, how many failed, and how many were cut short. */
+/** How many runs there were, how many failed, and how many reached a limit. */
 export interface Counts {
   readonly runs: number;
   readonly failed: number;
   readonly limited: number;
 }
 
-/** What the runs of a campaign say of the code under test; the worst comes first. */
-export type Verdict = 'diverged' | 'failed' | 'error' | 'lost' | 'limited' | 'nothing' | 'passed';
+/** The result of a campaign, worst first. */
+export type CampaignVerdict =
+  | 'diverged'
+  | 'failed'
+  | 'error'
+  | 'lost'
+  | 'limited'
+  | 'nothing'
+  | 'passed';
 
 type Problems = Pick<Outcome<unknown>, 'divergences' | 'error' | 'limits'>;
 
 export function verdictOf(
   { runs, failed, limited }: Counts,
   { divergences, error, limits }: Problems,
-): Verdict {
+): CampaignVerdict {
   if (divergences.length > 0 || isDivergence(error)) return 'diverged';
   if (failed > 0) return 'failed';
   if (error !== null) return 'error';
@@ -47,30 +54,30 @@ export function verdictOf(
   return runs === 0 ? 'nothing' : 'passed';
 }
 
-export function exitCodeOf(verdict: Verdict, { error }: Pick<Problems, 'error'>): ExitCode {
+export function exitCodeOf(verdict: CampaignVerdict, { error }: Pick<Problems, 'error'>): ExitCode {
   if (verdict === 'diverged') return ExitCode.Divergence;
   if (verdict === 'failed') return ExitCode.Violation;
   if (error !== null) return exitCodeFor(error);
   return verdict === 'limited' || verdict === 'lost' ? ExitCode.Limit : ExitCode.Pass;
 }
 
-/** Whether the error is that something did not come out the same again. */
-export function isDivergence(error: RaftSimError | null): boolean {
+/** Whether the error means that a run did not repeat. */
+function isDivergence(error: RaftSimError | null): boolean {
   return error !== null && exitCodeFor(error) === ExitCode.Divergence;
 }
 
-/** What each kind of campaign calls that which is to be the same again, failures, and a pass. */
-export interface VerdictWords {
+/** The wording of one kind of campaign: what must be repeatable, a failure, and a pass. */
+export interface VerdictTexts {
   readonly same: string;
   readonly failed: string;
   readonly passed: string;
 }
 
-/** The verdict in words, and how it is coloured. */
+/** Returns the colour and the text of a verdict. */
 export function verdictLine(
-  verdict: Verdict,
+  verdict: CampaignVerdict,
   { limited }: Pick<Counts, 'limited'>,
-  words: VerdictWords,
+  words: VerdictTexts,
 ): readonly [Style, string] {
   const limits = `${plural(limited, 'run')} reached a limit, so nothing is known about them`;
   const lines = {
@@ -85,13 +92,15 @@ export function verdictLine(
   return lines[verdict];
 }
 
-/** The line about the verdict. */
 export function printVerdict(terminal: Terminal, ...of: Parameters<typeof verdictLine>): void {
   const [style, text] = verdictLine(...of);
   terminal.out(`${label('Verdict')}${terminal.style(style, text)}`);
 }
 
-/** What a campaign found beside its reported failures. `others` are failures of another kind; `more` follows a run cut short. */
+/**
+ * Prints further failures, divergences, limits and the error, if any. `others` names what
+ * `--max-failures` would show more of. `more` adds lines for a run that reached a limit.
+ */
 export function printProblems(
   terminal: Terminal,
   { furtherFailures, limits, divergences, error, endedBy }: Omit<Outcome<unknown>, 'failures'>,
@@ -105,29 +114,29 @@ export function printProblems(
     out(`and ${plural(furtherFailures, 'further run')}${hint}`);
   }
   for (const { first, second, parting = null, ...run } of divergences) {
-    out(`${nameOf(run)}: hash ${first}, then ${second}`);
-    if (parting !== null) for (const line of partingLines(parting)) out(`  ${line}`);
+    out(`${describeRunId(run)}: hash ${first}, then ${second}`);
+    if (parting !== null) for (const line of divergenceLines(parting)) out(`  ${line}`);
   }
   for (const { message, ...run } of limits) {
-    for (const line of wrapBelow(`${nameOf(run)}: ${printable(message)}`, 2, COLUMNS - 4))
+    for (const line of wrapBelow(`${describeRunId(run)}: ${printable(message)}`, 2, COLUMNS - 4))
       out(line);
     for (const line of more(run)) out(`  ${line}`);
   }
   if (error !== null) printError(terminal, error);
 }
 
-/** The same as plain sentences. */
+/** Returns the divergences, limits and error as sentences, for reporters. */
 export function problemWords({ limits, divergences, error }: Problems): readonly string[] {
   return [
     ...divergences.map(
-      ({ first, second, ...run }) => `${nameOf(run)}: hash ${first}, then ${second}`,
+      ({ first, second, ...run }) => `${describeRunId(run)}: hash ${first}, then ${second}`,
     ),
-    ...limits.map(({ message, ...run }) => `${nameOf(run)}: ${printable(message)}`),
+    ...limits.map(({ message, ...run }) => `${describeRunId(run)}: ${printable(message)}`),
     ...(error === null ? [] : [`${error.code}: ${error.message}`]),
   ];
 }
 
-function partingLines(parting: Parting): readonly string[] {
+function divergenceLines(parting: Parting): readonly string[] {
   const [first, second] = [parting.first, parting.second].map((text) =>
     printable(text ?? 'nothing', 100),
   );
@@ -138,13 +147,13 @@ function partingLines(parting: Parting): readonly string[] {
   ];
 }
 
-/** An error that ended the campaign, within its report. */
+/** Prints an error that ended the campaign as part of its report. */
 export function printError(terminal: Terminal, { code, message, hint }: RaftSimError): void {
   terminal.out(`    ${code}: ${message}`);
   if (hint !== '') terminal.out(`    ${hint}`);
 }
 
-/** Something could not be written, which is no verdict. */
+/** Warns that a file could not be written. That does not change the verdict. */
 export function printUnwritten(
   terminal: Terminal,
   what: string,
@@ -154,7 +163,7 @@ export function printUnwritten(
   if (hint !== '') terminal.err(`  ${hint}`);
 }
 
-function nameOf({ test, seed }: RunId): string {
+function describeRunId({ test, seed }: RunId): string {
   return test === undefined ? `seed ${seed}` : `${test}, seed ${seed}`;
 }
 
@@ -168,7 +177,10 @@ export function repeatWords(
   return `${plural(repeats, 'run')} run twice, ${same}`;
 }
 
-/** What is known of the hash over all runs. Only what is ours is compared on other machines, again and again. */
+/**
+ * Describes the campaign's hash. Only the built-in peers are tested for giving the same hash on
+ * other machines, so the claim about a user's peer is conditional.
+ */
 export function hashWords(hash: string, { divergences }: Pick<Problems, 'divergences'>): string {
   if (divergences.length > 0) return `${hash}: meaningless, because runs do not repeat`;
   return exportUnderTest() === null
@@ -192,21 +204,19 @@ export function speedWords(
   return `${formatDuration(elapsedMs)} with ${work}: ${rates.join(', ')}`;
 }
 
-/** Parts of a campaign that have left no result, as `merge` tells them. */
-
 const NO_RESULT = 'no finished result';
 
-/** How many parts are named; the others are counted. */
-const PARTS_NAMED = 10;
+/** How many missing shards are named. The others are only counted. */
+const MAX_SHARDS_NAMED = 10;
 
-/** `parts 3, 7 of 16`; null: none are missing. */
+/** Names the shards without a result: `shards 3, 7 of 16`. Null if none is missing. */
 export function missingWords({
   missing,
   parts,
 }: Pick<Merged<unknown, unknown>, 'missing' | 'parts'>): string | null {
   if (missing.length === 0) return null;
-  const names = missing.slice(0, PARTS_NAMED).join(', ');
-  const rest = missing.length - PARTS_NAMED;
+  const names = missing.slice(0, MAX_SHARDS_NAMED).join(', ');
+  const rest = missing.length - MAX_SHARDS_NAMED;
   const more = rest > 0 ? ` and ${rest} more` : '';
   return `${missing.length === 1 ? 'shard' : 'shards'} ${names}${more} of ${parts}`;
 }
@@ -217,18 +227,16 @@ export function printMissing(terminal: Terminal, missing: string | null): void {
   terminal.out(`${label('Missing')}${terminal.style('yellow', missing)}: ${NO_RESULT}`);
 }
 
-/** The same for reporters. */
+/** Returns the missing shards as a sentence, for reporters. */
 export function missingProblems(missing: string | null): readonly string[] {
   return missing === null ? [] : [`${missing}: ${NO_RESULT}`];
 }
-
-/** Prints what became of the checks: one line, or a table of all of them. */
 
 export function printCheckSummary(terminal: Terminal, checks: readonly CheckResult[]): void {
   terminal.out(`${label('Checks')}${printable(summariseChecks(checks))}`);
 }
 
-/** The evaluated checks with their counts, then the others, grouped by reason. */
+/** Prints the evaluated checks with their counts, then the others, grouped by reason. */
 export function printCheckTable(terminal: Terminal, checks: readonly CheckResult[]): void {
   const sorted = CHECK_STATUSES.flatMap((status) =>
     checks.filter((each) => each.status === status),

@@ -13,7 +13,7 @@ import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { summaryOf } from './github.ts';
+import { formatJobSummary } from './github.ts';
 import { staleLeases } from '../../test/stale-leases.ts';
 
 afterEach(() => useProject(EMPTY_PROJECT));
@@ -74,7 +74,7 @@ test('every reporter has every check, and JUnit skips those that never ran', asy
   expect(report.catalogue.map(({ name }) => name)).toEqual(allChecks().map(({ name }) => name));
   for (const { name, status } of report.catalogue) {
     expect(out.replaceAll(/\s+/g, ' ')).toContain(name);
-    expect(summaryOf(report)).toContain(`| ${name} | ${status}`);
+    expect(formatJobSummary(report)).toContain(`| ${name} | ${status}`);
     const end = status === 'evaluated' ? '/>' : `>\\s+<skipped>${status}: `;
     expect(junit).toMatch(new RegExp(`<testcase name="${name}"[^>]*"${end}`));
   }
@@ -136,7 +136,11 @@ test('every report counts excused violations and names a seed', async () => {
   );
   const report = JSON.parse(readFileSync(json!, 'utf8'));
   const words = /\d+ violations? under a lease .* first in seed 45/;
-  for (const text of [out.replaceAll(/\s+/g, ' '), readFileSync(xml!, 'utf8'), summaryOf(report)])
+  for (const text of [
+    out.replaceAll(/\s+/g, ' '),
+    readFileSync(xml!, 'utf8'),
+    formatJobSummary(report),
+  ])
     expect(text).toMatch(words);
   const replayed = await run(...report.excused.replay.replace(/.* replay /, 'replay ').split(' '));
   expect([code, replayed.code, replayed.out]).toEqual([

@@ -1,10 +1,12 @@
-/** The command lines that lead to a run elsewhere. In the page `{at}` stands for the position looked at. */
+/** Builds the command lines that reports and pages suggest. */
 import { currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
 import type { RunData } from '../../explorer/data/run-data.ts';
 import type { RuleChoice, SimulationConfig } from '../../sim/schedule/config.ts';
 import { invocation, shellQuote } from './format.ts';
 
-/** A line that runs this program, with the user's own peer and configuration file if this one was given them. */
+/**
+ * A command line for this program, with the `--config` and `--peer` that this process was given.
+ */
 export function commandLine(words: string): string {
   const { config, isConfigNamed } = currentSetup();
   const peer = nameUnderTest();
@@ -15,12 +17,12 @@ export function commandLine(words: string): string {
   return `${invocation()} ${words}${options.join('')}`;
 }
 
-/** A run as the command line names it: `42 --scenario chaos --peers 5`, or the path of a file. */
+/** The arguments that name a generated run: `42 --scenario chaos --peers 5`. */
 export function seedTarget(seed: bigint, scenario: string, config: SimulationConfig): string {
   return `${seed} --scenario ${scenario} --peers ${config.peers}${ruleOptions(config)}`;
 }
 
-/** Which rules watch, as options, each with a space before it. */
+/** The options that enable and disable the same checks, each with a leading space. */
 export function ruleOptions({ checks, without = [], with: asked = [] }: RuleChoice): string {
   return [
     ...(checks === undefined ? [] : ['--end-to-end']),
@@ -35,7 +37,10 @@ export function fileTarget(path: string): string {
   return shellQuote(path);
 }
 
-/** For the page of a run: `target` as above. `lenient`: decisions that cannot be carried out are passed over. */
+/**
+ * The commands in the explorer page of a run. The page replaces `{at}` with the current event.
+ * `lenient` skips decisions that no longer apply.
+ */
 export function commandsOfRun(target: string, lenient = false): RunData['commands'] {
   const replay = `replay ${target}${lenient ? ' --lenient' : ''}`;
   return [

@@ -1,4 +1,4 @@
-/** Prints what ended the program, and tells the exit code. */
+/** Prints the error that ended the program and returns its exit code. */
 import { CommanderError } from 'commander';
 import { printableLines, RaftSimError } from '../../lib/errors.ts';
 import { ExitCode, exitCodeFor } from './exit-codes.ts';
@@ -6,7 +6,7 @@ import type { Terminal } from './terminal.ts';
 
 export function printError(terminal: Terminal, error: unknown): ExitCode {
   if (error instanceof CommanderError) {
-    // Commander has printed its message already; help and version are no errors.
+    // Commander has already printed its message. It also throws after --help and --version.
     return error.exitCode === 0 ? ExitCode.Pass : ExitCode.Usage;
   }
   const name = terminal.styleErr('red', 'raft-sim:');

@@ -1,4 +1,4 @@
-/** Exit codes of the command line, and which one an error leads to. */
+/** The exit codes of the command line, and the code for each error. */
 import type { ErrorCode } from '../../lib/errors.ts';
 
 export const ExitCode = {
@@ -11,13 +11,13 @@ export const ExitCode = {
   BadInput: 3,
   /** Two runs of the same schedule differed, or a run differs from what its file recorded. */
   Divergence: 4,
-  /** A limit was reached, so nothing can be said about the properties. */
+  /** A limit was reached, so the result is unknown. */
   Limit: 5,
-  /** Everything passed, but something that should have been tested was not (`--strict`), or found (`bugs`). */
+  /** Nothing failed, but something was not tested (`--strict`) or not found (`bugs`). */
   Untested: 6,
   /** The simulator itself failed. */
   Internal: 70,
-  /** For `git bisect run`: this commit cannot be judged; no commit can. */
+  /** For `git bisect run`: `Skip` skips this commit, and `Abort` ends the bisection. */
   Skip: 125,
   Abort: 128,
   /** Stopped by SIGINT or SIGTERM, after the summary. */
@@ -52,7 +52,6 @@ const EXIT_CODES: Readonly<Record<ErrorCode, ExitCode>> = {
   E_WRITE: ExitCode.Usage,
 };
 
-/** The exit code that an error leads to. */
 export function exitCodeFor({ code }: { readonly code: ErrorCode }): ExitCode {
   return EXIT_CODES[code];
 }

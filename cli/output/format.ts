@@ -1,4 +1,4 @@
-/** How reports write numbers, times and tables. Nothing here depends on the locale. */
+/** Formats numbers, durations, labels and shell words. Nothing here depends on the locale. */
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { printable } from '../../lib/errors.ts';
@@ -8,7 +8,7 @@ export function grouped(value: number | bigint): string {
   return value.toString().replaceAll(/\B(?=(?:[0-9]{3})+$)/g, ',');
 }
 
-/** A length of time in its two largest units: `16 h 40 min`, `12.3 s`. */
+/** A duration in its two largest units: `16 h 40 min`, `12.3 s`. */
 export function formatDuration(ms: number): string {
   const seconds = ms / 1_000;
   if (seconds < 60) return `${seconds.toFixed(1)} s`;
@@ -24,7 +24,7 @@ export function isTimed(events: number, simulatedUs: number): boolean {
   return simulatedUs > events;
 }
 
-/** How many of `count` there were in each second of `ms`, in whole numbers. */
+/** The rate of `count` in `ms` milliseconds, per second and rounded. */
 export function perSecond(count: number, ms: number): string {
   return grouped(Math.round(count / (Math.max(ms, 1) / 1_000)));
 }
@@ -43,22 +43,22 @@ export function plural(count: number | bigint, word: string): string {
   return `${grouped(count)} ${word}${BigInt(count) === 1n ? '' : 's'}`;
 }
 
-/** A sentence begins with a capital letter. */
+/** Capitalises the first letter. */
 export function capital(words: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-/** A label in its column: `  Events     `. */
+/** Pads the label of a report row to its column: `  Events     `. */
 export function label(text: string): string {
   return `  ${text.padEnd(11)}`;
 }
 
-/** `path` as a shell takes it for one word. */
+/** Quotes `path` as one shell word that cannot be mistaken for an option. */
 export function shellQuote(path: string): string {
   const safe = path.startsWith('-') ? `./${path}` : path;
   if (/^[A-Za-z0-9_./@%+=:,-]+$/.test(safe)) return safe;
   if (printable(safe) === safe) return `'${safe.replaceAll("'", "'\\''")}'`;
-  // What a terminal would obey is spelt out.
+  // Control characters must not reach the terminal, so every byte is escaped.
   const bytes = [...Buffer.from(safe)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`);
   return `$'${bytes.join('')}'`;
 }
@@ -74,6 +74,7 @@ export function invocation(): string {
   const url = import.meta.url;
   if (!url.endsWith('.ts')) return 'npx --no -- raft-sim';
   const root = resolve(fileURLToPath(url), '../../..');
-  if (root === process.cwd()) return 'npm run -s raft-sim --';
-  return `node ${shellQuote(relative('.', resolve(root, 'tools/build/run-cached.js')))}`;
+  const cwd = process.cwd();
+  if (root === cwd) return 'npm run -s raft-sim --';
+  return `node ${shellQuote(relative(cwd, resolve(root, 'tools/build/run-cached.js')))}`;
 }

@@ -1,6 +1,6 @@
 /**
- * GitHub Actions: an annotation for each failure, and a summary of the job with the story and its diagram.
- * https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
+ * The GitHub Actions reporter: an annotation per failure, and a job summary with counterexamples.
+ * See https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
 import { appendFileSync } from 'node:fs';
 import {
@@ -12,11 +12,11 @@ import { systemErrorCode } from '../../lib/system-error.ts';
 import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
-/** Stories beyond these are in the files: a summary may have 1 MiB. */
-const MOST_STORIES = 5;
+/** A job summary is limited to 1 MiB, so further failures are only counted. */
+const MAX_FAILURES = 5;
 
-/** A line that the service takes for an annotation. */
-export function annotationOf({ property, message, seed, regression }: ReportedFailure): string {
+/** Formats a failure as an `::error` workflow command. */
+export function formatAnnotation({ property, message, seed, regression }: ReportedFailure): string {
   const origin = regression === null ? `seed ${seed}` : `regression ${regression}`;
   return `::error title=${escapeProperty(`${property} (${origin})`)}::${escapeData(message)}`;
 }
@@ -36,14 +36,14 @@ const SIGNS: Readonly<Partial<Record<CampaignReport['verdict'], string>>> = {
   lost: '❌',
 };
 
-/** The summary as Markdown. */
-export function summaryOf(report: CampaignReport): string {
+/** Formats the job summary as Markdown. */
+export function formatJobSummary(report: CampaignReport): string {
   const { title, verdict, failures, furtherFailures, problems, gaps, counts, hash } = report;
   const { runs = 0, events = 0 } = counts;
   const sign = SIGNS[verdict] ?? '⚠️';
   const lines = [`### ${sign} raft-sim: ${escapeText(title)}`, ''];
-  for (const failure of failures.slice(0, MOST_STORIES)) lines.push(...toldIn(failure), '');
-  const rest = failures.length - MOST_STORIES;
+  for (const failure of failures.slice(0, MAX_FAILURES)) lines.push(...formatFailure(failure), '');
+  const rest = failures.length - MAX_FAILURES;
   if (rest > 0) lines.push(`And ${rest} failures of other kinds.`, '');
   if (furtherFailures > 0) lines.push(`${furtherFailures} further runs failed.`, '');
   const missed = verdict === 'untested' ? gaps : [];
@@ -75,7 +75,7 @@ function checkTable(checks: readonly CheckResult[]): readonly string[] {
 
 const FENCE = '```';
 
-function toldIn(failure: ReportedFailure): readonly string[] {
+function formatFailure(failure: ReportedFailure): readonly string[] {
   const { property, message, statement, source, seed, commands, shrunk } = failure;
   const replay = commands['replay'];
   return [
@@ -103,12 +103,15 @@ function toldIn(failure: ReportedFailure): readonly string[] {
   ];
 }
 
-/** Text that Markdown and HTML leave alone. */
+/** Escapes the characters that Markdown or HTML would interpret. */
 function escapeText(text: string): string {
   return text.replaceAll(/[\\`*_{}[\]<>|#]/g, (sign) => `\\${sign}`);
 }
 
-/** Adds to the summary of the job, if the service has named a file for it. Returns why it could not; null if it could. */
+/**
+ * Appends to the job summary, if GitHub has named a file for it. Returns a description of the error
+ * if that fails, and null otherwise.
+ */
 export function appendSummary(
   text: string,
   path = process.env['GITHUB_STEP_SUMMARY'],

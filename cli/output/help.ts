@@ -1,9 +1,9 @@
-/** Lays out the help that stands below the list of options. */
+/** Lays out the help text that follows the list of options. */
 import { COLUMNS, wrap, wrapRow } from '../../lib/wrap.ts';
 
 /**
- * Help as it is printed: prose filled to the width of a terminal, rows of two columns with the second one wrapped. Other
- * lines that are set in are left as they are: commands are there to be copied.
+ * Fills paragraphs to 80 columns and wraps the second column of two-column rows. Other indented
+ * lines are not changed, so that commands can be copied.
  */
 export function filled(text: string): string {
   const lines: string[] = [];

@@ -1,11 +1,13 @@
 /**
- * The frame of pages that are read and not used: one file without a script, which loads nothing, in the reader's choice of
- * light or dark.
+ * The frame of static report pages: one HTML file with no scripts and no external resources, which
+ * follows the reader's light or dark theme.
  */
 import { digest, escapeHtml } from '../../explorer/html.ts';
 import { printable } from '../../lib/errors.ts';
 
-/** Colours have at least the contrast of 4.5 to 1 that WCAG asks for; a tint lies behind text. */
+/**
+ * Text colours have the contrast of at least 4.5:1 that WCAG requires. `--tint` is a background.
+ */
 const BASE = `
 :root { color-scheme: light dark; --back: #fff; --text: #1f2937; --faint: #5b6472; --line: #d8dce2; --link: #1d4ed8; --bar: #3b76c4; --bad: #b91c1c; --maybe: #92400e; --good: #15803d; --tint: #dcf1e1; }
 @media (prefers-color-scheme: dark) { :root { --back: #15181d; --text: #e5e7eb; --faint: #9aa4b2; --line: #343a43; --link: #93b8f8; --bar: #6ea8ee; --bad: #f87171; --maybe: #fbbf24; --good: #4ade80; --tint: #1d3a29; } }
@@ -17,16 +19,16 @@ a { color: var(--link); } .wide { overflow-x: auto; }
 
 interface HtmlPage {
   readonly title: string;
-  /** What this page has beyond the frame's own style. */
+  /** CSS that is added to the base style. */
   readonly style: string;
   /** HTML. */
   readonly body: string;
 }
 
-/** The text of the file. */
+/** Renders a complete page. */
 export function htmlPage({ title, style, body }: HtmlPage): string {
   const all = BASE + style;
-  // Only this style may apply, whatever the texts of a run hold.
+  // The policy allows only this stylesheet, whatever text a run contains.
   const policy = `default-src 'none'; style-src '${digest(all)}'; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
 <html lang="en">
@@ -46,12 +48,12 @@ ${body}
 `;
 }
 
-/** What is wider than some screens: it scrolls by itself, also from the keyboard. */
+/** Wraps wide content in a region that scrolls by itself, also with the keyboard. */
 export function wideHtml(label: string, body: string): string {
   return `<div class="wide" tabindex="0" role="region" aria-label="${htmlText(label)}">${body}</div>`;
 }
 
-/** Whatever it says, it is text, and it shows all that it is. */
+/** Escapes text for HTML and makes control characters visible. */
 export function htmlText(words: string): string {
   return escapeHtml(printable(words));
 }

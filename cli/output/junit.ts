@@ -20,10 +20,10 @@ interface Case {
   readonly times: number;
 }
 
-/** The text of the file. `startedAt`: when the campaign began. */
-export function junitOf(report: CampaignReport, startedAt: Date): string {
+/** Formats the report as XML. `startedAt` is when the campaign began. */
+export function formatJunit(report: CampaignReport, startedAt: Date): string {
   const { title, scenario, problems, engine, peer, hash, elapsedMs, verdict } = report;
-  const cases = casesOf(report);
+  const cases = buildCases(report);
   const isUndecided = !['passed', 'failed'].includes(verdict);
   const seconds = (elapsedMs / 1_000).toFixed(3);
   const xml = create({ version: '1.0', encoding: 'UTF-8', invalidCharReplacement: '?' });
@@ -58,7 +58,7 @@ export function junitOf(report: CampaignReport, startedAt: Date): string {
     if (skipped !== null) test.ele('skipped').txt(skipped);
     const [first] = failures;
     if (first === undefined) continue;
-    const text = failures.flatMap((failure) => textOf(failure)).join('\n');
+    const text = failures.flatMap((failure) => failureLines(failure)).join('\n');
     test.ele('failure', { message: first.message, type: first.property }).txt(`\n${text}\n`);
   }
   if (isUndecided) {
@@ -73,8 +73,8 @@ export function junitOf(report: CampaignReport, startedAt: Date): string {
   return `${xml.end({ prettyPrint: true })}\n`;
 }
 
-/** Every check and lab test, and whatever else was broken. One that never ran is skipped. */
-function casesOf({ checks, catalogue = [], failures }: CampaignReport): readonly Case[] {
+/** Returns a case for each check, lab test and other failure. One that never ran is skipped. */
+function buildCases({ checks, catalogue = [], failures }: CampaignReport): readonly Case[] {
   const cases = new Map<string, Omit<Case, 'name' | 'failures'>>();
   for (const { name, kind, times } of checks) {
     cases.set(name, { kind, times, skipped: times > 0 ? null : 'it never ran' });
@@ -94,8 +94,8 @@ function casesOf({ checks, catalogue = [], failures }: CampaignReport): readonly
   });
 }
 
-/** A failure in lines of text: its story if there is one, and how to see more. */
-export function textOf(failure: ReportedFailure): readonly string[] {
+/** Formats a failure as lines of text, with its counterexample and the commands that open it. */
+function failureLines(failure: ReportedFailure): readonly string[] {
   const { message, statement, source, seed, regression, commands, shrunk } = failure;
   const origin = regression === null ? `seed ${seed}` : `regression ${regression}`;
   return [

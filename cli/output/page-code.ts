@@ -1,10 +1,10 @@
-/** The code that goes into the page of a run. */
+/** Selects the user's code that is embedded in explorer pages. */
 import { currentSetup } from '../../project/config/under-test.ts';
 import type { PageCode } from '../../explorer/code/engine-script.ts';
 import { BRANCH_FILE } from '../../explorer/data/protocol.ts';
 import { commandsOfRun } from './command-lines.ts';
 
-/** What this command was given: its configuration file and its peer. */
+/** The configuration file and the peer that this command was given. */
 export function codeUnderTest(): PageCode {
   const { config, peer } = currentSetup();
   return {
@@ -14,13 +14,13 @@ export function codeUnderTest(): PageCode {
   };
 }
 
-/** Where the pages of a campaign go, and the code that they hold. */
+/** The directory for a campaign's pages, and the code to embed in them. */
 export interface Pages {
   readonly directory: string;
   readonly code: PageCode | undefined;
 }
 
-/** What `--report` and `--no-code` ask for; null: no pages. */
+/** Reads `--report` and `--no-code`. Returns null if no pages are wanted. */
 export function pagesOf({
   report,
   code,

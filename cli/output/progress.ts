@@ -1,4 +1,4 @@
-/** How a campaign shows that it is alive: a bar on a terminal, a line every few seconds elsewhere. On stderr. */
+/** Shows progress on stderr: a bar on a terminal, and otherwise a line every few seconds. */
 import { SingleBar } from 'cli-progress';
 import { formatDuration } from './format.ts';
 import type { Terminal } from './terminal.ts';
@@ -7,7 +7,7 @@ const LINE_EVERY_MS = 5_000;
 
 export interface ProgressDisplay<P> {
   update(progress: P): void;
-  /** Clears the way for other output; the next update goes on. */
+  /** Hides the display for other output, until the next update. */
   pause(): void;
 }
 
@@ -15,11 +15,11 @@ export interface ProgressOptions<P> {
   readonly terminal: Terminal;
   readonly isTTY: boolean;
   nowMs(): number;
-  /** How much is done, from 0 to 1 or beyond. */
+  /** The fraction that is done. Values above 1 count as 1. */
   share(progress: P, elapsedMs: number): number;
-  /** The same in words. */
+  /** The progress as text. */
   describe(progress: P, elapsedMs: number): string;
-  /** Nothing is shown before so long; left out: at once on a terminal, elsewhere with the first line. */
+  /** The delay before anything is shown. By default a bar starts at once, and lines after 5 s. */
   readonly quietMs?: number;
 }
 
@@ -68,12 +68,12 @@ function lineDisplay<P>(options: ProgressOptions<P>): ProgressDisplay<P> {
       );
     },
     pause(): void {
-      // Lines get in nobody's way.
+      // Lines do not interfere with other output.
     },
   };
 }
 
-/** The clock of campaigns and progress displays: monotone, in milliseconds. Runs know nothing of it. */
+/** A monotonic clock in milliseconds, for campaigns and progress displays. Runs never read it. */
 export function nowMs(): number {
   return performance.now();
 }

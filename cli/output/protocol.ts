@@ -1,4 +1,4 @@
-/** For commands that speak a protocol on stdin and stdout. */
+/** Helpers for commands that speak a protocol on stdin and stdout. */
 import { Console } from 'node:console';
 import { ZodError } from 'zod';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -8,12 +8,12 @@ export function keepStdoutClean(): void {
   Object.assign(console, new Console(process.stderr));
 }
 
-/** Resolves when the client has gone. */
+/** Resolves when the client closes stdin. */
 export function endOfInput(): Promise<void> {
   return new Promise((done) => process.stdin.once('end', done).once('close', done));
 }
 
-/** What a client is told of an error. */
+/** Formats an error for the client. */
 export function errorText(error: unknown): string {
   if (error instanceof RaftSimError)
     return `${error.code}: ${error.message}. ${error.hint}`.trimEnd();

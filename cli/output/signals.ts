@@ -1,15 +1,15 @@
-/** What a long command does when it is told to stop. */
+/** Handles SIGINT and SIGTERM during a long command. */
 import { ExitCode } from './exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface Signals {
   readonly interrupt: AbortSignal;
-  /** The exit code that a signal calls for, if one has come. */
+  /** The exit code for the signal that was received, if any. */
   exitCode(): ExitCode | undefined;
   release(): void;
 }
 
-/** The first signal ends the campaign in order, with its summary; a second one ends the process at once. */
+/** The first signal ends the campaign with its summary. A second one ends the process at once. */
 export function catchSignals(terminal: Terminal, tidyUp: () => void): Signals {
   const controller = new AbortController();
   let code: ExitCode | undefined;

@@ -1,4 +1,8 @@
-/** Where the command line prints: colours where the stream takes them, and no fuss when a reader goes away. */
+/**
+ * The output streams of the command line, with colours, line wrapping and tolerance of a closed
+ * pipe. Lines are wrapped at the width of a terminal. Files and pipes get them unchanged, unless
+ * the caller uses {@link wrapping}.
+ */
 import { styleText, stripVTControlCharacters } from 'node:util';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS } from '../../lib/wrap.ts';
@@ -8,15 +12,15 @@ import { invocation, label } from './format.ts';
 export type Style = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan';
 
 export interface Terminal {
-  /** Prints a line to stdout; reports and traces go here. A terminal breaks it between words. */
+  /** Prints a line of a report or trace to stdout. On a terminal, it is wrapped between words. */
   out(line: string): void;
-  /** The same for what another program may read: nothing is broken. */
+  /** Prints machine-readable text to stdout, without wrapping. */
   data(text: string): void;
-  /** Prints a line to stderr; progress and errors go here. */
+  /** Prints a line of progress or an error to stderr. */
   err(line: string): void;
-  /** The text in this style, or as it is where stdout shows no colours (pipes, NO_COLOR). */
+  /** Styles text for stdout. It is unchanged if stdout has no colours (pipes, NO_COLOR). */
   style(style: Style, text: string): string;
-  /** The same for stderr. */
+  /** Styles text for stderr. */
   styleErr(style: Style, text: string): string;
   /** The width of stdout. Absent or Infinity if it is not a terminal. */
   readonly columns?: number;
@@ -28,10 +32,10 @@ export function wrapping(terminal: Terminal): Terminal {
   return { ...terminal, columns: COLUMNS, out: (line) => terminal.out(fitLines(line, COLUMNS)) };
 }
 
-/** Why output was lost, if it was. */
+/** The first write error. */
 let lost: Error | null = null;
 
-/** Whether something that was printed could not be written; the exit code tells that then. */
+/** Whether some output could not be written. The exit code must then report that. */
 export function outputLost(): boolean {
   return lost !== null;
 }
@@ -41,15 +45,15 @@ function lose(error: Error): void {
   lost ??= error;
 }
 
-/** Holds the number of texts printed; see {@link countLinesIn}. */
+/** The number of writes so far. See {@link countLinesIn}. */
 let printed = new Int32Array(1);
 
-/** Counts what is printed in the first of `cells` from now on, where another thread can see whether anything is. */
+/** Counts further writes in `cells[0]`, so that another thread can see that there is output. */
 export function countLinesIn(cells: Int32Array): void {
   printed = cells as Int32Array<ArrayBuffer>;
 }
 
-/** The streams are those of the process, unless a test has others. */
+/** Creates a terminal on the process's streams. Tests pass their own. */
 export function createTerminal({
   stdout,
   stderr,
@@ -69,7 +73,7 @@ export function createTerminal({
   };
 }
 
-/** How many characters fit into a line there; Infinity where nobody looks, or the terminal does not know and says 0. */
+/** The width of a stream. Infinity for files, pipes and terminals that report a width of 0. */
 export function columnsOf({
   isTTY,
   columns,
@@ -77,7 +81,10 @@ export function columnsOf({
   return isTTY && columns > 0 ? columns : Infinity;
 }
 
-/** A reader that has gone (`raft-sim ... | head`) ends the printing, not the run: its exit code still tells the verdict. */
+/**
+ * Returns a writer that survives a closed pipe (`raft-sim ... | head`). Printing stops, but the run
+ * continues, so the exit code still gives the verdict.
+ */
 function survivingWriter(
   stream: NodeJS.WriteStream,
   onLost: (error: Error) => void,
@@ -85,38 +92,39 @@ function survivingWriter(
   let gone = false;
   stream.on('error', (error: NodeJS.ErrnoException) => {
     gone = true;
-    // A reader that went away has seen enough; a full disk is an error, but no verdict on any property.
+    // A closed pipe is normal. A full disk is an error, but must not look like a violation.
     if (error.code !== 'EPIPE') onLost(error);
   });
   return (text) => {
     printed[0]!++;
-    if (!gone) stream.write(stream.isTTY ? harmless(text) : text);
+    if (!gone) stream.write(stream.isTTY ? escapeControls(text) : text);
   };
 }
 
-/** What {@link Terminal.style} puts around a text, and what lays it out. */
+/** The escape sequences of {@link Terminal.style}, and newlines and tabs. */
 // oxlint-disable-next-line no-control-regex -- these are the ones to let through
-const OURS = /(\u{1b}\[(?:1|2|22|31|32|33|36|39)m|[\n\t])/u;
+const ALLOWED_CONTROLS = /(\u{1b}\[(?:1|2|22|31|32|33|36|39)m|[\n\t])/u;
 
-/** The text without anything that a terminal would obey but our own styles: exports hold what peers and clients say. */
-function harmless(text: string): string {
+/**
+ * Escapes all control characters except those of our own styles and layout. Exports contain
+ * arbitrary text from peers and clients.
+ */
+function escapeControls(text: string): string {
   return text
-    .split(OURS)
+    .split(ALLOWED_CONTROLS)
     .map((part, i) => (i % 2 === 1 ? part : printable(part)))
     .join('');
 }
 
-/** Breaks lines for people at the width of their terminal. Files and pipes get lines as they are. */
-
-/** Some names leave a single space before the text. */
+/** Matches a report row. The longest labels leave only one space before the text. */
 const LABELLED = /^ {2}[A-Z][A-Za-z ]{9} (?=\S)/;
 
 /** A last column narrower than this is hard to read. */
 const NARROWEST = 30;
 
 /**
- * `text` with all lines broken between words to fit into `width` columns; what does not fit goes on below the last column.
- * Words are never broken: paths and numbers can be copied. For the same reason commands to copy stay whole.
+ * Wraps each line of `text` between words to fit `width`, continuing under its last column. Words
+ * and lines that contain a command are never broken, so that they can be copied.
  */
 export function fitLines(text: string, width: number): string {
   return text
@@ -124,12 +132,12 @@ export function fitLines(text: string, width: number): string {
     .flatMap((line) => {
       const plain = stripVTControlCharacters(line);
       const fits = plain.length <= width || plain.includes(invocation());
-      return fits ? line : broken(line, indentBelow(plain, width), width);
+      return fits ? line : wrapLine(line, indentBelow(plain, width), width);
     })
     .join('\n');
 }
 
-function broken(line: string, indent: number, width: number): string[] {
+function wrapLine(line: string, indent: number, width: number): string[] {
   const lines = [''];
   let used = 0;
   for (const word of line.split(/(?<= )(?=[^ ])/)) {
@@ -144,7 +152,10 @@ function broken(line: string, indent: number, width: number): string[] {
   return lines.map((each) => each.trimEnd());
 }
 
-/** Where the last column begins that leaves enough room; without columns, a little further in than the line. */
+/**
+ * The indent of continuation lines: the start of the last column that is wide enough, or else two
+ * more than the line's own indent.
+ */
 function indentBelow(line: string, width: number): number {
   if (LABELLED.test(line)) return label('').length;
   const columns = [...line.matchAll(/\S {2,}(?=\S)/g)].map(

@@ -1,4 +1,4 @@
-/** The rows of a report that name the conflict and its cause. */
+/** Rows that the reports of violations share: the conflict, its cause and the disabled checks. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
 import { describeCause, printSides } from '../../record/cause/card.ts';
@@ -17,9 +17,7 @@ export function printConflict(terminal: Terminal, conflict: Conflict | null): vo
   if (cause !== null) terminal.out(`${label('Cause')}${cause}`);
 }
 
-/** The line about rules that did not watch. */
-
-/** Prints nothing if all rules watched. */
+/** Prints the disabled checks, unless there are none worth naming. */
 export function printUnwatched(terminal: Terminal, unwatched: readonly Unwatched[]): void {
   const text = printable(describeUnwatched(unwatched));
   if (text === '') return;

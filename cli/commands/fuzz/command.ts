@@ -1,4 +1,4 @@
-/** `raft-sim fuzz`: its options. */
+/** `raft-sim fuzz`: its options, and how they become a new or a resumed campaign. */
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
@@ -46,7 +46,7 @@ import {
   resultsOf,
   type ShardFlags,
 } from '../../options/shard.ts';
-import { goOnSince, type Since } from '../../options/since.ts';
+import { continueSince, type Since } from '../../options/since.ts';
 import { ruleOptions } from '../../output/command-lines.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
@@ -157,22 +157,20 @@ export function addFuzzCommand(
     .action(async (flags: FuzzFlags, command: Command) => {
       const isGiven = (name: string): boolean =>
         command.getOptionValueSource(name) === 'cli' ||
-        // A strategy makes another scenario of it.
+        // --strategy changes the scenario too.
         (name === 'scenario' && command.getOptionValueSource('strategy') === 'cli');
       if (flags.resume !== undefined && flags.since === undefined) {
         const path = flags.resume === true ? findJournal(flags.failures) : flags.resume;
         if (isStoredCampaign(path)) return finish(reportStored(terminal, [path], flags));
       }
       const scenario = chosen(flags.scenario, flags.strategy);
-      finish(await fuzz(terminal, fuzzOptionsOf({ ...flags, scenario }, isGiven)));
+      finish(await fuzz(terminal, toFuzzOptions({ ...flags, scenario }, isGiven)));
     });
 }
 
-/** What the options of `raft-sim fuzz` ask for: a new campaign, or an interrupted one. */
-
 const DEFAULT_TIME_MS = 60_000;
 
-export interface FuzzFlags extends RuleFlags, ShardFlags {
+interface FuzzFlags extends RuleFlags, ShardFlags {
   readonly seeds?: SeedRange;
   readonly time?: number;
   readonly peers: PeerRange;
@@ -185,20 +183,20 @@ export interface FuzzFlags extends RuleFlags, ShardFlags {
   readonly shrink?: boolean;
   readonly maxFailures: number;
   readonly regressions?: string;
-  /** Where the results are behind whose seeds it goes on. */
+  /** The history directory whose seeds this campaign continues. */
   readonly since?: string;
-  /** The file of the journal; true: the one in the directory of failures. */
+  /** The journal file. `true` means the one in the failures directory. */
   readonly resume?: string | true;
   readonly strict?: true;
   readonly verbose?: true;
   readonly reporter?: readonly ReporterChoice[];
 }
 
-/** `isGiven` tells whether a flag was on the command line. Throws RaftSimError, for a campaign that cannot be resumed. */
-export function fuzzOptionsOf(
-  flags: FuzzFlags,
-  isGiven: (name: keyof FuzzFlags) => boolean,
-): FuzzOptions {
+/**
+ * Turns flags into options. `isGiven` returns whether a flag was on the command line. Throws
+ * RaftSimError if the campaign cannot be resumed.
+ */
+function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boolean): FuzzOptions {
   const { jobs, regressions } = flags;
   const report = pagesOf(flags);
   const { reporter: reporters } = flags;
@@ -228,7 +226,7 @@ export function fuzzOptionsOf(
         since,
       };
     }
-    // What is behind the seeds of a history is new, by whatever name.
+    // Seeds after those of a history are new, so there is no result to resume.
     const isNew = since?.isKeptThere === true;
     const resumed = isNew ? null : openResult(results, fuzzPart, scenario, request);
     return { ...asked, scenario, request, failures: results, isResult: true, resumed, since };
@@ -248,23 +246,26 @@ export function fuzzOptionsOf(
   return { ...asked, scenario, request, failures: directory, isResult, resumed, since: null };
 }
 
-/** The request, behind the seeds of a history if there is to be one. */
+/** Builds the request. With `--since`, it starts after the last seed of the history. */
 function requestSince(
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
   scenario: Scenario,
   results: string | null,
 ): { readonly request: CampaignRequest; readonly since: Since | null } {
-  const request = requestOf(flags, isGiven);
+  const request = buildRequest(flags, isGiven);
   if (flags.since === undefined) return { request, since: null };
-  const since = goOnSince(flags.since, { scenario, spec: request.spec, results });
+  const since = continueSince(flags.since, { scenario, spec: request.spec, results });
   const { firstSeed } = since;
   return { request: { ...request, spec: { ...request.spec, firstSeed } }, since };
 }
 
-function requestOf(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boolean): CampaignRequest {
+function buildRequest(
+  flags: FuzzFlags,
+  isGiven: (name: keyof FuzzFlags) => boolean,
+): CampaignRequest {
   const { scenario, seeds, time, peers, strict, shard, since } = flags;
-  const isAsked = isGiven('maxFailures');
+  const isMaxGiven = isGiven('maxFailures');
   return {
     spec: {
       scenario: scenario.name,
@@ -276,13 +277,16 @@ function requestOf(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boolean
       shard,
     },
     timeMs: time ?? (seeds?.last === undefined ? DEFAULT_TIME_MS : null),
-    // A history goes on with known failures.
-    maxFailures: since === undefined || isAsked ? mostFailures(flags, isAsked) : MOST_FAILURES,
+    // With --since, a known failure must not stop the campaign every night.
+    maxFailures:
+      since === undefined || isMaxGiven ? mostFailures(flags, isMaxGiven) : MOST_FAILURES,
     strict: strict === true,
   };
 }
 
-/** As it was asked for, but for what may be asked anew: more time from now on, and a stricter judgement. */
+/**
+ * The stored request, with the two things that a resumed campaign may change: time and `--strict`.
+ */
 function resumedRequest(
   { time, strict }: FuzzFlags,
   { request, state }: ResumableCampaign,
@@ -305,8 +309,8 @@ function checkContradictions(
     throw usage(option, found, `"${expected}", as in ${path}, or nothing`, hint);
   };
   check('scenario', '--scenario', flags.scenario.name, spec.scenario);
-  check('peers', '--peers', range(flags.peers.min, flags.peers.max), peersOf(spec));
-  check('seeds', '--seeds', seedsOf(flags.seeds), range(spec.firstSeed, spec.lastSeed));
+  check('peers', '--peers', formatRange(flags.peers.min, flags.peers.max), formatPeers(spec));
+  check('seeds', '--seeds', formatSeeds(flags.seeds), formatRange(spec.firstSeed, spec.lastSeed));
   const asked = ruleOptions(choiceOf(flags));
   const before = ruleOptions(spec.rules ?? {});
   check('endToEnd', '--end-to-end', asked, before);
@@ -316,16 +320,16 @@ function checkContradictions(
   check('failures', '--failures', resolve(flags.failures), resolve(directory));
 }
 
-function peersOf({ peersMin, peersMax }: CampaignRequest['spec']): string {
-  return range(peersMin, peersMax);
+function formatPeers({ peersMin, peersMax }: CampaignRequest['spec']): string {
+  return formatRange(peersMin, peersMax);
 }
 
-function seedsOf(seeds: SeedRange | undefined): string {
-  return range(seeds?.first ?? 1n, seeds?.last ?? MAX_SEED);
+function formatSeeds(seeds: SeedRange | undefined): string {
+  return formatRange(seeds?.first ?? 1n, seeds?.last ?? MAX_SEED);
 }
 
-/** `3`, `3..7`, `1..` for all seeds from 1 on. */
-function range(first: bigint | number, last: bigint | number): string {
+/** Formats a range as `3`, `3..7`, or `1..` if it has no end. */
+function formatRange(first: bigint | number, last: bigint | number): string {
   if (first === last) return String(first);
   return last === MAX_SEED ? `${first}..` : `${first}..${last}`;
 }

@@ -1,4 +1,4 @@
-/** The end of a fuzz campaign, wherever it ran: its report, for people and for all others who want to know. */
+/** Reports a finished or merged fuzz campaign: on the console, as pages, and to reporters. */
 import type { RegressionOutcome } from '../../../campaign/corpus/round.ts';
 import { gapsOf, checksOf, rulesOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
@@ -38,18 +38,18 @@ import {
   headline,
   printSummary,
   excusedIn,
-  gapWords,
+  describeGaps,
 } from './summary.ts';
 
 export interface FuzzConclusion {
   readonly scenario: Scenario;
   readonly spec: FuzzSpec;
-  /** Null: it has ended with the regressions. */
+  /** Null if failing regressions ended the campaign before its first seed. */
   readonly outcome: FuzzOutcome | null;
   readonly regressions: RegressionOutcome;
-  /** The failures that were printed. */
+  /** The failures that this process has announced. */
   readonly reports: readonly FailureReport[];
-  /** What was found before the campaign was interrupted, and where its files are. */
+  /** Failures found before the campaign was resumed. Their files are in `directory`. */
   readonly earlier: readonly FailureNote[];
   readonly directory: string;
   readonly work: string;
@@ -58,25 +58,25 @@ export interface FuzzConclusion {
   /** False: print no shrunk counterexamples. */
   readonly shrink?: boolean;
   readonly journal: string | null;
-  /** Where pages go; null: nowhere. */
+  /** Null if no report pages are wanted. */
   readonly pages: Pages | null;
-  /** Parts without a result, in words; null: none are missing. */
+  /** Names the shards that have no result. Null if none is missing. */
   readonly missing: string | null;
-  /** Whether the same command goes on behind these seeds. */
-  readonly goesOn?: boolean;
+  /** Whether running the same command again continues after these seeds (`--since`). */
+  readonly continuesHistory?: boolean;
 }
 
-/** Stories that reporters get: each takes some seconds. */
-const MOST_STORIES = 5;
+/** Failures that are shrunk for reporters. Each takes a few seconds. */
+const MAX_SHRUNK_FOR_REPORTERS = 5;
 
-/** Prints and writes all that there is to tell. Returns the exit code. */
+/** Prints and writes all reports. Returns the exit code. */
 export async function conclude(
   end: FuzzConclusion,
   reporters: Reporters,
   host: ShrinkHost,
 ): Promise<ExitCode> {
   const { scenario, spec, directory, regressions, reports, earlier, pages, missing } = end;
-  const outcome = end.outcome ?? noSeeds(end);
+  const outcome = end.outcome ?? emptyOutcome(end);
   const gaps = gapsOf(scenario, outcome.totals, regressions.totals);
   const terminal = wrapping(reporters.console);
   const shrinker = new Shrinker(scenario, host);
@@ -86,7 +86,7 @@ export async function conclude(
   }
   const exitCode = print(end, terminal, gaps);
   if (pages !== null) {
-    const head = headOf(end, outcome, exitCode);
+    const head = buildIndexHead(end, outcome, exitCode);
     const request = { scenario, pages, reports, earlier, head };
     await writeFuzzReport(terminal, request, shrinker);
   }
@@ -96,13 +96,13 @@ export async function conclude(
     ...reports,
   ];
   const shrunk = new Map<string, ShrunkFailure>();
-  for (const failure of reporters.wantStories ? failures.slice(0, MOST_STORIES) : []) {
+  for (const failure of reporters.wantStories ? failures.slice(0, MAX_SHRUNK_FOR_REPORTERS) : []) {
     const small = await shrinker.shrinkForReporters(failure);
     if (small !== null) shrunk.set(failure.result.hash, small);
   }
   const problems = missingProblems(missing);
-  const told = { scenario, outcome, regressions, gaps, exitCode, failures, shrunk, problems };
-  return reporters.conclude(fuzzReport(told), exitCode);
+  const input = { scenario, outcome, regressions, gaps, exitCode, failures, shrunk, problems };
+  return reporters.conclude(fuzzReport(input), exitCode);
 }
 
 /**
@@ -132,7 +132,7 @@ function print(end: FuzzConclusion, terminal: Terminal, gaps: Gaps): ExitCode {
   return code === ExitCode.Pass && missing !== null ? ExitCode.Untested : code;
 }
 
-function headOf(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: ExitCode): IndexHead {
+function buildIndexHead(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: ExitCode): IndexHead {
   const { scenario, regressions, work, missing } = end;
   const { totals, hash, elapsedMs } = outcome;
   const { events, simulatedUs } = totals;
@@ -160,7 +160,7 @@ function headOf(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: ExitCode): 
   };
 }
 
-function noSeeds({ spec, regressions }: FuzzConclusion): FuzzOutcome {
+function emptyOutcome({ spec, regressions }: FuzzConclusion): FuzzOutcome {
   const { lastSeed, totals, digest, found, furtherFailures, limits, elapsedMs } = NOTHING_DONE;
   return {
     spec,
@@ -178,9 +178,8 @@ function noSeeds({ spec, regressions }: FuzzConclusion): FuzzOutcome {
   };
 }
 
-/** What a fuzz campaign came to, for reporters. */
-
-export interface FuzzEnd {
+/** The input of the report that reporters get. */
+interface FuzzReportInput {
   readonly scenario: Scenario;
   readonly outcome: FuzzOutcome;
   readonly regressions: RegressionOutcome;
@@ -188,13 +187,13 @@ export interface FuzzEnd {
   readonly exitCode: ExitCode;
   /** Failures of the corpus and of the seeds, in order. */
   readonly failures: readonly FailureReport[];
-  /** Of some of them, by their hashes. */
+  /** The failures that were shrunk, by the hash of the original run. */
   readonly shrunk: ReadonlyMap<string, ShrunkFailure>;
-  /** Further problems, in words. */
+  /** Further problems, as sentences. */
   readonly problems: readonly string[];
 }
 
-export function fuzzReport(end: FuzzEnd): CampaignReport {
+function fuzzReport(end: FuzzReportInput): CampaignReport {
   const { scenario, outcome, regressions, gaps, exitCode, failures, shrunk } = end;
   const { spec, lastSeed, totals, hash, furtherFailures, elapsedMs } = outcome;
   const { tally: _, lacks: _lacks, excusedSeed: _seed, evaluations, ...counts } = totals;
@@ -218,21 +217,23 @@ export function fuzzReport(end: FuzzEnd): CampaignReport {
     unwatched,
     catalogue: checksOf(scenario, totals),
     excused: excusedIn(outcome, scenario) ?? null,
-    failures: failures.map((failure) => reported(failure, shrunk.get(failure.result.hash) ?? null)),
+    failures: failures.map((failure) =>
+      toReportedFailure(failure, shrunk.get(failure.result.hash) ?? null),
+    ),
     furtherFailures,
     problems: [...problemWords(outcome), ...end.problems],
-    gaps: gapWords(gaps, scenario),
+    gaps: describeGaps(gaps, scenario),
     elapsedMs,
   };
 }
 
-function reported(failure: FailureReport, shrunk: ShrunkFailure | null): ReportedFailure {
+function toReportedFailure(failure: FailureReport, shrunk: ShrunkFailure | null): ReportedFailure {
   const { violation, seed, regression, peers, result, artefact, scenario, schedule } = failure;
   const { property, kind, message } = violation;
   const { statement, source } = violation;
-  // Who reads it elsewhere has the code, but not the file.
-  const isDrawn = regression === undefined || artefact === null;
-  const target = isDrawn ? seedTarget(seed, scenario, schedule.config) : shellQuote(artefact);
+  // Prefer the seed: the reader of a CI report has the code, but not the file.
+  const isGenerated = regression === undefined || artefact === null;
+  const target = isGenerated ? seedTarget(seed, scenario, schedule.config) : shellQuote(artefact);
   return {
     property,
     kind,

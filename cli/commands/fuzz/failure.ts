@@ -104,7 +104,11 @@ function printOriginal(terminal: Terminal, report: FailureReport, verbose: boole
 
 function printShrunk(terminal: Terminal, report: FailureReport, { story }: Shrunk): void {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
-  const lines = printStory(story, (part, text) => terminal.style(colours[part], text));
+  const lines = printStory(
+    story,
+    (part, text) => terminal.style(colours[part], text),
+    terminal.columns,
+  );
   const sizes = `${plural(report.result.events, 'event')} to ${plural(story.steps.length, 'step')}`;
   terminal.out('');
   terminal.out(

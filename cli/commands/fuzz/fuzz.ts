@@ -1,4 +1,4 @@
-/** `raft-sim fuzz`: runs a campaign and prints what it came to. */
+/** `raft-sim fuzz`: replays the regressions, runs the seeds and reports the result. */
 import {
   CORPUS_DIRECTORY,
   readRegressions,
@@ -36,25 +36,28 @@ export interface FuzzOptions {
   readonly request: CampaignRequest;
   readonly jobs: number;
   readonly failures: string;
-  /** Where pages to look at go; null: nowhere. */
+  /** Null if no report pages are wanted. */
   readonly report: Pages | null;
-  /** Where the regressions are; undefined: where they usually are, if there are any. */
+  /** The directory of regressions. Undefined means the default directory, if it exists. */
   readonly regressions: string | undefined;
-  /** Who is told of it; undefined: who usually is. */
+  /** Undefined means the default reporters. */
   readonly reporters: readonly ReporterChoice[] | undefined;
-  /** Whether the summary has all tables. */
+  /** Whether to print the original runs of failures, and all tables. */
   readonly verbose: boolean;
   /** Whether to print shrunk counterexamples. */
   readonly shrink: boolean;
-  /** Whether its journal stays when it has come to its end, for `merge`. */
+  /** Whether the journal is kept for `merge` when the campaign has finished. */
   readonly isResult: boolean;
-  /** The campaign that is gone on with; null: a new one. */
+  /** The campaign to resume, or null for a new one. */
   readonly resumed: ResumableCampaign | null;
-  /** The history behind whose seeds it goes on; null: none. */
+  /** The history whose seeds this campaign continues, if any. */
   readonly since: Since | null;
 }
 
-/** Returns the exit code. Throws RaftSimError if a file of the corpus is bad, or not as it was before. */
+/**
+ * Runs the campaign and returns the exit code. Throws RaftSimError if a regression is malformed, or
+ * if the corpus has changed since a resumed campaign started.
+ */
 export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<ExitCode> {
   const { scenario, request, resumed } = options;
   const { spec, timeMs, maxFailures, strict } = request;
@@ -92,7 +95,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       nowMs: watch.nowMs,
       onError: (error) => printUnwritten(terminal, error),
     });
-    // Of a campaign in parts, merge replays them.
+    // In a sharded campaign, `merge` replays the regressions.
     const regressions = spec.shard === undefined ? corpus.regressions : [];
     const corpusRequest = { scenario, regressions, maxFailures, failuresDirectory };
     const first = await replayRegressions(corpusRequest, { ...watch, onFailure });
@@ -113,14 +116,14 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       earlier: from?.found ?? [],
       directory: failuresDirectory,
       work: plural(jobs, 'worker'),
-      // Of a campaign in parts, merge judges the whole.
+      // In a sharded campaign, `merge` applies --strict to the combined result.
       strict: strict && spec.shard === undefined,
       verbose: options.verbose,
       shrink: options.shrink,
       journal: kept,
       pages: options.report,
       missing: null,
-      goesOn: options.since !== null,
+      continuesHistory: options.since !== null,
     };
     return conclude(end, reporters, { ...watch, onProgress() {} });
   });
@@ -152,14 +155,16 @@ function describe(progress: Progress, elapsedMs: number): string {
   ].join(', ');
 }
 
-/** The regressions that a campaign begins with. */
-
+/** The regressions that a campaign replays before its seeds. */
 export interface Corpus {
   readonly regressions: readonly Regression[];
   readonly digest: string;
 }
 
-/** `directory` as the user has named it; undefined: where it usually is, if there is one. Throws RaftSimError if a file is bad. */
+/**
+ * Reads the regressions for `scenario` from `directory`, or else from the default directory if it
+ * exists. Throws RaftSimError if a file is malformed.
+ */
 export function corpusFor(
   scenario: Scenario,
   directory: string | undefined,
@@ -170,7 +175,10 @@ export function corpusFor(
   return { regressions, digest: corpusDigest(regressions) };
 }
 
-/** What the corpus found belongs to the outcome. Throws RaftSimError E_USAGE if it is another one than `before`. */
+/**
+ * Throws RaftSimError E_USAGE unless the corpus has the digest `before`. The outcome includes what
+ * the corpus found, so it must not change during a campaign.
+ */
 export function requireCorpus({ digest }: Corpus, before: string, directory?: string): void {
   if (digest === before) return;
   const expected = 'the regressions that the campaign started with';

@@ -21,46 +21,43 @@ function payloadIn(path: string): string {
 }
 
 describe('raft-sim fuzz --report', () => {
-  ciTest(
-    'writes the failure as it was found and made small, its schedules and an index',
-    async () => {
-      const report = join(directory, 'found');
-      const { code, out } = await fuzz(report, '--scenario', 'canary', '--seeds', '1..5');
-      expect(code).toBe(1);
-      const file = String.raw`\S+/vote-once-[0-9a-f]{16}\.json`;
-      expect(out).toMatch(new RegExp(`Step +.* step ${file} --at-cause\n`));
-      expect(out).toMatch(new RegExp(`Inspect +.* replay ${file} --break-at-cause\n`));
-      expect(out).toMatch(new RegExp(`Explore +.* explore ${file}\n`));
-      expect(out).toMatch(/Pages +\S+index\.html, 1 failure/);
-      const names = readdirSync(report).sort();
-      const name = names.find((each) => each.endsWith('.shrunk.html'))!.replace('.shrunk.html', '');
-      expect(name).toMatch(/^vote-once-[0-9a-f]{16}$/);
-      expect(names).toEqual(
-        ['html', 'json', 'shrunk.html', 'shrunk.json']
-          .map((end) => `${name}.${end}`)
-          .toSpliced(0, 0, 'index.html'),
-      );
-      const found = await decodeRun(payloadIn(join(report, `${name}.html`)));
-      const small = await decodeRun(payloadIn(join(report, `${name}.shrunk.html`)));
-      expect(found).toMatchObject({ scenario: 'canary', seed: '2', length: 187 });
-      expect(small.violation?.property).toBe(found.violation?.property);
-      expect(small.length).toBeLessThan(found.length / 5);
-      expect(small.story.map(({ event }) => event)).toContain(small.conflict?.cause);
-      const index = readFileSync(join(report, 'index.html'), 'utf8');
-      for (const each of names.filter((other) => other !== 'index.html')) {
-        expect(index).toContain(`<a href="${each}">`);
-      }
-      expect(index).toContain('seed 2');
-      expect(index).toContain('step 2 --scenario canary --peers 5 --at-cause');
-      expect(index).toContain('becomes candidate in');
-      expect(index).not.toContain('<script');
-      // The directory holds everything that a replay needs.
-      const replayed = await run('replay', join(report, `${name}.shrunk.json`));
-      expect(replayed.out).toContain('VIOLATION of Vote Once');
-    },
-  );
+  ciTest('writes the failure as found and shrunk, its schedules and an index', async () => {
+    const report = join(directory, 'found');
+    const { code, out } = await fuzz(report, '--scenario', 'canary', '--seeds', '1..5');
+    expect(code).toBe(1);
+    const file = String.raw`\S+/vote-once-[0-9a-f]{16}\.json`;
+    expect(out).toMatch(new RegExp(`Step +.* step ${file} --at-cause\n`));
+    expect(out).toMatch(new RegExp(`Inspect +.* replay ${file} --break-at-cause\n`));
+    expect(out).toMatch(new RegExp(`Explore +.* explore ${file}\n`));
+    expect(out).toMatch(/Pages +\S+index\.html,\s+1\s+failure/);
+    const names = readdirSync(report).sort();
+    const name = names.find((each) => each.endsWith('.shrunk.html'))!.replace('.shrunk.html', '');
+    expect(name).toMatch(/^vote-once-[0-9a-f]{16}$/);
+    expect(names).toEqual(
+      ['html', 'json', 'shrunk.html', 'shrunk.json']
+        .map((end) => `${name}.${end}`)
+        .toSpliced(0, 0, 'index.html'),
+    );
+    const found = await decodeRun(payloadIn(join(report, `${name}.html`)));
+    const small = await decodeRun(payloadIn(join(report, `${name}.shrunk.html`)));
+    expect(found).toMatchObject({ scenario: 'canary', seed: '2', length: 187 });
+    expect(small.violation?.property).toBe(found.violation?.property);
+    expect(small.length).toBeLessThan(found.length / 5);
+    expect(small.story.map(({ event }) => event)).toContain(small.conflict?.cause);
+    const index = readFileSync(join(report, 'index.html'), 'utf8');
+    for (const each of names.filter((other) => other !== 'index.html')) {
+      expect(index).toContain(`<a href="${each}">`);
+    }
+    expect(index).toContain('seed 2');
+    expect(index).toContain('step 2 --scenario canary --peers 5 --at-cause');
+    expect(index).toContain('becomes candidate in');
+    expect(index).not.toContain('<script');
+    // The directory holds everything that a replay needs.
+    const replayed = await run('replay', join(report, `${name}.shrunk.json`));
+    expect(replayed.out).toContain('VIOLATION of Vote Once');
+  });
 
-  ciTest('tells reporters the same story', async () => {
+  ciTest('gives reporters the same counterexample', async () => {
     const report = join(directory, 'both');
     const failures = join(directory, 'beside');
     const json = join(directory, 'report.json');

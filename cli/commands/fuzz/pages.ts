@@ -1,6 +1,6 @@
 /**
- * `raft-sim fuzz --report`: the failures of a campaign as pages to look at, each as it was found and made small, with their
- * schedule files and an index: a directory that needs nothing else.
+ * `raft-sim fuzz --report`: writes a self-contained directory with an explorer page and a schedule
+ * file for each failure, both original and shrunk, and an index.
  */
 import { join } from 'node:path';
 import { failureFileName, type FailureReport } from '../../../campaign/failures/failure.ts';
@@ -30,12 +30,12 @@ export interface FuzzReportRequest {
   readonly scenario: Scenario;
   readonly pages: Pages;
   readonly reports: readonly FailureReport[];
-  /** What was found before the campaign was interrupted, if it was. */
+  /** Failures found before the campaign was resumed. */
   readonly earlier: readonly FailureNote[];
   readonly head: IndexHead;
 }
 
-/** Writes the directory; what cannot be written or shown is said, and what can be is there. */
+/** Writes the directory. A write error is printed, not thrown, and earlier files are kept. */
 export async function writeFuzzReport(
   terminal: Terminal,
   { scenario, pages, reports, earlier, head }: FuzzReportRequest,
@@ -59,20 +59,20 @@ export async function writeFuzzReport(
   }
 }
 
-/** A failure as far as it is known. */
+/** A failure of this process, or what the journal knows about an earlier one. */
 interface Failure {
   readonly property: string;
   readonly kind: string;
-  /** How it broke; null: it was not kept. */
+  /** The violation's message. The journal does not keep it. */
   readonly message: string | null;
   /** `seed 42`, `regression two-votes`. */
   readonly origin: string;
   readonly hash: string;
   readonly artefact: string | null;
-  /** null: it cannot be told, and `problem` says why. */
+  /** Null if the run cannot be shown. `problem` then gives the reason. */
   readonly schedule: Schedule | null;
   readonly problem: string | null;
-  /** How commands name it without a file; null: they cannot. */
+  /** The arguments that name the run without a file. Null if only a file can. */
   readonly target: string | null;
 }
 
@@ -86,12 +86,12 @@ function newFailure({ violation, seed, regression, scenario, ...rest }: FailureR
     origin: regression === undefined ? `seed ${seed}` : `regression ${regression}`,
     hash: result.hash,
     artefact,
-    ...shown(schedule, result.events),
+    ...withinPageLimit(schedule, result.events),
     target: regression === undefined ? seedTarget(seed, scenario, schedule.config) : null,
   };
 }
 
-/** Of what was found before the campaign was interrupted there is the file. */
+/** Reads a failure from before the campaign was resumed. Only its file is left. */
 function earlierFailure(scenario: Scenario, note: FailureNote): Failure {
   const { property, kind, seed, hash, artefact } = note;
   const known = { property, kind, message: null, origin: `seed ${seed}`, hash, target: null };
@@ -99,14 +99,17 @@ function earlierFailure(scenario: Scenario, note: FailureNote): Failure {
     if (artefact === null) throw new Error('its schedule file could not be written');
     const { schedule, expect } = readSchedule(artefact).file;
     if (schedule.scenario !== scenario.name) throw new Error('its file holds another scenario');
-    return { ...known, artefact, ...shown(schedule, expect?.position ?? 0) };
+    return { ...known, artefact, ...withinPageLimit(schedule, expect?.position ?? 0) };
   } catch (error) {
     const words = error instanceof Error ? error.message : String(error);
     return { ...known, artefact: null, schedule: null, problem: words };
   }
 }
 
-function shown(schedule: Schedule, events: number): Pick<Failure, 'schedule' | 'problem'> {
+function withinPageLimit(
+  schedule: Schedule,
+  events: number,
+): Pick<Failure, 'schedule' | 'problem'> {
   if (events <= MOST_EVENTS) return { schedule, problem: null };
   const problem = `It has ${grouped(events)} events, more than a page can hold (${grouped(MOST_EVENTS)}).`;
   return { schedule: null, problem };
@@ -120,31 +123,31 @@ async function writeFailure(
 ): Promise<IndexEntry> {
   const { property, kind, message, origin, hash, artefact, schedule, problem } = failure;
   const { directory, code } = pages;
-  const nameOf = (extension: string): string => failureFileName(property, hash, extension);
+  const fileName = (extension: string): string => failureFileName(property, hash, extension);
   let file: string | null = null;
   if (artefact !== null) {
-    const text = readTextFile(artefact, 'a schedule file');
-    file = writeArtefact(directory, nameOf('json'), text, OPTION);
+    const content = readTextFile(artefact, 'a schedule file');
+    file = writeArtefact(directory, fileName('json'), content, OPTION);
   }
-  const entry = { property, kind, message, origin, file: file === null ? null : nameOf('json') };
+  const entry = { property, kind, message, origin, file: file === null ? null : fileName('json') };
   if (schedule === null) {
     return { ...entry, target: null, found: null, shrunk: null, problem };
   }
   const target = failure.target ?? (file === null ? '' : fileTarget(file));
   const recording = new Recording(scenario.peer, schedule);
   const html = await runPage(recording, { commands: commandsOfRun(target), code });
-  writeArtefact(directory, nameOf('html'), html, OPTION);
+  writeArtefact(directory, fileName('html'), html, OPTION);
   return {
     ...entry,
     message: recording.violation?.message ?? message,
     target,
     found: {
-      page: nameOf('html'),
+      page: fileName('html'),
       events: recording.length,
       servers: recording.size,
       simulatedUs: recording.result.simulatedUs,
     },
-    ...(await writeShrunk(scenario, pages, { hash, schedule, origin, nameOf }, shrinker)),
+    ...(await writeShrunk(scenario, pages, { hash, schedule, origin, fileName }, shrinker)),
   };
 }
 
@@ -152,16 +155,16 @@ interface Found {
   readonly hash: string;
   readonly schedule: Schedule;
   readonly origin: string;
-  readonly nameOf: (extension: string) => string;
+  readonly fileName: (extension: string) => string;
 }
 
 async function writeShrunk(
   scenario: Scenario,
   { directory, code }: Pages,
-  { hash, schedule, origin, nameOf }: Found,
+  { hash, schedule, origin, fileName }: Found,
   shrinker: Shrinker,
 ): Promise<Pick<IndexEntry, 'shrunk' | 'problem'>> {
-  const [page, file] = [nameOf('shrunk.html'), nameOf('shrunk.json')];
+  const [page, file] = [fileName('shrunk.html'), fileName('shrunk.json')];
   const output = join(directory, file);
   try {
     const request = { hash, schedule, source: origin, output, timeMs: SHRINK_MS };
@@ -171,28 +174,26 @@ async function writeShrunk(
     const html = await runPage(recording, { commands, story, code });
     writeArtefact(directory, page, html, OPTION);
     const decisions = result.best.decisions.length;
-    const told = { decisions, servers: recording.size, story: printStory(story) };
-    return { shrunk: { page, file, ...told }, problem: null };
+    const summary = { decisions, servers: recording.size, story: printStory(story) };
+    return { shrunk: { page, file, ...summary }, problem: null };
   } catch (error) {
-    // It may hang on how long things take, which no order of decisions keeps.
+    // For example, the violation may depend on timing, which shrinking does not preserve.
     if (!(error instanceof RaftSimError) || error.code === 'E_WRITE') throw error;
     return { shrunk: null, problem: `Not shrunk: ${error.message}` };
   }
 }
 
-/** The index over the pages of a campaign's failures: one HTML file without a script, which loads nothing. */
-
-/** What stands above the failures. */
+/** The summary at the top of the index. */
 export interface IndexHead {
   /** `Scenario chaos, 5 servers, seeds 1..2000: 2,000 runs` */
   readonly title: string;
   readonly hasPassed: boolean;
   readonly verdict: string;
-  /** `Seeds`, `Commit`, `Speed` and so on, each with its text. */
+  /** Rows such as `Peer` and `Commit`. */
   readonly facts: readonly (readonly [name: string, text: string])[];
 }
 
-/** A failure and what was written of it; names are of files in the same directory. */
+/** A failure in the index. File names are relative to the report directory. */
 export interface IndexEntry {
   readonly property: string;
   readonly kind: string;
@@ -200,7 +201,7 @@ export interface IndexEntry {
   readonly origin: string;
   /** The schedule file. */
   readonly file: string | null;
-  /** How commands name the run as it was found; null: not at all. */
+  /** The arguments that name the original run, if any do. */
   readonly target: string | null;
   readonly found: {
     readonly page: string;
@@ -215,7 +216,7 @@ export interface IndexEntry {
     readonly servers: number;
     readonly story: readonly string[];
   } | null;
-  /** What could not be done. */
+  /** Why a page is missing. */
   readonly problem: string | null;
 }
 
@@ -230,7 +231,7 @@ p { margin: .4rem 0; overflow-wrap: anywhere; } ul { margin: .4rem 0; padding-le
 pre { margin: 0; padding: .6rem .8rem; font-size: 13px; width: max-content; }
 `;
 
-/** The text of the file. */
+/** Renders the index: one HTML file with no scripts and no external resources. */
 export function fuzzReportIndex(head: IndexHead, entries: readonly IndexEntry[]): string {
   const { title, hasPassed, verdict, facts } = head;
   return htmlPage({
@@ -253,7 +254,7 @@ function section(entry: IndexEntry): string {
     `<ul>${links(entry).join('')}</ul>`,
     ...(shrunk === null ? [] : [lines('Counterexample', shrunk.story)]),
     ...(problem === null ? [] : [`<p class="faint">${text(problem)}</p>`]),
-    ...commands(entry),
+    ...commandBlock(entry),
   ];
   return `<section>\n${parts.join('\n')}\n</section>`;
 }
@@ -277,7 +278,7 @@ function links({ found, shrunk, file }: IndexEntry): string[] {
   return list;
 }
 
-function commands({ target, shrunk }: IndexEntry): string[] {
+function commandBlock({ target, shrunk }: IndexEntry): string[] {
   const list = [
     ...(target === null || target === ''
       ? []
@@ -287,8 +288,8 @@ function commands({ target, shrunk }: IndexEntry): string[] {
   return list.length === 0 ? [] : [lines('Commands', list)];
 }
 
-function lines(label: string, list: readonly string[]): string {
-  return wideHtml(label, `<pre>${list.map((line) => text(line)).join('\n')}</pre>`);
+function lines(title: string, list: readonly string[]): string {
+  return wideHtml(title, `<pre>${list.map((line) => text(line)).join('\n')}</pre>`);
 }
 
 function link(file: string, words: string): string {

@@ -37,22 +37,20 @@ function round(scenario: Scenario): Promise<RegressionOutcome> {
   );
 }
 
-test('a regression is told like any failure, by its name (exit code 1)', async () => {
+test('a regression is reported like any failure, by its name (exit code 1)', async () => {
   const broken = { ...chaos, peer: canary.peer };
   const outcome = await round(broken);
   const code = printEndedByRegressions(terminal, outcome, broken);
   const text = lines.join('\n');
   const origin = 'regression two-votes-in-a-term, scenario chaos, 2 servers';
-  expect(text).toContain(`VIOLATION of Vote Once (local) in ${origin}`);
+  expect(text.replaceAll(/\s+/g, ' ')).toContain(`VIOLATION of Vote Once (local) in ${origin}`);
   expect(text).toContain('Broken     n1 voted for n2 in term 1 after it had voted for n1.');
-  expect(text).toMatch(
-    /Replay +.* replay .*\/vote-once-[0-9a-f]{16}\.json\n +add --trace to see every event\n/,
-  );
+  expect(text).toMatch(/Original +.* replay .*\/vote-once-[0-9a-f]{16}\.json\n\n/);
   expect(text).toContain('Scenario chaos, no seeds: ended by failures of the corpus');
   expect(text).toContain('VIOLATED: 1 regression violated a property');
   expect(text).toContain(`regressions replayed first, of which ${corpus.length - 1} pass`);
   expect(text).toMatch(/^ {4}Vote Once \(local\), regression two-votes-in-a-term, see /m);
-  expect(text).toContain('--max-failures 2 continues with the seeds');
+  expect(text).toMatch(/Continue .* fuzz --scenario chaos --max-failures 2$/);
   expect(code).toBe(1);
 });
 
@@ -75,7 +73,7 @@ test('the summary has a line about the corpus, if there is one', async () => {
   expect(lines).toEqual([]);
 });
 
-test('an error that ends the round is told with its exit code', async () => {
+test('an error that ends the round is reported with its exit code', async () => {
   const error = new RaftSimError('E_NONDETERMINISM', { source: 'x', found: 'y', expected: 'z' });
   const code = printEndedByRegressions(terminal, { ...(await round(chaos)), error }, chaos);
   expect(lines.join('\n')).toContain('NOT DETERMINISTIC');

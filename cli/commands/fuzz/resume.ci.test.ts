@@ -57,7 +57,7 @@ describe('a campaign cannot be resumed as another one (exit code 2)', () => {
 
   test('nor with other regressions', async () => {
     const { code, err } = await resume(journal, '--peers', '3..4', '--seeds', '1..30');
-    expect(err).toContain('--regressions: found');
+    expect(err).toContain('does not hold the regressions that the campaign started with');
     expect(code).toBe(2);
   });
 });

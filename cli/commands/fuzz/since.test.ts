@@ -15,7 +15,17 @@ beforeEach(() => {
 });
 
 const night = (...args: readonly string[]): Promise<Outcome> =>
-  run('fuzz', '--scenario', 'canary@uniform', '--since', results, '--time', '50ms', ...args);
+  run(
+    'fuzz',
+    '--scenario',
+    'canary@uniform',
+    '--since',
+    results,
+    '--time',
+    '50ms',
+    '--no-shrink',
+    ...args,
+  );
 
 /** The seeds that a campaign says it has run. */
 function seedsOf({ out }: Outcome): readonly [first: number, last: number] {
@@ -30,14 +40,14 @@ const journals = (): string[] =>
 
 test('each night has new seeds, with known failures as well', async () => {
   const first = await night();
-  expect(first.err).toContain(`${results}: from seed 1 on, as there is no result yet`);
+  expect(first.err).toContain(`${results}: starting from seed 1 (there is no result yet)`);
   const [begin, end] = seedsOf(first);
   const second = await night();
-  expect(second.err).toContain('behind those that the same code has done');
+  expect(second.err).toContain('earlier seeds were tested with the same code');
   expect([begin, seedsOf(second)[0]]).toEqual([1, end + 1]);
   expect(journals()).toHaveLength(2);
   const third = await night('--time', '300ms');
-  expect([third.code, third.out]).toEqual([1, expect.stringMatching(/Next +the same command/)]);
+  expect([third.code, third.out]).toEqual([1, expect.stringMatching(/Next +run the same command/)]);
   // The first failure would have ended it otherwise.
   expect(third.out).toMatch(/and \d+ further runs/);
 });
@@ -79,13 +89,13 @@ describe('a history', () => {
     ]);
   });
 
-  ciTest('begins anew with other code, beside the old results', async () => {
+  ciTest('starts over when the code changes, and keeps the old results', async () => {
     edit(journals()[0]!, ['done', 'lastHash'], '0'.repeat(16));
     const { err } = await night();
-    expect(err).toContain('from seed 1 on, as the results are of other code');
+    expect(err).toContain('from seed 1 (the code has changed)');
     expect(journals()).toHaveLength(2);
     for (const file of journals()) edit(file, ['engine', 'version'], '0.0.9');
-    expect((await night()).err).toContain('from seed 1 on, as the results are of other code');
+    expect((await night()).err).toContain('from seed 1 (the code has changed)');
     expect(journals()).toHaveLength(3);
   });
 
@@ -93,19 +103,19 @@ describe('a history', () => {
     const bad = join(results, 'campaign-bad.journal');
     writeFileSync(bad, readFileSync(journals()[0]!, 'utf8').slice(0, 1_000));
     const outcome = await night();
-    expect(outcome.err).toContain(`passed over: ${bad}: `);
+    expect(outcome.err).toContain(`skipped: ${bad}: `);
     expect(seedsOf(outcome)[0]).toBe(end + 1);
   });
 
-  ciTest('has the same first seed for all parts of a campaign, which merge', async () => {
+  ciTest('has the same first seed for all shards of a campaign, which merge', async () => {
     const parts = join(folder, 'parts');
     for (const part of ['1/3', '2/3', '3/3']) {
       expect((await night('--shard', part, '--results', parts)).err).toContain(
-        `from seed ${end + 1} on`,
+        `from seed ${end + 1} (`,
       );
     }
     const { out } = await run('merge', parts);
-    expect(out).toContain(`seeds from ${end + 1}.. in 3 of 3 parts`);
+    expect(out).toContain(`seeds from ${end + 1}.. in 3 of 3 shards`);
     cpSync(parts, results, { recursive: true });
     const longest = Math.max(
       ...readdirSync(parts)
@@ -122,10 +132,10 @@ describe('a history', () => {
 });
 
 test.each([
-  [['--seeds', '1..10'], 'expected no last seed'],
-  [['--shard', '1/2', '--results', 'SINCE'], 'another directory than --since has'],
-  [['--resume', 'x.journal'], 'expected nothing: with --resume'],
-])('%j is refused', async (args, words) => {
+  [['--seeds', '1..10'], '--since needs an open range of seeds'],
+  [['--shard', '1/2', '--results', 'SINCE'], '--results and --since must be different directories'],
+  [['--resume', 'x.journal'], '--since cannot be used with --resume'],
+])('%j is rejected', async (args, words) => {
   const { code, err } = await night(...args.map((arg) => arg.replace('SINCE', results)));
   expect([code, err]).toEqual([2, expect.stringContaining(words)]);
 });

@@ -1,4 +1,4 @@
-/** Prints what a campaign came to. All lines but the one about speed depend on the request alone. */
+/** Prints the summary of a fuzz campaign. Every row except `Speed` depends only on the request. */
 import type { RegressionOutcome, RegressionTotals } from '../../../campaign/corpus/round.ts';
 import { hasGaps, checksOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
@@ -33,7 +33,7 @@ import {
   printError,
   printVerdict,
   type Counts,
-  type VerdictWords,
+  type VerdictTexts,
 } from '../../output/campaign.ts';
 import { commandLine, ruleOptions, seedTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -49,21 +49,21 @@ import type { Terminal } from '../../output/terminal.ts';
 
 export interface SummaryOptions {
   readonly scenario: Scenario;
-  /** Who has done it: `2 workers`. */
+  /** What ran the campaign, such as `2 workers`. */
   readonly work: string;
   readonly gaps: Gaps;
   readonly strict: boolean;
-  /** Whether tables of all faults, situations and invariants are asked for. */
+  /** Whether to print the tables of faults, situations and checks. */
   readonly verbose: boolean;
   readonly regressions: RegressionOutcome;
-  /** From where the campaign can be resumed, if it was cut off. */
+  /** The journal to resume from, if the campaign was interrupted. */
   readonly journal: string | null;
-  /** Parts without a result, in words; null: none are missing. */
+  /** Names the shards that have no result. Null if none is missing. */
   readonly missing: string | null;
-  readonly goesOn?: boolean;
+  readonly continuesHistory?: boolean;
 }
 
-/** The verdict comes last, where it is seen. Tables fill pages: only if they are asked for, or if something is missing in them. */
+/** Prints the summary. The verdict comes last, where it stays on the screen. */
 export function printSummary(
   terminal: Terminal,
   outcome: FuzzOutcome,
@@ -89,7 +89,9 @@ export function printSummary(
         `${label('Not tested')}${countGaps(gaps)}; --verbose names them, --strict fails`,
       );
       const lacks =
-        gaps.features.length > 0 ? wrapRow(label(''), featureWords(gaps, scenario.name)) : [];
+        gaps.features.length > 0
+          ? wrapRow(label(''), describeMissingFeatures(gaps, scenario.name))
+          : [];
       for (const line of lacks) terminal.out(line);
     }
   }
@@ -106,11 +108,11 @@ export function headline(outcome: FuzzOutcome, scenario: Scenario): string {
     scenario.size !== undefined || spec.peersMin === spec.peersMax
       ? plural(scenario.size ?? spec.peersMin, 'server')
       : `${spec.peersMin} to ${spec.peersMax} servers`;
-  return `Scenario ${scenario.name}, ${peers}, ${seedWords(outcome)}: ${plural(totals.runs, 'run')}${ENDINGS[endedBy]}`;
+  return `Scenario ${scenario.name}, ${peers}, ${describeSeeds(outcome)}: ${plural(totals.runs, 'run')}${ENDINGS[endedBy]}`;
 }
 
-/** `seeds 1..400`, `seeds 1..100 (part 1 of 4)`; of a campaign whose parts are not all done, how many are. */
-function seedWords({ spec, lastSeed, parts }: FuzzOutcome): string {
+/** `seeds 1..400` or `seeds 1..100 (shard 1 of 4)`. If shards are missing, counts the others. */
+function describeSeeds({ spec, lastSeed, parts }: FuzzOutcome): string {
   const { firstSeed, shard } = spec;
   if (lastSeed !== null) {
     const suffix = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
@@ -121,8 +123,8 @@ function seedWords({ spec, lastSeed, parts }: FuzzOutcome): string {
   return `seeds from ${firstSeed}..${end} in ${parts.done} of ${plural(parts.count, 'shard')}`;
 }
 
-/** How many runs there were, those of the corpus included. */
-function countsOf({ totals }: FuzzOutcome, regressions: RegressionTotals): Counts {
+/** Counts the runs. Failed and limited regressions count as failed and limited runs. */
+function countRuns({ totals }: FuzzOutcome, regressions: RegressionTotals): Counts {
   return {
     runs: totals.runs,
     failed: totals.violations + regressions.violations,
@@ -132,16 +134,16 @@ function countsOf({ totals }: FuzzOutcome, regressions: RegressionTotals): Count
 
 const UNTESTED = 'INCOMPLETE: no property was violated, but something was not tested';
 
-/** The verdict as it is printed, and how it is coloured. */
+/** Returns the colour and the text of the verdict. */
 export function fuzzVerdict(
   outcome: FuzzOutcome,
   regressions: RegressionTotals,
   isUntested: boolean,
 ): ReturnType<typeof verdictLine> {
-  const counts = countsOf(outcome, regressions);
+  const counts = countRuns(outcome, regressions);
   const verdict = verdictOf(counts, outcome);
   if (verdict === 'passed' && isUntested) return ['yellow', UNTESTED];
-  const words = wordsOf(regressions.violations, outcome.totals.violations);
+  const words = verdictTexts(regressions.violations, outcome.totals.violations);
   return verdictLine(verdict, counts, words);
 }
 
@@ -156,7 +158,7 @@ export function fuzzExitCode(
   gaps: Gaps,
   strict: boolean,
 ): ExitCode {
-  const code = exitCodeOf(verdictOf(countsOf(outcome, regressions), outcome), outcome);
+  const code = exitCodeOf(verdictOf(countRuns(outcome, regressions), outcome), outcome);
   return code === ExitCode.Pass && strict && hasGaps(gaps) ? ExitCode.Untested : code;
 }
 
@@ -185,7 +187,7 @@ function printNumbers(
   line('Speed', speedWords(outcome, work, { runs, events }, simulatedUs));
 }
 
-/** Only some runs have a recovery phase, and in some of those the faults make recovery impossible. */
+/** Only some runs have a recovery phase, and in some of those recovery cannot be required. */
 function describeRecovery({ judged, recovered, legitimatelyStuck }: Totals): string {
   const required = judged - legitimatelyStuck;
   if (required === 0)
@@ -203,13 +205,13 @@ export function coverageWords({ tally }: Totals, { peer }: Scenario): string {
   return `situations ${situations} of ${named.length}, cells ${reached} of ${possible}`;
 }
 
-/** What to try next: the rest of the seeds, or for somebody who is new to this a look at a failure. */
+/** Prints how to continue with the remaining seeds, if there are any. */
 function printNextSteps(
   terminal: Terminal,
   { spec, lastSeed, endedBy }: FuzzOutcome,
-  { scenario, journal, goesOn }: SummaryOptions,
+  { scenario, journal, continuesHistory }: SummaryOptions,
 ): void {
-  if (goesOn === true) {
+  if (continuesHistory === true) {
     terminal.out(`${label('Next')}run the same command again to continue after these seeds`);
   } else if (journal !== null) {
     const words = commandLine(`fuzz --resume ${shellQuote(journal)}`);
@@ -232,9 +234,7 @@ function printNextSteps(
   }
 }
 
-/** Reports the violations that a campaign excused. */
-
-/** Null if no violation was excused. */
+/** Describes the violations that the campaign excused. Null if there are none. */
 export function excusedIn(
   { spec, totals }: FuzzOutcome,
   scenario: Scenario,
@@ -253,8 +253,7 @@ export function printExcused(terminal: Terminal, outcome: FuzzOutcome, scenario:
   terminal.out(`${label('')}${excused.replay}`);
 }
 
-/** What a campaign found, in a line each, and how to look into what was cut short. */
-
+/** Prints a line per failure, and a replay command for each run that reached a limit. */
 export function printFuzzProblems(terminal: Terminal, outcome: FuzzOutcome): void {
   for (const { property, kind, seed, artefact } of outcome.found) {
     const where = artefact === null ? '' : `, see ${printable(artefact)}`;
@@ -268,22 +267,20 @@ export function printFuzzProblems(terminal: Terminal, outcome: FuzzOutcome): voi
   });
 }
 
-/** Prints what a campaign should have tested and has not. */
-
-/** How many cells a gap names; the others are counted. */
-const CELLS_NAMED = 5;
+/** How many cells a coverage gap names. The others are only counted. */
+const MAX_CELLS_NAMED = 5;
 
 function cellNames(names: readonly string[]): string {
-  const rest = names.length - CELLS_NAMED;
+  const rest = names.length - MAX_CELLS_NAMED;
   const more = rest > 0 ? ` and ${grouped(rest)} more` : '';
   return `${names
-    .slice(0, CELLS_NAMED)
+    .slice(0, MAX_CELLS_NAMED)
     .map((name) => printable(name))
     .join(', ')}${more}`;
 }
 
 /** Says which features of the scenario the peer lacks. */
-export function featureWords({ features }: Gaps, scenario: string): string {
+function describeMissingFeatures({ features }: Gaps, scenario: string): string {
   const inputs = features.filter((feature) => feature !== 'snapshots');
   const lacks = [
     ...(inputs.length > 0 ? [`the peer must have ${inputs.join(', ')} in its inputs`] : []),
@@ -292,13 +289,13 @@ export function featureWords({ features }: Gaps, scenario: string): string {
   return `scenario ${scenario} was not exercised in full: ${lacks.join('; ')}`;
 }
 
-/** A sentence for each kind of gap. */
-export function gapWords(gaps: Gaps, { name }: Pick<Scenario, 'name'>): readonly string[] {
+/** Returns a sentence for each kind of coverage gap. */
+export function describeGaps(gaps: Gaps, { name }: Pick<Scenario, 'name'>): readonly string[] {
   const words: string[] = [];
   const add = (text: string, names: readonly string[], list = names.join(', ')): void => {
     if (names.length > 0) words.push(`${text}: ${list}`);
   };
-  if (gaps.features.length > 0) words.push(featureWords(gaps, name));
+  if (gaps.features.length > 0) words.push(describeMissingFeatures(gaps, name));
   if (gaps.plantedBugMissed) words.push(`the planted bug of scenario ${name} was not found`);
   const blind = gaps.blindRegressions.map((each) => printable(each));
   add('regressions that no longer show the planted bug', blind);
@@ -326,13 +323,13 @@ export function printGaps(
     ? 'with --strict this fails the campaign'
     : 'more seeds may help; --strict fails on this';
   terminal.out(`  ${terminal.style('yellow', 'Not tested')} (${effect})`);
-  for (const words of gapWords(gaps, scenario)) {
+  for (const words of describeGaps(gaps, scenario)) {
     terminal.out(`    ${terminal.style('yellow', words)}`);
   }
 }
 
-/** `2 faults, 5 cells`: what a campaign missed, in numbers. */
-export function countGaps(gaps: Gaps): string {
+/** Counts the coverage gaps: `2 faults, 5 cells`. */
+function countGaps(gaps: Gaps): string {
   const { faults, situations, cells, contradicted, invariants, blindRegressions } = gaps;
   const counts = [
     plural(gaps.features.length, 'feature'),
@@ -347,9 +344,7 @@ export function countGaps(gaps: Gaps): string {
   return counts.filter((words) => !words.startsWith('0 ')).join(', ');
 }
 
-/** Prints what the corpus came to, which a campaign replays before its seeds. */
-
-/** The lines of the summary about the corpus; none without one. */
+/** Prints the result of the regressions, if any were replayed. */
 export function printRegressions(
   terminal: Terminal,
   { totals, failures }: RegressionOutcome,
@@ -373,7 +368,7 @@ function describeTotals(totals: RegressionTotals, planted: boolean): string {
   return `${words}; ${grouped(inapplicable)} of ${plural(decisions, 'decision')} no longer apply`;
 }
 
-/** The summary of a campaign that ended before its seeds. Returns the exit code. */
+/** Prints the summary of a campaign that ended before its seeds. Returns the exit code. */
 export function printEndedByRegressions(
   terminal: Terminal,
   outcome: RegressionOutcome,
@@ -387,7 +382,7 @@ export function printEndedByRegressions(
   out(
     terminal.style('bold', `Scenario ${scenario.name}, no seeds: ended by failures of the corpus`),
   );
-  printVerdict(terminal, verdict, counts, wordsOf(totals.violations, 0));
+  printVerdict(terminal, verdict, counts, verdictTexts(totals.violations, 0));
   printRegressions(terminal, outcome, scenario);
   if (error === null) {
     const more = failures.length + 1;
@@ -398,8 +393,8 @@ export function printEndedByRegressions(
   return exitCodeOf(verdict, outcome);
 }
 
-/** What a verdict says of so many regressions and runs that violated a property. */
-export function wordsOf(regressions: number, runs: number): VerdictWords {
+/** The verdict texts for the given numbers of failed regressions and runs. */
+function verdictTexts(regressions: number, runs: number): VerdictTexts {
   const violated = [
     ...(regressions > 0 ? [plural(regressions, 'regression')] : []),
     ...(runs > 0 ? [plural(runs, 'run')] : []),
@@ -411,9 +406,7 @@ export function wordsOf(regressions: number, runs: number): VerdictWords {
   };
 }
 
-/** The tables of a campaign: how often each fault and situation had its turn. */
-
-/** What never had its turn is left out. */
+/** Prints how often each fault and situation occurred, omitting those that never did. */
 export function printTables(terminal: Terminal, { tally }: Totals): void {
   const { faults, situations } = tally;
   terminal.out('');

@@ -1,0 +1,107 @@
+/** The report of a failure: the shrunk counterexample, its file and the commands that open it. */
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from '@jest/globals';
+import { run, type Outcome } from '../../../test/command-line.ts';
+import { runProgramAlone } from '../../../test/program.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+import { withoutSpeed } from '../../../test/timeless.ts';
+import { invocation } from '../../output/format.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = temporaryFolder();
+});
+
+function fuzz(...args: readonly string[]): Promise<Outcome> {
+  const canary = ['--scenario', 'canary@macros', '--peers', '3', '--seeds', '3'];
+  return run('fuzz', ...canary, '--failures', folder, '--regressions', temporaryFolder(), ...args);
+}
+
+/** The arguments of the command in the row with this label. */
+function commandIn(out: string, label: string): string[] {
+  const row = out.split('\n').find((line) => line.startsWith(`  ${label.padEnd(11)}`))!;
+  return row.split(`${invocation()} `)[1]!.split(' ');
+}
+
+function wideLines(out: string): string[] {
+  return out
+    .split('\n')
+    .filter((line) => line.length > 80 && !line.includes(folder) && !line.includes(invocation()));
+}
+
+test('shows the shrunk counterexample, and its commands open that run', async () => {
+  const { code, out } = await fuzz();
+  expect(code).toBe(1);
+  expect(out).toMatch(/^Counterexample for seed 3, shrunk from \d+ events to 3 steps$/m);
+  expect(out).not.toMatch(/^ {2}Events/m);
+  // A random walk has no clock.
+  expect(out).not.toMatch(/into the run|cluster time|times real time/);
+  expect(wideLines(out)).toEqual([]);
+
+  const [name, ...others] = readdirSync(folder).filter((each) => !each.startsWith('.'));
+  expect([name, others]).toEqual([expect.stringMatching(/^vote-once-[0-9a-f]{16}\.json$/), []]);
+  expect(commandIn(out, 'Original')).toEqual(['replay', join(folder, name!)]);
+  for (const label of ['Replay', 'Step', 'Inspect', 'Explore', 'Save']) {
+    expect(commandIn(out, label)[1]).toBe(join(folder, '.shrunk', name!));
+  }
+  const replayed = await run(...commandIn(out, 'Replay'));
+  expect([replayed.code, replayed.out]).toEqual([
+    1,
+    expect.stringContaining(/Step 3: (.*)/.exec(out)![1]!),
+  ]);
+  const saved = await run(...commandIn(out, 'Save'), '--directory', join(folder, 'saved'));
+  expect(saved.code).toBe(0);
+});
+
+ciTest('prints the same when the shrunk file already exists', async () => {
+  const [first, second] = [await fuzz(), await fuzz()];
+  expect(withoutSpeed(second.out)).toBe(withoutSpeed(first.out));
+});
+
+test('--verbose adds the last events, and --no-shrink keeps to the original run', async () => {
+  const { code, out } = await fuzz('--verbose', '--no-shrink');
+  expect(code).toBe(1);
+  expect(out).toMatch(/^ {2}Events .*\n(?: {13}.*\n)* {4}#\d+ /m);
+  expect(out).toContain('Not shrunk --no-shrink was given');
+  expect(commandIn(out, 'Replay')).toEqual(commandIn(out, 'Original'));
+  expect(readdirSync(folder)).toHaveLength(1);
+  expect(wideLines(out)).toEqual([]);
+});
+
+test('still reports the violation if shrinking fails', async () => {
+  writeFileSync(join(folder, '.shrunk'), 'a file');
+  const { code, out } = await fuzz();
+  expect(code).toBe(1);
+  expect(out).toMatch(/^ {2}Not shrunk \S/m);
+  expect(out).toMatch(/^ {2}Conflict/m);
+  expect(out).toContain('VIOLATED: 1 run violated');
+  expect(commandIn(out, 'Replay')).toEqual(commandIn(out, 'Original'));
+});
+
+/** Votes twice. In a cluster of two, which only shrinking tries, it hangs. */
+const FRAGILE_PEER = `
+import { createRaftPeer } from 'raft-sim/raft';
+const peer = createRaftPeer({ mayVoteFor: () => true });
+export default {
+  ...peer,
+  step(config, state, input) {
+    if (config.peers.length < 3) for (;;);
+    return peer.step(config, state, input);
+  },
+};`;
+
+ciTest(
+  'keeps exit code 1 if the peer hangs while it is shrunk',
+  async () => {
+    writeFileSync(join(folder, 'peer.ts'), FRAGILE_PEER);
+    const args =
+      'fuzz --peer peer.ts --strategy macros --peers 3 --seeds 1..8 --jobs 1 --patience 3s';
+    const { code, out } = await runProgramAlone(args.split(' '), { cwd: folder });
+    expect(out).toContain('VIOLATION of Vote Once');
+    expect(out).toContain('Not shrunk the peer hung or exited');
+    expect(code).toBe(1);
+  },
+  120_000,
+);
