@@ -67,7 +67,9 @@ export interface RunResult extends RunOutcome {
   readonly checks?: readonly CheckResult[];
 }
 
-/** Runs `schedule` with `peer` to its end. Deterministic; throws only on errors of the simulator itself. */
+/**
+ * Runs `schedule` with `peer` to its end. It is deterministic. A violation is returned, not thrown.
+ */
 export function runSchedule<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
@@ -112,7 +114,9 @@ export function summarise<S, M extends PeerMessage>(simulation: Simulation<S, M>
   };
 }
 
-/** How often each enabled check has been evaluated so far. The contract is checked in every step. */
+/**
+ * How often each enabled check has been evaluated so far. The contract is checked in every step.
+ */
 export function checkCountsOf<S, M extends PeerMessage>(simulation: Simulation<S, M>): CheckCounts {
   const { checker, config, liveness, nodes, peer, recovery } = simulation;
   const evaluations: Record<string, number> = {};

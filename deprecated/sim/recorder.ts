@@ -77,7 +77,9 @@ export class Recorder {
     };
   }
 
-  /** The first position at which two records differ, or -1 if the shorter is a prefix of the longer. */
+  /**
+   * The first position at which two records differ, or -1 if the shorter is a prefix of the longer.
+   */
   firstDifference(other: Recorder): number {
     const length = Math.min(this.length, other.length);
     for (let position = 0; position < length; position++) {

@@ -16,7 +16,7 @@ const request = fc.record({
   sequence: fc.integer({ min: 1, max: 40 }),
 });
 
-test('a request has an effect at most once, and whoever repeats it soon gets the same answer', () => {
+test('a request has an effect at most once, and a prompt retry gets the same answer', () => {
   fc.assert(
     fc.property(fc.array(request, { maxLength: 60 }), (requests) => {
       const replica = withSessions(sum);

@@ -11,7 +11,8 @@ import { raft } from '../../raft/index.ts';
 import { ownerOf } from '../node/clients.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-// Clients were once answered for commands that nobody had applied; the lowest seeds were 53 and 115.
+// Clients were once answered for commands that no server had applied; the lowest seeds were 53 and
+// 115.
 const SEEDS = new Set([
   53,
   115,

@@ -1,6 +1,7 @@
 /**
- * Restoring a checkpoint undoes everything that a run changed. The tests compare two simulations of the same run, one of
- * which ran further and was restored. They walk over every field of both, including fields that nobody thought of.
+ * Restoring a checkpoint undoes everything that a run changed. The tests compare two simulations of
+ * the same run, one of which ran further and was restored. They walk over every field of both,
+ * including fields added later.
  */
 import { completePeer } from '../peer/complete-peer.ts';
 import { describe, expect, test } from '@jest/globals';
@@ -98,7 +99,10 @@ function chaos(low: number): Schedule {
   return { scenario: 'chaos', seed, ...drawSwarm(seed, 3, EVERYTHING) };
 }
 
-/** Drives a run as the lab does: its own network, servers killed and started, commands proposed, links cut, pauses. */
+/**
+ * Drives a run as the lab does: its own network, servers killed and started, commands proposed,
+ * links cut, pauses.
+ */
 const driven: Make = (low) => () => {
   const seed = { high: 0, low };
   const network = new RpcNetwork({

@@ -47,7 +47,7 @@ function leaderOf(simulation: Simulation<unknown, never>): number {
 }
 
 describe('a world driven from outside', () => {
-  test('stops at each moment that was asked for, and goes on where it was', () => {
+  test('stops at each moment that was asked for, and resumes from there', () => {
     const stopped = driven({});
     for (let us = 100_000; us <= 2_000_000; us += 100_000) runUntil(stopped, us);
     const views = stopped.nodes.slice(1).map(({ view }) => [view.role, view.term]);
@@ -72,7 +72,7 @@ describe('a world driven from outside', () => {
     expect(simulation.hash.digest()).not.toBe(hash);
   });
 
-  test('a killed server is down until it is started; the hash tells what was done', () => {
+  test('a killed server is down until it is started; the hash reflects the interventions', () => {
     const hashes = [1, 2].map((node) => {
       const simulation = driven({});
       runUntil(simulation, 1_000_000);
@@ -89,7 +89,7 @@ describe('a world driven from outside', () => {
     expect(hashes[0]).not.toBe(hashes[1]);
   });
 
-  test('a cut link loses, a mended one does not', () => {
+  test('a cut link drops messages, a restored one does not', () => {
     const simulation = driven({});
     runUntil(simulation, 1_000_000);
     const leader = leaderOf(simulation);
@@ -111,7 +111,7 @@ describe('a world driven from outside', () => {
     expect(leaderOf(simulation)).toBeGreaterThan(0);
   });
 
-  test('a service outside hears every entry once and in order, and can capture its state', () => {
+  test('an external service receives every entry once and in order, and can capture its state', () => {
     const heard: [peer: number, index: number, command: unknown][] = [];
     const restored: Snapshot[] = [];
     const service: ServiceListener = {
@@ -138,7 +138,7 @@ describe('a world driven from outside', () => {
     expect(simulation.violation).toBeNull();
   });
 
-  test('traces tell interventions in words', () => {
+  test('traces describe interventions', () => {
     const observer = new TraceLines(completePeer(untyped), { keep: 1 });
     const simulation = driven({ observer });
     observer.attach(simulation);

@@ -62,8 +62,8 @@ export class Outbox<S, M extends PeerMessage> {
   }
 
   /**
-   * Sends at once, outside the sender's step or independently of it. `handled` is the message that the sender is handling,
-   * if any.
+   * Sends at once, outside the sender's step or independently of it. `handled` is the message that
+   * the sender is handling, if any.
    */
   sendNow(node: Node<S, M>, to: PeerId, message: M, handled: Envelope<M> | null): void {
     const outer = stepUnderWay();

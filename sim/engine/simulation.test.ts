@@ -94,8 +94,8 @@ describe('checkpoints', () => {
   });
 });
 
-describe('another protocol behind the same seam', () => {
-  ciTest('log shipping runs, commits and is judged safe under chaos', () => {
+describe('another protocol with the same peer interface', () => {
+  ciTest('log shipping runs, commits and is safe under chaos', () => {
     for (let n = 1; n <= sized({ check: 5, nightly: 200 }); n++) {
       const { config, faults, ...rest } = chaos(n);
       // Its leader never changes, so it must come back.

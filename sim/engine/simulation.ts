@@ -507,8 +507,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   }
 
   /**
-   * Restores a checkpoint of this same simulation, earlier or later; it can be restored any number of times. The observer is
-   * not restored: it receives the events again.
+   * Restores a checkpoint of this same simulation, earlier or later; it can be restored any number
+   * of times. The observer is not restored: it receives the events again.
    */
   restore(checkpoint: Checkpoint): void {
     this.nowUs = checkpoint.nowUs;

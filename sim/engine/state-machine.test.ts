@@ -1,4 +1,7 @@
-/** A run with a state machine: its replies reach the clients, its state survives crashes and snapshots, replicas agree. */
+/**
+ * A run with a state machine: its replies reach the clients, its state survives crashes and
+ * snapshots, replicas agree.
+ */
 import { expect, test } from '@jest/globals';
 import type { LogEntry, StateMachine } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';

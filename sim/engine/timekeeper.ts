@@ -108,7 +108,10 @@ export class Timekeeper<S, M extends PeerMessage> {
   }
 }
 
-/** Overlapping skews add up. A clock may slow to a tenth of the true rate, but never stops or runs backwards. */
+/**
+ * Overlapping skews add up. A clock may slow to a tenth of the true rate, but never stops or runs
+ * backwards.
+ */
 function clockRate(ratePpm: number): number {
   return Math.max(100_000, 1_000_000 + ratePpm);
 }

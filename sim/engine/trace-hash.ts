@@ -1,9 +1,9 @@
 import type { Us } from '../../contract/peer.ts';
 
 /**
- * The rolling hash of a run: 64 bits in two 32-bit lanes. Each event updates it, together with the event's effect on the
- * peer. Two runs with the same hash took the same steps. It uses integer arithmetic only (Math.imul), so every engine
- * computes the same value. Not cryptographic.
+ * The rolling hash of a run: 64 bits in two 32-bit lanes. Each event updates it, together with the
+ * event's effect on the peer. Two runs with the same hash took the same steps. It uses integer
+ * arithmetic only (Math.imul), so every engine computes the same value. Not cryptographic.
  */
 export class TraceHash {
   private a = 0x243f6a88;

@@ -93,7 +93,8 @@ function drawBootstrap(seed: Seed, peers: number): Bootstrap | null {
 }
 
 /**
- * Draws options for a campaign. Each draw depends on the option's name, so adding an option changes no other.
+ * Draws options for a campaign. Each draw depends on the option's name, so adding an option changes
+ * no other.
  *
  * @example
  * const config = { ...CALM_CONFIG, options: drawOptions(mine, seed) };

@@ -75,7 +75,7 @@ describe('node faults', () => {
     ]);
   });
 
-  test('a paused leader is replaced, and steps down when it goes on', () => {
+  test('a paused leader is replaced, and steps down when it resumes', () => {
     const leader = leaderOf(simulated([]).simulation);
     const { simulation } = simulated([
       { kind: 'pause', atUs: 1_000_000, forUs: 3_000_000, node: leader },
@@ -169,7 +169,7 @@ describe('after the chaos phase', () => {
   });
 });
 
-describe('what faults leave behind', () => {
+describe('the aftermath of faults', () => {
   const stuck = (faults: readonly Fault[], config: Partial<SimulationConfig> = {}): unknown =>
     simulated(faults, { durationUs: 16_000_000, healAtUs: 4_000_000, ...config }).simulation
       .liveness;
@@ -211,7 +211,7 @@ describe('what faults leave behind', () => {
     expect(stuck(stalls)).toMatchObject({ verdict: 'recovered' });
   });
 
-  test('a world in which nobody could recover is not held against the protocol', () => {
+  test('a run in which no protocol could recover is not a violation', () => {
     const raftConfig = {
       ...CALM_CONFIG.raft,
       electionTimeoutMinUs: 150_000,

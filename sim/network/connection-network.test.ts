@@ -26,7 +26,9 @@ function drawn(strategy: string, low: number): Schedule {
 
 /** Follows every message of a run. */
 class Bookkeeper implements Observer {
-  /** The numbers of messages that arrived although one before them had neither arrived nor failed. */
+  /**
+   * The numbers of messages that arrived although one before them had neither arrived nor failed.
+   */
   readonly gaps: number[] = [];
   arrived = 0;
   failed = 0;
@@ -84,7 +86,10 @@ describe('a break', () => {
   const { config } = onConnections({ config: AT_ONCE, faults: [] });
   const cut: Decision = { do: 'disconnect', node: 1, other: 2 };
 
-  /** What happened by these decisions, as kinds of events with their places, and why the others did not. */
+  /**
+   * What happened by these decisions, as kinds of events with their places, and why the others did
+   * not.
+   */
   function carryOut(decisions: readonly Decision[], on = config): readonly [string[], string[]] {
     const events: string[] = [];
     const world = { scenario: 'x', seed: { high: 0, low: 1 }, config: on, faults: [] };
@@ -105,7 +110,7 @@ describe('a break', () => {
     return [events, refused.map(({ reason }) => describeReason(reason))];
   }
 
-  test('is one decision, which loses what is on its way and tells both ends', () => {
+  test('is one decision, which drops messages in flight and notifies both ends', () => {
     const heartbeat = timeout(1, 'heartbeat');
     const elected = [timeout(1), deliver('RequestVote', 1, 2), deliver('RequestVoteReply', 2, 1)];
     const [events, refused] = carryOut([
@@ -157,7 +162,7 @@ describe('a break', () => {
   });
 });
 
-ciTest('a run goes on from a checkpoint as it went before', () => {
+ciTest('a run resumes identically from a checkpoint', () => {
   for (let low = 1; low <= 5; low++) {
     const schedule = drawn('timed', low);
     const simulation = simulate({ peer: told, ...schedule });

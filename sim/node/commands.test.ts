@@ -53,7 +53,8 @@ test('every NaN has the same digest, whatever its bits, in lists of floats too',
   const words = new BigUint64Array(floats.buffer);
   const ordinary = structuralDigest(Number.NaN);
   const ofList = structuralDigest(new Float64Array([Number.NaN, 1]));
-  // Two other quiet NaNs: one has a payload, one a sign. Engines choose the bits of the NaNs they compute.
+  // Two other quiet NaNs: one has a payload, one a sign. Engines choose the bits of the NaNs they
+  // compute.
   for (const word of [0x7ff8_0000_0000_0001n, 0xfff8_0000_0000_0000n]) {
     words[0] = word;
     floats[1] = 1;

@@ -22,7 +22,7 @@ describe('writes become durable in order', () => {
     expect(disk.complete()).toBe(0);
   });
 
-  test('a write behind an earlier index cuts the log', () => {
+  test('an append after an earlier index truncates the log', () => {
     const disk = new Disk();
     disk.submit([append(1, 0, entry(1, 1), entry(1, 2), entry(1, 3))], 1, 0, 0);
     disk.submit([append(2, 1, entry(2, 9))], 2, 0, 0);
@@ -83,7 +83,7 @@ describe('files of a peer’s own', () => {
     expect(disk.load().blobs).toEqual({ log: torn });
   });
 
-  test('nothing stands behind what is of another kind, be it written, on its way or in this step', () => {
+  test('an append must match the type of the blob: durable, pending or from this step', () => {
     const disk = new Disk();
     const [text, list] = [more(9, 'a'), more(9, [1])];
     expect([text, list, more(9, {} as never)].map((each) => disk.canAppend([each], 0))).toEqual([
@@ -100,7 +100,7 @@ describe('files of a peer’s own', () => {
   });
 });
 
-test('a disk that refuses a write refuses all behind it, and takes the next one', () => {
+test('a failed write fails all later pending writes, but not the next new one', () => {
   const disk = new Disk();
   disk.submit([append(1, 0, entry(1, 1))], 1, 0, 0);
   disk.complete();

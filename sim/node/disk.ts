@@ -55,7 +55,10 @@ export class Disk {
     this.isOpaque = isOpaque;
   }
 
-  /** Queues the writes among `effects`, of which `token` is the last; returns when they will be durable. */
+  /**
+   * Queues the writes among `effects`, of which `token` is the last; returns when they will be
+   * durable.
+   */
   submit(effects: readonly Effect[], token: WriteToken, nowUs: Us, latencyUs: Us): Us {
     this.pending.push({ effects, token });
     this.writes++;

@@ -177,7 +177,9 @@ export class Timers {
     this.deadlines[slot] = IDLE;
   }
 
-  /** Stops all timers, as a crash does. Queued events carry the dead incarnation and are ignored. */
+  /**
+   * Stops all timers, as a crash does. Queued events carry the dead incarnation and are ignored.
+   */
   cancelAll(): void {
     this.deadlines.fill(IDLE);
     this.queuedAt.fill(IDLE);

@@ -1,4 +1,4 @@
-/** Configurations that name servers which there are not, or are none at all: the peer's fault, or the file's. */
+/** Configurations that are malformed or name unknown servers, from a peer or from a file. */
 import { describe, expect, test } from '@jest/globals';
 import type { Configuration } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';

@@ -5,7 +5,7 @@ import { completePeer } from './complete-peer.ts';
 import { FrozenError, FrozenPeer } from './frozen.ts';
 import { thrownAt } from './thrown.ts';
 
-test('whoever changes what it was given is told where it did', () => {
+test('mutating an argument is reported with its location', () => {
   const greedy = {
     ...raft,
     init(config: PeerConfig, durable: Durable) {

@@ -1,6 +1,7 @@
 /**
- * Every field that a peer fills in, filled with garbage of every kind. A run either breaks a rule of the contract, or the
- * value was legal: nothing that a peer returns may throw past the simulator.
+ * Every field that a peer fills in, filled with garbage of every kind. A run either breaks a rule
+ * of the contract, or the value was legal: nothing that a peer returns may throw past the
+ * simulator.
  */
 import { describe, expect, test } from '@jest/globals';
 import { toSeed } from '../../campaign/engine/seeds.ts';
@@ -56,7 +57,10 @@ const LOG = ['snapshotIndex', 'snapshotTerm', 'lastIndex', 'lastTerm', 'entryAt'
 
 const CONTRACT = ['Peer Contract', 'Effect Consistency'];
 
-/** Well-formed all the same: names of timers, no entries (which other rules judge), a leader that keeps no books. */
+/**
+ * Garbage that is still well-formed: timer names, empty entries (which other invariants check), and
+ * a leader without progress.
+ */
 const LEGAL = new Set([
   'setTimer.timer: a text',
   'setTimer.timer: an empty text',

@@ -1,6 +1,6 @@
 /**
- * Peers that misbehave in every way that we could think of. Each run must end with a verdict that names the peer, and never
- * throw: a campaign goes on to its next seed.
+ * Peers that misbehave in every way that we could think of. Each run must end with a verdict that
+ * names the peer, and never throw: a campaign goes on to its next seed.
  */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';

@@ -1,7 +1,8 @@
 /**
- * Lets a JavaScript debugger stop just before a peer's code. `Debugger.setBreakpointOnFunctionCall` on the functions of
- * {@link HALTS} stops where `event` and `before` are in scope, one "step into" away from the peer's own code. A `debugger`
- * statement would not do: it stops at itself, which costs one more step.
+ * Lets a JavaScript debugger stop just before a peer's code. `Debugger.setBreakpointOnFunctionCall`
+ * on the functions of {@link HALTS} stops where `event` and `before` are in scope, one "step into"
+ * away from the peer's own code. A `debugger` statement would not do: it stops at itself, which
+ * costs one more step.
  */
 import type {
   Durable,

@@ -32,16 +32,19 @@ export interface VersionedState {
   readonly state: unknown;
 }
 
-/** The version that a server runs from its `incarnation`-th start on, as an index into the list of versions. */
+/**
+ * The version that a server runs from its `incarnation`-th start on, as an index into the list of
+ * versions.
+ */
 export type VersionOf = (server: PeerId, incarnation: number) => number;
 
 /**
- * A peer that runs `versions[versionOf(server, incarnation)]` at each server, with the oldest version first. `versionOf`
- * must be pure. Throws RangeError if there are no versions.
+ * A peer that runs `versions[versionOf(server, incarnation)]` at each server, with the oldest
+ * version first. `versionOf` must be pure. Throws RangeError if there are no versions.
  *
  * @example
  * // Every server comes back with the new version when it restarts.
- * const upgrade = mixedVersions([mine, mineNext], (server, incarnation) => (incarnation > 1 ? 1 : 0));
+ * const upgrade = mixedVersions([mine, mineNext], (server, start) => (start > 1 ? 1 : 0));
  * runSchedule(upgrade, schedule);
  */
 export function mixedVersions<M extends PeerMessage>(

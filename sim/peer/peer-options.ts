@@ -2,7 +2,10 @@
 import type { OptionSpecs, OptionValue, OptionValues } from '../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
 
-/** Throws RaftSimError E_SCHEMA if `given` names an unknown option, or sets one to a value of the wrong type. */
+/**
+ * Throws RaftSimError E_SCHEMA if `given` names an unknown option, or sets one to a value of the
+ * wrong type.
+ */
 export function optionsOf(
   { name, options }: { readonly name: string; readonly options: OptionSpecs },
   given: OptionValues = {},

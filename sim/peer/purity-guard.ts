@@ -193,7 +193,7 @@ const SOURCES: readonly Source[] = (
 /** Returns the wire for a source, or null if the host lacks it or it cannot be replaced. */
 function wireOf(source: Source): Wire | null {
   const { path, key, wire } = source;
-  // oxlint-disable-next-line no-restricted-globals -- the one place that must reach them all, to forbid them
+  // oxlint-disable-next-line no-restricted-globals -- the guard must reach the globals that it forbids
   let place: Target | null | undefined = globalThis;
   for (const step of path) place = place?.[step] as Target | null | undefined;
   const original = place?.[key];

@@ -9,7 +9,9 @@ import { PlacedError } from '../../lib/placed-error.ts';
 /** Longer messages are truncated, because a peer may put its whole state into one. */
 const MAX_CHARACTERS = 1_000;
 
-/** `TypeError: x is not a function`. Name and message only, because stacks differ between engines. */
+/**
+ * `TypeError: x is not a function`. Name and message only, because stacks differ between engines.
+ */
 export function describeThrown(error: unknown): string {
   return safely('something that cannot be read', () => {
     const text = isError(error) ? `${error.name}: ${error.message}` : String(error);

@@ -129,7 +129,7 @@ test('ranges include both ends and nothing outside', () => {
   expect(() => new Sequence({ high: 0, low: 1 }, 'x').pick([])).toThrow(RangeError);
 });
 
-test('chances happen as often as they say', () => {
+test('events occur with their stated probability', () => {
   const key = streamKey({ high: 0, low: 1 }, 'loss');
   const hits = (ppm: number): number => {
     let count = 0;

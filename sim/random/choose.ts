@@ -20,12 +20,17 @@ export interface Seed {
   readonly low: number;
 }
 
-/** A seed in any accepted form: an integer from 0 to 2^64-1, its decimal text, or a {@link Seed}. */
+/**
+ * A seed in any accepted form: an integer from 0 to 2^64-1, its decimal text, or a {@link Seed}.
+ */
 export type SeedLike = Seed | number | bigint | string;
 
 const U64 = 1n << 64n;
 
-/** Reads a decimal seed, 0 .. 2^64-1. Returns undefined for anything else (signs, spaces, leading zeros, exponents). */
+/**
+ * Reads a decimal seed, 0 .. 2^64-1. Returns undefined for anything else (signs, spaces, leading
+ * zeros, exponents).
+ */
 export function parseSeed(text: string): Seed | undefined {
   if (!/^(0|[1-9][0-9]{0,19})$/.test(text)) return undefined;
   const value = BigInt(text);
@@ -84,7 +89,10 @@ export function streamsNamed(value: Seed, name: string): number {
   return mix32(mix32(hashName(name), seed.low), seed.high);
 }
 
-/** The `ordinal`-th 32-bit word of a stream. Draw further words of the same decision with {@link another}. */
+/**
+ * The `ordinal`-th 32-bit word of a stream. Draw further words of the same decision with {@link
+ * another}.
+ */
 export function draw(key: StreamKey, ordinal: number): number {
   return finalise32(Math.imul(ordinal + 1, 0x9e3779b1) ^ key);
 }
@@ -95,8 +103,8 @@ export function another(word: number): number {
 }
 
 /**
- * Maps a word to 0 .. n-1. Multiplication in place of modulo: exact IEEE arithmetic, the same on every engine, with a
- * bias below n / 2^32.
+ * Maps a word to 0 .. n-1. Multiplication in place of modulo: exact IEEE arithmetic, the same on
+ * every engine, with a bias below n / 2^32.
  */
 export function below(word: number, n: number): number {
   return Math.floor(((word >>> 0) * n) / 4294967296);
@@ -123,13 +131,17 @@ export class Sequence {
 
   constructor(seed: SeedLike, name: string) {
     argumentsOf('Sequence').text('name', name);
-    // Four mixed words as state: a generator fed with a small seed would correlate neighbouring seeds.
+    // Four mixed words as state: a generator fed with a small seed would correlate neighbouring
+    // seeds.
     let word = streamKey(seedOf(seed, 'Sequence'), name);
     const state = Array.from({ length: 4 }, () => (word = another(word)));
     this.generator = xoroshiro128plusFromState(state);
   }
 
-  /** An integer in min .. max, both ends included. Throws RangeError unless min <= max, both safe integers. */
+  /**
+   * An integer in min .. max, both ends included. Throws RangeError unless min <= max, both safe
+   * integers.
+   */
   int(min: number, max: number): number {
     if (!(min <= max)) throw new RangeError(`int(${min}, ${max}): min must not exceed max`);
     return uniformInt(this.generator, min, max);

@@ -4,7 +4,10 @@
  * because neighbouring small seeds give correlated draws.
  */
 
-/** murmur3's 32-bit finaliser: every input bit changes every output bit with probability about one half. */
+/**
+ * murmur3's 32-bit finaliser: every input bit changes every output bit with probability about one
+ * half.
+ */
 export function finalise32(word: number): number {
   let h = word;
   h ^= h >>> 16;

@@ -26,7 +26,9 @@ import { ciTest } from '../../test/tiered-test.ts';
 type AnyPeer = Peer;
 type World = Simulation<unknown, PeerMessage>;
 
-/** Positions examined in all runs of a kind and in one run, and choices carried out at one position. */
+/**
+ * Positions examined in all runs of a kind and in one run, and choices carried out at one position.
+ */
 const POSITIONS_OF_A_KIND = sized({ check: 12, nightly: 7_000 });
 const POSITIONS = 45;
 const MEMBERS = 4;
@@ -181,7 +183,9 @@ class Run {
   }
 }
 
-/** Examines some positions of a run; returns their number, and that of the choices it carried out. */
+/**
+ * Examines some positions of a run; returns their number, and that of the choices it carried out.
+ */
 function examine(peer: AnyPeer, schedule: Schedule, draw: Sequence): readonly [number, number] {
   const { world: whole } = new Run(peer, schedule);
   whole.run();

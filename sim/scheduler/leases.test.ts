@@ -1,4 +1,7 @@
-/** What proves that a lease is over, one timer after the other; and that walks keep to it whatever a peer does at its end. */
+/**
+ * Tests which timers prove that a lease has expired, and that walks respect this whatever a peer
+ * does on expiry.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { NONE, type Effect, type Peer, type PeerId } from '../../contract/index.ts';
 import { lonelyWalk } from '../../test/peers/lonely-walker.ts';

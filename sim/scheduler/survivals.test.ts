@@ -34,7 +34,7 @@ function outcomes(disk: Disk): string[] {
 }
 
 describe('what a crash can leave', () => {
-  test('of nothing on its way', () => {
+  test('without pending writes', () => {
     expect(outcomes(diskWith())).toEqual(['0 10 11']);
     expect(outcomesOf(diskWith()).ways).toBe(1);
   });

@@ -1,6 +1,7 @@
 /**
- * A peer that changes its state in place is the same peer to everybody. Each test compares one with the peer of values that
- * it is made of: what is run, what is shown of the past, and what goes on from there.
+ * A peer that changes its state in place is the same peer to everybody. Each test compares one with
+ * the peer of values that it is made of: what is run, what is shown of the past, and what goes on
+ * from there.
  */
 import { describe, expect, test } from '@jest/globals';
 import type { LogView, Peer } from '../../../contract/index.ts';
@@ -105,7 +106,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     }
   });
 
-  ciTest('are told as they were, forwards and backwards', () => {
+  ciTest('are shown as they were, forwards and backwards', () => {
     const { config, ...rest } = drawn('timed', 4);
     const schedule = {
       ...rest,
@@ -216,7 +217,7 @@ describe('a peer that cannot be repeated', () => {
 });
 
 describe('a peer that comes back in another state', () => {
-  test('is told so, where it would show a wrong past', () => {
+  test('is reported instead of showing a wrong earlier state', () => {
     const forgetful = inPlace(raft, { saves: true });
     const schedule = drawn('timed', 1);
     const peer: typeof forgetful = {

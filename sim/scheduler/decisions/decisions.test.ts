@@ -25,7 +25,7 @@ const ELECT_N1 = [
   deliver('RequestVoteReply', 2, 1),
 ] as const;
 
-describe('a run is written down as decisions', () => {
+describe('a run is recorded as decisions', () => {
   const names = [
     'chaos',
     'snapshots',
@@ -165,7 +165,7 @@ describe('decisions', () => {
     expect(simulation.nodes[3]!.view.term).toBe(2);
   });
 
-  test('behind the last one the faults stop, and the cluster recovers by itself', () => {
+  test('after the last one the faults stop, and the cluster recovers by itself', () => {
     const crash: Decision = { do: 'crash', node: 1, writes: 0, torn: null };
     const result = runSchedule(raft, decided([...ELECT_N1, crash], CALM_CONFIG, true));
     expect(result.verdict).toBe('pass');
@@ -192,7 +192,7 @@ describe('decisions', () => {
     }
   });
 
-  test('are told in words', () => {
+  test('are described in words', () => {
     expect([1, 2, 3, 4, 11, 12, 13, 21, 102, 111].map(ordinal).join(' ')).toBe(
       '1st 2nd 3rd 4th 11th 12th 13th 21st 102nd 111th',
     );

@@ -44,7 +44,7 @@ describe('what a peer throws', () => {
   );
 });
 
-ciTest('what breaks in the heal phase behind decisions is written down as decisions', () => {
+ciTest('a violation in the heal phase after decisions is recorded as decisions', () => {
   const { peer } = scenarioNamed('canary')!;
   let broken = 0;
   for (let seed = 2; seed <= 20; seed++) {

@@ -43,7 +43,7 @@ test('a leader whose election timer keeps running still sends heartbeats', () =>
   expect(timers.names[new Moves(world).runOut(id, false)!.ordinal]).toBe('heartbeat');
 });
 
-ciTest('the Figure 8 bug is found behind an idle timer', () => {
+ciTest('the Figure 8 bug is found despite an idle timer', () => {
   const name = 'commit-by-counting';
   const peer = wrapped(scenarioNamed(`bug-${name}`)!.peer, 'one idle timer');
   const conditions = { cap: 2_000_000, peersMin: 5, peersMax: 5, series: 0 };

@@ -49,7 +49,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     );
   });
 
-  ciTest('is told by decisions to the same hash, whatever the peer', () => {
+  ciTest('replays as decisions with the same hash, whatever the peer', () => {
     const peers: Peer[] = [raft, ...PLANTED_BUGS.map(({ peer }) => peer)];
     fc.assert(
       fc.property(seeds, fc.constantFrom(...peers), (seed, peer) => {
@@ -63,7 +63,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     );
   });
 
-  ciTest('is told by decisions to the same hash on connections, which break now and then', () => {
+  ciTest('replays as decisions with the same hash on connections, which break now and then', () => {
     let breaks = 0;
     fc.assert(
       fc.property(seeds, fc.constantFrom<Peer>(raft, told, logStreaming), (seed, peer) => {
@@ -80,7 +80,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     expect(breaks).toBeGreaterThan(RUNS);
   });
 
-  ciTest('goes on from any checkpoint as it went before', () => {
+  ciTest('resumes identically from any checkpoint', () => {
     fc.assert(
       fc.property(seeds, fc.nat(300), (seed, position) => {
         const schedule = drawn(strategy, seed, 3);
@@ -131,7 +131,8 @@ test('a bug that shows in clusters of one size only is walked in that size', () 
 });
 
 test('what a server applies again after a restart is no answer to the probe', () => {
-  // The walk proposes c1.1, and a restarted server applies it after the faults have stopped. Nothing new is ever committed.
+  // The walk proposes c1.1, and a restarted server applies it after the faults have stopped.
+  // Nothing new is ever committed.
   const scenario = scenarioNamed('bug-scan-stops-at-old-entry@macros')!;
   const seed = parseSeed('21474836711')!;
   const { config, ...rest } = scenario.draw(seed, 4);
