@@ -144,7 +144,7 @@ describe('a world driven from outside', () => {
     observer.attach(simulation);
     runUntil(simulation, 1_000_000);
     simulation.intervene({ kind: 'crash', node: 2 });
-    expect(observer.lines().join('\n')).toMatch(/n2 +is killed/);
+    expect(observer.lines().join('\n')).toMatch(/n2 +CRASHES/);
   });
 
   test('every intervention has words of its own', () => {

@@ -133,7 +133,7 @@ describe('a break', () => {
         'n2: RequestVoteReply to n1',
       ].toSorted(),
     );
-    expect(refused).toEqual(['it is not on its way']);
+    expect(refused).toEqual(['it is not in flight']);
   });
 
   test('is refused where there is nothing to break', () => {
@@ -153,7 +153,7 @@ describe('a break', () => {
       deliver('RequestVote', 1, 2),
     ]);
     expect(events).toEqual(['n2: RequestVote to n1']);
-    expect(refused).toEqual(['it is not on its way']);
+    expect(refused).toEqual(['it is not in flight']);
   });
 
   test('lets nothing else pass a message', () => {

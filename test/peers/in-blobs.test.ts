@@ -53,8 +53,11 @@ test('what it forgets is found: its vote', () => {
 describe('the report says which rules cannot watch it', () => {
   test('and why', () => {
     const [{ unwatched, evaluations }] = runs(inBlobs, 'timed', 1) as [RunResult];
-    expect(describeUnwatched(unwatched)).toBe(
-      'Next Beyond Match, Economy After Heal (bookkeeping rules that this peer does not name); 9 rules (the peer keeps its log in blobs, which the world cannot read)',
+    expect(describeUnwatched(unwatched)).toBe('9 checks (the log is stored in blobs)');
+    // The report omits opt-in checks, but the result lists them.
+    expect(unwatched).toHaveLength(11);
+    expect(unwatched.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['Next Beyond Match', 'Economy After Heal']),
     );
     expect(evaluations['Leader Completeness']).toBeGreaterThan(0);
     expect(evaluations['State Machine Safety']).toBeGreaterThan(0);

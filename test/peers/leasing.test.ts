@@ -142,7 +142,9 @@ test('a cluster driven by hand says what comes first, and settles it', () => {
   expect(cluster.state(1).lease).toBe('lease 1');
   // It lasts longer than the lease.
   cluster.timeout(2, 'promise');
-  expect(() => cluster.propose(1, 'x')).toThrow("n1's lease 1 timer has run out and comes first");
+  expect(() => cluster.propose(1, 'x')).toThrow(
+    "n1's lease 1 timer has expired and must fire first",
+  );
   cluster.propose(3, 'x');
   cluster.settle();
   expect(cluster.state(1).lease).toBe('');

@@ -130,14 +130,14 @@ describe('a refused write is told', () => {
 
   test('in stories and trace lines, with the messages that waited for it', () => {
     expect(tellStory(careful, schedule).steps[1]?.what).toBe(
-      'its write (t1, vote n1) FAILS (disk full); 2 messages that waited are never sent',
+      'disk fails to write (t1, vote n1) (disk full); 2 waiting messages are never sent',
     );
     const lines = new TraceLines(completePeer(careful), { keep: 2 });
     const simulation = simulate({ peer: careful, ...schedule, observer: lines });
     lines.attach(simulation);
     simulation.run();
     expect(lines.lines().join('\n')).toMatch(
-      /n1 +the disk refuses write w1 \(disk full\).*\n.*n1 never sends: -> n2,n3 RequestVote t1/,
+      /n1 +disk fails to write w1 \(disk full\).*\n.*n1 never sends: -> n2,n3 RequestVote t1/,
     );
   });
 

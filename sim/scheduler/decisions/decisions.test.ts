@@ -197,7 +197,7 @@ describe('decisions', () => {
       '1st 2nd 3rd 4th 11th 12th 13th 21st 102nd 111th',
     );
     expect(describeDecision(deliver('RequestVote', 1, 2, 3))).toBe(
-      'the 3rd RequestVote from n1 reaches n2',
+      'n2 receives the 3rd RequestVote from n1',
     );
     expect(describeDecision({ do: 'crash', node: 3, writes: 1, torn: null })).toBe(
       'n3 crashes; 1 unfinished write reached the disk',
