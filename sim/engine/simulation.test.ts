@@ -229,7 +229,7 @@ describe('the contract', () => {
         ...step(config, state, input),
         effects: undefined as never,
       }),
-      /returned something misshapen \(\w+\) at step, effects: found nothing/,
+      /returned a malformed value \(\w+\) at step, effects: found nothing/,
     ],
     [
       'sets ever new timers',

@@ -44,7 +44,7 @@ function throws(what: () => unknown): Partial<Raft> {
   });
 }
 
-const MISSHAPEN = 'returned something misshapen';
+const MISSHAPEN = 'returned a malformed value';
 
 /** What it is, how, and what the report must say of it. */
 const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = [
@@ -199,7 +199,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
   [
     'a message that is a number',
     effects('send', () => ({ message: 7 })),
-    /\.message: found 7|sent a message of a kind/,
+    /\.message: found 7|sent a message whose kind/,
   ],
   ['a message without a type', effects('send', () => ({ message: {} })), /n\d/],
   [
@@ -309,7 +309,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
     },
     'threw Error: no digest (digest)',
   ],
-  ['a kind that is a number', { kind: () => 7 as never }, 'sent a message of a kind'],
+  ['a kind that is a number', { kind: () => 7 as never }, 'sent a message whose kind'],
   [
     'a throwing kind',
     {
@@ -319,7 +319,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
     },
     'threw Error: unkind',
   ],
-  ['claims in a circle', { claims: () => cyclic() }, 'says of a message that it claims'],
+  ['claims in a circle', { claims: () => cyclic() }, 'returned invalid claims for a message'],
   [
     'throwing claims',
     {
