@@ -3,8 +3,7 @@ import fc from 'fast-check';
 import { sized } from '../test/tier.ts';
 import { check, LIMITS } from './check.ts';
 import type { Model, Operation } from './model/operation.ts';
-import { register, type RegisterInput } from './model/register.ts';
-import { store } from './model/store.ts';
+import { register, store, type RegisterInput } from './model/register.ts';
 import { HARD_HISTORIES } from './testing/hard.ts';
 import {
   drawnHistory,

@@ -1,41 +1,45 @@
-/** Whether a history is linearizable: the verdict, part by part. */
+/** Decides whether a history is linearizable, one partition at a time. */
 import type { Model, Operation } from './model/operation.ts';
-import { Search } from './search/search.ts';
+import { Search } from './search.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
-/** Operations of one part of the object, in the order of their beginnings. */
+/** The operations of one partition (see `Model.part`), in order of invocation. */
 export interface Part {
-  /** Its name, such as a key; empty if the object has no parts. */
+  /** The partition's name, such as a key; empty if the model has no partitions. */
   readonly name: string;
   readonly operations: readonly Operation[];
 }
 
+/** The budget of a check, shared by all partitions. Exceeding it yields the verdict `unknown`. */
 export interface Limits {
-  /** Steps of all searches together. */
+  /** The maximum number of search steps. */
   readonly steps: number;
-  /** Places that all searches together may remember: the memory that they need. */
+  /** The maximum number of visited search states to keep in memory. */
   readonly places: number;
-  /** Memory for the states of the object, roughly: each order may leave another one. Default: half a gigabyte. */
+  /** The approximate memory for model states, in bytes. Default: 500 MB. */
   readonly stateBytes?: number;
 }
 
 export type Verdict =
   | { readonly verdict: 'linearizable'; readonly steps: number }
-  /** `part` is one that is not; there may be others. */
+  /** `part` is the first partition found not to be linearizable; there may be others. */
   | { readonly verdict: 'not-linearizable'; readonly part: Part; readonly steps: number }
-  /** Nothing was found within the limits; `open` are the parts that may be either. */
+  /** The limits were reached first. `open` names the partitions that may be undecided. */
   | { readonly verdict: 'unknown'; readonly open: readonly string[]; readonly steps: number };
 
-/** Some ten seconds and half a gigabyte. */
+/** The default limits: roughly ten seconds and half a gigabyte. */
 export const LIMITS: Limits = { steps: 20_000_000, places: 10_000_000 };
 
 const STATE_BYTES = 500_000_000;
 
-/** A part gets so many steps before it is the next one's turn: one that is hard must not keep others from being judged. */
+/** Partitions take turns of this many steps, so that a hard one cannot starve the others. */
 const TURN = 1_024;
 
 /**
- * Judges a history. The time that it takes grows exponentially with the number of operations that overlap, hence the limits.
+ * Checks a history against a model. The time can grow exponentially with the number of concurrent
+ * operations, so `limits` bounds the search.
+ *
+ * @throws RaftSimError E_USAGE if an argument has the wrong type.
  *
  * @example
  * const history = [
@@ -85,7 +89,9 @@ export function check<S, I, O>(
   return { verdict: 'linearizable', steps };
 }
 
-/** The parts of a history in the order in which they were first used, without what says nothing. */
+/**
+ * Splits a history into partitions, in order of first use. Drops unanswered read-only operations.
+ */
 export function partsOf(model: Model, history: readonly Operation[]): readonly Part[] {
   const parts = new Map<string, Operation[]>();
   for (const operation of history) {
@@ -99,7 +105,7 @@ export function partsOf(model: Model, history: readonly Operation[]): readonly P
   return [...parts].map(([name, operations]) => ({ name, operations: inOrder(operations) }));
 }
 
-/** By their beginnings, as most histories are. */
+/** Sorts by invocation. Most histories are already sorted. */
 function inOrder(operations: readonly Operation[]): readonly Operation[] {
   const isSorted = operations.every(({ began }, i) => i === 0 || operations[i - 1]!.began < began);
   return isSorted ? operations : operations.toSorted((a, b) => a.began - b.began);

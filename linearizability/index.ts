@@ -1,7 +1,7 @@
-/** Checks what clients were told: could one object that does one operation at a time have given the same answers? */
+/** A linearizability checker for client histories, from the simulator or any other system. */
 export { check, LIMITS } from './check.ts';
 export type { Limits, Part, Verdict } from './check.ts';
-export { readHistory } from './formats/read.ts';
+export { readHistory } from './read-history.ts';
 export type { Model, Operation } from './model/operation.ts';
 export { register } from './model/register.ts';
 export type { RegisterInput } from './model/register.ts';

@@ -1,7 +1,7 @@
-/** Operations as bars, a lane for each client, from left to right in the order of time. */
+/** Lays out operations as bars on a timeline, with one lane per client. */
 import { describeOperation, type Model, type Operation } from './model/operation.ts';
 
-/** A bar between two columns; `to` null: it never ended. */
+/** A bar between two columns. `to` is null if the operation never completed. */
 export interface Bar {
   readonly operation: Operation;
   readonly words: string;
@@ -14,7 +14,7 @@ export interface Lane {
   readonly bars: readonly Bar[];
 }
 
-/** Columns so wide that the words fit into each bar, and how many there are. */
+/** Assigns columns so that each label fits into its bar. `width` is the number of columns. */
 export function lanesOf(
   model: Model,
   operations: readonly Operation[],
@@ -54,7 +54,7 @@ export function lanesOf(
   return { lanes, width };
 }
 
-/** `client 1  |write 1|     |read -> 2|`, a line for each client. */
+/** Draws one line of text per client, such as `client 1  |write 1|     |read -> 2|`. */
 export function drawLanes(model: Model, operations: readonly Operation[]): readonly string[] {
   const { lanes, width } = lanesOf(model, operations);
   const longest = Math.max(...lanes.map(({ process }) => process.length));

@@ -1,27 +1,27 @@
-/** Why a register cannot have given an answer, as far as one sentence can say it. */
+/** Classifies why the history of a register is not linearizable, for a one-sentence explanation. */
 import { textOf, type Operation } from './model/operation.ts';
 import type { RegisterInput } from './model/register.ts';
 
 type RegisterOperation = Operation<RegisterInput>;
 
 export type Reason =
-  /** Nobody had begun to write the value that `read` found. */
+  /** `read` returned a value before any write of it had begun. */
   | { readonly code: 'not-written'; readonly read: RegisterOperation }
-  /** `since` had ended before the read began, and nobody wrote the older value again. */
+  /** `read` returned a value that `since` had overwritten before the read began. */
   | {
       readonly code: 'overwritten';
       readonly read: RegisterOperation;
       readonly since: RegisterOperation;
     }
-  /** It takes more than two operations to see it. */
+  /** No pair of operations shows the problem. */
   | { readonly code: 'no-order' };
 
-/** The reason behind the first read that has one of its own. `operations` are those of one register. */
+/** Returns the reason for the first read that has a simple one. All operations share a key. */
 export function reasonOf(operations: readonly RegisterOperation[]): Reason {
   const reads = operations.filter(
     ({ input, output }) => input.f === 'read' && output !== undefined,
   );
-  // What is appended changes a value that somebody else wrote.
+  // Appends derive new values from old ones, so reads cannot be matched with writes.
   if (operations.some(({ input }) => input.f === 'append')) return { code: 'no-order' };
   for (const read of reads) {
     const found = textOf(read.output);
@@ -39,7 +39,7 @@ export function reasonOf(operations: readonly RegisterOperation[]): Reason {
   return { code: 'no-order' };
 }
 
-/** The value that the register held afterwards because of the operation, as text; null: none for sure. */
+/** Returns the value that an operation may have written, as text; null if it wrote nothing. */
 function writtenBy({ input, output }: RegisterOperation): string | null {
   if (input.f === 'write') return textOf(input.value);
   return input.f === 'cas' && output !== false ? textOf(input.to) : null;

@@ -1,15 +1,19 @@
 /**
- * The few operations of a history that cannot be explained. What is left out is never what would have explained the others: the
- * end of the history, operations that change nothing, and values with all who wrote and read them.
+ * Shrinks a non-linearizable history to a few operations. It makes only removals that cannot turn a
+ * linearizable history into a violation: a suffix of the history, read-only operations, and values
+ * together with all their writers and readers.
  */
 import { check, type Limits, type Part } from './check.ts';
 import { textOf, type Model, type Operation } from './model/operation.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
-/** For each attempt: one that takes longer is taken for a failed one. */
+/** The budget of each attempt. An attempt that exceeds it counts as failed. */
 const EFFORT: Limits = { steps: 1_000_000, places: 1_000_000 };
 
-/** The smallest part found that is not linearizable, by the beginnings of its operations. `part` is not. */
+/**
+ * Shrinks `part`, which must not be linearizable. Returns the remaining operations in order of
+ * invocation. Throws RaftSimError E_USAGE if an argument has the wrong type.
+ */
 export function smallest(model: Model, part: Part): readonly Operation[] {
   argumentsOf('smallest').object('model', model, 'apply').object('part', part, 'operations');
   const { operations } = part;
@@ -26,7 +30,7 @@ export function smallest(model: Model, part: Part): readonly Operation[] {
 
 type Judge = (operations: readonly Operation[]) => boolean;
 
-/** The history up to the first end by which it cannot be explained. */
+/** Returns the shortest prefix of the history that is not linearizable. */
 function withoutRest(operations: readonly Operation[], isIllegal: Judge): readonly Operation[] {
   const ends = operations.map(({ ended }) => ended).filter((ended) => ended !== Infinity);
   ends.sort((a, b) => a - b);
@@ -41,7 +45,7 @@ function withoutRest(operations: readonly Operation[], isIllegal: Judge): readon
   return isIllegal(found) ? found : operations;
 }
 
-/** What was known by then. */
+/** Cuts the history at `time`. Operations that were still running become unanswered. */
 function upTo(operations: readonly Operation[], time: number): readonly Operation[] {
   return operations
     .filter(({ began }) => began < time)
@@ -50,12 +54,12 @@ function upTo(operations: readonly Operation[], time: number): readonly Operatio
 
 type Group = ReadonlySet<Operation>;
 
-/** More values are not compared with each other, which takes the square of their number. */
+/** The limit for comparing values pairwise, which takes quadratic time. */
 const MOST_COMPARED = 2_000;
 
-/** Operations that are about the same values, directly or by way of others. None if some may be about anything. */
+/** Groups operations that share values, transitively. Empty if any may involve every value. */
 function groupsByValue(model: Model, operations: readonly Operation[]): readonly Group[] {
-  /** From each value to another one of its group, up to one that stands for all. */
+  /** A union-find forest over the values. */
   const parents = new Map<string, string>();
   const rootOf = (value: string): string => {
     let root = value;
@@ -92,7 +96,7 @@ function groupsByValue(model: Model, operations: readonly Operation[]): readonly
   return [...groups.values()];
 }
 
-/** Leaves out as many groups as possible: half of them, a quarter, and so on down to single ones. */
+/** Removes as many groups as possible, trying halves, then quarters, down to single groups. */
 function withoutGroups(
   groups: readonly Group[],
   operations: readonly Operation[],

@@ -1,6 +1,7 @@
 /**
- * What a peer may rest on once its writes are durable: a candidate its own vote, a leader its own copy of the entries
- * (Dissertation §10.2.1). Replies and vote requests name their write and wait for it on their own.
+ * Handles completed writes. A candidate counts its own vote, and a leader its own copy of the
+ * entries, only once they are durable (Dissertation §10.2.1). Messages need no handling here,
+ * because each names the write that it waits for.
  */
 import type { WriteToken } from '../contract/peer.ts';
 import { noteDurable } from './core/persistence.ts';

@@ -1,4 +1,4 @@
-/** Raft as pure functions, and the contract by which any other protocol can take its place. */
+/** The built-in Raft, and the peer interface through which any other protocol can replace it. */
 export * from '../contract/index.ts';
 export { checkConfig, MAX_PEER_ID, PeerConfigError } from './core/config.ts';
 export { NO_TERM, RaftLog } from './log/log.ts';

@@ -1,8 +1,9 @@
 /**
- * Raft as a {@link Peer}: hands every input to the file that knows what to do with it, and does nothing else.
+ * Raft as a {@link Peer}. This file only dispatches inputs to their handlers.
  *
- * There are two: {@link raft}, which is the paper's figure 2 with snapshots, and {@link modernRaft}, which has what people run
- * today (`core/extensions.ts`), membership changes, leadership transfer and reads as well. They share all code.
+ * There are three variants, which share all code. {@link raft} is figure 2 of the paper plus
+ * snapshots. {@link modernRaft} adds membership changes, leadership transfer, reads and the options
+ * in core/extensions.ts. {@link guardedRaft} also adds LeaseGuard.
  */
 import { NONE, plainMeaning } from '../contract/index.ts';
 import type { Durable, Input, Peer, PeerConfig, PeerId, StepResult } from '../contract/peer.ts';
@@ -52,25 +53,25 @@ import { onSendFailed } from './replication/unreachable.ts';
 import { withFirstMembers } from '../deprecated/contract/built-in.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
-/** How it keeps its books. */
+/** The opt-in checks that this implementation satisfies. */
 const RULES = ['Next Beyond Match', 'Commit Progress', 'Log As Written', 'Economy After Heal'];
 
 type Described = Required<
   Pick<Peer<RaftState, RaftMessage>, 'kinds' | 'kind' | 'claims' | 'describe' | 'digest'>
 >;
 
-/** A peer that says all that it can of its messages. */
+/** A Raft peer with all the optional members that describe messages. */
 export type RaftPeer = Peer<RaftState, RaftMessage> & Described;
 
-/** What happens to a modern Raft only. */
+/** The optional inputs of the modern Raft. */
 type Operation = 'read' | 'transfer' | 'reconfigure' | 'sendFailed';
 
 export type ModernRaftPeer = Peer<RaftState, RaftMessage, Operation> & Described;
 
 /**
- * A Raft peer that decides by the standard rules, except where `replaced` says otherwise.
+ * Creates a basic Raft peer that uses the standard rules, except those in `replaced`.
  *
- * Its `init` throws a `PeerConfigError` on a configuration out of range.
+ * Its `init` throws a `PeerConfigError` if the configuration is out of range.
  */
 export function createRaftPeer(replaced: Partial<Rules> = {}): RaftPeer {
   argumentsOf('createRaftPeer').object('replaced', replaced);
@@ -80,7 +81,8 @@ export function createRaftPeer(replaced: Partial<Rules> = {}): RaftPeer {
 }
 
 /**
- * The same with all extensions, which are options of the peer, and with membership changes and leadership transfer.
+ * Like {@link createRaftPeer}, but with membership changes, leadership transfer, reads, and the
+ * {@link EXTENSIONS} as options.
  *
  * @example
  * const config = { ...CALM_CONFIG, options: { preVote: true, checkQuorum: false } };
@@ -99,7 +101,8 @@ export function createModernRaftPeer(replaced: Partial<Rules> = {}): ModernRaftP
 }
 
 /**
- * The same with LeaseGuard (`core/lease-guard.ts`). It needs a clock, so it runs only where one decides what happens next.
+ * Like {@link createModernRaftPeer}, but with LeaseGuard (core/lease-guard.ts). It needs a clock,
+ * so it supports only timed runs.
  *
  * @example
  * runSchedule(guardedRaft, { scenario: 'mine', seed: { high: 0, low: 1 }, config: CALM_CONFIG, faults: [] });
@@ -153,10 +156,10 @@ function peerWith(replaced: Partial<Rules>): Omit<ModernRaftPeer, 'name' | 'kind
 /** Raft as published. */
 export const raft = createRaftPeer();
 
-/** Raft as people run it. */
+/** Raft with the extensions that production systems use. */
 export const modernRaft = createModernRaftPeer();
 
-/** Raft whose log is its lease. */
+/** The modern Raft with LeaseGuard. */
 export const guardedRaft = createGuardedRaftPeer();
 
 function dispatch(turn: Turn, input: Input<RaftMessage, Operation>): void {
@@ -186,7 +189,7 @@ function dispatch(turn: Turn, input: Input<RaftMessage, Operation>): void {
   }
 }
 
-/** A newer term is adopted whatever the message says (Raft §5.1), unless it comes from a candidate that nobody needs. */
+/** Adopts a newer term from any message (Raft §5.1), except from an ignored candidate. */
 function onMessage(turn: Turn, from: PeerId, message: RaftMessage): void {
   const { term } = message;
   if (term > turn.state.term) {

@@ -1,9 +1,9 @@
-/** Operations and answers as text. */
+/** Formats operations and their values. */
 import type { Model, Operation } from '../../contract/model.ts';
 
 export type { Model, Operation } from '../../contract/model.ts';
 
-/** Plain data as text: the same for equal values, whatever the order of their keys. */
+/** Serialises plain data canonically: equal values give equal text, whatever their key order. */
 export function textOf(value: unknown): string {
   return JSON.stringify(value, (_key, part: unknown) =>
     typeof part === 'object' && part !== null && !Array.isArray(part)

@@ -1,18 +1,18 @@
-/** Registers, one for each key: what most histories of key/value stores are about. */
+/** Models of registers and of a key/value store. */
 import type { Model } from './operation.ts';
 import { judgeByZones } from './zones.ts';
 
-/** `key` left out: there is one register. */
+/** An operation on a register. Omit `key` if there is only one register. */
 export type RegisterInput = { readonly key?: unknown } & (
   | { readonly f: 'read' }
   | { readonly f: 'write'; readonly value: unknown }
-  /** Puts text behind what is there. */
+  /** Appends text to the current value. */
   | { readonly f: 'append'; readonly value: string }
-  /** Writes `to` if the register holds `from`. Its answer says whether it did. */
+  /** Writes `to` if the register holds `from`. The output says whether it did. */
   | { readonly f: 'cas'; readonly from: unknown; readonly to: unknown }
 );
 
-/** Registers that hold null at first. */
+/** One register per key, each initially null. */
 export const register: Model<unknown, RegisterInput> = {
   name: 'register',
   initial: null,
@@ -41,7 +41,7 @@ export const register: Model<unknown, RegisterInput> = {
       case 'append':
         return [input.value];
       case 'cas':
-        // One that was refused says that the register held anything else.
+        // A failed CAS implies that the register held some other value, which could be any.
         return output === false ? null : [input.from, input.to];
     }
   },
@@ -79,3 +79,23 @@ function same(a: unknown, b: unknown): boolean {
 function text(value: unknown): string {
   return value === null ? 'nothing' : JSON.stringify(value);
 }
+
+export type Store = Readonly<Record<string, unknown>>;
+
+/** A key/value store: all registers in one state. Every key is initially null. */
+export const store: Model<Store, RegisterInput> = {
+  ...register,
+  name: 'key/value store',
+  initial: {},
+  apply(values, input) {
+    const key = String(input.key);
+    const before = values[key] ?? null;
+    const [after, output] = register.apply(before, input);
+    if (after === before) return [values, output];
+    if (!Object.hasOwn(values, key)) return [{ ...values, [key]: after }, output];
+    // Assignment is much faster than an object literal with a computed key.
+    const next = { ...values };
+    next[key] = after;
+    return [next, output];
+  },
+};

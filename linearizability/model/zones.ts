@@ -1,25 +1,30 @@
 /**
- * Registers whose every write has a value of its own are judged without a search (Gibbons and Korach, 1997). Who read a value
- * and who wrote it form a cluster, which must take effect without any other write in between. It occupies its zone: from the
- * first end in it to the last beginning, or the other way round if all of it overlaps.
+ * Checks a register without a search if every write has a unique value (Gibbons and Korach, 1997).
+ *
+ * The write of a value and its reads form a cluster, which must take effect with no other write in
+ * between. A cluster's zone runs from its first response to its last invocation, or the other way
+ * round if all its operations overlap.
  */
 import type { Operation } from './operation.ts';
 import type { RegisterInput } from './register.ts';
 
 interface Cluster {
-  /** When its write began; Infinity: nobody has written the value so far. */
+  /** When the write was invoked; Infinity if none has been seen. */
   written: number;
   firstEnd: number;
   lastBeginning: number;
-  /** The first end of a read. */
+  /** When the first read completed. */
   firstRead: number;
   isRead: boolean;
 }
 
-/** Before everything. */
+/** A time before all operations. */
 const START = -1;
 
-/** Whether one register could have given these answers; null: they are not of this kind. */
+/**
+ * Whether the operations are linearizable. Returns null unless all are reads, or writes of unique
+ * primitive values.
+ */
 export function judgeByZones(
   operations: readonly Operation<RegisterInput>[],
   initial: unknown,
@@ -62,16 +67,19 @@ export function judgeByZones(
 interface Zone {
   readonly low: number;
   readonly high: number;
-  /** Whether the value was held from `low` to `high`; else all of the cluster may take effect at one moment in between. */
+  /**
+   * True for a forward zone, in which the register holds the value throughout. In a backward zone,
+   * the whole cluster may take effect at a single instant.
+   */
   readonly isHeld: boolean;
 }
 
 function fits(clusters: readonly Cluster[]): boolean {
   const zones: Zone[] = [];
   for (const { written, firstEnd, lastBeginning, firstRead, isRead } of clusters) {
-    // A read that ended before the write began, or of what nobody wrote.
+    // A read completed before the write began, or returned a value that was never written.
     if (isRead && firstRead < written) return false;
-    // Nobody knows whether a write took place that never ended and that nobody read.
+    // A write that never completed and was never read need not have taken effect.
     if (!isRead && firstEnd === Infinity) continue;
     zones.push(
       firstEnd < lastBeginning
@@ -80,7 +88,7 @@ function fits(clusters: readonly Cluster[]): boolean {
     );
   }
   zones.sort((a, b) => a.low - b.low);
-  // Until then the newest value that was held.
+  // The end of the latest forward zone.
   let heldTo = -Infinity;
   for (const { low, high, isHeld } of zones) {
     if (isHeld ? low < heldTo : high < heldTo) return false;

@@ -1,4 +1,4 @@
-/** Histories that leave a search no way out: fifty clients at once, and then a read that no order of theirs explains. */
+/** Worst cases for the search: fifty concurrent operations, then a read that no order explains. */
 import type { Operation } from '../model/operation.ts';
 import type { RegisterInput } from '../model/register.ts';
 

@@ -1,12 +1,12 @@
-/** Histories for tests: drawn ones, and a judge that tries every order. */
+/** Generated histories for tests, and a brute-force checker to compare against. */
 import fc from 'fast-check';
 import { textOf, type Model, type Operation } from '../model/operation.ts';
 import type { RegisterInput } from '../model/register.ts';
 
-/** Whether some order of the operations fits, found by trying all. */
+/** Decides linearizability by trying every order. */
 export function judgedByHand(model: Model, operations: readonly Operation[]): boolean {
   const extend = (state: unknown, left: readonly Operation[]): boolean => {
-    // What never ended need not have happened.
+    // An operation that never completed need not have taken effect.
     if (left.every(({ ended }) => ended === Infinity)) return true;
     const firstEnd = Math.min(...left.map(({ ended }) => ended));
     return left.some((next) => {
@@ -25,7 +25,7 @@ export function judgedByHand(model: Model, operations: readonly Operation[]): bo
   return extend(model.initial, operations);
 }
 
-/** Beginnings and ends of so many operations in any order, by a few clients; some never end. */
+/** Generates invocation and response times for `count` operations. Some never complete. */
 function drawnTimes(
   count: number,
 ): fc.Arbitrary<readonly Pick<Operation, 'process' | 'began' | 'ended'>[]> {
@@ -63,7 +63,7 @@ function drawnWith(
 
 const value = fc.constantFrom(null, 1, 2);
 
-/** Of one register with few values: about as many fit as do not. */
+/** Histories of one register with few values. About half are linearizable. */
 export const drawnHistory = drawnWith(
   7,
   fc.oneof(
@@ -75,7 +75,7 @@ export const drawnHistory = drawnWith(
   ),
 );
 
-/** Of a text to which clients append, each a letter of its own. */
+/** Histories of a string to which clients append letters. */
 export const drawnTexts = drawnWith(
   7,
   fc.oneof(
@@ -87,7 +87,7 @@ export const drawnTexts = drawnWith(
   ),
 );
 
-/** The same with reads and writes only, each write with a value of its own. */
+/** Histories of reads and writes only, in which every written value is unique. */
 export const drawnUniqueHistory = drawnWith(
   7,
   fc.oneof(
@@ -102,7 +102,7 @@ export const drawnUniqueHistory = drawnWith(
   ),
 );
 
-/** Of a store: registers and texts under two keys, at the same time. */
+/** Histories of a store: a register and a string under two keys, used concurrently. */
 export const drawnStoreHistory = fc.tuple(drawnHistory, drawnTexts).map((parts) =>
   parts.flatMap((operations, key) =>
     operations.slice(0, 4).map(({ process, input, output, began, ended }) => ({

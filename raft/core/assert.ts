@@ -1,12 +1,12 @@
 /**
- * What must hold at a branch, by the paper (Raft) or the dissertation, said where the branch is taken.
+ * Assertions that cite the rule of the Raft paper or the dissertation on which a branch relies.
  *
- * Asserted is only what one server can vouch for, whatever the others do and whichever rules it decides by. What rests on
- * all servers keeping all rules (at most one leader a term, committed entries stay) no server can see: it is for the
- * invariants of the simulator, which see all of them.
+ * They assert only what a single server can guarantee, whatever other servers do and whichever
+ * `Rules` it uses. Cluster-wide properties, such as at most one leader per term, are checked by the
+ * simulator's invariants.
  */
 
-/** A peer is where it cannot be. The message cites the rule; the stack tells the place. */
+/** A peer has reached an impossible state. The message cites the violated rule. */
 export class RaftAssertionError extends Error {
   constructor(rule: string) {
     super(rule);

@@ -1,16 +1,16 @@
-/** Checks what a peer is told at start. Nothing else in raft/ looks at the plausibility of a configuration. */
+/** Validates a peer's configuration at start-up. The rest of raft/ assumes that it is valid. */
 import type { PeerConfig } from '../../contract/peer.ts';
 import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
-/** Votes are kept in a 32-bit mask, hence the bound. */
+/** The highest server id. Sets of servers are stored as 32-bit masks. */
 export const MAX_PEER_ID = 31;
 
 /** A configuration field is out of range. */
 export class PeerConfigError extends RangeError {
   readonly field: keyof PeerConfig;
   readonly value: unknown;
-  /** The accepted range, in words. */
+  /** A description of the accepted range. */
   readonly expected: string;
 
   constructor(field: keyof PeerConfig, value: unknown, expected: string) {
@@ -23,7 +23,7 @@ export class PeerConfigError extends RangeError {
 }
 
 /**
- * Accepts a configuration or says what is wrong with it.
+ * Validates a configuration.
  *
  * @throws {PeerConfigError} naming the first field that is out of range.
  */

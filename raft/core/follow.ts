@@ -1,10 +1,10 @@
-/** The way back to follower, from any role (Raft §5.1). */
+/** The transition from any role to follower (Raft §5.1). */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { NO_LEASE, NO_READS, NOTHING_FORWARDED } from './state.ts';
 import { cancelLeaderTimers, restartElectionTimer } from './timers.ts';
 import type { Turn } from './turn.ts';
 
-/** Whoever it followed will answer nothing any more; `next` is who leads now, or NONE. */
+/** Switches to the leader `next` (or NONE) and rejects the reads forwarded to the old one. */
 export function leaveLeader(turn: Turn, next: PeerId): void {
   const { state, effects } = turn;
   state.leader = next;
@@ -13,7 +13,10 @@ export function leaveLeader(turn: Turn, next: PeerId): void {
   state.forwarded = NOTHING_FORWARDED;
 }
 
-/** Follows `leader` (NONE if unknown) in `term`, which is not older than ours. The vote stays unless the term is new. */
+/**
+ * Follows `leader` (NONE if unknown) in `term`, which must not be older than ours. The vote is kept
+ * unless the term is new.
+ */
 export function becomeFollower(turn: Turn, term: number, leader: PeerId): void {
   const { state, rules } = turn;
   if (rules.forgetsVote(state.term, term)) state.votedFor = NONE;

@@ -1,55 +1,61 @@
 /**
- * LeaseGuard (arXiv 2512.15659): the log is the lease. Each entry says when it was written, and how long its lease is. While the
- * newest committed one is young, a leader reads without asking anybody, since whoever succeeds it holds that entry too, and commits
- * nothing before it has become old. A successor reads at once as well, unless its predecessor may have committed more than it
- * knows of.
+ * LeaseGuard (arXiv 2512.15659) uses the log as the lease. Each entry records when it was written
+ * and how long its lease lasts.
  *
- * It takes clocks that know their own error, and no timer that anybody has to trust.
+ * While the lease of the newest committed entry is valid, the leader serves reads locally. This is
+ * safe because any successor also holds that entry and commits nothing until its lease expires. The
+ * successor can serve reads at once too, unless its predecessor may have committed more than the
+ * successor knows of.
+ *
+ * The scheme needs clocks with bounded uncertainty, but it does not depend on accurate timers.
  */
 import type { LogEntry, Snapshot, Us } from '../../contract/peer.ts';
 import type { Dated, Written } from '../messages/written.ts';
 import { startGuardTimer } from './timers.ts';
 import type { Turn } from './turn.ts';
 
-/** What a leader has from its predecessors. */
+/** The entries and leases that a leader inherits from its predecessors. */
 export interface Inheritance {
-  /** Where their entries end. */
+  /** The index of their last entry. */
   readonly lastIndex: number;
   /** When the last of their leases ends, at the latest. */
   readonly untilUs: Us;
 }
 
-/** Of an empty log. */
+/** The expiry time if no entry carries a lease. */
 const NEVER: Us = Number.MIN_SAFE_INTEGER;
 
-/** What an entry of this step would say; null: there is no guard. */
+/** Returns the timestamp for an entry written in this step, or null without LeaseGuard. */
 function now({ config: { clock, options } }: Turn): Written | null {
   const leaseUs = options?.['leaseUs'];
   if (clock === undefined || typeof leaseUs !== 'number') return null;
   return { earliestUs: clock.earliestUs, latestUs: clock.latestUs, leaseUs };
 }
 
-/** `entry` with the time, if there is a guard. */
+/** Adds a timestamp to `entry` if LeaseGuard is enabled. */
 export function dated(turn: Turn, entry: LogEntry): Dated<LogEntry> {
   const written = now(turn);
   return written === null ? entry : { ...entry, written };
 }
 
-/** `snapshot` with the time of its last entry, whose lease outlives the compaction. */
+/** Copies the last entry's timestamp to `snapshot`, because its lease outlives compaction. */
 export function datedAsLog(turn: Turn, snapshot: Snapshot): Dated<Snapshot> {
   const written = writtenAt(turn, snapshot.index);
   return written === undefined ? snapshot : { ...snapshot, written };
 }
 
-/** For an index from that of the snapshot on. */
+/** Returns the timestamp at `index`, which must be at least the snapshot's index. */
 function writtenAt({ state: { log, snapshot } }: Turn, index: number): Written | undefined {
   const holder: Dated<LogEntry | Snapshot> | null = log.entryAt(index) ?? snapshot;
   return holder?.written;
 }
 
 /**
- * A leadership begins, and has appended nothing yet. An older entry may have a longer lease than the newest. But whoever committed
- * an entry has waited for the leases of all terms before it.
+ * Computes when the inherited leases expire. Call it before a new leader appends anything.
+ *
+ * An older entry may have a longer lease than the newest, so several must be examined. The scan can
+ * start at the commit index, because the leader that committed that entry had waited for the leases
+ * of all earlier terms.
  */
 export function inherit(turn: Turn): void {
   const { state, rules } = turn;
@@ -67,12 +73,12 @@ export function inherit(turn: Turn): void {
   if (isHeldBack(turn)) startGuardTimer(turn, own.leaseUs);
 }
 
-/** Whether a predecessor may still read without knowing of us, so that nothing may be committed. */
+/** Whether a predecessor may still serve reads under its lease, which forbids any commit. */
 export function isHeldBack({ state: { inheritance }, config, rules }: Turn): boolean {
   return inheritance !== null && !rules.isLeaseOver(config.clock!, inheritance.untilUs);
 }
 
-/** Whether a leader may read what it knows to be committed, at once. */
+/** Whether a leader may serve a read at its commit index without contacting other servers. */
 export function isGuarded(turn: Turn): boolean {
   const { state, config, rules } = turn;
   const { commitIndex, inheritance, log, term } = state;

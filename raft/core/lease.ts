@@ -1,8 +1,10 @@
 /**
- * Leases (Dissertation §6.4.1): whoever accepts a leader's entries or heartbeats promises to support no other candidate for the
- * shortest election timeout. While a majority is bound by that, nobody else can lead, and the leader answers reads by itself.
+ * Leader leases (Dissertation §6.4.1). A follower that accepts a leader's entries or heartbeat
+ * promises not to support another candidate for the minimum election timeout. While a majority is
+ * bound by that promise, no other server can be elected, so the leader serves reads locally.
  *
- * A lease counts from the moment at which the leader asked for it. It has a timer, not a date: no server reads a clock.
+ * A lease is measured from the moment the leader requested it. It uses a timer, so no server reads
+ * a clock.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { isQuorum } from './membership.ts';
@@ -10,13 +12,13 @@ import type { Lease } from './state.ts';
 import { LEASE_TIMERS, startLeaseTimer } from './timers.ts';
 import type { Turn } from './turn.ts';
 
-/** Whether the sender is bound to its leader from now on: it has just accepted what the leader sent. */
+/** Makes the promise after accepting an AppendEntries. Returns false if leases are disabled. */
 export function promise({ state, extensions }: Turn): boolean {
   if (extensions.leaseReads) state.hasPromised = true;
   return extensions.leaseReads;
 }
 
-/** The heartbeats that are about to leave ask for the next lease, unless an earlier round still waits for answers. */
+/** Requests the next lease with the coming heartbeats, unless a request is still pending. */
 export function askForLease(turn: Turn): void {
   const { state, extensions } = turn;
   const { lease } = state;
@@ -29,7 +31,7 @@ export function askForLease(turn: Turn): void {
   takeIfGranted(turn);
 }
 
-/** A follower has answered what was sent in `round` or later, in our term, and is bound. */
+/** Records that a follower granted the lease in its reply to heartbeat round `round`. */
 export function noteGrant(turn: Turn, from: PeerId, term: number, round: number): void {
   const { state } = turn;
   const { lease } = state;
@@ -47,21 +49,22 @@ function takeIfGranted(turn: Turn): void {
   }
 }
 
-/** A lease is over, whether it was granted or not. */
+/** Handles the expiry of a lease, whether it was held or only requested. */
 export function onLeaseEnd({ state }: Turn, timer: string): void {
   const { lease } = state;
   const asked = lease.asked?.timer === timer ? null : lease.asked;
   state.lease = { ...lease, asked, held: lease.held === timer ? null : lease.held };
 }
 
-/** Whether nobody else can lead now. */
+/** Whether the lease guarantees that no other server is leader. */
 export function holdsLease({ state }: Turn): boolean {
   return state.lease.held !== null;
 }
 
 /**
- * The leader has told another server to succeed it. No promise stops that one, however late it hears of it: there are no leases
- * for the rest of the term (databendlabs/openraft#1747, tikv/tikv#1593).
+ * Gives up leases for the rest of the term, when the leader sends TimeoutNow. Promises do not stop
+ * the transfer target from being elected, and the message may arrive arbitrarily late
+ * (databendlabs/openraft#1747, tikv/tikv#1593).
  */
 export function forgoLease({ state, rules }: Turn): void {
   if (rules.forgoesLease()) state.lease = FORGONE;

@@ -1,4 +1,4 @@
-/** What follows from the configuration in effect: whose votes count, and to whom a leader replicates. */
+/** Applies the current configuration: which votes count, and which servers a leader tracks. */
 import type { Configuration, LogEntry } from '../../contract/peer.ts';
 import { configurationAt, isMember } from '../log/configuration.ts';
 import { probing, replicating, type Progress } from './progress.ts';
@@ -6,7 +6,7 @@ import { countVotes } from './rules.ts';
 import type { Turn } from './turn.ts';
 import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
-/** Whether the servers in `votes`, a set as the peer's `votes` is, are enough to elect a leader, or to know that it leads. */
+/** Whether the servers in the bit mask `votes` form a quorum that can elect or confirm a leader. */
 export function isQuorum(
   { state, rules }: Turn,
   votes: number,
@@ -23,7 +23,7 @@ function setOf(group: readonly number[]): number {
   return set;
 }
 
-/** Whether this server may stand for election. */
+/** Whether this server may start an election. */
 export function mayStand({ state, rules, config }: Turn): boolean {
   const { configuration, configurationIndex, commitIndex, log, snapshot } = state;
   if (configurationIndex <= commitIndex) return rules.mayStand([configuration], config.id);
@@ -32,8 +32,8 @@ export function mayStand({ state, rules, config }: Turn): boolean {
 }
 
 /**
- * The log behind `after` was replaced by `entries`: a configuration among them is in effect from now on, and one that is gone
- * no more (Dissertation §4.1).
+ * Updates the configuration after `entries` replaced the log after index `after`. A configuration
+ * takes effect when it is appended and is reverted when it is truncated (Dissertation §4.1).
  */
 export function followLog(turn: Turn, after: number, entries: readonly LogEntry[]): void {
   const { state, rules } = turn;
@@ -44,7 +44,7 @@ export function followLog(turn: Turn, after: number, entries: readonly LogEntry[
   }
 }
 
-/** The configuration of a log that has just begun behind a leader's snapshot. */
+/** Updates the configuration after installing a leader's snapshot. */
 export function followSnapshot(turn: Turn): void {
   adoptAsOf(turn, turn.state.log.lastIndex);
 }
@@ -63,8 +63,8 @@ function adopt(turn: Turn, configuration: Configuration, index: number): void {
 }
 
 /**
- * What a leader knows of each member, by its id. New ones are tried from the end of the log on (Raft figure 2); for the
- * leader itself counts what is durable here.
+ * Builds a leader's progress table, indexed by peer id. New members are probed from the end of the
+ * log (Raft figure 2). The leader's own slot tracks its durable entries.
  */
 export function trackMembers(
   { state, config }: Turn,

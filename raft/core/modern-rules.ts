@@ -1,4 +1,4 @@
-/** The decisions behind the {@link EXTENSIONS} and behind membership changes, for the same use as those of figure 2. */
+/** The replaceable rules of the {@link EXTENSIONS} and of membership changes. See rules.ts. */
 import {
   majorityOf,
   type Clock,
@@ -11,67 +11,73 @@ import { configurationAt, isVoter, type Effective } from '../log/configuration.t
 import type { RaftLog } from '../log/log.ts';
 import { extensionsOf, type Extensions } from './extensions.ts';
 
-/** Servers of which a decision needs a majority. */
+/** A set of servers in which a decision needs a majority. */
 export type Group = readonly PeerId[];
 
 export interface ModernRules {
-  /** Which extensions are on. */
+  /** Returns the enabled extensions. */
   readonly extensionsOf: (config: PeerConfig) => Extensions;
 
-  /** The groups whose majorities elect a leader: the voters, and during a joint change the old voters as well (Dissertation §4.3). */
+  /**
+   * The groups whose majorities elect a leader: the voters and, in a joint configuration, the old
+   * voters (Dissertation §4.3).
+   */
   readonly groupsToWin: (configuration: Configuration) => readonly Group[];
-  /** The groups whose majorities commit an entry; the same. */
+  /** The groups whose majorities commit an entry; normally the same as `groupsToWin`. */
   readonly groupsToCommit: (configuration: Configuration, leader: PeerId) => readonly Group[];
   /**
-   * Whether a server may stand for election: if it votes by one of the configurations that may count. While the newest is
-   * not known to be committed, the one before it may: whoever the change removes can be the only one that can win
-   * (Dissertation §4.2.2).
+   * Whether a server may start an election: it must be a voter in one of `configurations`. Until
+   * the newest configuration is known to be committed, the previous one is included, because a
+   * server being removed may be the only one that can win (Dissertation §4.2.2).
    */
   readonly mayStand: (configurations: readonly Configuration[], id: PeerId) => boolean;
 
-  /** Whether a server takes part in a pre-vote of `requestTerm`: whoever it hears from has a chance to lead. */
+  /** Whether a pre-vote request from `requestTerm` is current, so that its sender could win. */
   readonly isPreVoteCurrent: (requestTerm: number, term: number) => boolean;
   /** Whether a server that hears from a leader ignores a candidate (Dissertation §4.2.3). */
   readonly ignoresCandidate: (hearsLeader: boolean, isTransfer: boolean) => boolean;
-  /** Whether the target of a transfer has all that the leader has (Dissertation §3.10). */
+  /** Whether the target of a transfer holds the leader's whole log (Dissertation §3.10). */
   readonly isCaughtUp: (matchIndex: number, lastIndex: number) => boolean;
 
   /**
-   * Whether a leader knows what its predecessors committed: once an entry of its own term is committed, and `committedTerm` is
-   * that of the newest one (Dissertation §6.4).
+   * Whether a leader knows all that its predecessors committed. It does once `committedTerm`, the
+   * term of the last committed entry, is its own (Dissertation §6.4).
    */
   readonly isReadable: (committedTerm: number, term: number) => boolean;
-  /** How many of `peers` servers must confirm that a leader leads before it lets clients read (Dissertation §6.4). */
+  /** How many of `peers` servers must confirm the leadership before a read (Dissertation §6.4). */
   readonly quorumToRead: (peers: number) => number;
   /**
-   * How long a lease lasts that rests on promises of `promiseUs`. The leader's clock may be the slowest that there is, and a
-   * follower's the fastest: both stray by `driftPpm` at most (Dissertation §6.4.1).
+   * The length of a lease that is based on promises of `promiseUs`. It allows for the leader's
+   * clock being slow and a follower's being fast, each by `driftPpm` (Dissertation §6.4.1).
    */
   readonly leaseUs: (promiseUs: number, driftPpm: number) => number;
-  /** Whether a server that starts in `term` may have promised something before it crashed (tikv/tikv#15035). */
+  /** Whether a server that restarts in `term` may have granted a lease before (tikv/tikv#15035). */
   readonly mayHavePromised: (term: number) => boolean;
-  /** Whether a leader that hands over gives up its lease: its successor needs no majority that waits. */
+  /** Whether a leader gives up its lease in a transfer, whose target ignores promises. */
   readonly forgoesLease: () => boolean;
 
-  /** LeaseGuard: whether `untilUs` has passed, for sure (arXiv 2512.15659). */
+  /** LeaseGuard: whether `untilUs` has certainly passed (arXiv 2512.15659). */
   readonly isLeaseOver: (clock: Clock, untilUs: number) => boolean;
-  /** The same: whether it has not, for sure. */
+  /** LeaseGuard: whether `untilUs` is certainly still in the future. */
   readonly isLeaseOn: (clock: Clock, untilUs: number) => boolean;
-  /** The same: how long a predecessor may read by an entry. The entry says so, whatever this server is configured with. */
+  /** LeaseGuard: the length of an inherited lease. The entry's value overrides this server's. */
   readonly inheritedLeaseUs: (entryUs: number, configuredUs: number) => number;
-  /** The same: whether a new leader knows all that its predecessor may have committed. What is behind `commitIndex` is in limbo. */
+  /**
+   * LeaseGuard: whether a new leader knows all that its predecessor may have committed. Entries
+   * after `commitIndex` are in limbo.
+   */
   readonly mayInherit: (commitIndex: number, inheritedIndex: number) => boolean;
 
-  /** Whether the newest configuration, that of `index`, may be replaced: it is committed (Dissertation §4.1). */
+  /** Whether the configuration at `index` is committed and may be replaced (Dissertation §4.1). */
   readonly isChangeOver: (index: number, commitIndex: number) => boolean;
   /**
-   * Whether a leader may change the voters: once an entry of its own term is committed, and `committedTerm` is that of the
-   * newest one (D. Ongaro, raft-dev, 10 July 2015).
+   * Whether a leader may change the voters. It may once `committedTerm`, the term of the last
+   * committed entry, is its own (D. Ongaro, raft-dev, 10 July 2015).
    */
   readonly mayReconfigure: (committedTerm: number, term: number) => boolean;
-  /** Whether a leader ends a joint change that began in `jointTerm`: any leader does (etcd-io/etcd#12136). */
+  /** Whether a leader completes a joint change from `jointTerm`. Any must (etcd-io/etcd#12136). */
   readonly mayLeaveJoint: (jointTerm: number, term: number) => boolean;
-  /** Whether the configuration of `index` is gone with the entries behind `after`. */
+  /** Whether truncating the log after index `after` removes the configuration at `index`. */
   readonly revertsConfiguration: (index: number, after: number) => boolean;
   /** The configuration that a server starts with: the newest on its disk. */
   readonly configurationOnDisk: (

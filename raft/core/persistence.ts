@@ -1,9 +1,10 @@
 /**
- * Persist before send (Raft figure 2): every write gets the next token, and every message names the write it waits for.
+ * Persist before sending (Raft figure 2). Every write gets the next token, and every message names
+ * the write that it waits for.
  *
- * Term and vote are written as soon as the step writes or sends anything else, so nothing that rests on them can
- * overtake them, and a step that changes both a term and a vote costs one write. Failing disks are not modelled:
- * a write becomes durable or the peer crashes.
+ * Term and vote are written just before the step's next write or send. So nothing that depends on
+ * them can overtake them, and changing both in one step costs one write. This peer does not handle
+ * disk errors: a write either becomes durable or is lost in a crash.
  */
 import type { LogEntry, PeerId, Snapshot, WriteToken } from '../../contract/peer.ts';
 import { indexStoredBy, withoutWrites, withWrite } from '../log/pending-writes.ts';
@@ -13,7 +14,7 @@ import { followLog } from './membership.ts';
 import type { Draft } from './state.ts';
 import type { Turn } from './turn.ts';
 
-/** Writes term and vote if this step has changed them since they were written last. */
+/** Writes term and vote if they have changed since they were last written. */
 export function saveHardState(turn: Turn): void {
   const { state, rules } = turn;
   const { term, votedFor } = state;
@@ -25,7 +26,7 @@ export function saveHardState(turn: Turn): void {
   turn.effects.push({ type: 'saveHardState', token, term, votedFor });
 }
 
-/** Replaces what is behind index `after` by `entries` (at least one), in the log and on disk. */
+/** Replaces the log after index `after` with `entries` (at least one), in memory and on disk. */
 export function writeEntries(turn: Turn, after: number, entries: readonly LogEntry[]): void {
   saveHardState(turn);
   const { state } = turn;
@@ -38,7 +39,7 @@ export function writeEntries(turn: Turn, after: number, entries: readonly LogEnt
   turn.effects.push({ type: 'appendEntries', token, after, entries });
 }
 
-/** Stores a snapshot that covers a prefix of the log: nothing of the log is new by it. */
+/** Stores a snapshot that covers a prefix of the existing log. */
 export function writeCompaction(turn: Turn, snapshot: Snapshot): void {
   saveHardState(turn);
   const { state } = turn;
@@ -52,7 +53,7 @@ export function writeCompaction(turn: Turn, snapshot: Snapshot): void {
   turn.effects.push({ type: 'saveSnapshot', token, snapshot });
 }
 
-/** Stores a snapshot that replaces the whole log; of the old one, the first `agreeing` entries were the same. */
+/** Stores a snapshot that replaces the whole log. The old log agrees with it up to `agreeing`. */
 export function writeReplacement(
   turn: Turn,
   snapshot: Snapshot,
@@ -69,21 +70,22 @@ export function writeReplacement(
   turn.effects.push({ type: 'saveSnapshot', token, snapshot });
 }
 
-/** Sends a message that may rest on anything written so far: all but a leader's. */
+/** Sends a message once all earlier writes are durable. Only leaders' requests skip this wait. */
 export function sendAfterWrites(turn: Turn, to: PeerId, message: RaftMessage): void {
   saveHardState(turn);
   send(turn, to, message, turn.state.lastToken);
 }
 
 /**
- * Sends a leader's request. It may leave while the leader's own copy of the entries is still being written, since the
- * leader does not count that copy before it is durable (Dissertation §10.2.1); its term must be durable.
+ * Sends a leader's request once its term is durable. The request need not wait for the leader's own
+ * copy of the entries, because that copy counts towards a commit only when it is durable
+ * (Dissertation §10.2.1).
  */
 export function sendAsLeader(turn: Turn, to: PeerId, message: RaftMessage): void {
   send(turn, to, message, turn.state.hardStateToken);
 }
 
-/** Takes notice that the writes up to `token` are durable. */
+/** Records that the writes up to `token` are durable. */
 export function noteDurable(state: Draft, token: WriteToken): void {
   assert(token <= state.lastToken, 'Raft figure 2: only what was written becomes durable');
   if (token <= state.durableToken) return;

@@ -1,25 +1,30 @@
 /**
- * What a leader knows of one follower, and how much it may send there (after the tracker of etcd/raft).
+ * A leader's replication progress and flow control for one follower, modelled on etcd/raft's
+ * tracker. Values are immutable. There are three modes:
  *
- * - `probe`: the match is unknown. One message with entries is under way at most; its answer, or that to a heartbeat,
- *   shows how to go on.
- * - `replicate`: the match is known. Entries are sent ahead of acknowledgements, in up to `maxInflight` messages.
- * - `snapshot`: the entries that the follower needs are gone. Nothing but the snapshot and heartbeats is sent.
+ * - `probe`: the match index is unknown. At most one message with entries is in flight; the reply
+ *   to it or to a heartbeat shows how to continue.
+ * - `replicate`: the match index is known. Entries are pipelined in up to `maxInflight` messages.
+ * - `snapshot`: the follower needs compacted entries. Only the snapshot and heartbeats are sent.
  *
- * Heartbeats start behind the last entry sent, so a lost message shows as a rejection, a lost reply as an acknowledgement
- * of everything: no loss blocks the flow for longer than a heartbeat round trip. Only a snapshot gets more time, since heartbeats
- * overtake what is large. Values are immutable.
+ * A heartbeat's previous entry is the last one sent. If a request was lost, the follower rejects
+ * the heartbeat; if a reply was lost, it acknowledges everything. So no loss stalls replication for
+ * more than a heartbeat round trip. A snapshot gets more time, because heartbeats overtake large
+ * messages.
  */
 import type { ProgressView } from '../../contract/peer.ts';
 import { assert } from './assert.ts';
 
 export interface Progress extends ProgressView {
   readonly mode: 'probe' | 'replicate' | 'snapshot';
-  /** Messages with entries not yet acknowledged; may count a few too many after lost replies, until all is acknowledged. */
+  /**
+   * The number of unacknowledged messages with entries. Lost replies can make it too high until
+   * everything is acknowledged.
+   */
   readonly inflight: number;
-  /** The index of the snapshot on its way, in mode `snapshot`. */
+  /** In mode `snapshot`, the index of the snapshot in flight. */
   readonly pendingSnapshot: number;
-  /** Heartbeats since that snapshot was sent last. */
+  /** The number of heartbeats since that snapshot was last sent. */
   readonly heartbeatsWaited: number;
 }
 
@@ -36,41 +41,41 @@ function progress(
   return { matchIndex, nextIndex, mode, inflight, pendingSnapshot, heartbeatsWaited };
 }
 
-/** A follower of whom nothing is known but where to try first. */
+/** Returns the progress of a follower whose log is to be probed at `nextIndex`. */
 export function probing(matchIndex: number, nextIndex: number): Progress {
   return progress(matchIndex, nextIndex, 'probe', 0, 0, 0);
 }
 
-/** A follower that is known to hold the leader's log up to `matchIndex`; also a leader's view of itself. */
+/** Returns the progress of a server, possibly the leader, that holds the log up to `matchIndex`. */
 export function replicating(matchIndex: number): Progress {
   return progress(matchIndex, matchIndex + 1, 'replicate', 0, 0, 0);
 }
 
-/** Whether another message with entries may leave. */
+/** Whether flow control allows another message with entries. */
 export function hasRoom(p: Progress, maxInflight: number): boolean {
   if (p.mode === 'snapshot') return false;
   return p.inflight < (p.mode === 'probe' ? 1 : maxInflight);
 }
 
-/** After a message with `count` entries from `nextIndex` on has left. */
+/** Returns the progress after sending `count` entries, starting at `nextIndex`. */
 export function afterEntries(p: Progress, count: number): Progress {
   const nextIndex = p.mode === 'replicate' ? p.nextIndex + count : p.nextIndex;
   return progress(p.matchIndex, nextIndex, p.mode, p.inflight + 1, 0, 0);
 }
 
-/** After a snapshot up to `index` has left, for the first time or again. */
+/** Returns the progress after sending or resending a snapshot up to `index`. */
 export function afterSnapshot(p: Progress, index: number): Progress {
   return progress(p.matchIndex, index + 1, 'snapshot', 0, index, 0);
 }
 
-/** After a heartbeat that did not make the leader send the snapshot again. */
+/** Returns the progress after a heartbeat that did not resend the snapshot. */
 export function afterHeartbeat(p: Progress): Progress {
   if (p.mode !== 'snapshot') return p;
   const { matchIndex, nextIndex, mode, inflight, pendingSnapshot, heartbeatsWaited } = p;
   return progress(matchIndex, nextIndex, mode, inflight, pendingSnapshot, heartbeatsWaited + 1);
 }
 
-/** After an acknowledgement, with the resulting match index. */
+/** Returns the progress after an acknowledgement that results in `matchIndex`. */
 export function afterAcknowledgement(p: Progress, matchIndex: number): Progress {
   const { mode, nextIndex, inflight, pendingSnapshot, heartbeatsWaited } = p;
   if (mode === 'probe') return replicating(matchIndex);
@@ -82,8 +87,8 @@ export function afterAcknowledgement(p: Progress, matchIndex: number): Progress 
 }
 
 /**
- * Whether a rejection at `rejectedIndex` is news. It is not if the follower has acknowledged that place since, if it
- * answers an earlier probe, or if a snapshot is on its way anyhow.
+ * Whether a rejection at `rejectedIndex` must be acted on. It is stale if the follower has since
+ * acknowledged that index, if it answers an earlier probe, or if a snapshot is in flight.
  */
 export function isRejectionFresh(p: Progress, rejectedIndex: number): boolean {
   if (p.mode === 'snapshot' || rejectedIndex <= p.matchIndex) return false;

@@ -1,8 +1,8 @@
 /**
- * The decisions on which Raft's safety and liveness rest, each a small pure function under its own name.
+ * The decisions on which Raft's safety and liveness depend, each as a small, named, pure function.
  *
- * A peer is made with a record of them, so that a variant (or a deliberately wrong one, to see what it breaks) replaces
- * one rule and nothing else. What follows from a decision (writes, messages, timers) is not here.
+ * A peer is created with a set of these rules, so a variant or a planted bug can replace one rule
+ * and nothing else. The handlers carry out the resulting writes, messages and timers.
  */
 import { majorityOf, NONE, type LogView, type PeerId } from '../../contract/index.ts';
 import { nextIndexAfterConflict } from '../log/conflict.ts';
@@ -11,15 +11,20 @@ import type { AppendEntries, AppendEntriesReply, LogEnd } from '../messages/mess
 import { modernRules, type ModernRules } from './modern-rules.ts';
 
 export interface Rules extends ModernRules {
-  /** Votes needed among `peers` servers: more than half (Raft §5.2). */
+  /** The number of votes needed among `peers` servers: more than half (Raft §5.2). */
   readonly quorumSize: (peers: number) => number;
-  /** Whether the candidate's log is at least as up-to-date as ours: later last term, or same and not shorter (Raft §5.4.1). */
+  /**
+   * Whether the candidate's log is at least as up-to-date as ours: it has a later last term, or the
+   * same last term and at least our length (Raft §5.4.1).
+   */
   readonly isLogUpToDate: (candidate: LogEnd, log: LogView) => boolean;
   /** One vote a term, first come first served; the same candidate may ask again (Raft §5.2). */
   readonly mayVoteFor: (votedFor: PeerId, candidate: PeerId) => boolean;
-  /** Whether a peer of term `current` that follows `next` is free to vote again: only in a new term (Raft §5.1). */
+  /**
+   * Whether moving from term `current` to `next` clears the vote: only if it is new (Raft §5.1).
+   */
   readonly forgetsVote: (current: number, next: number) => boolean;
-  /** The set of votes, as a bit mask, with that of `voter`; a repeated vote changes nothing. */
+  /** Adds `voter` to the bit mask `votes`. A repeated vote changes nothing. */
   readonly addVote: (votes: number, voter: PeerId) => number;
   /** Whether a vote sent in `replyTerm` counts in `term`. */
   readonly isVoteCurrent: (replyTerm: number, term: number) => boolean;
@@ -32,17 +37,26 @@ export interface Rules extends ModernRules {
 
   /** Whether a request comes from the leader of the current term (Raft figure 2, AppendEntries rule 1). */
   readonly isLeaderCurrent: (requestTerm: number, term: number) => boolean;
-  /** The consistency check, heartbeats included (Raft §5.3). What a snapshot covers is committed, hence matches. */
+  /**
+   * The consistency check, which also applies to heartbeats (Raft §5.3). Entries covered by a
+   * snapshot are committed, so they always match.
+   */
   readonly matchesPrevious: (log: RaftLog, request: AppendEntries) => boolean;
   /** Whether our log holds the leader's entry of this index and term, so that it need not be written (rules 3 and 4). */
   readonly holdsEntry: (log: RaftLog, index: number, term: number) => boolean;
-  /** A follower's commit index after a request whose last entry is `lastNewIndex`, not the last of `log` (rule 5). */
+  /**
+   * A follower's new commit index. It is limited by `lastNewIndex`, the request's last entry, and
+   * not by the end of `log` (rule 5).
+   */
   readonly commitIndexFrom: (leaderCommit: number, lastNewIndex: number, log: LogView) => number;
   /** Whether an acknowledgement or rejection sent in `replyTerm` says anything about the current leadership. */
   readonly isReplyCurrent: (replyTerm: number, term: number) => boolean;
-  /** A follower's match index after it acknowledged `reported`: replies overtake each other, so it only grows. */
+  /**
+   * The match index after an acknowledgement of `reported`. Replies can be reordered, so it must
+   * never decrease.
+   */
   readonly matchIndexAfter: (matchIndex: number, reported: number) => number;
-  /** Where a leader looks next for agreement with a follower that rejected its request (Raft §5.3). */
+  /** The next index to probe after a follower rejected a request (Raft §5.3). */
   readonly nextIndexAfterConflict: (log: RaftLog, reply: AppendEntriesReply) => number;
 
   /** The highest index that a majority holds, given every peer's durable match index in ascending order. */
@@ -50,19 +64,22 @@ export interface Rules extends ModernRules {
   /** Only entries of the leader's own term are committed by counting replicas (Raft §5.4.2, figure 8). */
   readonly mayCommitByCounting: (entryTerm: number, term: number) => boolean;
 
-  /** Whether the service's snapshot at `index` may replace the log: not beyond what was applied (Raft §7). */
+  /** Whether the log may be compacted to `index`, which must have been applied (Raft §7). */
   readonly mayCompactTo: (index: number, lastApplied: number, log: LogView) => boolean;
-  /** Whether the entry at `nextIndex`, the next one to send, is gone from the log. */
+  /** Whether the entry at `nextIndex`, the next one to send, has been compacted. */
   readonly needsSnapshot: (nextIndex: number, snapshotIndex: number) => boolean;
-  /** Whether a snapshot that the follower neither took nor refused for this many heartbeats is sent again. */
+  /** Whether to resend a snapshot that has gone unanswered for this many heartbeats. */
   readonly resendsSnapshot: (heartbeats: number) => boolean;
-  /** Whether an offered snapshot tells nothing new, as everything in it is committed here. */
+  /** Whether a received snapshot is redundant, because all of it is already committed here. */
   readonly isSnapshotStale: (index: number, commitIndex: number) => boolean;
-  /** Whether the entries behind an installed snapshot stay (Raft figure 13, rule 6). */
+  /** Whether the entries after an installed snapshot are kept (Raft figure 13, rule 6). */
   readonly keepsSuffix: (log: RaftLog, snapshotIndex: number, snapshotTerm: number) => boolean;
 }
 
-/** Heartbeats that a leader waits for the answer to a snapshot: long enough for a slow disk, short against an outage. */
+/**
+ * How many heartbeats a leader waits for the reply to a snapshot: long enough for a slow disk, but
+ * short compared with an outage.
+ */
 const SNAPSHOT_PATIENCE = 3;
 
 /** Raft as published. */

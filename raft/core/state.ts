@@ -1,6 +1,6 @@
 /**
- * The state of one peer, as an immutable value. A step works on a private {@link draft} of it, which becomes the next
- * state; nested values (log, progress) are replaced, never changed.
+ * The immutable state of one peer. A step modifies a private {@link draft}, which becomes the next
+ * state. Nested values such as the log and the progress are replaced, never mutated.
  */
 import {
   NONE,
@@ -21,16 +21,16 @@ import type { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
 import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
-/** A read that a leader will allow when a majority has confirmed that it leads. */
+/** A read that waits for a majority to confirm the leadership. */
 export interface PendingRead {
   readonly id: RequestId;
-  /** Whose service answers: the leader's own, or that of a follower who asked. */
+  /** The server that will serve the read: the leader, or the follower that forwarded it. */
   readonly by: PeerId;
-  /** What was committed when the client asked. */
+  /** The commit index when the read arrived. */
   readonly index: number;
   /** The round of heartbeats that confirms it. */
   readonly round: number;
-  /** Who has done so, as a set. */
+  /** The servers that have confirmed it, as a bit mask. */
   readonly confirmedBy: number;
 }
 
@@ -38,23 +38,23 @@ export const NO_READS: readonly PendingRead[] = [];
 
 export const NOTHING_FORWARDED: readonly RequestId[] = [];
 
-/** For how long a leader may answer reads by itself. */
+/** A leader's right to serve reads locally (see lease.ts). */
 export interface Lease {
-  /** The timer that ends it; `null`: it holds none. */
+  /** The timer that ends the current lease; null if the leader holds none. */
   readonly held: string | null;
-  /** The next one: the timer that would end it, the round of heartbeats that asks for it, and who has granted it, as a set. */
+  /** The requested lease: its timer, its heartbeat round, and a bit mask of the grants so far. */
   readonly asked: {
     readonly timer: string;
     readonly round: number;
     readonly granted: number;
   } | null;
-  /** There are no more in this term. */
+  /** Whether the leader has given up leases for the rest of this term. */
   readonly isForgone: boolean;
 }
 
 export const NO_LEASE: Lease = { held: null, asked: null, isForgone: false };
 
-/** It is its own {@link PeerView}. */
+/** The state of the built-in Raft. It also serves as its own {@link PeerView}. */
 export interface RaftState extends PeerView {
   readonly term: number;
   /** The candidate voted for in `term`, or NONE. */
@@ -64,51 +64,56 @@ export interface RaftState extends PeerView {
   readonly log: RaftLog;
   /** The snapshot that the log begins with. */
   readonly snapshot: Snapshot | null;
-  /** Known to be committed; everything up to here has been handed to the service. */
+  /**
+   * The highest index known to be committed. Everything up to it has been passed to the service.
+   */
   readonly commitIndex: number;
   readonly lastApplied: number;
-  /** In effect here: the newest in the log. */
+  /** The configuration in effect, which is the newest in the log. */
   readonly configuration: Configuration;
-  /** Where it is in the log; at or below the snapshot's end if it is not. */
+  /** Its index in the log, or at most the snapshot's index if no entry holds it. */
   readonly configurationIndex: number;
 
-  /** Who would vote for us, as a set; 0: no pre-vote is under way. */
+  /** The pre-votes received, as a bit mask; 0 if no pre-vote is in progress. */
   readonly preVotes: number;
-  /** Candidate: who voted for us, as a set (bit `id - 1`); our own vote joins it when it is durable. */
+  /** Candidate: the votes received, with bit `id - 1` for each. Our own is added once durable. */
   readonly votes: number;
-  /** Leader: by peer id, slot 0 unused; the own slot counts what is durable here. Otherwise `null`. */
+  /** Leader: progress by peer id. Slot 0 is unused, and our own slot tracks our durable entries. */
   readonly progress: readonly (Progress | null)[] | null;
   /** Leader: whether the `flush` timer is running. */
   readonly flushPending: boolean;
-  /** Leader: from whom it has heard since it last checked, as a set. */
+  /** Leader: the followers that have replied since the last quorum check, as a bit mask. */
   readonly heardFrom: number;
-  /** Leader: who is to succeed it; NONE: nobody. */
+  /** Leader: the target of a leadership transfer, or NONE. */
   readonly successor: PeerId;
-  /** Leader: rounds of heartbeats begun for the sake of reads, and the reads that wait for one. */
+  /** Leader: the number of heartbeat rounds started for reads, and the reads waiting for one. */
   readonly readRound: number;
   readonly reads: readonly PendingRead[];
-  /** Follower: the reads about which it has asked its leader. */
+  /** Follower: the reads forwarded to the leader. */
   readonly forwarded: readonly RequestId[];
   readonly lease: Lease;
-  /** Leader: what it has from its predecessors, if it has a clock (see lease-guard.ts). */
+  /** Leader: the inherited leases, if LeaseGuard is enabled (see lease-guard.ts). */
   readonly inheritance: Inheritance | null;
-  /** Whether it may have promised to support nobody but its leader until the election timer fires (Dissertation §6.4.1). */
+  /**
+   * Whether this server may have granted a lease, and so must support no other candidate until its
+   * election timer fires (Dissertation §6.4.1).
+   */
   readonly hasPromised: boolean;
 
-  /** The last write issued, the last one known to be durable, and the last one of term and vote. */
+  /** The tokens of the last write issued, the last durable write, and the last term and vote. */
   readonly lastToken: WriteToken;
   readonly durableToken: WriteToken;
   readonly hardStateToken: WriteToken;
-  /** The log up to here is durable, as it stands now. */
+  /** The index up to which the current log is durable. */
   readonly stableIndex: number;
-  /** What becomes durable next. */
+  /** The log writes that are not yet durable. */
   readonly pendingWrites: PendingWrites;
 }
 
 /** A state under construction. */
 export type Draft = { -readonly [Field in keyof RaftState]: RaftState[Field] };
 
-/** A private copy. Naming each field is an order of magnitude faster than spreading the state. */
+/** Returns a mutable copy. Listing each field is an order of magnitude faster than a spread. */
 export function draft(s: RaftState): Draft {
   return {
     term: s.term,
@@ -141,7 +146,7 @@ export function draft(s: RaftState): Draft {
   };
 }
 
-/** A follower that remembers what was durable, and nothing else (Raft figure 2). */
+/** Returns the state at start-up: a follower that knows only what is on disk (Raft figure 2). */
 export function initialState(config: PeerConfig, rules: Rules, durable: Durable): RaftState {
   const { term, votedFor, snapshot, entries } = durable;
   const base = RaftLog.startingAfter(snapshot?.index ?? 0, snapshot?.term ?? 0);

@@ -1,4 +1,4 @@
-/** The timers of a peer. They are asked for by range; drawing the delay and keeping time belong to the world. */
+/** A peer's timers. The peer requests a range of delays, and the simulator draws one. */
 import { NONE } from '../../contract/index.ts';
 import { mindsLeader, type Turn } from './turn.ts';
 
@@ -6,20 +6,23 @@ import { mindsLeader, type Turn } from './turn.ts';
 export const ELECTION_TIMER = 'election';
 /** Runs at leaders. */
 export const HEARTBEAT_TIMER = 'heartbeat';
-/** Fires at the end of the present instant: proposals made in one instant leave in one message. */
+/** Fires at the end of the current instant, so that its proposals are sent in one message. */
 export const FLUSH_TIMER = 'flush';
-/** Leaders that check their quorum do so when it fires. */
+/** Triggers a leader's quorum check. */
 export const QUORUM_TIMER = 'quorum';
-/** Runs at leaders while they hand over. */
+/** Limits the duration of a leadership transfer. */
 export const TRANSFER_TIMER = 'transfer';
-/** End leases. One is asked for while another one runs. */
+/** Each ends a lease. There are two, because the next lease is requested while one is held. */
 export const LEASE_TIMERS = ['lease 1', 'lease 2'] as const;
-/** Runs at leaders that commit nothing yet. */
+/** Runs while a leader waits for an inherited lease to expire. */
 export const GUARD_TIMER = 'guard';
 
 /**
- * Raft §5.2: randomised, so that split votes are rare and resolved quickly. A server that minds its leader waits in two
- * parts: the first is the same for all, and as long as it lasts the server supports nobody else.
+ * Restarts the election timer, which is randomised so that split votes are rare and quickly
+ * resolved (Raft §5.2).
+ *
+ * A server that tracks its leader splits the timeout in two. The first part is the fixed minimum
+ * timeout, during which it supports no other candidate. The second part is random.
  */
 export function restartElectionTimer(turn: Turn): void {
   if (turn.electionTimerSet) return;
@@ -29,13 +32,15 @@ export function restartElectionTimer(turn: Turn): void {
   setTimer(turn, ELECTION_TIMER, electionTimeoutMinUs, maxUs);
 }
 
-/** Whether a server waits in two parts, and this is the first one. */
+/** Whether the election timer is in the first part of a split timeout. */
 export function isInFirstPart(turn: Turn): boolean {
   const { leader, hasPromised } = turn.state;
   return hasPromised || (leader !== NONE && mindsLeader(turn));
 }
 
-/** When a server starts. The only voter has nobody to wait for, unless it has promised to. */
+/**
+ * Sets the first election timer. A sole voter need not wait, unless it may have granted a lease.
+ */
 export function startElectionTimer(turn: Turn): void {
   const { configuration, hasPromised } = turn.state;
   const { voters, outgoing } = configuration;
@@ -44,7 +49,7 @@ export function startElectionTimer(turn: Turn): void {
   else restartElectionTimer(turn);
 }
 
-/** The second part of an election timeout: what is random in it. */
+/** Starts the random second part of a split election timeout. */
 export function startSecondPart(turn: Turn): void {
   const { electionTimeoutMinUs, electionTimeoutMaxUs } = turn.config;
   setTimer(turn, ELECTION_TIMER, 1, Math.max(1, electionTimeoutMaxUs - electionTimeoutMinUs));
@@ -54,7 +59,7 @@ export function restartHeartbeatTimer(turn: Turn): void {
   setTimer(turn, HEARTBEAT_TIMER, turn.config.heartbeatUs, turn.config.heartbeatUs);
 }
 
-/** For what a leader gives as long as the shortest election timeout. */
+/** Starts a leader's timer for the minimum election timeout. */
 export function startLeaderTimer(
   turn: Turn,
   timer: typeof QUORUM_TIMER | typeof TRANSFER_TIMER,
@@ -63,7 +68,7 @@ export function startLeaderTimer(
   setTimer(turn, timer, electionTimeoutMinUs, electionTimeoutMinUs);
 }
 
-/** The lease ends before any promise that it rests on, as long as clocks keep to their bounds. */
+/** Starts a lease timer. Within the drift bound, it fires before any follower's promise expires. */
 export function startLeaseTimer(turn: Turn, timer: string): void {
   const { electionTimeoutMinUs, clockDriftPpm } = turn.config;
   const us = turn.rules.leaseUs(electionTimeoutMinUs, clockDriftPpm);
@@ -80,12 +85,12 @@ export function startFlushTimer(turn: Turn): void {
   setTimer(turn, FLUSH_TIMER, 0, 0);
 }
 
-/** When a leadership begins. */
+/** Called when a leadership begins. */
 export function cancelElectionTimer(turn: Turn): void {
   cancel(turn, ELECTION_TIMER);
 }
 
-/** When a leadership ends. */
+/** Called when a leadership ends. */
 export function cancelLeaderTimers(turn: Turn): void {
   const { state, extensions } = turn;
   cancel(turn, HEARTBEAT_TIMER);

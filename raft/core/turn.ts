@@ -1,6 +1,6 @@
 /**
- * One step under way: the state being built, and the effects asked for so far. Every handler of raft/ takes the
- * turn first and changes nothing else.
+ * A turn is a step in progress: the next state and the effects requested so far. Every handler in
+ * raft/ takes the turn as its first argument and modifies nothing else.
  */
 import type { Effect, PeerConfig, PeerId, StepResult } from '../../contract/peer.ts';
 import type { RaftMessage } from '../messages/messages.ts';
@@ -18,7 +18,7 @@ export interface Turn extends StepResult<RaftState, RaftMessage> {
   readonly effects: Effect<RaftMessage>[];
   /** Term and vote as last written or issued for writing. */
   saved: { readonly term: number; readonly votedFor: PeerId };
-  /** The leader's book-keeping, once this turn has a copy of its own. */
+  /** This turn's private copy of the progress table, made on the first change. */
   ownProgress: (Progress | null)[] | null;
   electionTimerSet: boolean;
 }
@@ -37,14 +37,14 @@ export function beginTurn(config: PeerConfig, rules: Rules, state: RaftState): T
 }
 
 /**
- * Whether a server must know if its leader is alive: for at least the shortest election timeout after it heard from one, it
- * supports nobody else.
+ * Whether a server must track its leader's liveness. If so, it supports no other candidate for at
+ * least the minimum election timeout after hearing from the leader.
  */
 export function mindsLeader({ extensions }: Turn): boolean {
   return extensions.preVote || extensions.checkQuorum || extensions.leaseReads;
 }
 
-/** What this leader knows of a peer; `null` for anybody else. */
+/** Returns a leader's progress for `peer`; null if we are not leader or it is not a member. */
 export function progressOf(turn: Turn, peer: PeerId): Progress | null {
   const { progress, role } = turn.state;
   if (progress === null) return null;
@@ -52,7 +52,7 @@ export function progressOf(turn: Turn, peer: PeerId): Progress | null {
   return progress[peer] ?? null;
 }
 
-/** Replaces what the leader knows of one peer. */
+/** Replaces a leader's progress for `peer`. */
 export function setProgress(turn: Turn, peer: PeerId, progress: Progress): void {
   const { state } = turn;
   if (state.progress === null) return;

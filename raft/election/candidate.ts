@@ -1,4 +1,4 @@
-/** Elections: candidates, their votes, and taking the lead (Raft §5.2). */
+/** The candidate's side of an election: requesting votes and becoming leader (Raft §5.2). */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
 import { leaveLeader } from '../core/follow.ts';
@@ -19,7 +19,7 @@ import { askForLease } from '../core/lease.ts';
 import { sendEntriesToAll, sendHeartbeats } from '../replication/leader.ts';
 import { appendOwn } from '../replication/proposals.ts';
 
-/** Stands for election in the next term; `isTransfer`: because the leader wants it to. */
+/** Starts an election in the next term. `isTransfer` is true if the leader requested it. */
 export function startElection(turn: Turn, isTransfer: boolean): void {
   const { state, config } = turn;
   assert(state.progress === null, 'Raft figure 4: leaders do not become candidates');
@@ -47,7 +47,7 @@ export function onRequestVoteReply(turn: Turn, from: PeerId, reply: RequestVoteR
   if (state.role === 'candidate' && reply.voteGranted) collectVote(turn, from);
 }
 
-/** Adds a vote (our own once it is durable), and takes the lead if that makes a majority. */
+/** Counts a vote (our own once it is durable), and becomes leader on reaching a majority. */
 export function collectVote(turn: Turn, voter: PeerId): void {
   const { state, rules } = turn;
   assert(state.role === 'candidate', 'Raft §5.2: only candidates collect votes');

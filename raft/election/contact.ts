@@ -1,6 +1,7 @@
 /**
- * Who is still there. A leader that hears from no majority steps down, so that its clients look for another (Dissertation
- * §6.2); a server that hears from a leader ignores candidates, so that none that was removed or cut off deposes it (§4.2.3).
+ * CheckQuorum. A leader that hears from no majority steps down, so that its clients try another
+ * server (Dissertation §6.2). A server that hears from a leader ignores candidates, so that removed
+ * or partitioned servers cannot depose that leader (§4.2.3).
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { becomeFollower } from '../core/follow.ts';
@@ -10,13 +11,13 @@ import type { Turn } from '../core/turn.ts';
 import { isVoter } from '../log/configuration.ts';
 import type { RaftMessage } from '../messages/messages.ts';
 
-/** A follower has answered in `term`. */
+/** Records that a follower replied in `term`. */
 export function noteContact({ state, extensions }: Turn, from: PeerId, term: number): void {
   if (!extensions.checkQuorum || state.role !== 'leader' || term !== state.term) return;
   state.heardFrom |= 1 << (from - 1);
 }
 
-/** A leader has listened for an election timeout. */
+/** Steps down unless a majority has replied within the last election timeout. */
 export function onQuorumTimeout(turn: Turn): void {
   const { state, config } = turn;
   if (state.role !== 'leader') return;
@@ -29,8 +30,9 @@ export function onQuorumTimeout(turn: Turn): void {
 }
 
 /**
- * Whether a message of a newer term changes nothing here, not even the term. A candidate that has no vote may never learn that
- * it was removed, or that the change that gave it one came to nothing: it would depose one leader after the other.
+ * Whether to ignore a message from a newer term, without even adopting the term. A non-voter may
+ * never learn that it was removed, or that the change that added it was reverted. If its vote
+ * requests were honoured, it would depose one leader after another.
  */
 export function isIgnored(turn: Turn, from: PeerId, message: RaftMessage): boolean {
   const { state, rules, extensions } = turn;

@@ -1,9 +1,9 @@
 /**
- * PreVote (Dissertation §9.6): before a server raises its term, it asks whether it could win. So one that was cut off, or whose
- * log is too old, does not depose a leader that the others are content with.
+ * PreVote (Dissertation §9.6). Before a server raises its term, it asks whether it could win. This
+ * keeps a partitioned or outdated server from deposing a healthy leader.
  *
- * All messages of it carry the sender's true term, which the receiver adopts. So nobody is refused for ever because it lags
- * behind (etcd-io/etcd#8243, databendlabs/openraft#1796).
+ * Pre-vote messages carry the sender's actual term, which the receiver adopts. So no server is
+ * rejected forever because its term lags (etcd-io/etcd#8243, databendlabs/openraft#1796).
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { isQuorum } from '../core/membership.ts';
@@ -24,7 +24,10 @@ export function startPreVote(turn: Turn): void {
   collectPreVote(turn, turn.config.id);
 }
 
-/** Supports whoever could win, unless a leader was heard of within the shortest election timeout. It promises nothing. */
+/**
+ * Grants a pre-vote to any server that could win, unless we have heard from a leader within the
+ * minimum election timeout. A pre-vote is not binding.
+ */
 export function onPreVote(turn: Turn, from: PeerId, request: PreVote): void {
   const { state, rules } = turn;
   const granted =

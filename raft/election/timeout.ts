@@ -1,4 +1,4 @@
-/** What a server does that has heard from no leader for an election timeout (Raft §5.2). */
+/** Handles the election timeout of a server that has not heard from a leader (Raft §5.2). */
 import { NONE } from '../../contract/peer.ts';
 import { mayStand } from '../core/membership.ts';
 import { leaveLeader } from '../core/follow.ts';
@@ -7,7 +7,7 @@ import type { Turn } from '../core/turn.ts';
 import { startElection } from './candidate.ts';
 import { startPreVote } from './pre-vote.ts';
 
-/** The election timeout is over, or its first part. */
+/** Called when the election timeout, or the first part of a split one, expires. */
 export function onElectionTimeout(turn: Turn): void {
   const { state, extensions } = turn;
   if (state.role === 'leader') return;

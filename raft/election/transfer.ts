@@ -1,6 +1,7 @@
 /**
- * Leadership transfer (Dissertation §3.10): the leader takes no more commands, brings its successor up to date, and tells it to
- * stand for election at once. If that takes longer than an election timeout, it goes on leading.
+ * Leadership transfer (Dissertation §3.10). The leader stops accepting commands, brings the target
+ * up to date, and sends it TimeoutNow so that it starts an election at once. If the transfer takes
+ * longer than an election timeout, the leader aborts it and continues.
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { forgoLease } from '../core/lease.ts';
@@ -12,7 +13,7 @@ import { timeoutNow, type TimeoutNow } from '../messages/messages.ts';
 import { sendEntries } from '../replication/leader.ts';
 import { startElection } from './candidate.ts';
 
-/** An operator wants `to` to lead. Only a voter can. */
+/** Starts a transfer to `to`, which must be a voter. */
 export function onTransfer(turn: Turn, to: PeerId): void {
   const { state, config } = turn;
   if (state.role !== 'leader' || to === config.id) return;
@@ -23,7 +24,7 @@ export function onTransfer(turn: Turn, to: PeerId): void {
   handOver(turn, to);
 }
 
-/** `follower` may have got what it lacked. */
+/** Sends TimeoutNow if `follower` is the transfer target and has caught up. */
 export function handOver(turn: Turn, follower: PeerId): void {
   const { state, rules } = turn;
   if (state.successor !== follower) return;
@@ -34,12 +35,12 @@ export function handOver(turn: Turn, follower: PeerId): void {
   }
 }
 
-/** The successor has not taken over in time. */
+/** Aborts a transfer that has not completed in time. */
 export function onTransferTimeout(turn: Turn): void {
   turn.state.successor = NONE;
 }
 
-/** The leader of this term wants us to succeed it. */
+/** Starts an election at the request of the current leader. */
 export function onTimeoutNow(turn: Turn, { term }: TimeoutNow): void {
   const { state } = turn;
   if (term === state.term && state.role !== 'leader' && mayStand(turn)) startElection(turn, true);

@@ -1,4 +1,4 @@
-/** Who gets our vote (Raft §5.2, §5.4.1). */
+/** The voter's side of an election (Raft §5.2, §5.4.1). */
 import type { PeerId } from '../../contract/peer.ts';
 import { sendAfterWrites } from '../core/persistence.ts';
 import { restartElectionTimer } from '../core/timers.ts';
@@ -14,7 +14,8 @@ export function onRequestVote(turn: Turn, from: PeerId, request: RequestVote): v
     rules.isLogUpToDate(request, state.log);
   if (granted) {
     state.votedFor = from;
-    // Only a granted vote postpones our own candidacy: else a peer that cannot win could keep all others from trying.
+    // Only a granted vote postpones our own candidacy. Otherwise a server that cannot win could
+    // keep all others from starting an election.
     restartElectionTimer(turn);
   }
   sendAfterWrites(turn, from, requestVoteReply(state.term, granted));

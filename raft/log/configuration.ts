@@ -1,6 +1,6 @@
 /**
- * Which configuration is in effect: the newest one in the log, whether it is committed or not (Dissertation §4.1); else that
- * of the snapshot; else the cluster's first.
+ * Finds the configuration in effect: the newest in the log, committed or not (Dissertation §4.1).
+ * If the log has none, the snapshot's applies, and otherwise the cluster's initial one.
  */
 import type { Configuration, PeerId, Snapshot } from '../../contract/peer.ts';
 import type { RaftLog } from './log.ts';
@@ -11,7 +11,7 @@ export interface Effective {
   readonly index: number;
 }
 
-/** The configuration as of `index`, which is in the log or at the end of its snapshot. */
+/** Returns the configuration as of `index`, which must be at least the snapshot's index. */
 export function configurationAt(
   index: number,
   log: RaftLog,
@@ -30,7 +30,7 @@ export function isVoter({ voters, outgoing }: Configuration, id: PeerId): boolea
   return voters.includes(id) || outgoing.includes(id);
 }
 
-/** Everybody whose vote counts, once. */
+/** Returns the current and outgoing voters, without duplicates. */
 export function votersOf({ voters, outgoing }: Configuration): readonly PeerId[] {
   if (outgoing.length === 0) return voters;
   return [...voters, ...outgoing.filter((id) => !voters.includes(id))];

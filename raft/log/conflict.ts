@@ -1,9 +1,11 @@
 /**
- * Backtracking (Raft §5.3, end): a rejection names the term it met and where that term begins, so that the leader skips a whole
- * term at a time. Terms never decrease along a log, hence the binary searches.
+ * Log backtracking (end of Raft §5.3). A rejection names the conflicting term and its first index,
+ * so the leader can skip a whole term at a time. Terms never decrease along a log, which allows
+ * binary search.
  *
- * That takes a rejection for each term of the follower's that the leader does not know. With hints of both sides it takes one for
- * most logs: logs agree nowhere in front of an entry of a later term than the other's (etcd-io/etcd#11964).
+ * That costs one rejection for each of the follower's terms that the leader lacks. With
+ * `fastBacktracking`, each side also skips all entries whose term is later than the other's, since
+ * those cannot match. One rejection then suffices for most logs (etcd-io/etcd#11964).
  */
 import {
   appendConflict,
@@ -12,7 +14,7 @@ import {
 } from '../messages/messages.ts';
 import type { RaftLog } from './log.ts';
 
-/** A follower's rejection of a request whose predecessor at `prevLogIndex` is not in its log. */
+/** Builds a follower's rejection of a request whose previous entry is not in its log. */
 export function conflictReply(
   term: number,
   log: RaftLog,
@@ -26,8 +28,9 @@ export function conflictReply(
 }
 
 /**
- * Where the leader tries next: behind its own last entry of the conflicting term if it has any before the rejected
- * place, else where that term begins at the follower. Never behind the rejected place, so that probing ends.
+ * Returns the index that the leader probes next: the one after its own last entry of the
+ * conflicting term, or, if it has none, the follower's first index of that term. The result never
+ * exceeds the rejected index, so probing terminates.
  */
 export function nextIndexAfterConflict(log: RaftLog, reply: AppendEntriesReply): number {
   const { rejectedIndex, conflictIndex, conflictTerm } = reply;
@@ -38,7 +41,10 @@ export function nextIndexAfterConflict(log: RaftLog, reply: AppendEntriesReply):
   return Math.min(conflictIndex, rejectedIndex);
 }
 
-/** The same rejection with a hint: the follower's last entry up to there whose term is not later than the leader's. */
+/**
+ * Builds the rejection for `fastBacktracking`. The hint is the follower's last entry up to
+ * `prevLogIndex` whose term is at most `prevLogTerm`.
+ */
 export function hintReply(
   term: number,
   log: RaftLog,
@@ -49,7 +55,10 @@ export function hintReply(
   return appendConflict(term, prevLogIndex, next, log.termAt(next - 1), round);
 }
 
-/** Where the leader tries next: behind its own last entry up to the hint whose term is not later than the hint's. */
+/**
+ * Returns the index that the leader probes next: the one after its last entry that is at or before
+ * the hint and whose term is at most the hint's.
+ */
 export function nextIndexAfterHint(log: RaftLog, reply: AppendEntriesReply): number {
   const { rejectedIndex, conflictIndex, conflictTerm } = reply;
   // A follower without this extension says only that its log is too short.
@@ -58,7 +67,7 @@ export function nextIndexAfterHint(log: RaftLog, reply: AppendEntriesReply): num
   return Math.min(next, rejectedIndex);
 }
 
-/** The first index in `log.snapshotIndex + 1 .. end` with at least `term`; `end` if there is none before it. */
+/** Returns the first index after the snapshot whose term is at least `term`, capped at `end`. */
 function firstIndexFromTerm(log: RaftLog, term: number, end: number): number {
   let low = Math.min(log.snapshotIndex + 1, end);
   let high = end;

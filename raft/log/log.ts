@@ -1,10 +1,12 @@
 /**
- * The replicated log as a persistent value: every operation returns a new log, and old logs stay readable for ever.
+ * The log as a persistent data structure: every operation returns a new log, and old logs stay
+ * valid.
  *
- * Entries live in chunks that related logs share. A log whose last entry is the last one in its chunk pushes the next
- * one in place: older logs do not see it, since each knows its own length. Any other log (an older one, or one that was
- * truncated) first copies its last chunk and the list of chunks. So appending costs amortised O(1) and a new branch
- * O(length / CHUNK_SIZE); compacting lets go of all chunks below the snapshot (up to one chunk of leftovers stays).
+ * Related logs share chunks of entries. A log that ends where its last chunk ends appends in place;
+ * older logs do not see the new entry, because each knows its own length. Any other log (an older
+ * or truncated one) first copies its last chunk and the list of chunks. Appending therefore costs
+ * amortised O(1), and branching O(length / CHUNK_SIZE). Compaction releases every whole chunk below
+ * the snapshot.
  */
 import type { LogEntry, LogView } from '../../contract/peer.ts';
 
@@ -12,10 +14,10 @@ const CHUNK_BITS = 8;
 const CHUNK_SIZE = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_SIZE - 1;
 
-/** What {@link RaftLog.termAt} answers where the log knows nothing. No entry has this term. */
+/** The result of {@link RaftLog.termAt} for an index outside the log. No entry has this term. */
 export const NO_TERM = -1;
 
-/** What a heartbeat carries. */
+/** The entries of a heartbeat. */
 export const NO_ENTRIES: readonly LogEntry[] = [];
 
 /** An immutable log. Indices start at 1; `snapshotIndex + 1 .. lastIndex` hold entries. */
@@ -26,7 +28,7 @@ export class RaftLog implements LogView {
   readonly lastTerm: number;
   /** The index before that of the first slot of the first chunk. */
   readonly #origin: number;
-  /** Every chunk but the last is full. May be longer than this log: see above. */
+  /** Every chunk but the last is full. Shared chunks may extend beyond the end of this log. */
   readonly #chunks: LogEntry[][];
 
   private constructor(
@@ -45,7 +47,7 @@ export class RaftLog implements LogView {
     this.#chunks = chunks;
   }
 
-  /** An empty log that begins after the given position: (0, 0), or the last one that a snapshot covers. */
+  /** Creates an empty log that follows a snapshot's last index and term, or (0, 0) without one. */
   static startingAfter(index: number, term: number): RaftLog {
     return new RaftLog(index, term, index, term, index, []);
   }
@@ -57,7 +59,7 @@ export class RaftLog implements LogView {
     return this.#chunks[slot >> CHUNK_BITS]![slot & CHUNK_MASK];
   }
 
-  /** The term at `index`: 0 at index 0, the snapshot's at its end, {@link NO_TERM} where this log holds nothing. */
+  /** The term at `index`, including index 0 and the snapshot's index; otherwise {@link NO_TERM}. */
   termAt(index: number): number {
     if (index === this.lastIndex) return this.lastTerm;
     if (index === this.snapshotIndex) return this.snapshotTerm;
@@ -80,7 +82,7 @@ export class RaftLog implements LogView {
     return this.#chunks[firstChunk]!.slice(start).concat(...between, rest);
   }
 
-  /** This log with `entries` behind it. */
+  /** Returns this log with `entries` appended. */
   append(entries: readonly LogEntry[]): RaftLog {
     if (entries.length === 0) return this;
     let slots = this.lastIndex - this.#origin;
@@ -108,7 +110,7 @@ export class RaftLog implements LogView {
     );
   }
 
-  /** This log without the entries behind `index`, which may not lie below the snapshot. */
+  /** Returns this log without the entries after `index`, which must not be below the snapshot. */
   truncateAfter(index: number): RaftLog {
     if (index >= this.lastIndex) return this;
     return new RaftLog(
@@ -121,7 +123,7 @@ export class RaftLog implements LogView {
     );
   }
 
-  /** This log with the entries up to `index` replaced by a snapshot; they must be part of it. */
+  /** Returns this log without the entries up to `index`, which must not exceed `lastIndex`. */
   compactTo(index: number): RaftLog {
     if (index <= this.snapshotIndex) return this;
     const dropped = (index - this.#origin) >> CHUNK_BITS;

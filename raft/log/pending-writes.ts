@@ -1,9 +1,10 @@
 /**
- * Which part of the log becomes durable with which write.
+ * Tracks which log indices become durable with which write.
  *
- * Writes of the log that are not yet durable are kept oldest first. A run stands for `count` writes with consecutive
- * tokens, of which each reaches one index further than the one before: a leader's proposals make one long run. A write
- * that was overwritten before it became durable must not count for what replaced it, so truncation shortens the runs.
+ * Pending writes are run-length encoded, oldest first. A run stands for `count` writes with
+ * consecutive tokens, each of which reaches one index further; a leader's proposals form one long
+ * run. A write that is overwritten before it is durable must not count for its replacement, so
+ * truncation shortens the runs.
  */
 import type { WriteToken } from '../../contract/peer.ts';
 
@@ -18,7 +19,7 @@ export type PendingWrites = readonly Run[];
 
 export const NO_WRITES: PendingWrites = [];
 
-/** Notes that the write `token` cuts the log behind `after` and extends it to `index`. */
+/** Adds the write `token`, which truncates the log after `after` and extends it to `index`. */
 export function withWrite(
   pending: PendingWrites,
   token: WriteToken,

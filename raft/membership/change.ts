@@ -1,9 +1,10 @@
 /**
- * Membership changes (Dissertation, chapter 4). A change of one voter takes one step. Any other takes two: a joint
- * configuration, in which old and new voters decide together, and the new one alone as soon as the joint one is committed. A
- * configuration is in effect at a server once it is in its log.
+ * Membership changes (Dissertation, chapter 4). Changing one voter takes one step. Any other change
+ * takes two: first a joint configuration, in which the old and the new voters must both agree, and
+ * then, once that is committed, the new configuration alone. A configuration takes effect at a
+ * server as soon as it is in its log.
  *
- * Not modelled: bringing new servers up to date before they vote. Let them learn first.
+ * New voters are not brought up to date automatically. Add them as learners first.
  */
 import { NONE, type Configuration, type PeerId, type RequestId } from '../../contract/peer.ts';
 import { becomeFollower } from '../core/follow.ts';
@@ -11,14 +12,14 @@ import { startFlushTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
 import { appendOwn } from '../replication/proposals.ts';
 
-/** The cluster that an operator wants. */
+/** The membership that an operator requests. */
 interface Wanted {
   readonly id: RequestId;
   readonly voters: readonly PeerId[];
   readonly learners: readonly PeerId[];
 }
 
-/** Appends the first configuration on the way to the wanted one, unless another change is under way. */
+/** Appends the first configuration of a change, unless another change is in progress. */
 export function onReconfigure(turn: Turn, wanted: Wanted): void {
   const { state, extensions } = turn;
   const { id, voters, learners } = wanted;
@@ -43,12 +44,15 @@ function mayChange({ state, rules }: Turn): boolean {
   );
 }
 
-/** How many servers are in one list only. */
+/** Counts the servers that are in exactly one of the lists. */
 function difference(a: readonly PeerId[], b: readonly PeerId[]): number {
   return a.filter((id) => !b.includes(id)).length + b.filter((id) => !a.includes(id)).length;
 }
 
-/** More is committed than before this step: a leader ends a joint change, and steps down if it was removed (§4.2.2, §4.3). */
+/**
+ * Called when the commit index has risen. A leader leaves a committed joint configuration, and
+ * steps down once its own removal is committed (Dissertation §4.2.2, §4.3).
+ */
 export function afterCommit(turn: Turn): void {
   const { state, rules, config } = turn;
   const { configuration, configurationIndex, commitIndex } = state;

@@ -1,8 +1,8 @@
 /**
- * A 32-bit digest of a message's whole content, for trace hashes. Cheap, not cryptographic.
+ * A fast, non-cryptographic 32-bit digest of a whole message, for trace hashes.
  *
- * Commands and snapshot data are taken to be plain data (numbers, strings, booleans, null, arrays, plain objects);
- * the order of an object's keys counts, as it does in JSON.
+ * Commands and snapshot data must be plain data: numbers, strings, booleans, null, arrays and plain
+ * objects. The order of an object's keys affects the digest.
  */
 import type { LogEntry, Snapshot } from '../../contract/peer.ts';
 import { unreachable } from '../../lib/unreachable.ts';
@@ -24,10 +24,11 @@ function finish(hash: number): number {
 }
 
 /**
- * A signed 32-bit integer that depends on every field of the message, including commands and snapshot data.
+ * Returns a signed 32-bit integer that depends on every field of the message, including commands
+ * and snapshot data.
  *
- * The few numbers of a message are summed up, each times an odd constant of its own (a multilinear hash, one
- * multiplication a field), before the sum is spread: this runs once for every message delivered.
+ * This runs for every delivered message, so the numeric fields use a multilinear hash: each is
+ * multiplied by its own odd constant, and only the sum is mixed.
  */
 export function digest(message: RaftMessage): number {
   switch (message.type) {
@@ -78,12 +79,12 @@ export function digest(message: RaftMessage): number {
   }
 }
 
-/** Where nobody reads, there are no rounds: then it is as if messages did not know of them. */
+/** Round 0 leaves the hash unchanged, so runs without reads do not depend on this field. */
 function withRound(hash: number, round = 0): number {
   return round === 0 ? hash : mix(hash, round);
 }
 
-/** Nor do they of promises. */
+/** Likewise, a reply without a promise leaves the hash unchanged. */
 function withPromise(hash: number, isPromise: boolean): number {
   return isPromise ? mix(hash, TRUE) : hash;
 }
@@ -111,13 +112,13 @@ function mixEntries(start: number, entries: readonly LogEntry[]): number {
   return h;
 }
 
-// What stands for values that are no numbers; far from the small ones that commands may be.
+// Tags for values that are not numbers, chosen far from the small integers that commands use.
 const NULL = 0x6e756c6c;
 const TRUE = 0x74727565;
 const FALSE = 0x66616c73;
 const UNDEFINED = 0x756e646f;
 const CONFIG = 0x636f6e66;
-/** Small, as it was when a no-op was a command: trace hashes depend on it. */
+/** This tag is small for historical reasons. Trace hashes depend on its value. */
 const NOOP = 3;
 
 function mixContent(start: number, entry: LogEntry): number {

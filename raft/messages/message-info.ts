@@ -1,6 +1,4 @@
-/**
- * What the world may ask about a message without knowing Raft: its kind, its text, and what its sender claims by it.
- */
+/** Describes messages to the simulator: their kinds, their claims and their text in traces. */
 import {
   NONE,
   type Claims,
@@ -12,7 +10,7 @@ import {
 import { unreachable } from '../../lib/unreachable.ts';
 import { REFUSED, type RaftMessage } from './messages.ts';
 
-/** An AppendEntries without entries counts as a kind of its own, since fault plans treat heartbeats differently. */
+/** An AppendEntries without entries is a separate kind, because faults target it separately. */
 export const kinds = {
   RequestVote: 'vote request',
   RequestVoteReply: 'vote reply',
@@ -23,7 +21,7 @@ export const kinds = {
   InstallSnapshotReply: 'snapshot reply',
 } as const satisfies Record<string, MessageMeaning>;
 
-/** Those of a Raft with extensions. */
+/** The message kinds of the modern Raft. */
 export const modernKinds = {
   ...kinds,
   PreVote: 'pre-vote request',
@@ -41,8 +39,8 @@ export function kind(message: RaftMessage): keyof typeof modernKinds {
 }
 
 /**
- * A vote is claimed by asking for others' votes (a candidate votes for itself) and by granting one. Only acknowledgements
- * vouch for entries; a conflict hint proves nothing.
+ * A message claims a vote if it grants one or requests one, since a candidate votes for itself.
+ * Only acknowledgements claim a match index; a conflict hint proves nothing.
  */
 export function claims(message: RaftMessage, from: PeerId, to: PeerId): Claims {
   const { term } = message;
@@ -69,8 +67,8 @@ export function claims(message: RaftMessage, from: PeerId, to: PeerId): Claims {
 }
 
 /**
- * One line for traces. Positions in a log are written index/term, runs of one term are folded:
- * `AppendEntries t3 prev 5/2 [6-8/3] c4`.
+ * Formats a message as one line. Log positions are written as index/term, and entries of one term
+ * are folded into a range: `AppendEntries t3 prev 5/2 [6-8/3] c4`.
  */
 export function describe(message: RaftMessage): string {
   const head = `${kind(message)} t${message.term}`;
@@ -116,7 +114,7 @@ function roundOf({ round = 0 }: { readonly round?: number }): string {
   return round === 0 ? '' : ` round ${round}`;
 }
 
-/** A snapshot names its configuration if that is not the cluster's first. */
+/** A snapshot carries a configuration only if that is not the cluster's initial one. */
 function describeVoters({ configuration }: Snapshot): string {
   if (configuration === undefined) return '';
   return ` config ${configuration.voters.map((id) => `n${id}`).join(' ')}`;

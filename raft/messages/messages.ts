@@ -1,8 +1,9 @@
 /**
- * The messages of Raft (figures 2 and 13 of the paper), as immutable plain data.
+ * Raft's messages (figures 2 and 13 of the paper), as immutable plain data.
  *
- * Every message of a type is built by the one constructor function below, so that all of them share one hidden class.
- * Sender and receiver are not part of a message: the world knows them. Snapshots travel whole, not in chunks.
+ * Each type has one constructor function, so that all its messages share a hidden class. Messages
+ * omit the sender and the receiver, which the simulator knows. Snapshots are sent whole, not in
+ * chunks.
  */
 import type { LogEntry, RequestId, Snapshot } from '../../contract/peer.ts';
 
@@ -16,7 +17,7 @@ export interface LogEnd {
 export interface RequestVote extends LogEnd {
   readonly type: 'RequestVote';
   readonly term: number;
-  /** Whether the leader wants the candidate to succeed it (Dissertation §4.2.3): nobody ignores it then. */
+  /** Whether the election is part of a transfer, which no voter ignores (Dissertation §4.2.3). */
   readonly transfer: boolean;
 }
 
@@ -29,7 +30,7 @@ export interface RequestVoteReply {
 /** A server asks whether it would get a vote in the next term (Dissertation §9.6). */
 export interface PreVote extends LogEnd {
   readonly type: 'PreVote';
-  /** The sender's own term, as in any message: whoever is behind learns of it. */
+  /** The sender's current term, not the next one. A lagging receiver adopts it. */
   readonly term: number;
 }
 
@@ -39,13 +40,13 @@ export interface PreVoteReply {
   readonly granted: boolean;
 }
 
-/** A leader wants the receiver to succeed it at once (Dissertation §3.10). */
+/** A leader asks the receiver to start an election at once (Dissertation §3.10). */
 export interface TimeoutNow {
   readonly type: 'TimeoutNow';
   readonly term: number;
 }
 
-/** A follower asks how far a client's read has to see (Dissertation §6.4). */
+/** A follower requests the index that a client's read must reflect (Dissertation §6.4). */
 export interface ReadIndex {
   readonly type: 'ReadIndex';
   readonly term: number;
@@ -56,7 +57,7 @@ export interface ReadIndexReply {
   readonly type: 'ReadIndexReply';
   readonly term: number;
   readonly id: RequestId;
-  /** {@link REFUSED}: the sender cannot tell. */
+  /** The read index, or {@link REFUSED} if the sender cannot provide one. */
   readonly index: number;
 }
 
@@ -68,7 +69,7 @@ export interface AppendEntries {
   readonly prevLogTerm: number;
   readonly entries: readonly LogEntry[];
   readonly leaderCommit: number;
-  /** How many rounds of heartbeats the leader has begun for the sake of reads (Dissertation §6.4). */
+  /** The number of heartbeat rounds that the leader has started for reads (Dissertation §6.4). */
   readonly round: number;
 }
 
@@ -79,7 +80,7 @@ export interface AppendEntriesReply {
   readonly success: boolean;
   /** On success: the follower durably holds the leader's log up to here. Otherwise 0. */
   readonly matchIndex: number;
-  /** On a log mismatch: the `prevLogIndex` that was refused. 0 if the request was refused for its old term, or on success. */
+  /** On a log mismatch: the rejected `prevLogIndex`. 0 on success, or if the term was outdated. */
   readonly rejectedIndex: number;
   /** On a log mismatch: where the follower's entries of `conflictTerm` begin, or the end of its log + 1. */
   readonly conflictIndex: number;
@@ -87,11 +88,14 @@ export interface AppendEntriesReply {
   readonly conflictTerm: number;
   /** The same as in the request. */
   readonly round: number;
-  /** Whether the follower supports no other candidate for the shortest election timeout (Dissertation §6.4.1). */
+  /**
+   * Whether the follower grants a lease: it will support no other candidate for the minimum
+   * election timeout (Dissertation §6.4.1).
+   */
   readonly isPromise: boolean;
 }
 
-/** A leader replaces a log prefix that it no longer holds (Raft §7). */
+/** A leader sends a snapshot in place of entries that it has compacted (Raft §7). */
 export interface InstallSnapshot {
   readonly type: 'InstallSnapshot';
   readonly term: number;
@@ -101,7 +105,7 @@ export interface InstallSnapshot {
 export interface InstallSnapshotReply {
   readonly type: 'InstallSnapshotReply';
   readonly term: number;
-  /** The follower durably holds the leader's log up to here; 0 if the request was refused for its old term. */
+  /** The follower durably holds the leader's log up to here; 0 if the term was outdated. */
   readonly matchIndex: number;
 }
 
@@ -139,7 +143,7 @@ export function timeoutNow(term: number): TimeoutNow {
   return { type: 'TimeoutNow', term };
 }
 
-/** In place of the index that a read has to see. */
+/** The read index of a rejected read. */
 export const REFUSED = -1;
 
 export function readIndex(term: number, id: RequestId): ReadIndex {

@@ -1,13 +1,13 @@
 /**
- * Reads at followers (Dissertation §6.4): a follower asks the leader how far a read has to see, and answers when its own service has
- * come as far. So it takes the work of reading off the leader, but for a message.
+ * Follower reads (Dissertation §6.4). A follower asks the leader for a read index and serves the
+ * read once its own service has applied that index. This costs the leader only a message.
  */
 import { NONE, type PeerId, type RequestId } from '../../contract/peer.ts';
 import { sendAfterWrites } from '../core/persistence.ts';
 import type { Turn } from '../core/turn.ts';
 import { readIndex, REFUSED, type ReadIndexReply } from '../messages/messages.ts';
 
-/** Whether somebody else can tell. */
+/** Forwards a read to the leader, if possible. Returns whether it did. */
 export function forward(turn: Turn, id: RequestId): boolean {
   const { state, extensions } = turn;
   if (!extensions.followerReads || state.role !== 'follower' || state.leader === NONE) return false;
@@ -17,7 +17,7 @@ export function forward(turn: Turn, id: RequestId): boolean {
   return true;
 }
 
-/** The leader has told, for a read that may have been given up meanwhile. */
+/** Handles the leader's read index. The read may have been dropped in the meantime. */
 export function onReadIndexReply(turn: Turn, from: PeerId, { id, index }: ReadIndexReply): void {
   const { state, effects } = turn;
   if (from !== state.leader || !state.forwarded.includes(id)) return;

@@ -1,6 +1,7 @@
 /**
- * Reads without a log entry (Dissertation §6.4): the leader notes how far it has committed, makes sure that it still leads by a
- * round of heartbeats or by its lease, and lets the service answer once it has applied that much.
+ * ReadIndex: reads without a log entry (Dissertation §6.4). The leader records its commit index,
+ * confirms its leadership with a round of heartbeats or its lease, and lets the service answer once
+ * it has applied that index.
  */
 import type { PeerId, RequestId } from '../../contract/peer.ts';
 import { isGuarded } from '../core/lease-guard.ts';
@@ -14,17 +15,17 @@ import { readIndexReply, REFUSED, type ReadIndex } from '../messages/messages.ts
 import { sendHeartbeats } from '../replication/leader.ts';
 import { forward } from './forward.ts';
 
-/** A client asks. Only a leader can tell, and only once it knows what its predecessors committed. */
+/** Handles a client's read. Only a leader that knows all earlier commits can allow it. */
 export function onRead(turn: Turn, id: RequestId): void {
   if (!forward(turn, id)) allow(turn, id, turn.config.id);
 }
 
-/** A follower asks for a client. */
+/** Handles a read that a follower has forwarded. */
 export function onReadIndex(turn: Turn, from: PeerId, { id }: ReadIndex): void {
   allow(turn, id, from);
 }
 
-/** Lets the service of server `by` answer, now or when it is sure that we lead. */
+/** Allows server `by` to serve a read, now or once our leadership is confirmed, or rejects it. */
 function allow(turn: Turn, id: RequestId, by: PeerId): void {
   const { state, rules, config } = turn;
   const { commitIndex: index, log, term } = state;
@@ -49,7 +50,7 @@ function answer(turn: Turn, id: RequestId, by: PeerId, index: number): void {
   else effects.push({ type: 'readReady', id, index });
 }
 
-/** The instant in which clients asked is over: one round is for all of them. */
+/** Starts one heartbeat round for all reads that arrived in this instant. */
 export function beginRound(turn: Turn): void {
   const { state } = turn;
   const newest = state.reads.at(-1);
@@ -58,7 +59,7 @@ export function beginRound(turn: Turn): void {
   sendHeartbeats(turn);
 }
 
-/** A follower has answered what was sent in `round` or later, in our term: we led then. */
+/** Counts a follower's reply in our term as confirmation for the reads up to `round`. */
 export function confirmReads(turn: Turn, from: PeerId, term: number, round: number): void {
   const { state } = turn;
   if (state.reads.length === 0 || term !== state.term) return;

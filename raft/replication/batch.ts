@@ -1,9 +1,15 @@
-/** How much may be on its way to a follower, in bytes (etcd/raft: MaxSizePerMsg, MaxInflightBytes). Messages are counted by its progress. */
+/**
+ * Byte limits on replication (MaxSizePerMsg and MaxInflightBytes in etcd/raft). The limit on the
+ * number of messages is in core/progress.ts.
+ */
 import type { Progress } from '../core/progress.ts';
 import type { Turn } from '../core/turn.ts';
 import type { RaftLog } from '../log/log.ts';
 
-/** How many entries the next message takes, of which there is at least one. 0: too much is on its way. */
+/**
+ * Returns the number of entries for the next message, or 0 if too many bytes are in flight. At
+ * least one entry must be waiting.
+ */
 export function batchSize({ state, config, extensions }: Turn, follower: Progress): number {
   const { log } = state;
   const { matchIndex, nextIndex } = follower;
@@ -26,7 +32,7 @@ function bytesIn(log: RaftLog, from: number, end: number): number {
   return bytes;
 }
 
-/** Roughly what the entry's command takes on the wire: its length as JSON. */
+/** Estimates the wire size of an entry's command as its length in JSON. */
 function bytesAt(log: RaftLog, index: number): number {
   const command = log.entryAt(index)?.command;
   return command === undefined ? 0 : JSON.stringify(command).length;

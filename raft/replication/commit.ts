@@ -1,6 +1,6 @@
 /**
- * Deciding that entries are committed, and handing them to the service: each index once, in order (Raft §5.3, §5.4.2).
- * Applying them is the service's business; it reports back when it is done.
+ * Commits entries and passes each to the service once, in order (Raft §5.3, §5.4.2). The service
+ * applies them asynchronously and reports when it is done.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
@@ -8,7 +8,7 @@ import { isHeldBack } from '../core/lease-guard.ts';
 import { startGuardTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
 
-/** Everything up to `index` is committed; a lower index than known before is no news. */
+/** Raises the commit index to `index`. A lower index is ignored. */
 export function commitUpTo(turn: Turn, index: number): void {
   const { state } = turn;
   if (index <= state.commitIndex) return;
@@ -18,7 +18,10 @@ export function commitUpTo(turn: Turn, index: number): void {
   turn.effects.push({ type: 'apply', first, entries: state.log.slice(first, index + 1) });
 }
 
-/** Leader: commits what a majority holds durably, provided that it ends with an entry of this term (Raft §5.4.2). */
+/**
+ * Commits the highest index that a majority holds durably, if that entry is from the leader's own
+ * term (Raft §5.4.2).
+ */
 export function commitByCounting(turn: Turn): void {
   const { state, rules, config } = turn;
   const { progress } = state;
@@ -32,13 +35,13 @@ export function commitByCounting(turn: Turn): void {
   if (rules.mayCommitByCounting(state.log.termAt(index), state.term)) commitUpTo(turn, index);
 }
 
-/** The lease of a predecessor should be over by now. */
+/** Commits if the inherited lease has expired, and otherwise waits another heartbeat interval. */
 export function onGuardTimeout(turn: Turn): void {
   if (isHeldBack(turn)) startGuardTimer(turn, turn.config.heartbeatUs);
   else commitByCounting(turn);
 }
 
-/** By insertion: clusters are small, and no comparator is called. */
+/** Sorts the match indices by insertion, which is fast for small clusters and needs no callback. */
 function ascendingMatches(
   voters: readonly PeerId[],
   progress: readonly ({ readonly matchIndex: number } | null)[],

@@ -15,6 +15,14 @@ import {
 } from '../messages/messages.ts';
 import { commitUpTo } from './commit.ts';
 
+/**
+ * Handles entries or a heartbeat from a leader.
+ *
+ * The commit index and the acknowledgement go only as far as the last entry of this request. Our
+ * log may be longer, but the consistency check proves nothing about those later entries: they may
+ * come from a deposed leader. The reply waits for all our writes, because the leader counts it as a
+ * durable copy.
+ */
 export function onAppendEntries(turn: Turn, from: PeerId, request: AppendEntries): void {
   const { state, rules } = turn;
   if (!rules.isLeaderCurrent(request.term, state.term)) {
@@ -42,7 +50,11 @@ function rejection({ state, extensions }: Turn, request: AppendEntries): AppendE
     : conflictReply(term, log, request);
 }
 
-/** Skips what our snapshot or log already holds; what conflicts with the rest goes (rules 3 and 4). */
+/**
+ * Writes the entries that we do not hold yet, replacing any conflicting suffix (rules 3 and 4). If
+ * we hold them all, the log must stay as it is: the request may be a delayed duplicate, and
+ * truncating would drop entries that we have already acknowledged.
+ */
 function storeNewEntries(turn: Turn, { prevLogIndex, entries }: AppendEntries): void {
   const { rules } = turn;
   const { log } = turn.state;

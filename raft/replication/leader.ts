@@ -1,8 +1,8 @@
 /**
- * The leader's side of log replication (Raft §5.3, §7): sending what each follower needs as far as its flow control
- * allows, and learning from the answers.
+ * The leader's side of log replication (Raft §5.3, §7): it sends each follower what it needs, as
+ * flow control allows, and processes the replies.
  *
- * A commit is not announced by a message of its own: the next AppendEntries or heartbeat carries it.
+ * There is no separate commit message. The next AppendEntries or heartbeat carries the index.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
@@ -32,7 +32,7 @@ import { batchSize } from './batch.ts';
 import { commitByCounting } from './commit.ts';
 import { isSilent } from './unreachable.ts';
 
-/** The heartbeat interval is over. */
+/** Sends the periodic heartbeats. */
 export function onHeartbeatTimeout(turn: Turn): void {
   if (turn.state.role !== 'leader') return;
   restartHeartbeatTimer(turn);
@@ -40,7 +40,7 @@ export function onHeartbeatTimeout(turn: Turn): void {
   sendHeartbeats(turn);
 }
 
-/** The instant in which commands were proposed is over. */
+/** Sends the commands that were proposed in this instant. */
 export function onFlushTimeout(turn: Turn): void {
   turn.state.flushPending = false;
   if (turn.state.role === 'leader') sendEntriesToAll(turn);
@@ -50,7 +50,7 @@ export function sendEntriesToAll(turn: Turn): void {
   for (const peer of turn.config.peers) if (peer !== turn.config.id) sendEntries(turn, peer);
 }
 
-/** Asserts the leadership to every follower, by an AppendEntries without entries or by a snapshot that is due. */
+/** Sends each follower an empty AppendEntries, or a snapshot if one is due. */
 export function sendHeartbeats(turn: Turn): void {
   for (const peer of turn.config.peers) if (peer !== turn.config.id) sendHeartbeat(turn, peer);
 }
@@ -75,7 +75,10 @@ function sendHeartbeat(turn: Turn, to: PeerId): void {
   sendAsLeader(turn, to, appendEntries(term, prev, prevTerm, NO_ENTRIES, commitIndex, readRound));
 }
 
-/** Sends entries, or the snapshot in their place, until the follower is up to date or its flow control says stop. */
+/**
+ * Sends entries, or a snapshot, until the follower has been sent everything or flow control pauses
+ * it.
+ */
 export function sendEntries(turn: Turn, to: PeerId): void {
   const { state, rules, config } = turn;
   const { log, term, commitIndex, readRound } = state;

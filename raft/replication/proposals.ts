@@ -1,4 +1,4 @@
-/** Client commands: accepted by a leader only (Raft §5.3). Retries and duplicates are the service's business (§8). */
+/** Client commands, which only a leader accepts (Raft §5.3). The service deduplicates them (§8). */
 import { NONE, type Command, type LogEntry, type RequestId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
 import { dated } from '../core/lease-guard.ts';
@@ -7,7 +7,7 @@ import { startFlushTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
 import { acceptanceOf, refusalOf } from '../../deprecated/contract/built-in.ts';
 
-/** Appends the command to a leader's log; followers get it when the instant is over. */
+/** Appends a command to the leader's log. It is sent to followers at the end of the instant. */
 export function onPropose(turn: Turn, id: RequestId, command: Command): void {
   const { state } = turn;
   if (state.role !== 'leader' || state.successor !== NONE) {

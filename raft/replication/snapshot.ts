@@ -1,6 +1,6 @@
 /**
- * Log compaction (Raft §7): taking over the service's snapshots, and installing a leader's. Snapshots travel whole.
- * Sending them is part of replication.
+ * Log compaction (Raft §7): storing the service's snapshots and installing a leader's. The code
+ * that sends snapshots is in leader.ts.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
@@ -15,7 +15,7 @@ import { RaftLog } from '../log/log.ts';
 import { installSnapshotReply, type InstallSnapshot } from '../messages/messages.ts';
 import { bootstrapIn } from '../../deprecated/contract/built-in.ts';
 
-/** The service has captured its state as of `index`. Ignored if the log was compacted further, or not applied that far. */
+/** Compacts the log to the service's snapshot, unless `index` is already compacted or unapplied. */
 export function onSnapshotTaken(turn: Turn, index: number, data: unknown): void {
   const { state, rules, config } = turn;
   const { log, lastApplied, snapshot } = state;
@@ -30,11 +30,12 @@ export function onSnapshotTaken(turn: Turn, index: number, data: unknown): void 
 }
 
 /**
- * A leader offers a snapshot in place of log entries that it no longer has.
+ * Handles a snapshot that a leader sends in place of compacted entries.
  *
- * It is taken only if it contains something that is not committed here: the rule that the 6.824 lab calls
- * CondInstallSnapshot, with no need to ask the service, since whatever is committed here has been handed to the service
- * already. Otherwise the answer says how far our log agrees with the leader's anyhow: up to our commit index.
+ * We install it only if it extends beyond our commit index. The 6.824 lab calls this rule
+ * CondInstallSnapshot; we need not ask the service, because it has already received every committed
+ * entry. Either way the reply acknowledges our commit index, up to which our log must agree with
+ * the leader's.
  */
 export function onInstallSnapshot(turn: Turn, from: PeerId, request: InstallSnapshot): void {
   const { state, rules } = turn;

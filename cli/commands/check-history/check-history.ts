@@ -1,4 +1,4 @@
-/** `raft-sim check-history`: whether clients of any system were told the truth. */
+/** `raft-sim check-history`: checks a client history from any system for linearizability. */
 import type { Command } from 'commander';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
@@ -10,21 +10,20 @@ import { parseInteger } from '../../options/parse.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation, label } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { findingOf } from './finding.ts';
+import { findingOf, printVerdict } from './report.ts';
 import { historyPage } from './page.ts';
-import { printVerdict } from './report.ts';
 
 const HELP = filled(`
-The history may come from any system, not only from Raft. It is linearizable if one register (one for each key) that does one
-operation at a time could have given the same answers, each at some moment while its client waited.
+The history may come from any system, not only from Raft. It is checked against one register per key. It is linearizable if each
+operation can take effect atomically at some instant between its invocation and its response.
 
-A file has an event a line, as EDN from Jepsen or as JSON, for the beginning of each operation and for its end:
+The file has one event per line, in Jepsen's EDN or in JSON. Each operation has an invocation event and a completion event:
   {:process 0, :type :invoke, :f :write, :value 3}
   {"process": 0, "type": "ok", "f": "write", "value": 3}
-f is read, write, append or cas. Where every value is a pair, as those of jepsen.independent are, the first one is the key; JSON
-may have a field "key".
+f is read, write, append or cas. If every value is a pair, as with jepsen.independent, its first element is the key. JSON events
+may have a "key" field instead.
 
-The exit code is 0 for a linearizable history, 1 for one that is not, and 5 if the limit was reached before it was clear.
+The exit code is 0 if the history is linearizable, 1 if it is not, and 5 if the search reached its limit.
 
 Examples
   ${invocation()} check-history store/latest/history.edn
@@ -35,7 +34,7 @@ interface CheckFlags {
   readonly html?: string;
 }
 
-/** Histories of a million operations. */
+/** Enough for about a million operations. */
 const MOST_BYTES = 256 * 1024 * 1024;
 
 /** Adds the command to `program`. */
@@ -46,22 +45,22 @@ export function addCheckHistoryCommand(
 ): void {
   program
     .command('check-history')
-    .description('check that a history of clients is linearizable')
+    .description('check that a client history is linearizable')
     .argument('<file>', 'the history, in EDN or JSON')
     .option(
       '--steps <N>',
-      'give up after so many steps',
+      'give up after N search steps',
       (text) => parseInteger('--steps', text, 1, Number.MAX_SAFE_INTEGER),
       LIMITS.steps,
     )
-    .option('--html <file>', 'write a picture of what is wrong to this file', outputFile('--html'))
+    .option('--html <file>', 'write a diagram of the violation to this file', outputFile('--html'))
     .addHelpText('after', HELP)
     .action((file: string, flags: CheckFlags) => {
       finish(checkHistory(terminal, file, flags));
     });
 }
 
-/** Returns the exit code. Throws RaftSimError for a file that is no history. */
+/** Returns the exit code. Throws RaftSimError if the file is not a valid history. */
 function checkHistory(terminal: Terminal, file: string, { steps, html }: CheckFlags): ExitCode {
   const history = readHistory(readTextFile(file, 'a history', MOST_BYTES), file);
   const verdict = check(register, history, { ...LIMITS, steps });

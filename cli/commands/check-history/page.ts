@@ -1,10 +1,10 @@
-/** What is wrong with a history as one HTML file: a lane for each client, time from left to right. */
+/** Renders a linearizability violation as an HTML timeline with one lane per client. */
 import { lanesOf, type Bar, type Lane } from '../../../linearizability/lanes.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../report/html-page.ts';
 import { capital } from '../../terminal/format.ts';
-import { model, reasonWords, type Finding } from './finding.ts';
+import { model, reasonWords, type Finding } from './report.ts';
 
-/** Of a character, a lane, and a bar in it. */
+/** Sizes in pixels: character width, lane height, bar height, and the width of the client names. */
 const COLUMN = 9;
 const LANE = 44;
 const BAR = 30;
@@ -18,7 +18,7 @@ rect.bad { fill: color-mix(in srgb, var(--bad) 25%, var(--back)); stroke: var(--
 line { stroke: var(--line); }
 `;
 
-/** The text of the file. */
+/** Returns a self-contained HTML page. */
 export function historyPage(finding: Finding): string {
   const { key, operations, reason } = finding;
   const { lanes, width } = lanesOf(model, operations);

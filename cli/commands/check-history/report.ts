@@ -1,14 +1,14 @@
-/** The verdict on a history, on a terminal. */
+/** Explains the verdict on a history and prints it to the terminal. */
 import { printable } from '../../../lib/errors.ts';
 import { COLUMNS, wrap } from '../../../lib/wrap.ts';
-import type { Operation, Verdict } from '../../../linearizability/index.ts';
+import { register, smallest, type Operation, type Verdict, type Part, type RegisterInput } from '../../../linearizability/index.ts';
 import { drawLanes } from '../../../linearizability/lanes.ts';
-import { describeOperation } from '../../../linearizability/model/operation.ts';
+import { describeOperation, textOf, type Model } from '../../../linearizability/model/operation.ts';
+import { reasonOf, type Reason } from '../../../linearizability/reason.ts';
 import { capital, grouped, label, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { model, reasonWords, type Finding } from './finding.ts';
 
-/** Parts that are named if the limit was reached. */
+/** How many undecided keys are listed when the limit is reached. */
 const MOST_NAMES = 5;
 
 export interface Checked {
@@ -57,4 +57,40 @@ function printFinding(terminal: Terminal, { key, operations, reason }: Finding):
   const sentence = `${capital(reasonWords(reason))}.`;
   for (const line of wrap(printable(sentence), COLUMNS - 2)) terminal.out(`  ${line}`);
   terminal.out('');
+}
+
+/** A linearizability violation, shrunk to the few operations that show it. */
+export interface Finding {
+  /** The key; empty if there is only one register. */
+  readonly key: string;
+  /** In order of invocation. */
+  readonly operations: readonly Operation<RegisterInput>[];
+  readonly reason: Reason;
+}
+
+export const model = register as Model;
+
+export function findingOf(part: Part): Finding {
+  const operations = smallest(model, part) as readonly Operation<RegisterInput>[];
+  return { key: part.name, operations, reason: reasonOf(operations) };
+}
+
+/** Formats the reason as a sentence, without the final full stop. */
+export function reasonWords(reason: Reason): string {
+  switch (reason.code) {
+    case 'not-written':
+      return `client ${reason.read.process} read ${valueOf(reason.read)}, which no client had begun to write`;
+    case 'overwritten': {
+      const { read, since } = reason;
+      const value = valueOf(read);
+      const again = read.output === null ? '' : `, and no client wrote ${value} again`;
+      return `client ${read.process} read ${value}, although ${describeOperation(model, since)} had ended before${again}`;
+    }
+    case 'no-order':
+      return 'no order of these operations explains all answers';
+  }
+}
+
+function valueOf({ output }: Operation): string {
+  return output === null ? 'nothing' : textOf(output);
 }

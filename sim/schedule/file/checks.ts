@@ -160,7 +160,7 @@ function checkDecisions(
   check: Check,
 ): void {
   const { peers, clients, adversaries } = config;
-  const beside = 'beside decisions';
+  const beside = 'in a file with decisions';
   check(formatVersion > 1, ['decisions'], decisions, 'nothing, as version 1 has no decisions');
   check(faults.length === 0, ['faults'], faults, `an empty list ${beside}`);
   check(adversaries.length === 0, ['config', 'adversaries'], adversaries, `none ${beside}`);
@@ -174,13 +174,13 @@ function checkDecisions(
       if (decision.do !== 'disconnect') return;
       const { other } = decision;
       check(other <= peers, ['decisions', i, 'other'], other, server);
-      check(other !== node, ['decisions', i, 'other'], other, 'another server than the first');
+      check(other !== node, ['decisions', i, 'other'], other, 'a server other than the first');
       return;
     }
     const { from, to } = decision;
     check(from <= peers, ['decisions', i, 'from'], from, server);
     check(to <= peers, ['decisions', i, 'to'], to, server);
-    check(from !== to, ['decisions', i, 'to'], to, 'another server than the sender');
+    check(from !== to, ['decisions', i, 'to'], to, 'a server other than the sender');
   });
 }
 

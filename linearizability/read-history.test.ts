@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { readHistory } from './read.ts';
+import { readHistory } from './read-history.ts';
 
 const OPERATIONS = [
   { process: '0', input: { f: 'write', value: 3 }, output: null, began: 0, ended: 2 },
