@@ -8,8 +8,8 @@ const scripts = new Map<string, OriginOf>();
  * Registers a source map for the script that stack traces call `path`. The function returns the
  * original location of a line and column, or null.
  */
-export function tellOrigins(path: string, tell: OriginOf): void {
-  scripts.set(path, tell);
+export function tellOrigins(path: string, map: OriginOf): void {
+  scripts.set(path, map);
 }
 
 /** Maps `path:line:column` to its original location. Unmapped locations are returned unchanged. */

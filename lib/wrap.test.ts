@@ -19,7 +19,7 @@ test('a word longer than a line is', () => {
 });
 
 describe('a row', () => {
-  test('goes on below its last column', () => {
+  test('continues below its last column', () => {
     expect(wrapRow('  name  ', 'one two three and some more', 32)).toEqual([
       '  name  one two three and some',
       '        more',

@@ -4,7 +4,7 @@
 export const COLUMNS = 80;
 
 /** The minimum width of a wrapped column. */
-const NARROWEST = 24;
+const MIN_COLUMN_WIDTH = 24;
 
 /** Splits text into one or more lines of at most `width` characters, at spaces if possible. */
 export function wrap(text: string, width: number): string[] {
@@ -29,6 +29,6 @@ export function wrapBelow(text: string, indent: number, width: number): string[]
   const [first = '', ...rest] = wrap(text, width);
   if (rest.length === 0) return [first];
   // Reduce the indent rather than print a column of single words.
-  const room = Math.max(width - indent, Math.min(NARROWEST, width));
-  return [first, ...wrap(rest.join(' '), room).map((line) => ' '.repeat(width - room) + line)];
+  const columnWidth = Math.max(width - indent, Math.min(MIN_COLUMN_WIDTH, width));
+  return [first, ...wrap(rest.join(' '), columnWidth).map((line) => ' '.repeat(width - columnWidth) + line)];
 }

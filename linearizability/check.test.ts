@@ -6,10 +6,10 @@ import type { Model, Operation } from './model/operation.ts';
 import { register, store, type RegisterInput } from './model/register.ts';
 import { HARD_HISTORIES } from './testing/hard.ts';
 import {
-  drawnHistory,
-  drawnStoreHistory,
-  drawnUniqueHistory,
-  judgedByHand,
+  registerHistories,
+  storeHistories,
+  uniqueHistories,
+  checkByBruteForce,
 } from './testing/histories.ts';
 
 const RUNS = { numRuns: sized({ check: 1_000, nightly: 1_000_000 }) };
@@ -30,8 +30,8 @@ describe('the verdict', () => {
   test('is that of trying every order', () => {
     let fitting = 0;
     fc.assert(
-      fc.property(drawnHistory, (history) => {
-        const expected = judgedByHand(register, history);
+      fc.property(registerHistories, (history) => {
+        const expected = checkByBruteForce(register, history);
         if (expected) fitting++;
         return isLinearizable(searched, history) === expected;
       }),
@@ -41,12 +41,12 @@ describe('the verdict', () => {
     expect(fitting / RUNS.numRuns).toBeLessThan(0.9);
   });
 
-  test('on a store, judged key by key in either order, is that of trying every order of the whole', () => {
+  test('on a store, checked key by key in either order, is that of trying every order of the whole', () => {
     const numRuns = RUNS.numRuns / 10;
     let fitting = 0;
     fc.assert(
-      fc.property(drawnStoreHistory, (history) => {
-        const expected = judgedByHand(store, history);
+      fc.property(storeHistories, (history) => {
+        const expected = checkByBruteForce(store, history);
         if (expected) fitting++;
         return [history, history.toReversed()].every(
           (each) => isLinearizable(store, each) === expected,
@@ -61,11 +61,11 @@ describe('the verdict', () => {
   test('is the same without a search, where that is possible', () => {
     const verdicts = { true: 0, false: 0 };
     fc.assert(
-      fc.property(drawnUniqueHistory, (history) => {
+      fc.property(uniqueHistories, (history) => {
         const quick = register.judge!(history);
         if (quick === null) return false;
         verdicts[`${quick}`]++;
-        return quick === judgedByHand(register, history);
+        return quick === checkByBruteForce(register, history);
       }),
       RUNS,
     );
@@ -74,7 +74,7 @@ describe('the verdict', () => {
 
   test('does not depend on the order in which operations are listed, nor on the names of clients', () => {
     fc.assert(
-      fc.property(drawnHistory, (history) => {
+      fc.property(registerHistories, (history) => {
         const other = history
           .toReversed()
           .map((each) => ({ ...each, process: `p${each.process}` }));
@@ -86,7 +86,7 @@ describe('the verdict', () => {
 
 describe('fifty clients at once', () => {
   test.each(Object.entries(HARD_HISTORIES))(
-    'are given up after so many steps: %s',
+    'stop at the step limit: %s',
     (_name, history) => {
       expect(check(register, history, { ...LIMITS, steps: 10_240 })).toMatchObject({
         verdict: 'unknown',

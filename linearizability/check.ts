@@ -71,13 +71,13 @@ export function check<S, I, O>(
     const left: typeof open = [];
     for (const each of open) {
       const { part, search } = each;
-      const { remembered: before, stateBytes } = search;
+      const { visitedCount: before, stateBytes } = search;
       const outcome = search.advance(TURN);
       steps += TURN;
-      places += search.remembered - before;
+      places += search.visitedCount - before;
       if (outcome === false) return { verdict: 'not-linearizable', part, steps };
       if (outcome === null) left.push(each);
-      else places -= search.remembered;
+      else places -= search.visitedCount;
       bytesLeft += stateBytes - (outcome === null ? search.stateBytes : 0);
       if (steps >= limits.steps || bytesLeft <= 0 || places >= limits.places) {
         const names = open.map(({ part: { name } }) => name);

@@ -15,7 +15,7 @@ export interface Lane {
 }
 
 /** Assigns columns so that each label fits into its bar. `width` is the number of columns. */
-export function lanesOf(
+export function layOutLanes(
   model: Model,
   operations: readonly Operation[],
 ): { readonly lanes: readonly Lane[]; readonly width: number } {
@@ -56,7 +56,7 @@ export function lanesOf(
 
 /** Draws one line of text per client, such as `client 1  |write 1|     |read -> 2|`. */
 export function drawLanes(model: Model, operations: readonly Operation[]): readonly string[] {
-  const { lanes, width } = lanesOf(model, operations);
+  const { lanes, width } = layOutLanes(model, operations);
   const longest = Math.max(...lanes.map(({ process }) => process.length));
   return lanes.map(({ process, bars }) => {
     const line = Array.from({ length: width }, () => ' ');

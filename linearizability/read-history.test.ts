@@ -45,7 +45,7 @@ describe('a history', () => {
     ]);
   });
 
-  test('leaves out what failed, and knows no answer to what nobody saw end', () => {
+  test('omits failed operations and leaves incomplete ones unanswered', () => {
     const text = `{:process 0, :type :invoke, :f :write, :value 1}
       {:process 0, :type :fail, :f :write, :value 1}
       {:process 0, :type :invoke, :f :write, :value 2}
@@ -86,12 +86,12 @@ test.each([
   [
     '{:process 0, :type :ok, :f :read}',
     'E_SCHEMA',
-    'file: at line 1: found an end, expected process 0 to have begun something',
+    'file: at line 1: found a completion, expected an earlier invocation by process 0',
   ],
   [
     '{:process 0, :type :invoke, :f :read}\n{:process 0, :type :invoke, :f :read}',
     'E_SCHEMA',
-    'file: at line 2: found another beginning, expected process 0 to end what it began in line 1',
+    'file: at line 2: found another invocation, expected process 0 to complete the operation from line 1',
   ],
   [
     '{:process 0, :type :invoke, :f :dequeue}',

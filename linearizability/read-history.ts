@@ -8,7 +8,7 @@ import type { RegisterInput } from './model/register.ts';
 const TYPES = ['invoke', 'ok', 'fail', 'info'] as const;
 
 /** The process that injects faults in Jepsen. Its events are ignored. */
-const OUTSIDE = 'nemesis';
+const NEMESIS = 'nemesis';
 
 /**
  * Parses a history of register operations. `source` names the file in errors.
@@ -23,13 +23,13 @@ export function readHistory(text: string, source: string): readonly Operation<Re
   const lines = linesOf(text);
   const parse = text.trimStart().startsWith('{"') ? parseJson : parseEdn;
   const events = lines.flatMap(([line, number]) => {
-    const event = eventOf(parse(line, number, source), number, source);
-    return event.process === OUTSIDE ? [] : [event];
+    const event = parseEvent(parse(line, number, source), number, source);
+    return event.process === NEMESIS ? [] : [event];
   });
   if (events.length === 0) {
     throw new RaftSimError('E_EMPTY', { source, found: 'no operations', expected: 'a history' });
   }
-  return operationsOf(events, source);
+  return pairEvents(events, source);
 }
 
 /** Returns the numbered lines, without blank lines, comments and EDN's enclosing brackets. */
@@ -83,9 +83,9 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plain(part)]));
 }
 
-function eventOf(value: unknown, line: number, source: string): HistoryEvent {
+function parseEvent(value: unknown, line: number, source: string): HistoryEvent {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw misfit(
+    throw schemaError(
       source,
       { line },
       describeValue(value),
@@ -94,11 +94,11 @@ function eventOf(value: unknown, line: number, source: string): HistoryEvent {
   }
   const { process, type, f, value: about, key } = value as Readonly<Record<string, unknown>>;
   const known = TYPES.find((each) => each === type);
-  if (process === OUTSIDE) return { line, process, type: 'info', f: '', key, value: about };
+  if (process === NEMESIS) return { line, process, type: 'info', f: '', key, value: about };
   if (known === undefined)
-    throw misfit(source, { line }, `type ${describeValue(type)}`, TYPES.join(', '));
+    throw schemaError(source, { line }, `type ${describeValue(type)}`, TYPES.join(', '));
   if (typeof process !== 'number' && typeof process !== 'string') {
-    throw misfit(source, { line }, `process ${describeValue(process)}`, 'a number or a name');
+    throw schemaError(source, { line }, `process ${describeValue(process)}`, 'a number or a name');
   }
   return { line, process: String(process), type: known, f: String(f), key, value: about };
 }
@@ -123,7 +123,7 @@ type Begun = { readonly event: HistoryEvent; readonly at: number };
  *
  * If every value is a pair, as with `jepsen.independent`, the first element is the key.
  */
-function operationsOf(
+function pairEvents(
   events: readonly HistoryEvent[],
   source: string,
 ): readonly Operation<RegisterInput>[] {
@@ -139,13 +139,18 @@ function operationsOf(
     if (event.type === 'invoke') {
       if (begun !== undefined) {
         const expected = `process ${event.process} to complete the operation from line ${begun.event.line}`;
-        throw misfit(source, event, 'another invocation', expected);
+        throw schemaError(source, event, 'another invocation', expected);
       }
       open.set(event.process, { event, at });
       return;
     }
     if (begun === undefined) {
-      throw misfit(source, event, 'a completion', `an earlier invocation by process ${event.process}`);
+      throw schemaError(
+        source,
+        event,
+        'a completion',
+        `an earlier invocation by process ${event.process}`,
+      );
     }
     open.delete(event.process);
     if (event.type === 'ok') finish(begun, outputOf(keyed(event, isKeyed)), at);
@@ -180,12 +185,12 @@ function inputOf(event: HistoryEvent, source: string): RegisterInput {
       return { ...place, f: 'append', value: String(value) };
     case 'cas': {
       if (!Array.isArray(value) || value.length !== 2) {
-        throw misfit(source, event, describeValue(value), 'the old value and the new one');
+        throw schemaError(source, event, describeValue(value), 'the old value and the new one');
       }
       return { ...place, f: 'cas', from: value[0], to: value[1] };
     }
     default:
-      throw misfit(source, event, describeValue(f), 'read, write, append or cas');
+      throw schemaError(source, event, describeValue(f), 'read, write, append or cas');
   }
 }
 
@@ -194,7 +199,7 @@ function outputOf({ f, value }: HistoryEvent): unknown {
   return f === 'read' || f === 'get' ? (value ?? null) : null;
 }
 
-function misfit(
+function schemaError(
   source: string,
   { line }: Pick<HistoryEvent, 'line'>,
   found: string,

@@ -17,7 +17,7 @@ export type Reason =
   | { readonly code: 'no-order' };
 
 /** Returns the reason for the first read that has a simple one. All operations share a key. */
-export function reasonOf(operations: readonly RegisterOperation[]): Reason {
+export function findReason(operations: readonly RegisterOperation[]): Reason {
   const reads = operations.filter(
     ({ input, output }) => input.f === 'read' && output !== undefined,
   );

@@ -31,7 +31,7 @@ export class Search {
   }
 
   /** The number of visited search states that are kept in memory. */
-  get remembered(): number {
+  get visitedCount(): number {
     return this.visited.size;
   }
 
@@ -270,11 +270,11 @@ class Visited {
   private high = 0;
   /** An order-independent hash of the linearized operations. */
   private hash = 0;
-  private places = new Int32Array(1_024);
+  private records = new Int32Array(1_024);
   /** The offset of the next record. Offset 0 means no record. */
   private end = 1;
   /** The hash buckets: the offset of the newest record in each chain. */
-  private newest = new Int32Array(256);
+  private buckets = new Int32Array(256);
 
   constructor(operations: number) {
     this.done = new Uint32Array((operations >>> 5) + 1);
@@ -300,24 +300,28 @@ class Visited {
   /** Records the current operations with `state`. Returns whether this is their first visit. */
   enter(state: number): boolean {
     const hash = this.hash ^ spread(~state);
-    const { places } = this;
-    let place = this.newest[hash & (this.newest.length - 1)];
-    while (place !== 0) {
-      if (places[place! + HASH] === hash && places[place! + STATE] === state && this.isAt(place!)) {
+    const { records: places } = this;
+    let record = this.buckets[hash & (this.buckets.length - 1)];
+    while (record !== 0) {
+      if (
+        places[record! + HASH] === hash &&
+        places[record! + STATE] === state &&
+        this.isAt(record!)
+      ) {
         return false;
       }
-      place = places[place! + NEXT]!;
+      record = places[record! + NEXT]!;
     }
     this.keep(hash, state);
     return true;
   }
 
-  private isAt(place: number): boolean {
-    const { done, low, places } = this;
+  private isAt(record: number): boolean {
+    const { done, low, records: places } = this;
     const length = this.wordCount();
-    if (places[place + FROM] !== low || places[place + LENGTH] !== length) return false;
+    if (places[record + FROM] !== low || places[record + LENGTH] !== length) return false;
     for (let i = 0; i < length; i++) {
-      if (places[place + WORDS + i] !== (done[low + i]! | 0)) return false;
+      if (places[record + WORDS + i] !== (done[low + i]! | 0)) return false;
     }
     return true;
   }
@@ -328,37 +332,37 @@ class Visited {
 
   private keep(hash: number, state: number): void {
     const length = this.wordCount();
-    const place = this.end;
+    const record = this.end;
     this.end += WORDS + length;
-    if (this.end > this.places.length) this.places = grown(this.places, this.end);
-    if (++this.size > 2 * this.newest.length) this.spreadOut();
-    const { places, newest, done, low } = this;
-    places[place + HASH] = hash;
-    places[place + STATE] = state;
-    places[place + FROM] = low;
-    places[place + LENGTH] = length;
-    for (let i = 0; i < length; i++) places[place + WORDS + i] = done[low + i]!;
-    this.enlist(newest, place);
+    if (this.end > this.records.length) this.records = grown(this.records, this.end);
+    if (++this.size > 2 * this.buckets.length) this.rehash();
+    const { records: places, buckets: newest, done, low } = this;
+    places[record + HASH] = hash;
+    places[record + STATE] = state;
+    places[record + FROM] = low;
+    places[record + LENGTH] = length;
+    for (let i = 0; i < length; i++) places[record + WORDS + i] = done[low + i]!;
+    this.enlist(newest, record);
   }
 
-  private enlist(newest: Int32Array, place: number): void {
-    const { places } = this;
-    const slot = places[place + HASH]! & (newest.length - 1);
-    places[place + NEXT] = newest[slot]!;
-    newest[slot] = place;
+  private enlist(newest: Int32Array, record: number): void {
+    const { records: places } = this;
+    const slot = places[record + HASH]! & (newest.length - 1);
+    places[record + NEXT] = newest[slot]!;
+    newest[slot] = record;
   }
 
   /** Rehashes into more buckets. The record that is being added is not linked yet. */
-  private spreadOut(): void {
-    const newest = new Int32Array(8 * this.newest.length);
-    for (const first of this.newest) {
-      for (let place = first; place !== 0;) {
-        const next = this.places[place + NEXT];
-        this.enlist(newest, place);
-        place = next!;
+  private rehash(): void {
+    const newest = new Int32Array(8 * this.buckets.length);
+    for (const first of this.buckets) {
+      for (let record = first; record !== 0;) {
+        const next = this.records[record + NEXT];
+        this.enlist(newest, record);
+        record = next!;
       }
     }
-    this.newest = newest;
+    this.buckets = newest;
   }
 }
 

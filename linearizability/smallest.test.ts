@@ -2,10 +2,10 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { drawLanes } from './lanes.ts';
 import type { Model, Operation } from './model/operation.ts';
-import { reasonOf } from './reason.ts';
+import { findReason } from './reason.ts';
 import { register, type RegisterInput } from './model/register.ts';
 import { smallest } from './smallest.ts';
-import { drawnHistory, drawnTexts, judgedByHand } from './testing/histories.ts';
+import { registerHistories, textHistories, checkByBruteForce } from './testing/histories.ts';
 
 const model = register as Model;
 
@@ -37,16 +37,16 @@ test('of a long history with one stale read, the read and two writes are left', 
     'client a  |write 398||write 399|',
     'client b                        |read -> 398|',
   ]);
-  expect(reasonOf(left as never)).toMatchObject({
+  expect(findReason(left as never)).toMatchObject({
     code: 'overwritten',
     since: { input: { value: 399 } },
   });
 });
 
 test('whatever is left cannot be explained, by any order', () => {
-  const isWrong = (history: readonly Operation[]): boolean => !judgedByHand(model, history);
+  const isWrong = (history: readonly Operation[]): boolean => !checkByBruteForce(model, history);
   fc.assert(
-    fc.property(fc.oneof(drawnHistory, drawnTexts).filter(isWrong), (history) => {
+    fc.property(fc.oneof(registerHistories, textHistories).filter(isWrong), (history) => {
       const operations = history.toSorted((a, b) => a.began - b.began);
       const left = smallest(model, { name: '', operations });
       return left.length <= history.length && isWrong(left);
@@ -57,7 +57,9 @@ test('whatever is left cannot be explained, by any order', () => {
 test('what explains the others stays with them: of a true history and one lie, the lie is left', () => {
   fc.assert(
     fc.property(
-      fc.oneof(drawnHistory, drawnTexts).filter((history) => judgedByHand(model, history)),
+      fc
+        .oneof(registerHistories, textHistories)
+        .filter((history) => checkByBruteForce(model, history)),
       (history) => {
         const lie = read('liar', 99, 1_000, 1_001);
         const operations = [...history.toSorted((a, b) => a.began - b.began), lie];
@@ -65,7 +67,7 @@ test('what explains the others stays with them: of a true history and one lie, t
       },
     ),
   );
-  expect(reasonOf([read('liar', 99, 0, 1)])).toMatchObject({ code: 'not-written' });
+  expect(findReason([read('liar', 99, 0, 1)])).toMatchObject({ code: 'not-written' });
 });
 
 test('appends that no read shows are left out', () => {

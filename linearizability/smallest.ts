@@ -8,7 +8,7 @@ import { textOf, type Model, type Operation } from './model/operation.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /** The budget of each attempt. An attempt that exceeds it counts as failed. */
-const EFFORT: Limits = { steps: 1_000_000, places: 1_000_000 };
+const ATTEMPT_LIMITS: Limits = { steps: 1_000_000, places: 1_000_000 };
 
 /**
  * Shrinks `part`, which must not be linearizable. Returns the remaining operations in order of
@@ -18,20 +18,23 @@ export function smallest(model: Model, part: Part): readonly Operation[] {
   argumentsOf('smallest').object('model', model, 'apply').object('part', part, 'operations');
   const { operations } = part;
   const isIllegal = (some: readonly Operation[]): boolean =>
-    check(model, some, EFFORT).verdict === 'not-linearizable';
-  const withoutSilent = (some: readonly Operation[]): readonly Operation[] => {
+    check(model, some, ATTEMPT_LIMITS).verdict === 'not-linearizable';
+  const withoutReads = (some: readonly Operation[]): readonly Operation[] => {
     const silent = some.filter(({ input, output }) => model.changes?.(input, output) === false);
     const alone = silent.map((each) => new Set([each]));
     return withoutGroups(alone, some, isIllegal);
   };
-  const left = withoutSilent(withoutRest(operations, isIllegal));
-  return withoutSilent(withoutGroups(groupsByValue(model, left), left, isIllegal));
+  const left = withoutReads(shortestPrefix(operations, isIllegal));
+  return withoutReads(withoutGroups(groupsByValue(model, left), left, isIllegal));
 }
 
-type Judge = (operations: readonly Operation[]) => boolean;
+type IsIllegal = (operations: readonly Operation[]) => boolean;
 
 /** Returns the shortest prefix of the history that is not linearizable. */
-function withoutRest(operations: readonly Operation[], isIllegal: Judge): readonly Operation[] {
+function shortestPrefix(
+  operations: readonly Operation[],
+  isIllegal: IsIllegal,
+): readonly Operation[] {
   const ends = operations.map(({ ended }) => ended).filter((ended) => ended !== Infinity);
   ends.sort((a, b) => a - b);
   let low = 0;
@@ -55,7 +58,7 @@ function upTo(operations: readonly Operation[], time: number): readonly Operatio
 type Group = ReadonlySet<Operation>;
 
 /** The limit for comparing values pairwise, which takes quadratic time. */
-const MOST_COMPARED = 2_000;
+const MAX_COMPARED_VALUES = 2_000;
 
 /** Groups operations that share values, transitively. Empty if any may involve every value. */
 function groupsByValue(model: Model, operations: readonly Operation[]): readonly Group[] {
@@ -80,7 +83,7 @@ function groupsByValue(model: Model, operations: readonly Operation[]): readonly
     }
   }
   if (model.contains !== undefined) {
-    if (all.size > MOST_COMPARED) return [];
+    if (all.size > MAX_COMPARED_VALUES) return [];
     for (const value of all) {
       for (const part of all) if (model.contains(value, part)) unite(value, part);
     }
@@ -100,7 +103,7 @@ function groupsByValue(model: Model, operations: readonly Operation[]): readonly
 function withoutGroups(
   groups: readonly Group[],
   operations: readonly Operation[],
-  isIllegal: Judge,
+  isIllegal: IsIllegal,
 ): readonly Operation[] {
   let kept = groups;
   let left = operations;

@@ -70,7 +70,7 @@ describe('three peers', () => {
     expect(cluster.at(3).state.log).toMatchObject({ snapshotIndex: 4, lastIndex: 5 });
   });
 
-  test('everybody may crash after a commit, and the entry is still there', () => {
+  test('a committed entry survives a crash of every server', () => {
     const cluster = new HandCluster(3);
     cluster.fire(1, 'election');
     cluster.settle();

@@ -75,7 +75,7 @@ export type ModernRaftPeer = Peer<RaftState, RaftMessage, Operation> & Described
  */
 export function createRaftPeer(replaced: Partial<Rules> = {}): RaftPeer {
   argumentsOf('createRaftPeer').object('replaced', replaced);
-  // Where versions are mixed, it is told the options of the other one as well.
+  // In a mixed-version cluster this peer also receives the other version's options.
   const peer = peerWith({ extensionsOf: () => FIGURE_2, ...replaced });
   return withFirstMembers({ ...peer, name: 'raft', kinds });
 }

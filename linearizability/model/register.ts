@@ -51,17 +51,17 @@ export const register: Model<unknown, RegisterInput> = {
   describe(input, output) {
     const place = input.key === undefined ? '' : ` ${text(input.key)}`;
     // A faulty server may give any answer to anything.
-    const told = output === undefined ? ', never answered' : ` -> ${text(output)}`;
-    const answer = output === null ? '' : told;
+    const shown = output === undefined ? ', never answered' : ` -> ${text(output)}`;
+    const answer = output === null ? '' : shown;
     switch (input.f) {
       case 'read':
-        return `read${place}${told}`;
+        return `read${place}${shown}`;
       case 'write':
         return `write${place} ${text(input.value)}${answer}`;
       case 'append':
         return `append${place} ${text(input.value)}${answer}`;
       case 'cas': {
-        const outcome = output === true ? '' : output === false ? ' -> refused' : told;
+        const outcome = output === true ? '' : output === false ? ' -> refused' : shown;
         return `cas${place} ${text(input.from)} to ${text(input.to)}${outcome}`;
       }
     }

@@ -4,7 +4,7 @@ import { textOf, type Model, type Operation } from '../model/operation.ts';
 import type { RegisterInput } from '../model/register.ts';
 
 /** Decides linearizability by trying every order. */
-export function judgedByHand(model: Model, operations: readonly Operation[]): boolean {
+export function checkByBruteForce(model: Model, operations: readonly Operation[]): boolean {
   const extend = (state: unknown, left: readonly Operation[]): boolean => {
     // An operation that never completed need not have taken effect.
     if (left.every(({ ended }) => ended === Infinity)) return true;
@@ -26,7 +26,7 @@ export function judgedByHand(model: Model, operations: readonly Operation[]): bo
 }
 
 /** Generates invocation and response times for `count` operations. Some never complete. */
-function drawnTimes(
+function arbitraryTimes(
   count: number,
 ): fc.Arbitrary<readonly Pick<Operation, 'process' | 'began' | 'ended'>[]> {
   const turns = fc.array(fc.nat(), { minLength: 2 * count, maxLength: 2 * count });
@@ -45,13 +45,13 @@ function drawnTimes(
     });
 }
 
-function drawnWith(
+function historiesFrom(
   most: number,
   inputs: fc.Arbitrary<readonly [RegisterInput, unknown]>,
 ): fc.Arbitrary<readonly Operation<RegisterInput>[]> {
   return fc.integer({ min: 1, max: most }).chain((count) =>
     fc
-      .tuple(drawnTimes(count), fc.array(inputs, { minLength: count, maxLength: count }))
+      .tuple(arbitraryTimes(count), fc.array(inputs, { minLength: count, maxLength: count }))
       .map(([times, asked]) =>
         times.map((time, i) => {
           const [input, output] = asked[i]!;
@@ -64,7 +64,7 @@ function drawnWith(
 const value = fc.constantFrom(null, 1, 2);
 
 /** Histories of one register with few values. About half are linearizable. */
-export const drawnHistory = drawnWith(
+export const registerHistories = historiesFrom(
   7,
   fc.oneof(
     value.map((read) => [{ f: 'read' }, read] as const),
@@ -76,7 +76,7 @@ export const drawnHistory = drawnWith(
 );
 
 /** Histories of a string to which clients append letters. */
-export const drawnTexts = drawnWith(
+export const textHistories = historiesFrom(
   7,
   fc.oneof(
     fc
@@ -88,7 +88,7 @@ export const drawnTexts = drawnWith(
 );
 
 /** Histories of reads and writes only, in which every written value is unique. */
-export const drawnUniqueHistory = drawnWith(
+export const uniqueHistories = historiesFrom(
   7,
   fc.oneof(
     fc.constantFrom(null, 0, 1, 2, 3).map((read) => [{ f: 'read' }, read] as const),
@@ -103,7 +103,7 @@ export const drawnUniqueHistory = drawnWith(
 );
 
 /** Histories of a store: a register and a string under two keys, used concurrently. */
-export const drawnStoreHistory = fc.tuple(drawnHistory, drawnTexts).map((parts) =>
+export const storeHistories = fc.tuple(registerHistories, textHistories).map((parts) =>
   parts.flatMap((operations, key) =>
     operations.slice(0, 4).map(({ process, input, output, began, ended }) => ({
       process: `${key}.${process}`,

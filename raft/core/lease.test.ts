@@ -59,7 +59,7 @@ test.each([
   expect(peer.state.lease.held).toBeNull();
 });
 
-test('a lease that nobody granted in time is asked for again', () => {
+test('a lease that is not granted in time is requested again', () => {
   const peer = leader();
   expect(peer.fire('heartbeat').filter(({ type }) => type === 'setTimer')).toHaveLength(1);
   peer.fire('lease 1');
@@ -80,7 +80,7 @@ test('a leader that hands over has no lease for the rest of its term', () => {
   expect(peer.state.lease.held).toBeNull();
 });
 
-test('whoever promised votes for nobody until the shortest election timeout is over', () => {
+test('a server that granted a lease casts no vote for the minimum election timeout', () => {
   const follower = new Driven(config, diskWith([1]));
   follower.fire('election');
   expect(sent(follower.receive(2, appendEntries(1, 1, 1, [], 0, 1)))).toHaveLength(1);

@@ -13,7 +13,7 @@ import { LEASE_TIMERS, startLeaseTimer } from './timers.ts';
 import type { Turn } from './turn.ts';
 
 /** Makes the promise after accepting an AppendEntries. Returns false if leases are disabled. */
-export function promise({ state, extensions }: Turn): boolean {
+export function grantLease({ state, extensions }: Turn): boolean {
   if (extensions.leaseReads) state.hasPromised = true;
   return extensions.leaseReads;
 }

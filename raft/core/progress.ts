@@ -52,7 +52,7 @@ export function replicating(matchIndex: number): Progress {
 }
 
 /** Whether flow control allows another message with entries. */
-export function hasRoom(p: Progress, maxInflight: number): boolean {
+export function canSendEntries(p: Progress, maxInflight: number): boolean {
   if (p.mode === 'snapshot') return false;
   return p.inflight < (p.mode === 'probe' ? 1 : maxInflight);
 }

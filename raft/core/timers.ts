@@ -1,6 +1,6 @@
 /** A peer's timers. The peer requests a range of delays, and the simulator draws one. */
 import { NONE } from '../../contract/index.ts';
-import { mindsLeader, type Turn } from './turn.ts';
+import { tracksLeader, type Turn } from './turn.ts';
 
 /** Runs at followers and candidates. */
 export const ELECTION_TIMER = 'election';
@@ -35,7 +35,7 @@ export function restartElectionTimer(turn: Turn): void {
 /** Whether the election timer is in the first part of a split timeout. */
 export function isInFirstPart(turn: Turn): boolean {
   const { leader, hasPromised } = turn.state;
-  return hasPromised || (leader !== NONE && mindsLeader(turn));
+  return hasPromised || (leader !== NONE && tracksLeader(turn));
 }
 
 /**

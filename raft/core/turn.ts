@@ -40,7 +40,7 @@ export function beginTurn(config: PeerConfig, rules: Rules, state: RaftState): T
  * Whether a server must track its leader's liveness. If so, it supports no other candidate for at
  * least the minimum election timeout after hearing from the leader.
  */
-export function mindsLeader({ extensions }: Turn): boolean {
+export function tracksLeader({ extensions }: Turn): boolean {
   return extensions.preVote || extensions.checkQuorum || extensions.leaseReads;
 }
 

@@ -31,7 +31,7 @@ test('a leader ignores candidates as well', () => {
   expect(leader.state).toMatchObject({ role: 'leader', term: 1 });
 });
 
-test('nobody ignores the candidate whom the leader wants', () => {
+test('the target of a transfer is not ignored', () => {
   const peer = new Driven(config);
   peer.receive(2, appendEntries(1, 0, 0, [], 0));
   expect(sent(peer.receive(3, requestVote(2, 0, 0, true)))).toEqual([

@@ -123,7 +123,7 @@ describe('voting', () => {
     ]);
   });
 
-  test('a term is written before it is told, even without a vote', () => {
+  test('a term is written before it is sent, even without a vote', () => {
     const peer = new Driven(configOf(3), diskWith([4]));
     expect(peer.receive(2, requestVote(5, 1, 3))).toEqual([
       { type: 'saveHardState', token: 1, term: 5, votedFor: 0 },
@@ -165,7 +165,7 @@ describe('voting', () => {
     expect(sent(peer.receive(2, requestVote(2, 5, 2)))).toEqual(['2 RequestVoteReply t2 denied']);
   });
 
-  test('a candidate of an earlier term is told the present one', () => {
+  test('a candidate of an earlier term learns the current one', () => {
     const peer = new Driven(configOf(3), diskWith([], { term: 7 }));
     expect(peer.receive(2, requestVote(6, 9, 6))).toEqual([
       { type: 'send', to: 2, message: requestVoteReply(7, false), requires: 0 },

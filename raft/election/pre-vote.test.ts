@@ -15,7 +15,7 @@ test('a server asks before it raises its term, and stands for election if it wou
   ]);
 });
 
-test('support from an earlier term, or from nobody that was asked, counts for nothing', () => {
+test('stale or unrequested pre-votes do not count', () => {
   const peer = new Driven(config, diskWith([1, 2]));
   expect(sent(peer.receive(2, preVoteReply(2, true)))).toEqual([]);
   peer.fire('election');
@@ -24,7 +24,7 @@ test('support from an earlier term, or from nobody that was asked, counts for no
   expect(peer.state.role).toBe('follower');
 });
 
-test('who hears from a leader supports nobody for the shortest election timeout', () => {
+test('a server with a leader grants no pre-vote for the minimum election timeout', () => {
   const peer = new Driven(config);
   const heard = peer.receive(2, appendEntries(1, 0, 0, [], 0));
   expect(heard).toContainEqual({ type: 'setTimer', timer: 'election', minUs: 150, maxUs: 150 });
@@ -35,7 +35,7 @@ test('who hears from a leader supports nobody for the shortest election timeout'
   expect(sent(peer.receive(3, preVote(1, 9, 1)))).toEqual(['3 PreVoteReply t1 granted']);
 });
 
-test('a newer term reaches whoever asks and whoever is asked', () => {
+test('both sides of a pre-vote adopt a newer term', () => {
   const behind = new Driven(config);
   expect(sent(behind.receive(2, preVote(4, 0, 0)))).toEqual(['2 PreVoteReply t4 granted']);
   const ahead = new Driven(config, diskWith([], { term: 7 }));
@@ -50,14 +50,14 @@ test('a log that is too old gets no support', () => {
   expect(sent(peer.receive(2, preVote(2, 9, 1)))).toEqual(['2 PreVoteReply t2 denied']);
 });
 
-test('the only voter needs to ask nobody', () => {
+test('a sole voter needs no pre-votes', () => {
   const peer = new Driven(modernConfig(1, { preVote: true }));
   peer.fire('election');
   peer.persist();
   expect(peer.state).toMatchObject({ role: 'leader', term: 1 });
 });
 
-test('the only voter waits for nobody', () => {
+test('a sole voter does not wait', () => {
   const started = (size: number): unknown =>
     modernRaft.init(modernConfig(size, { electsItself: true }), diskWith([])).effects;
   expect(started(1)).toEqual([{ type: 'setTimer', timer: 'election', minUs: 0, maxUs: 0 }]);

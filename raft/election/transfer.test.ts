@@ -44,7 +44,7 @@ test('the successor stands for election at once, without asking first', () => {
   ]);
 });
 
-test('it does not if the leadership is over, or if it follows nobody', () => {
+test('it does not if the leadership is over, or if it has no leader', () => {
   const peer = new Driven(config, diskWith([3]));
   expect(peer.receive(2, timeoutNow(2))).toEqual([]);
   const follower = new Driven(config);

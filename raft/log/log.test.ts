@@ -4,7 +4,7 @@ import type { LogEntry } from '../../contract/peer.ts';
 import { NO_TERM, RaftLog } from './log.ts';
 import { entriesOf } from '../testing/driven.ts';
 
-/** The obvious log: an array of entries behind a base. */
+/** The obvious log: an array of entries after a base. */
 interface Model {
   readonly base: number;
   readonly baseTerm: number;

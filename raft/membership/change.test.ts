@@ -114,7 +114,7 @@ describe('a joint configuration', () => {
     expect(leader.state.commitIndex).toBe(2);
   });
 
-  test('is ended by whoever leads when it is committed', () => {
+  test('is ended by the current leader once it is committed', () => {
     const joint = { voters: [1, 2], outgoing: [1, 2, 3], learners: [] };
     const disk = { ...diskWith([1]), entries: [...entriesOf([1]), entryWith(joint)] };
     const leader = elected(modernConfig(3, {}, { noopOnElection: true }), disk);

@@ -78,7 +78,7 @@ test('who does not lead any more, or never did, names the leader', () => {
   expect(read(leader, 'c1.1')).toEqual([{ type: 'requestDropped', id: 'c1.1', leader: 2 }]);
 });
 
-test('a leader without others needs nobody', () => {
+test('a sole leader needs no confirmation', () => {
   const leader = elected(modernConfig(1, {}, { noopOnElection: true }));
   leader.persist();
   expect(read(leader, 'c1.1')).toEqual([{ type: 'readReady', id: 'c1.1', index: 1 }]);

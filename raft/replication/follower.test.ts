@@ -38,7 +38,7 @@ describe('appending', () => {
     ]);
   });
 
-  test('a term learned from a heartbeat is written before it is told', () => {
+  test('a term learned from a heartbeat is written before it is sent', () => {
     expect(follower([]).receive(2, appendEntries(4, 0, 0, [], 0))).toEqual([
       electionTimer,
       { type: 'saveHardState', token: 1, term: 4, votedFor: 0 },
@@ -103,7 +103,7 @@ describe('appending', () => {
 });
 
 describe('refusing', () => {
-  test('a leader of an earlier term is told so, and not followed', () => {
+  test('a leader of an earlier term is rejected and not followed', () => {
     const peer = follower([1], 3);
     expect(peer.receive(2, appendEntries(2, 1, 1, entriesOf([2], 2), 1))).toEqual([
       { type: 'send', to: 2, message: appendOutdated(3), requires: 0 },

@@ -2,7 +2,7 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { assert } from '../core/assert.ts';
 import { becomeFollower } from '../core/follow.ts';
-import { promise } from '../core/lease.ts';
+import { grantLease } from '../core/lease.ts';
 import { sendAfterWrites, writeEntries } from '../core/persistence.ts';
 import { restartElectionTimer } from '../core/timers.ts';
 import type { Turn } from '../core/turn.ts';
@@ -39,7 +39,7 @@ export function onAppendEntries(turn: Turn, from: PeerId, request: AppendEntries
   storeNewEntries(turn, request);
   const lastNewIndex = request.prevLogIndex + request.entries.length;
   commitUpTo(turn, rules.commitIndexFrom(request.leaderCommit, lastNewIndex, state.log));
-  const isPromise = promise(turn);
+  const isPromise = grantLease(turn);
   sendAfterWrites(turn, from, appendAccepted(state.term, lastNewIndex, request.round, isPromise));
 }
 

@@ -257,7 +257,7 @@ describe('snapshots to followers', () => {
     expect(leader.state.progress?.[2]).toMatchObject({ mode: 'snapshot', nextIndex: 3 });
   });
 
-  test('a follower that lacks just the entries behind the snapshot gets those', () => {
+  test('a follower that lacks just the entries after the snapshot gets those', () => {
     const leader = elected(configOf(2), disk);
     expect(sent(leader.receive(2, appendConflict(2, 3, 3, 0)))).toEqual([
       '2 AppendEntries t2 prev 2/1 [3/1] c2',

@@ -13,7 +13,7 @@ import {
   afterEntries,
   afterHeartbeat,
   afterSnapshot,
-  hasRoom,
+  canSendEntries,
   isRejectionFresh,
   probing,
   type Progress,
@@ -84,7 +84,7 @@ export function sendEntries(turn: Turn, to: PeerId): void {
   const { log, term, commitIndex, readRound } = state;
   for (;;) {
     const known = progressOf(turn, to);
-    if (known === null || !hasRoom(known, config.maxInflight)) return;
+    if (known === null || !canSendEntries(known, config.maxInflight)) return;
     const { nextIndex } = known;
     if (rules.needsSnapshot(nextIndex, log.snapshotIndex)) {
       if (!isSilent(turn, to)) sendSnapshot(turn, to, known);

@@ -31,7 +31,7 @@ describe('compaction', () => {
     expect(peer.compact(1)).toEqual([]);
   });
 
-  test('a restarted peer goes on behind its snapshot', () => {
+  test('a restarted peer resumes after its snapshot', () => {
     const snapshot = { index: 5, term: 2, data: null };
     const { state, effects } = raft.init(configOf(3), diskWith([2, 3], { snapshot }));
     expect(effects).toEqual([electionTimer]);
@@ -59,7 +59,7 @@ describe('installing', () => {
     expect(peer.state.stableIndex).toBe(3);
   });
 
-  test('entries behind a matching last entry stay (figure 13, rule 6)', () => {
+  test('entries after a matching last entry stay (figure 13, rule 6)', () => {
     const peer = follower([1, 2, 2, 2, 2], 1);
     expect(unsent(peer.receive(2, installSnapshot(2, snapshot)))).toEqual([
       electionTimer,
@@ -70,7 +70,7 @@ describe('installing', () => {
     expect(peer.state).toMatchObject({ commitIndex: 3, stableIndex: 5 });
   });
 
-  test('entries behind a different last entry go', () => {
+  test('entries after a different last entry go', () => {
     const peer = follower([1, 1, 1, 1, 1], 1);
     peer.receive(2, installSnapshot(2, snapshot));
     expect(peer.terms).toEqual([]);
@@ -86,7 +86,7 @@ describe('installing', () => {
     expect(peer.terms).toEqual([1, 2, 2, 2]);
   });
 
-  test('a snapshot from an earlier term is refused, and its sender told', () => {
+  test('a snapshot from an earlier term is rejected with a reply', () => {
     const peer = follower([1, 4], 1);
     expect(peer.receive(2, installSnapshot(3, snapshot))).toEqual([
       { type: 'send', to: 2, message: installSnapshotReply(4, 0), requires: 0 },
@@ -99,7 +99,7 @@ describe('installing', () => {
     expect(peer.state.term).toBe(9);
   });
 
-  test('entries that follow an installed snapshot are appended behind it', () => {
+  test('entries that follow an installed snapshot are appended after it', () => {
     const peer = follower([1, 1], 1);
     peer.receive(2, installSnapshot(2, snapshot));
     const entries = [{ term: 2, command: 'x' }];

@@ -4,7 +4,7 @@ import { diskWith, elected, modernConfig, sent, type Driven } from '../testing/d
 
 const snapshot = { index: 4, term: 1, data: 'state' };
 
-/** A leader whose log begins behind entry 4, and whose follower says that it has nothing. */
+/** A leader whose log begins after entry 4, and whose follower says that it has nothing. */
 function leaderAhead(options: Parameters<typeof modernConfig>[1]): Driven {
   const leader = elected(modernConfig(2, options), diskWith([1], { snapshot }));
   leader.fire('heartbeat');

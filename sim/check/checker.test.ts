@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { PeerView } from '../../contract/peer.ts';
 import { Checker } from './checker.ts';
 import { Step } from '../node/step.ts';
-import { entry, FakeCluster, patientInvariants, write } from './testing.ts';
+import { entry, FakeCluster, fakeClusterInvariants, write } from './testing.ts';
 import { allInvariants, endToEndInvariants, localInvariants } from './invariants/index.ts';
 import type { Invariant } from './invariant.ts';
 
@@ -137,7 +137,7 @@ describe('what the checker makes of a step', () => {
 
   test('a healthy run words no finding at all', () => {
     const findings: unknown[] = [];
-    const watched = patientInvariants.map((invariant): Invariant => {
+    const watched = fakeClusterInvariants.map((invariant): Invariant => {
       const hooks = Object.entries(invariant).map(([key, value]) => [
         key,
         typeof value !== 'function'
@@ -267,7 +267,7 @@ describe('what the checker keeps', () => {
     cluster.elect(3, 2);
     expect(cluster.broken).toBeNull();
 
-    const other = new Checker(cluster, patientInvariants);
+    const other = new Checker(cluster, fakeClusterInvariants);
     other.load(after);
     expect(other.save()).toEqual(after);
   });

@@ -25,7 +25,7 @@ import type { Unwatched } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
-import { hooksOf, type HooksByName } from './hooks.ts';
+import { indexHooks, type HooksByName } from './hooks.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import { violationOf, type Violation } from './violation.ts';
 
@@ -72,7 +72,7 @@ export class Checker {
     this.leasesAreUnsafe = leasesAreUnsafe;
     this.invariants = invariants;
     this.unwatched = unwatched;
-    this.hooks = hooksOf(invariants);
+    this.hooks = indexHooks(invariants);
     this.evaluations = new Float64Array(invariants.length);
   }
 
@@ -179,19 +179,19 @@ export class Checker {
 
   /** Checks a step after all its effects have been carried out. */
   stepped({ node, before, after, write }: Step): void {
-    if (write !== null) this.judgeWrite(node, before, after, write);
+    if (write !== null) this.checkWrite(node, before, after, write);
     if (before === after) return;
     const reelected = after.role !== before.role || after.term !== before.term;
     const committed = after.commitIndex !== before.commitIndex;
-    const booked = after.progress !== before.progress;
+    const progressChanged = after.progress !== before.progress;
     if (
       reelected ||
       committed ||
-      booked ||
+      progressChanged ||
       after.lastApplied !== before.lastApplied ||
       after.log !== before.log
     ) {
-      this.changed(node, before, after, reelected, booked);
+      this.changed(node, before, after, reelected, progressChanged);
     }
   }
 
@@ -292,11 +292,12 @@ export class Checker {
     before: PeerView,
     after: PeerView,
     reelected: boolean,
-    booked: boolean,
+    progressChanged: boolean,
   ): void {
     if (after.role === 'leader') {
       if (reelected) this.elected(node, after.term);
-      if (booked || reelected) this.compareMatch(node, reelected ? null : before.progress, after);
+      if (progressChanged || reelected)
+        this.compareMatch(node, reelected ? null : before.progress, after);
     }
     if (after.commitIndex > before.commitIndex) {
       // A leader that commits and steps down in one step committed in the term that it led.
@@ -362,7 +363,7 @@ export class Checker {
   /**
    * Checks a log write at the end of its step, since the final role and term decide its meaning.
    */
-  private judgeWrite(
+  private checkWrite(
     node: NodeFacts,
     before: PeerView,
     now: PeerView,

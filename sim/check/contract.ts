@@ -81,7 +81,7 @@ const BREACHES = {
   }),
 };
 
-const FINER_BREACHES = {
+const CONSISTENCY_BREACHES = {
   'left-unanswered': breach<{ request: string }>({
     words: ({ request }) => `has applied what request ${request} asked for, and never answered it`,
   }),
@@ -100,7 +100,7 @@ const FINER_BREACHES = {
   }),
 };
 
-export type ContractFinding = FindingOf<typeof BREACHES> | FindingOf<typeof FINER_BREACHES>;
+export type ContractFinding = FindingOf<typeof BREACHES> | FindingOf<typeof CONSISTENCY_BREACHES>;
 
 /** Reports a contract violation. `peer` is NONE if the server is unknown. */
 export type Blame = (peer: PeerId, finding: ContractFinding) => void;
@@ -120,7 +120,7 @@ export const effectConsistency: Property = {
   statement:
     'A peer answers each request once, sends only to other servers, and drops log entries only by a write.',
   source: 'contract/peer.ts',
-  breaches: FINER_BREACHES,
+  breaches: CONSISTENCY_BREACHES,
   compares: 'own',
 };
 
@@ -129,7 +129,9 @@ export const effectConsistency: Property = {
  * known. It goes only into the message, not the facts, because paths differ between machines.
  */
 export function contractViolation(peer: PeerId, finding: ContractFinding, place = ''): Violation {
-  const property = Object.hasOwn(FINER_BREACHES, finding.code) ? effectConsistency : peerContract;
+  const property = Object.hasOwn(CONSISTENCY_BREACHES, finding.code)
+    ? effectConsistency
+    : peerContract;
   const violation = violationOf(property, peer, finding);
   const subject = peer === NONE ? '' : `${peerName(peer)} `;
   const at = place === '' ? '' : `, at ${place}`;

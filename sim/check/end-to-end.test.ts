@@ -72,7 +72,7 @@ describe('Leader Append-Only', () => {
     expect(cluster.broken).toBe('Leader Append-Only');
   });
 
-  test('breaks when the log behind the leader’s own snapshot is dropped', () => {
+  test('breaks when the log after the leader’s own snapshot is dropped', () => {
     const cluster = new FakeCluster(3, [leaderAppendOnly]);
     cluster.elect(1, 1, write(0, x, y));
     cluster.snapshot(1, 1, 7);
@@ -116,7 +116,7 @@ describe('Log Matching', () => {
     expect(cluster.broken).toBe('Log Matching');
   });
 
-  test('breaks when entries stay behind a snapshot that ends otherwise', () => {
+  test('breaks when entries stay after a snapshot that conflicts with the log', () => {
     const cluster = new FakeCluster(3, [logMatching]);
     cluster.elect(1, 1, write(0, x, y));
     const log = cluster.node(1).memory.clone();
@@ -136,7 +136,7 @@ describe('Log Matching', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds behind a snapshot, whose term stands for the entry before', () => {
+  test('holds after a snapshot, whose term stands for the entry before', () => {
     const cluster = replicated(new FakeCluster(3));
     cluster.commit(1, 1);
     cluster.step(1, {}, write(1, y));

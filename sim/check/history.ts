@@ -12,18 +12,18 @@ import { describeCommand } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
 
 /** The budget of one search. A search that exceeds it is inconclusive. */
-const EFFORT: Limits = { steps: 200_000, places: 100_000 };
+const SEARCH_LIMITS: Limits = { steps: 200_000, places: 100_000 };
 
 /** Operations beyond this number are not checked. */
-const MOST = 20_000;
+const MAX_OPERATIONS = 20_000;
 
 /** Identifies an operation: a client's command, or the id of a read. */
-export type Asked = number | RequestId;
+export type OperationId = number | RequestId;
 
 const NOTHING_TO_ALLOW = (): void => {};
 
 class Entry {
-  readonly asked: Asked;
+  readonly asked: OperationId;
   readonly input: unknown;
   /** Negative for a read that is allowed to be stale, which may take effect at any earlier time. */
   began: number;
@@ -32,7 +32,7 @@ class Entry {
   output: unknown = undefined;
   ended = Infinity;
 
-  constructor(asked: Asked, input: unknown, began: number) {
+  constructor(asked: OperationId, input: unknown, began: number) {
     this.asked = asked;
     this.input = input;
     this.began = began;
@@ -49,7 +49,7 @@ class Entry {
 
 export class History {
   readonly service: Service;
-  private readonly inputOf: (asked: Asked) => unknown;
+  private readonly inputOf: (asked: OperationId) => unknown;
   private readonly entries: Entry[] = [];
   /** The latest entry for each operation, which the next answer completes. */
   private readonly newest = new Map<unknown, Entry>();
@@ -58,7 +58,7 @@ export class History {
   /** The state of the service after each log index. */
   private states: unknown[];
   /** Whether the order of the log explains every answer so far. */
-  private isAsLogged = true;
+  private matchesLogOrder = true;
   /** Whether some answers went unchecked: there were too many, or the last search gave up. */
   get isUndecided(): boolean {
     return this.hasOverflowed || this.hasGivenUp;
@@ -66,16 +66,16 @@ export class History {
   private hasOverflowed = false;
   private hasGivenUp = false;
 
-  constructor(service: Service, inputOf: (asked: Asked) => unknown) {
+  constructor(service: Service, inputOf: (asked: OperationId) => unknown) {
     this.service = service;
     this.inputOf = inputOf;
     this.states = [service.initial];
   }
 
   /** Records the invocation of an operation. A retry has no effect. */
-  begin(asked: Asked): void {
+  begin(asked: OperationId): void {
     if (this.newest.has(asked)) return;
-    if (this.entries.length >= MOST) this.hasOverflowed = true;
+    if (this.entries.length >= MAX_OPERATIONS) this.hasOverflowed = true;
     else this.add(new Entry(asked, this.inputOf(asked), this.time++));
   }
 
@@ -95,7 +95,7 @@ export class History {
   }
 
   /** Records that a client received the output of its command. */
-  answer(command: Asked, output: unknown): void {
+  answer(command: OperationId, output: unknown): void {
     const entry = this.newest.get(command);
     // A missing answer constrains nothing, and several servers may give the same answer.
     if (entry === undefined || output === undefined) return;
@@ -112,7 +112,7 @@ export class History {
     const first = this.newest.get(id);
     if (first === undefined) return NOTHING_TO_ALLOW;
     if (first.output !== undefined && sameCommand(first.output, output)) return NOTHING_TO_ALLOW;
-    const { service, states, isAsLogged } = this;
+    const { service, states, matchesLogOrder: isAsLogged } = this;
     const logged = index < states.length ? service.apply(states[index], first.input)[1] : undefined;
     const isFresh = index >= shown || states[index] === states[shown];
     // A retry reads again and may see a newer state.
@@ -122,7 +122,7 @@ export class History {
     return () => {
       if (sameCommand(logged, output)) {
         // The log explains the value, so the read constrains nothing else.
-        this.isAsLogged = isAsLogged;
+        this.matchesLogOrder = isAsLogged;
         entry.output = undefined;
         entry.ended = Infinity;
       } else entry.began = -entry.ended;
@@ -137,7 +137,7 @@ export class History {
   private end(entry: Entry, output: unknown, expected: unknown): void {
     entry.output = output;
     entry.ended = this.time++;
-    if (!sameCommand(expected, output)) this.isAsLogged = false;
+    if (!sameCommand(expected, output)) this.matchesLogOrder = false;
   }
 
   /** The operations in order of invocation. Each has its own process, named after its request. */
@@ -155,8 +155,8 @@ export class History {
   /** Returns a minimal set of operations that is not linearizable, or null if none was found. */
   unexplained(): readonly Operation[] | null {
     this.hasGivenUp = false;
-    if (this.isAsLogged) return null;
-    const verdict = check(this.service, this.operations, EFFORT);
+    if (this.matchesLogOrder) return null;
+    const verdict = check(this.service, this.operations, SEARCH_LIMITS);
     this.hasGivenUp = verdict.verdict === 'unknown';
     return verdict.verdict === 'not-linearizable' ? smallest(this.service, verdict.part) : null;
   }
@@ -166,7 +166,7 @@ export class History {
     for (const entry of this.entries) copy.add(entry.clone());
     copy.time = this.time;
     copy.states = this.states.slice();
-    copy.isAsLogged = this.isAsLogged;
+    copy.matchesLogOrder = this.matchesLogOrder;
     copy.hasOverflowed = this.hasOverflowed;
     copy.hasGivenUp = this.hasGivenUp;
     return copy;

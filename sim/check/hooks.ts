@@ -21,7 +21,7 @@ function hooksNamed<K extends HookName>(
 ): readonly Hook<NonNullable<Invariant[K]>>[] {
   const hooks: Hook<NonNullable<Invariant[K]>>[] = [];
   invariants.forEach((invariant, at) => {
-    const run = hookOf(invariant, name);
+    const run = guardHook(invariant, name);
     if (run !== undefined) hooks.push({ at, run });
   });
   return hooks;
@@ -33,11 +33,11 @@ export type HooksByName = { readonly [K in HookName]: readonly Hook<NonNullable<
  * Most runs share one list of invariants. Without this cache, indexing the hooks takes a tenth of a
  * simulation's set-up time.
  */
-const known = new WeakMap<readonly Invariant[], HooksByName>();
+const hookCache = new WeakMap<readonly Invariant[], HooksByName>();
 
 /** Returns the hooks of `invariants`, grouped by hook name. */
-export function hooksOf(invariants: readonly Invariant[]): HooksByName {
-  let hooks = known.get(invariants);
+export function indexHooks(invariants: readonly Invariant[]): HooksByName {
+  let hooks = hookCache.get(invariants);
   if (hooks === undefined) {
     hooks = {
       onStep: hooksNamed(invariants, 'onStep'),
@@ -56,7 +56,7 @@ export function hooksOf(invariants: readonly Invariant[]): HooksByName {
       onAnswer: hooksNamed(invariants, 'onAnswer'),
       onRestart: hooksNamed(invariants, 'onRestart'),
     };
-    known.set(invariants, hooks);
+    hookCache.set(invariants, hooks);
   }
   return hooks;
 }
@@ -87,20 +87,20 @@ export function asHookError(error: unknown): HookError | null {
 }
 
 /** Built-in invariants. Their hooks are not wrapped, which saves several calls per event. */
-const ours = new WeakSet<Invariant>();
+const builtIn = new WeakSet<Invariant>();
 
 /** Marks invariants as built in. */
 export function trust(invariants: readonly Invariant[]): void {
-  for (const each of invariants) ours.add(each);
+  for (const each of invariants) builtIn.add(each);
 }
 
 type HookFunction = (...facts: readonly unknown[]) => Finding | null | undefined;
 
 /** Returns the named hook, if any. A custom hook is wrapped so that it throws only HookError. */
-function hookOf<K extends keyof Hooks<Finding>>(invariant: Invariant, name: K): Invariant[K] {
+function guardHook<K extends keyof Hooks<Finding>>(invariant: Invariant, name: K): Invariant[K] {
   const run = invariant[name];
-  if (run === undefined || ours.has(invariant)) return run;
-  const accountable: HookFunction = (...facts) => {
+  if (run === undefined || builtIn.has(invariant)) return run;
+  const guarded: HookFunction = (...facts) => {
     try {
       const finding = (run as HookFunction)(...facts);
       if (finding === undefined) throw new TypeError(`${name} returned undefined`);
@@ -111,5 +111,5 @@ function hookOf<K extends keyof Hooks<Finding>>(invariant: Invariant, name: K): 
       throw new HookError(invariant.name, name, error);
     }
   };
-  return accountable as Invariant[K];
+  return guarded as Invariant[K];
 }

@@ -77,7 +77,7 @@ describe('the ledger', () => {
     expect(copy.committedByAt(4)).toBe(2);
   });
 
-  test('forgets in large pieces only, keeps the asked index, and goes on behind it', () => {
+  test('forgets in large pieces only, keeps the asked index, and continues after it', () => {
     const ledger = filled(5000);
     ledger.forgetBelow(1024);
     expect(ledger.base).toBe(0);

@@ -1,4 +1,4 @@
-/** What clients are told, in runs of Rafts and services that are right, and of some that are not. */
+/** Checks clients' answers in runs of correct and faulty Rafts and services. */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer, Service } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
@@ -83,7 +83,7 @@ test('a service that is not deterministic breaks Replica Agreement', () => {
   expect(violation?.property).toBe('Replica Agreement');
 });
 
-test('more operations than are kept are judged up to there, and raise no alarm', () => {
+test('a history beyond the size limit is checked up to it and raises no alarm', () => {
   const one: Service<number> = {
     ...accounts,
     initial: 0,

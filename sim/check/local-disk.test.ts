@@ -182,7 +182,7 @@ describe('Match Truth', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds while the follower is in a higher term that nobody leads', () => {
+  test('holds while the follower is in a higher term that has no leader', () => {
     const cluster = spread(new FakeCluster(3));
     cluster.flush(2);
     vote(cluster, 2, 4, 2);
@@ -190,7 +190,7 @@ describe('Match Truth', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds behind snapshots on either side', () => {
+  test('holds after snapshots on either side', () => {
     const cluster = spread(new FakeCluster(3));
     cluster.flush(2, 3);
     cluster.commit(1, 2);
@@ -275,7 +275,7 @@ describe('Effect Ordering', () => {
 });
 
 describe('Restart Truth', () => {
-  test('breaks when a term is forgotten that was told to others', () => {
+  test('breaks when a term is forgotten that was sent to others', () => {
     const cluster = new FakeCluster(3, [restartTruth]);
     cluster.step(2, { term: 3 });
     cluster.send(2, 1, { type: 'AppendReply', term: 3 });
@@ -285,7 +285,7 @@ describe('Restart Truth', () => {
     );
   });
 
-  test('breaks when a vote is forgotten that was told to others', () => {
+  test('breaks when a vote is forgotten that was sent to others', () => {
     const cluster = new FakeCluster(3, [restartTruth]);
     vote(cluster, 2, 1, 0);
     cluster.send(2, 3, { type: 'VoteReply', term: 1, vote: 3 });
@@ -400,7 +400,7 @@ describe('Restart Truth', () => {
 });
 
 describe('Snapshot Truth', () => {
-  test('breaks when a snapshot covers what nobody committed', () => {
+  test('breaks when a snapshot covers uncommitted entries', () => {
     const cluster = spread(new FakeCluster(3, [snapshotTruth]));
     cluster.snapshot(1, 1, 1);
     expect(cluster.checker.violation?.message).toBe(

@@ -38,7 +38,7 @@ describe('Monotone Term', () => {
     expect(cluster.checker.violation?.message).toBe('n1 went back from term 4 to term 3.');
   });
 
-  test('holds when a crash loses a term that nobody had heard of', () => {
+  test('holds when a crash loses a term that was never sent', () => {
     const cluster = new FakeCluster(3);
     cluster.step(1, { term: 4 });
     cluster.restart(1);

@@ -1,4 +1,4 @@
-/** The peers' quorum module against the judge's: the two share no code and must always agree. */
+/** The peers' quorum module against the checker's: the two share no code and must always agree. */
 import { describe, expect, test } from '@jest/globals';
 import {
   committedIndex,
@@ -20,7 +20,7 @@ const configurations: readonly Configuration[] = subsets(SERVERS)
   .flatMap((voters) => subsets(SERVERS).map((outgoing) => ({ voters, outgoing, learners: [] })));
 
 describe('on all configurations of up to five voters, joint ones included', () => {
-  test('a vote is won where the judge sees a quorum, and lost where none is left', () => {
+  test('a vote is won where the checker sees a quorum, and lost where none is left', () => {
     expect(configurations).toHaveLength(31 * 32);
     for (const configuration of configurations) {
       for (const yes of subsets(SERVERS)) {

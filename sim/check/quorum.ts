@@ -14,10 +14,10 @@ export function isQuorum(
   { voters, outgoing }: Configuration,
   has: (id: PeerId) => boolean,
 ): boolean {
-  return hasMost(voters, has) && (outgoing.length === 0 || hasMost(outgoing, has));
+  return hasMajority(voters, has) && (outgoing.length === 0 || hasMajority(outgoing, has));
 }
 
-function hasMost(voters: readonly PeerId[], has: (id: PeerId) => boolean): boolean {
+function hasMajority(voters: readonly PeerId[], has: (id: PeerId) => boolean): boolean {
   let lead = 0;
   for (const id of voters) lead += has(id) ? 1 : -1;
   return lead > 0;

@@ -45,7 +45,7 @@ const reading = completePeer({
   service: keyValue,
 });
 
-describe('which rules watch', () => {
+describe('which checks are enabled', () => {
   test('all of them, if the peer asks for those of its books', () => {
     expect(rulesFor({}, reading)).toEqual({ invariants: allInvariants, unwatched: [] });
     expect(run(raft, {}).unwatched).toEqual([]);
@@ -81,7 +81,7 @@ describe('which rules watch', () => {
     );
   });
 
-  test('what reads the disk cannot watch a peer that keeps its log in blobs', () => {
+  test('checks that read the disk are disabled for a peer that keeps its log in blobs', () => {
     const { unwatched } = rulesFor({}, completePeer({ ...raft, storage: 'blobs' }));
     expect(new Set(unwatched.map(({ why }) => why))).toEqual(new Set(['log-in-blobs']));
     expect(unwatched.map(({ name }) => name)).toContain('Effect Ordering');
@@ -120,7 +120,7 @@ describe('which rules watch', () => {
   });
 });
 
-describe('a run goes on past a rule that does not watch', () => {
+describe('a run continues past a disabled check', () => {
   test('of the promises', () => {
     const { peer, draw } = scenarioNamed('canary')!;
     const seed = { high: 0, low: 2 };
@@ -132,7 +132,7 @@ describe('a run goes on past a rule that does not watch', () => {
     expect(further.events).toBeGreaterThan(found.events);
   });
 
-  test('of recovery, which is still told', () => {
+  test('of recovery, which is still reported', () => {
     const deaf = saying((effects) => effects.filter(({ type }) => type !== 'send'));
     expect(run(deaf, {}).violation?.property).toBe('Liveness After Heal');
     const unwatched = run(deaf, { without: ['Liveness After Heal'] });

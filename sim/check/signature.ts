@@ -13,14 +13,14 @@ export function signatureOf(violation: Violation): string {
   argumentsOf('signatureOf').object('violation', violation, 'property', 'facts');
   const { property, kind, code, facts } = violation;
   if (kind === 'liveness') return property;
-  const told = Object.keys(facts)
+  const parts = Object.keys(facts)
     .sort()
     .flatMap((name) => {
       const value = facts[name];
       if (value === undefined) return [];
       return typeof value === 'string' ? [`${name}=${withoutNumbers(value)}`] : [name];
     });
-  return `${property}: ${[code, ...told].join(' ')}`;
+  return `${property}: ${[code, ...parts].join(' ')}`;
 }
 
 /** Masks numbers and digests in text from the peer, such as error messages and timer names. */

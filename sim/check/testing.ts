@@ -59,7 +59,7 @@ export interface FakeWrite {
 }
 
 /** The invariants that fit fake servers, which commit in a separate step and have no service. */
-export const patientInvariants = allInvariants.filter(
+export const fakeClusterInvariants = allInvariants.filter(
   (each) => each !== commitProgress && each !== logAsWritten && each !== linearizability,
 );
 
@@ -69,7 +69,7 @@ export class FakeCluster implements InvariantContext {
   readonly size: number;
   readonly checker: Checker;
 
-  constructor(size: number, invariants: readonly Invariant[] = patientInvariants) {
+  constructor(size: number, invariants: readonly Invariant[] = fakeClusterInvariants) {
     this.size = size;
     this.ledger = new Ledger(size);
     const everyone = votersOnly(Array.from({ length: size }, (_, i) => i + 1));

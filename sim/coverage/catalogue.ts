@@ -93,14 +93,14 @@ export class Catalogue {
     const messages = kinds.flatMap((event, kind) =>
       ROLES.flatMap((role) =>
         this.terms.flatMap((term) => {
-          const declared = isRaft ? declaredOfMessage(meanings[kind] ?? null, role, term) : UNKNOWN;
+          const declared = isRaft ? classifyMessage(meanings[kind] ?? null, role, term) : UNKNOWN;
           return LOG_RELATIONS.map((log) => cell({ role, event, term, log }, declared));
         }),
       ),
     );
     const timers = isRaft
       ? this.timers.flatMap((meaning) =>
-          ROLES.map((role) => local(role, `${meaning} timer`, declaredOfTimer(meaning, role))),
+          ROLES.map((role) => local(role, `${meaning} timer`, classifyTimer(meaning, role))),
         )
       : ROLES.map((role) => local(role, 'timer', UNKNOWN));
     const others = this.others.flatMap((event) => {
@@ -168,17 +168,17 @@ function speaksRaft(meanings: readonly (MessageMeaning | null)[]): boolean {
 }
 
 /** Messages that only the leader of their term sends. */
-const OF_LEADERS: readonly (MessageMeaning | null)[] = ['append', 'heartbeat', 'snapshot'];
+const LEADER_MESSAGES: readonly (MessageMeaning | null)[] = ['append', 'heartbeat', 'snapshot'];
 
 /** Classifies a message cell. `term` is null if the peer's messages claim no terms. */
-function declaredOfMessage(
+function classifyMessage(
   meaning: MessageMeaning | null,
   role: Role,
   term: TermRelation | null,
 ): Declared {
   // Nothing is declared about pre-votes or about messages without a meaning.
   if (meaning === null || meaning.startsWith('pre-vote')) return UNKNOWN;
-  if (role === 'leader' && term === 'same' && OF_LEADERS.includes(meaning)) {
+  if (role === 'leader' && term === 'same' && LEADER_MESSAGES.includes(meaning)) {
     return impossible(
       'Election Safety: a leader receives no requests from another leader of its term',
     );
@@ -186,7 +186,7 @@ function declaredOfMessage(
   return REACHABLE;
 }
 
-function declaredOfTimer(meaning: TimerMeaning, role: Role): Declared {
+function classifyTimer(meaning: TimerMeaning, role: Role): Declared {
   if (meaning === 'election') {
     return role === 'leader' ? impossible('a new leader cancels its election timer') : REACHABLE;
   }

@@ -41,9 +41,9 @@ export function matrixOf(catalogue: Catalogue): Matrix {
     cells: ROLES.map((_, role) => cells[counter(role)]!),
   });
   // If the peer is not known to be a Raft, all its timers share one row.
-  const told = timers.length === 0 ? [null] : timers;
+  const timerRows = timers.length === 0 ? [null] : timers;
   const others = [
-    ...told.map((meaning) =>
+    ...timerRows.map((meaning) =>
       row(meaning === null ? 'timer' : `${meaning} timer`, (role) =>
         catalogue.ofTimer(meaning, role),
       ),

@@ -64,7 +64,7 @@ export type SituationName = keyof typeof SITUATIONS;
 export const SITUATION_NAMES = Object.keys(SITUATIONS) as readonly SituationName[];
 
 /** The points that require membership changes. */
-const OF_CHANGES: readonly SituationName[] = [
+const MEMBERSHIP_SITUATIONS: readonly SituationName[] = [
   'change-inherited',
   'joint-inherited',
   'change-taken-back',
@@ -80,7 +80,7 @@ export function situationsOf({
 }): readonly SituationName[] {
   return inputs.includes('reconfigure')
     ? SITUATION_NAMES
-    : SITUATION_NAMES.filter((name) => !OF_CHANGES.includes(name));
+    : SITUATION_NAMES.filter((name) => !MEMBERSHIP_SITUATIONS.includes(name));
 }
 
 /** Returns a point's counter. Call it once at module level, because counting is on the hot path. */

@@ -39,7 +39,7 @@ const RESTART_INTO_CHANGE = situation('restart-into-change');
 const LEADER_REMOVED = situation('leader-removed');
 
 /** The part of the simulation that the detectors read. */
-export interface Recognised {
+export interface CoverageContext {
   readonly tally: Tally;
   readonly arrivals: Arrivals;
   readonly ledger: Ledger;
@@ -48,7 +48,7 @@ export interface Recognised {
 }
 
 /** Called after a step that changed a peer's role or term. */
-export function roleChanged(world: Recognised, { node, before, after }: Step): void {
+export function roleChanged(world: CoverageContext, { node, before, after }: Step): void {
   const { tally, ledger } = world;
   if (after.role === 'leader' && before.role !== 'leader') {
     elected(world, node);
@@ -67,7 +67,7 @@ export function roleChanged(world: Recognised, { node, before, after }: Step): v
   }
 }
 
-function elected({ tally, arrivals, ledger, nodes }: Recognised, node: NodeFacts): void {
+function elected({ tally, arrivals, ledger, nodes }: CoverageContext, node: NodeFacts): void {
   tally.reached(LEADER_ELECTED);
   const { term } = node.view;
   if (isChanging(node)) tally.reached(CHANGE_INHERITED);
@@ -128,7 +128,7 @@ export function electionSplit(
 
 /** Called just before a node crashes. */
 export function crashed(
-  { tally, ledger, nodes }: Omit<Recognised, 'arrivals'>,
+  { tally, ledger, nodes }: Omit<CoverageContext, 'arrivals'>,
   node: NodeFacts & { readonly held: readonly unknown[] },
 ): void {
   countOther(tally, node, CRASH);
@@ -149,7 +149,7 @@ export function crashed(
 
 /** Called after a node has restarted from its disk. */
 export function restarted(
-  { tally, arrivals }: Pick<Recognised, 'tally' | 'arrivals'>,
+  { tally, arrivals }: Pick<CoverageContext, 'tally' | 'arrivals'>,
   node: NodeFacts,
 ): void {
   const { term, votedFor, log } = node.durable;
@@ -181,7 +181,10 @@ const OLDER_TERM_COMMITTED = situation('older-term-committed');
 const COMMIT_BEFORE_OWN_DISK = situation('commit-before-own-disk');
 
 /** Called after a peer has handled a message. */
-export function messageHandled(world: Recognised, { node, envelope, before, after }: Step): void {
+export function messageHandled(
+  world: CoverageContext,
+  { node, envelope, before, after }: Step,
+): void {
   const { tally, arrivals } = world;
   if (tally.catalogue === null || envelope === null) return;
   const { from, kind, match } = envelope;
@@ -216,7 +219,7 @@ export function messageHandled(world: Recognised, { node, envelope, before, afte
 }
 
 /** Classifies a server's answer to a vote request from `candidate` in its current term. */
-function voteAsked({ tally, arrivals }: Recognised, node: NodeFacts, candidate: PeerId): void {
+function voteAsked({ tally, arrivals }: CoverageContext, node: NodeFacts, candidate: PeerId): void {
   const { term, votedFor } = node.view;
   if (arrivals.hasFoundVote(node.id, term)) tally.reached(VOTE_ASKED_AFTER_RESTART);
   if (votedFor === NONE) tally.reached(VOTE_REFUSED_LOG);
@@ -233,7 +236,7 @@ export function committed(tally: Tally, { node, before, after }: Step): void {
 }
 
 /** Called before a peer truncates its log after index `after`. */
-export function cut({ tally, ledger }: Recognised, node: NodeFacts, after: number): void {
+export function cut({ tally, ledger }: CoverageContext, node: NodeFacts, after: number): void {
   if (node.memory.changedAt(node.memory.lastIndex) > after) tally.reached(CHANGE_TAKEN_BACK);
   tally.reached(SUFFIX_TRUNCATED);
   if (ledger.leaders.get(node.memory.lastTerm) === node.id) tally.reached(OWN_TAIL_TRUNCATED);

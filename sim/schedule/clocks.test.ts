@@ -1,4 +1,4 @@
-/** Whether clocks keep to what peers are told of them is known before a run. */
+/** Checks that the schedule alone determines whether clocks exceed the drift bound. */
 import { expect, test } from '@jest/globals';
 import { clocksStray } from './clocks.ts';
 import { CALM_CONFIG, type ClockConfig } from './config.ts';

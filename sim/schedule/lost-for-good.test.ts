@@ -30,7 +30,7 @@ function drawn(scenario: string, seed: string, peers = 5): Schedule {
   return { scenario, seed: value, ...scenarioNamed(scenario)!.draw(value, peers) };
 }
 
-describe('servers that are lost for good', () => {
+describe('permanently failed servers', () => {
   test('stay away, and the others recover without them', () => {
     const simulation = simulated([2, 5]);
     simulation.runTo(100);
@@ -94,7 +94,7 @@ describe('servers that are lost for good', () => {
     expect(caught).toMatchObject({ code: 'E_SCHEMA', path, expected });
   });
 
-  test('are told in the reason of a failure, apart from those that live', () => {
+  test('are listed in the reason of a failure, separately from live servers', () => {
     const schedule = drawn('bug-vector-comparison', '5', 3);
     const result = runSchedule(scenarioNamed('bug-vector-comparison')!.peer, schedule);
     const [lost] = schedule.config.lostForGood!;

@@ -10,7 +10,7 @@ import { parseInteger } from '../../options/parse.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation, label } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { findingOf, printVerdict } from './report.ts';
+import { explainViolation, printVerdict } from './report.ts';
 import { historyPage } from './page.ts';
 
 const HELP = filled(`
@@ -35,7 +35,7 @@ interface CheckFlags {
 }
 
 /** Enough for about a million operations. */
-const MOST_BYTES = 256 * 1024 * 1024;
+const MAX_BYTES = 256 * 1024 * 1024;
 
 /** Adds the command to `program`. */
 export function addCheckHistoryCommand(
@@ -62,9 +62,9 @@ export function addCheckHistoryCommand(
 
 /** Returns the exit code. Throws RaftSimError if the file is not a valid history. */
 function checkHistory(terminal: Terminal, file: string, { steps, html }: CheckFlags): ExitCode {
-  const history = readHistory(readTextFile(file, 'a history', MOST_BYTES), file);
+  const history = readHistory(readTextFile(file, 'a history', MAX_BYTES), file);
   const verdict = check(register, history, { ...LIMITS, steps });
-  const finding = verdict.verdict === 'not-linearizable' ? findingOf(verdict.part) : null;
+  const finding = verdict.verdict === 'not-linearizable' ? explainViolation(verdict.part) : null;
   printVerdict(terminal, { history, verdict, finding });
   if (html !== undefined && finding !== null) {
     writeArtefactTo(html, historyPage(finding), '--html');

@@ -1,4 +1,4 @@
-/** The picture of a history in a real browser: whole on every screen, and for everybody. */
+/** Checks in a real browser that the history page fits every screen and is accessible. */
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser } from 'playwright-core';

@@ -1,8 +1,8 @@
 /** Renders a linearizability violation as an HTML timeline with one lane per client. */
-import { lanesOf, type Bar, type Lane } from '../../../linearizability/lanes.ts';
+import { layOutLanes, type Bar, type Lane } from '../../../linearizability/lanes.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../report/html-page.ts';
 import { capital } from '../../terminal/format.ts';
-import { model, reasonWords, type Finding } from './report.ts';
+import { model, describeReason, type Finding } from './report.ts';
 
 /** Sizes in pixels: character width, lane height, bar height, and the width of the client names. */
 const COLUMN = 9;
@@ -21,10 +21,10 @@ line { stroke: var(--line); }
 /** Returns a self-contained HTML page. */
 export function historyPage(finding: Finding): string {
   const { key, operations, reason } = finding;
-  const { lanes, width } = lanesOf(model, operations);
+  const { lanes, width } = layOutLanes(model, operations);
   const wrong = reason.code === 'no-order' ? null : reason.read;
   const [across, high] = [NAMES + (width + 1) * COLUMN, lanes.length * LANE];
-  const words = reasonWords(reason);
+  const words = describeReason(reason);
   const picture = `<svg role="img" aria-label="${text(words)}" width="${across}" height="${high}" viewBox="0 0 ${across} ${high}">
 ${lanes.map((lane, i) => laneSvg(lane, i * LANE, across, (bar) => bar.operation === wrong)).join('\n')}
 </svg>`;

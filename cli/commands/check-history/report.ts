@@ -1,15 +1,22 @@
 /** Explains the verdict on a history and prints it to the terminal. */
 import { printable } from '../../../lib/errors.ts';
 import { COLUMNS, wrap } from '../../../lib/wrap.ts';
-import { register, smallest, type Operation, type Verdict, type Part, type RegisterInput } from '../../../linearizability/index.ts';
+import {
+  register,
+  smallest,
+  type Operation,
+  type Verdict,
+  type Part,
+  type RegisterInput,
+} from '../../../linearizability/index.ts';
 import { drawLanes } from '../../../linearizability/lanes.ts';
 import { describeOperation, textOf, type Model } from '../../../linearizability/model/operation.ts';
-import { reasonOf, type Reason } from '../../../linearizability/reason.ts';
+import { findReason, type Reason } from '../../../linearizability/reason.ts';
 import { capital, grouped, label, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** How many undecided keys are listed when the limit is reached. */
-const MOST_NAMES = 5;
+const MAX_NAMES = 5;
 
 export interface Checked {
   readonly history: readonly Operation[];
@@ -23,10 +30,10 @@ export function printVerdict(terminal: Terminal, { history, verdict, finding }: 
   const clients = new Set(history.map(({ process }) => process)).size;
   const size = `${plural(history.length, 'operation')} of ${plural(clients, 'client')}`;
   terminal.out(`${label('History')}${size}`);
-  terminal.out(`${label('Verdict')}${verdictWords(terminal, verdict)}`);
+  terminal.out(`${label('Verdict')}${describeVerdict(terminal, verdict)}`);
 }
 
-function verdictWords(terminal: Terminal, verdict: Verdict): string {
+function describeVerdict(terminal: Terminal, verdict: Verdict): string {
   switch (verdict.verdict) {
     case 'linearizable':
       return terminal.style('green', 'LINEARIZABLE');
@@ -34,7 +41,7 @@ function verdictWords(terminal: Terminal, verdict: Verdict): string {
       return terminal.style('red', 'NOT LINEARIZABLE');
     case 'unknown': {
       const { open, steps } = verdict;
-      const names = open.filter((name) => name !== '').slice(0, MOST_NAMES);
+      const names = open.filter((name) => name !== '').slice(0, MAX_NAMES);
       const which =
         names.length === 0
           ? ''
@@ -54,7 +61,7 @@ function printFinding(terminal: Terminal, { key, operations, reason }: Finding):
   );
   for (const line of fit ? lanes : listed) terminal.out(`  ${printable(line)}`);
   terminal.out('');
-  const sentence = `${capital(reasonWords(reason))}.`;
+  const sentence = `${capital(describeReason(reason))}.`;
   for (const line of wrap(printable(sentence), COLUMNS - 2)) terminal.out(`  ${line}`);
   terminal.out('');
 }
@@ -70,13 +77,13 @@ export interface Finding {
 
 export const model = register as Model;
 
-export function findingOf(part: Part): Finding {
+export function explainViolation(part: Part): Finding {
   const operations = smallest(model, part) as readonly Operation<RegisterInput>[];
-  return { key: part.name, operations, reason: reasonOf(operations) };
+  return { key: part.name, operations, reason: findReason(operations) };
 }
 
 /** Formats the reason as a sentence, without the final full stop. */
-export function reasonWords(reason: Reason): string {
+export function describeReason(reason: Reason): string {
   switch (reason.code) {
     case 'not-written':
       return `client ${reason.read.process} read ${valueOf(reason.read)}, which no client had begun to write`;

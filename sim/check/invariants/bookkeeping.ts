@@ -121,7 +121,7 @@ export const logAsWritten = invariant({
   breaches: {
     'other-log': breach<{ server: PeerId; shown: Extent; written: Extent }>({
       words: ({ server, shown, written }) =>
-        `${peerName(server)} shows a log with ${extent(shown)}, but has written ${extent(written)}.`,
+        `${peerName(server)} shows a log with ${describeExtent(shown)}, but has written ${describeExtent(written)}.`,
       refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'log' }],
       offence: ({ shown }) => ({ index: shown.lastIndex }),
     }),
@@ -150,7 +150,7 @@ function extentOf({ snapshotIndex, snapshotTerm, lastIndex, lastTerm }: Extent):
   return { snapshotIndex, snapshotTerm, lastIndex, lastTerm };
 }
 
-function extent({ snapshotIndex, snapshotTerm, lastIndex, lastTerm }: Extent): string {
+function describeExtent({ snapshotIndex, snapshotTerm, lastIndex, lastTerm }: Extent): string {
   const entries = `entries up to ${lastIndex}/${lastTerm}`;
   return snapshotIndex === 0
     ? entries

@@ -9,7 +9,7 @@ import { economyAfterHeal } from '../liveness/economy.ts';
 import type { Unwatched } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
-import type { Judged } from './rules.ts';
+import type { CheckedPeer } from './rules.ts';
 
 export type CheckGroup = 'invariant' | 'liveness' | 'contract' | 'audit' | 'lab';
 
@@ -142,7 +142,7 @@ export function resultsOf(
  * `without` comes from the configuration.
  */
 export function checkResults(
-  peer: Judged,
+  peer: CheckedPeer,
   counts: CheckCounts,
   unwatched: readonly Unwatched[],
   without: readonly string[] = [],

@@ -49,7 +49,7 @@ export const freshReads = invariant({
  * An operation in a finding. `link` is the text that joins it to the previous one, and `isLast`
  * marks the answer that made the history non-linearizable.
  */
-type Told = {
+type DescribedOperation = {
   readonly request: string;
   readonly operation: string;
   readonly link: string;
@@ -68,7 +68,7 @@ export const linearizability = invariant({
     'Each client operation appears to take effect atomically at one instant between its request and its answer.',
   source: 'dissertation §6.3',
   breaches: {
-    'no-order': breach<{ operations: readonly Told[]; lanes: readonly string[] }>({
+    'no-order': breach<{ operations: readonly DescribedOperation[]; lanes: readonly string[] }>({
       words: ({ operations }) =>
         `No order of these operations explains their answers: ${operations.map(({ link, request, operation }) => `${link}${request} ${operation}`).join('')}.`,
       refersTo: ({ operations }) =>
@@ -92,12 +92,18 @@ export const linearizability = invariant({
     if (operations === null) return null;
     const { service } = history;
     const lanes = drawLanes(service, operations);
-    return { code: 'no-order', facts: { operations: inWords(service, operations), lanes } };
+    return {
+      code: 'no-order',
+      facts: { operations: describeOperations(service, operations), lanes },
+    };
   },
 });
 
 /** Describes operations and their overlap: `c1 write "x" 1`, `, then c2 read "x" -> nothing`. */
-function inWords(service: Service, operations: readonly Operation[]): readonly Told[] {
+function describeOperations(
+  service: Service,
+  operations: readonly Operation[],
+): readonly DescribedOperation[] {
   const last = Math.max(...operations.map((each) => each.ended).filter(Number.isFinite));
   let ended = -1;
   return operations.map((operation, i) => {

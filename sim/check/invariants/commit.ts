@@ -52,7 +52,7 @@ export const leaderCompleteness = invariant({
       const committed = ledger.committedAt(index) ?? null;
       const commitTerm = ledger.commitTermAt(index);
       if (committed !== null && commitTerm < node.view.term) {
-        return missing(node, index, committed, commitTerm);
+        return checkLeaderHolds(node, index, committed, commitTerm);
       }
     }
     return null;
@@ -65,14 +65,19 @@ export const leaderCompleteness = invariant({
     for (let id = 1; id <= world.size; id++) {
       const other = world.nodes[id]!;
       if (!other.up || other.view.role !== 'leader' || other.view.term <= term) continue;
-      const finding = missing(other, index, entry, term);
+      const finding = checkLeaderHolds(other, index, entry, term);
       if (finding !== null) return finding;
     }
     return null;
   },
 });
 
-function missing(leader: NodeFacts, index: number, committed: LogEntry, commitTerm: number) {
+function checkLeaderHolds(
+  leader: NodeFacts,
+  index: number,
+  committed: LogEntry,
+  commitTerm: number,
+) {
   const held = heldEntry(leader, index);
   if (held === null || (held !== undefined && sameEntry(held, committed))) return null;
   return {
@@ -224,11 +229,11 @@ export const commitWithinLog = invariant({
     }),
   },
   compares: 'own',
-  onStep: (_world, node, _before, after) => beyond(node, after),
-  onRestart: (_world, node, view) => beyond(node, view),
+  onStep: (_world, node, _before, after) => checkCommitIndex(node, after),
+  onRestart: (_world, node, view) => checkCommitIndex(node, view),
 });
 
-function beyond({ id }: NodeFacts, { commitIndex, log: { lastIndex } }: PeerView) {
+function checkCommitIndex({ id }: NodeFacts, { commitIndex, log: { lastIndex } }: PeerView) {
   if (commitIndex <= lastIndex) return null;
   return { code: 'commit-behind-end', facts: { server: id, commitIndex, lastIndex } } as const;
 }

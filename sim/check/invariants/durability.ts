@@ -30,23 +30,24 @@ export const effectOrdering = invariant({
   source: 'Raft figure 2',
   breaches: {
     'unsaved-term': breach<Sent & { storedTerm: number }>({
-      words: ({ storedTerm, ...sent }) => `${sends(sent)}, but its disk is in term ${storedTerm}.`,
+      words: ({ storedTerm, ...sent }) =>
+        `${describeSend(sent)}, but its disk is in term ${storedTerm}.`,
       refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
-      offence: sending,
+      offence: sendOffence,
     }),
     'unsaved-vote': breach<Sent & { vote: PeerId; storedVote: PeerId | null }>({
       words: ({ vote, storedVote, ...sent }) => {
         const stored = storedVote === null ? 'no vote' : `a vote for ${peerName(storedVote)}`;
-        return `${sends(sent)}, a vote for ${peerName(vote)}, but its disk holds ${stored}.`;
+        return `${describeSend(sent)}, a vote for ${peerName(vote)}, but its disk holds ${stored}.`;
       },
       refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
-      offence: sending,
+      offence: sendOffence,
     }),
     'unsaved-entries': breach<Sent & { matchIndex: number; storedIndex: number }>({
       words: ({ matchIndex, storedIndex, ...sent }) =>
-        `${sends(sent)}, vouching for its log up to ${matchIndex}, but its disk ends at ${storedIndex}.`,
+        `${describeSend(sent)}, vouching for its log up to ${matchIndex}, but its disk ends at ${storedIndex}.`,
       refersTo: ({ server, storedIndex }) => [{ kind: 'last-write', server, of: storedIndex }],
-      offence: (facts) => ({ ...sending(facts), index: facts.matchIndex }),
+      offence: (facts) => ({ ...sendOffence(facts), index: facts.matchIndex }),
     }),
   },
   compares: 'own',
@@ -75,11 +76,11 @@ function sentIn({ from, to, message, term }: Envelope): Sent {
   return { server: from, to, message: message.type, term };
 }
 
-function sends({ server, to, message, term }: Sent): string {
+function describeSend({ server, to, message, term }: Sent): string {
   return `${peerName(server)} sent ${message} of term ${term} to ${peerName(to)}`;
 }
 
-function sending({ server, to, message, term }: Sent): Offence {
+function sendOffence({ server, to, message, term }: Sent): Offence {
   return { at: { kind: 'last-send', server, to, type: message, term } };
 }
 
@@ -112,11 +113,11 @@ export const restartTruth = invariant({
     }),
     'forgot-vote': breach<Loaded & { revealedVote: PeerId }>({
       words: ({ revealedVote, ...loaded }) =>
-        `${restarts(loaded)} after it had voted for ${peerName(revealedVote)}.`,
+        `${describeRestart(loaded)} after it had voted for ${peerName(revealedVote)}.`,
       refersTo: ({ server, term, revealedVote }) => [
         { kind: 'first-vote', server, term, vote: revealedVote },
       ],
-      offence: (facts) => ({ words: restarts(facts) }),
+      offence: (facts) => ({ words: describeRestart(facts) }),
     }),
     'forgot-entries': breach<{
       server: PeerId;
@@ -136,7 +137,7 @@ export const restartTruth = invariant({
     }),
     'disk-holds-other-term-or-vote': breach<Loaded & { storedTerm: number; storedVote: PeerId }>({
       words: ({ storedTerm, storedVote, ...loaded }) =>
-        `${restarts(loaded)}, but its disk holds term ${storedTerm}, votedFor ${storedVote}.`,
+        `${describeRestart(loaded)}, but its disk holds term ${storedTerm}, votedFor ${storedVote}.`,
       refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
     }),
     'disk-holds-other-range': breach<{ server: PeerId; loaded: Range; stored: Range }>({
@@ -157,7 +158,7 @@ export const restartTruth = invariant({
   },
   compares: 'own',
   onRestart: (world, node, view) =>
-    forgotten(node, view, world.ledger.revealed[node.id]!) ?? unlikeDisk(node, view),
+    checkRevealed(node, view, world.ledger.revealed[node.id]!) ?? checkAgainstDisk(node, view),
 });
 
 type Range = readonly [first: number, last: number];
@@ -166,11 +167,11 @@ function rangeName([first, last]: Range): string {
   return `${first}..${last}`;
 }
 
-function restarts({ server, term, votedFor }: Loaded): string {
+function describeRestart({ server, term, votedFor }: Loaded): string {
   return `${peerName(server)} restarted in term ${term} with votedFor ${votedFor}`;
 }
 
-function forgotten({ id: server, durable }: NodeFacts, view: PeerView, revealed: Revealed) {
+function checkRevealed({ id: server, durable }: NodeFacts, view: PeerView, revealed: Revealed) {
   const { term, votedFor } = view;
   if (term < revealed.term) {
     const facts = { server, term, revealedTerm: revealed.term };
@@ -191,7 +192,7 @@ function forgotten({ id: server, durable }: NodeFacts, view: PeerView, revealed:
   return null;
 }
 
-function unlikeDisk({ id: server, durable }: NodeFacts, { term, votedFor, log }: PeerView) {
+function checkAgainstDisk({ id: server, durable }: NodeFacts, { term, votedFor, log }: PeerView) {
   if (durable.isOpaque) return null;
   // A server may start an election on start-up. That write is among the effects of `init`.
   const hasCampaigned = term === durable.term + 1 && votedFor === server;

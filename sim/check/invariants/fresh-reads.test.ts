@@ -14,7 +14,7 @@ test.each([
   ['a no-op', [NOOP], null],
   ['a no-op and a configuration', [NOOP, CONFIG], null],
   ['a command', [entry(1, 'b')], 'Fresh Reads'],
-  ['a command behind a no-op', [NOOP, entry(1, 'b')], 'Fresh Reads'],
+  ['a command after a no-op', [NOOP, entry(1, 'b')], 'Fresh Reads'],
   ['a command before a no-op', [entry(1, 'b'), NOOP], 'Fresh Reads'],
 ])('a read that misses %s', (_, missed, broken) => {
   const cluster = new FakeCluster(3, [freshReads]);

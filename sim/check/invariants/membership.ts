@@ -27,11 +27,14 @@ export const configurationTruth = invariant({
   readsView: 'configuration',
   judges: 'reconfigure',
   readsDisk: true,
-  onStep: (_world, node, _before, after) => compare(node, after),
-  onRestart: (_world, node, view) => compare(node, view),
+  onStep: (_world, node, _before, after) => checkConfiguration(node, after),
+  onRestart: (_world, node, view) => checkConfiguration(node, view),
 });
 
-function compare({ id: server, configuration: newest }: NodeFacts, { configuration }: PeerView) {
+function checkConfiguration(
+  { id: server, configuration: newest }: NodeFacts,
+  { configuration }: PeerView,
+) {
   if (configuration === undefined || configuration === newest) return null;
   if (isSame(configuration, newest)) return null;
   return { code: 'other-configuration', facts: { server, used: configuration, newest } } as const;
@@ -62,19 +65,19 @@ export const oneChangeAtATime = invariant({
   breaches: {
     'change-pending': breach<Change & { pending: number; commitIndex: number }>({
       words: ({ pending, commitIndex, ...change }) =>
-        `${changes(change)} while the one at ${pending} was not committed (commit index ${commitIndex}).`,
+        `${describeChange(change)} while the one at ${pending} was not committed (commit index ${commitIndex}).`,
       refersTo: ({ server, pending }) => [{ kind: 'last-write', server, of: pending }],
       offence: ({ index }) => ({ index }),
     }),
     'nothing-committed': breach<Change & { committedTerm: number }>({
       words: ({ committedTerm, ...change }) =>
-        `${changes(change)} before it had committed an entry of its own term; its newest committed one is of term ${committedTerm}.`,
+        `${describeChange(change)} before it had committed an entry of its own term; its newest committed one is of term ${committedTerm}.`,
       refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
       offence: ({ index }) => ({ index }),
     }),
     'several-voters': breach<Change & { before: Configuration; after: Configuration }>({
       words: ({ before, after, ...change }) =>
-        `${changes(change)} from ${describeConfiguration(before)} to ${describeConfiguration(after)}, which is more than one voter.`,
+        `${describeChange(change)} from ${describeConfiguration(before)} to ${describeConfiguration(after)}, which is more than one voter.`,
       refersTo: ({ server, term }) => [
         { kind: 'last-write', server, of: 'configuration' },
         { kind: 'elected', server, term },
@@ -85,16 +88,16 @@ export const oneChangeAtATime = invariant({
   compares: 'own',
   judges: 'reconfigure',
   readsDisk: true,
-  onAppend: (_world, node, behind, entries) => {
+  onAppend: (_world, node, prevIndex, entries) => {
     const { id: server, view, memory } = node;
     const { term, role, commitIndex } = view;
     if (role !== 'leader') return null;
-    let before = node.configurationAt(behind);
-    let pending = memory.changedAt(behind);
+    let before = node.configurationAt(prevIndex);
+    let pending = memory.changedAt(prevIndex);
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i]!;
       if (entry.kind !== 'config' || entry.term !== term) continue;
-      const index = behind + 1 + i;
+      const index = prevIndex + 1 + i;
       const change = { server, term, index };
       const after = entry.configuration;
       if (pending > commitIndex) {
@@ -114,7 +117,7 @@ export const oneChangeAtATime = invariant({
   },
 });
 
-function changes({ server, term, index }: Change): string {
+function describeChange({ server, term, index }: Change): string {
   return `${peerName(server)}, leader of term ${term}, changed the configuration at ${index}`;
 }
 

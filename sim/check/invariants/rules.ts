@@ -25,7 +25,7 @@ export interface RuleSet {
 }
 
 /** The members of a peer that determine which checks apply; see `CompletePeer`. */
-export interface Judged {
+export interface CheckedPeer {
   readonly name: string;
   readonly rules: readonly string[];
   readonly makesClaims: boolean;
@@ -47,7 +47,7 @@ export function optionalCheckNames(): readonly string[] {
 }
 
 /** Most runs share one selection. Caching it also lets checkers reuse their hook index. */
-const known = new Map<string, RuleSet>();
+const ruleSetCache = new Map<string, RuleSet>();
 let knownInvariants = allInvariants;
 
 /**
@@ -55,66 +55,66 @@ let knownInvariants = allInvariants;
  *
  * @throws RaftSimError E_SCHEMA if the choice or the peer names an unknown check.
  */
-export function rulesFor(choice: RuleChoice, peer: Judged): RuleSet {
+export function rulesFor(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   argumentsOf('rulesFor').object('choice', choice).object('peer', peer, 'rules', 'inputs');
-  if (knownInvariants !== allInvariants) known.clear();
+  if (knownInvariants !== allInvariants) ruleSetCache.clear();
   knownInvariants = allInvariants;
   const { checks = '', without = [], with: asked = [] } = choice;
   const { rules: own, makesClaims, inputs, storage } = peer;
   const serves = peer.service !== undefined;
   const key = JSON.stringify([checks, without, asked, own, makesClaims, inputs, storage, serves]);
-  let rules = known.get(key);
+  let rules = ruleSetCache.get(key);
   if (rules === undefined) {
     requireRules(choice, own, peer.name);
     rules = choose(choice, peer);
-    known.set(key, rules);
+    ruleSetCache.set(key, rules);
   }
   return rules;
 }
 
-function choose(choice: RuleChoice, peer: Judged): RuleSet {
+function choose(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   const unwatched = allRules()
-    .filter((rule) => isFor(rule, peer))
+    .filter((rule) => appliesTo(rule, peer))
     .flatMap((rule): Unwatched[] => {
-      const why = whyUnwatched(rule, choice, peer);
+      const why = whyDisabled(rule, choice, peer);
       return why === null ? [] : [{ name: rule.name, why }];
     });
   const names = new Set(unwatched.map(({ name }) => name));
-  const invariants = allInvariants.filter((rule) => isFor(rule, peer) && !names.has(rule.name));
+  const invariants = allInvariants.filter((rule) => appliesTo(rule, peer) && !names.has(rule.name));
   return { invariants, unwatched };
 }
 
 /** Whether the peer has the input or the service that a check is about. */
-function isFor(
+function appliesTo(
   { judges, judgesService }: Property,
-  { inputs, service }: Pick<Judged, 'inputs' | 'service'>,
+  { inputs, service }: Pick<CheckedPeer, 'inputs' | 'service'>,
 ): boolean {
   if (judgesService === true && service === undefined) return false;
   return judges === undefined || inputs.includes(judges);
 }
 
-function whyUnwatched(
+function whyDisabled(
   { name, kind, bookkeeping, judgesClaims, readsDisk, readsLog }: Property,
   { checks, without = [], with: asked = [] }: RuleChoice,
-  { rules, makesClaims, storage }: Judged,
+  { rules, makesClaims, storage }: CheckedPeer,
 ): Unwatched['why'] | null {
   if (without.includes(name)) return 'left-out';
   if (judgesClaims === true && !makesClaims) return 'nothing-claimed';
   if (readsDisk === true && storage !== undefined && storage !== 'log') return 'log-in-blobs';
   if (readsLog === true && storage === 'hidden') return 'log-not-shown';
   if (asked.includes(name)) return null;
-  const isPromise = kind !== 'local' && kind !== 'contract' && bookkeeping !== true;
-  if (checks === 'end-to-end' && !isPromise) return 'no-promise';
+  const isGuarantee = kind !== 'local' && kind !== 'contract' && bookkeeping !== true;
+  if (checks === 'end-to-end' && !isGuarantee) return 'no-promise';
   return bookkeeping === true && !rules.includes(name) ? 'not-asked-for' : null;
 }
 
 /** Lists the checks that apply to `peer` but are disabled in `checker`, for any reason. */
 export function unwatchedBy(
   { invariants, unwatched }: Checker,
-  peer: Pick<Judged, 'inputs' | 'service'>,
+  peer: Pick<CheckedPeer, 'inputs' | 'service'>,
 ): readonly Unwatched[] {
   const names = new Set([...invariants, ...unwatched].map(({ name }) => name));
-  const others = allInvariants.filter((rule) => isFor(rule, peer) && !names.has(rule.name));
+  const others = allInvariants.filter((rule) => appliesTo(rule, peer) && !names.has(rule.name));
   return [...unwatched, ...others.map(({ name }): Unwatched => ({ name, why: 'not-listed' }))];
 }
 

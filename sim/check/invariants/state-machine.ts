@@ -7,7 +7,7 @@ import { invariant } from '../invariant.ts';
 import type { Ledger } from '../ledger.ts';
 
 /** The server's `entry`, and the `agreed` one that server `by` had committed in `term`. */
-type Differing = {
+type Mismatch = {
   readonly server: PeerId;
   readonly entry: EntryFact;
   readonly agreed: EntryFact;
@@ -29,16 +29,16 @@ export const stateMachineSafety = invariant({
   statement: 'No two servers ever commit or apply different entries at the same index.',
   source: 'Raft §5.4.3',
   breaches: {
-    'committed-another': breach<Differing>({
-      words: (facts) => differ('committed', facts),
+    'committed-another': breach<Mismatch>({
+      words: (facts) => describeMismatch('committed', facts),
       refersTo: firstCommit,
       offence: ({ server, entry }) => ({
         words: `${peerName(server)} committed ${entryName(entry)}`,
         index: entry.index,
       }),
     }),
-    'applied-another': breach<Differing>({
-      words: (facts) => differ('applied', facts),
+    'applied-another': breach<Mismatch>({
+      words: (facts) => describeMismatch('applied', facts),
       refersTo: firstCommit,
       offence: ({ server, entry }) => ({
         words: `${peerName(server)} applied ${entryName(entry)}`,
@@ -54,7 +54,7 @@ export const stateMachineSafety = invariant({
   },
   compares: 'references',
   onCommit: ({ ledger }, { id }, index, entry) => {
-    const facts = differing(ledger, id, index, entry);
+    const facts = findMismatch(ledger, id, index, entry);
     return facts === null ? null : { code: 'committed-another', facts };
   },
   onApply: ({ ledger }, { id }, index, entry) => {
@@ -62,17 +62,17 @@ export const stateMachineSafety = invariant({
       const facts = { server: id, entry: entryFact(index, entry) };
       return { code: 'applied-uncommitted', facts };
     }
-    const facts = differing(ledger, id, index, entry);
+    const facts = findMismatch(ledger, id, index, entry);
     return facts === null ? null : { code: 'applied-another', facts };
   },
 });
 
-function differing(
+function findMismatch(
   ledger: Ledger,
   server: PeerId,
   index: number,
   entry: LogEntry,
-): Differing | null {
+): Mismatch | null {
   const agreed = ledger.committedAt(index) ?? null;
   if (agreed === null || sameEntry(agreed, entry)) return null;
   return {
@@ -84,7 +84,7 @@ function differing(
   };
 }
 
-function differ(verb: string, { server, entry, agreed, by, term }: Differing): string {
+function describeMismatch(verb: string, { server, entry, agreed, by, term }: Mismatch): string {
   return `${peerName(server)} ${verb} ${entryName(entry)}, but ${entryName(agreed)} was committed there by ${peerName(by)} in term ${term}.`;
 }
 
@@ -206,19 +206,19 @@ export const snapshotTruth = invariant({
   breaches: {
     uncommitted: breach<Stored & { committedIndex: number }>({
       words: ({ committedIndex, ...stored }) =>
-        `${stores(stored)}, but only ${committedIndex} was the highest index ever committed.`,
+        `${describeSnapshot(stored)}, but only ${committedIndex} was the highest index ever committed.`,
       refersTo: ({ committedIndex }) => [{ kind: 'first-commit', index: committedIndex }],
       offence: ({ index }) => ({ index }),
     }),
     'other-term': breach<Stored & { committedTerm: number }>({
       words: ({ committedTerm, ...stored }) =>
-        `${stores(stored)}, but the entry committed there is of term ${committedTerm}.`,
+        `${describeSnapshot(stored)}, but the entry committed there is of term ${committedTerm}.`,
       refersTo: ({ index }) => [{ kind: 'first-commit', index }],
       offence: ({ index }) => ({ index }),
     }),
     'other-state': breach<Stored>({
       words: (stored) =>
-        `${stores(stored)} whose state is not the one that replicas reached by applying that index.`,
+        `${describeSnapshot(stored)} whose state is not the one that replicas reached by applying that index.`,
       refersTo: ({ index }) => [{ kind: 'first-apply', index }],
       offence: ({ index }) => ({ index }),
     }),
@@ -242,6 +242,6 @@ export const snapshotTruth = invariant({
   },
 });
 
-function stores({ server, index, term }: Stored): string {
+function describeSnapshot({ server, index, term }: Stored): string {
   return `${peerName(server)} stored a snapshot up to ${index}/${term}`;
 }

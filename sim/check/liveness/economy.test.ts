@@ -52,7 +52,7 @@ test.each([
   });
 });
 
-test('it watches who names it and runs that ask for it, and is no promise of Raft', () => {
+test('it is enabled by the peer or the run, and is not an end-to-end check', () => {
   const silent = { ...hastyHeartbeats, rules: [] };
   expect(runSchedule(silent, calm()).violation).toBeNull();
   expect(runSchedule(hastyHeartbeats, calm({ checks: 'end-to-end' })).violation).toBeNull();

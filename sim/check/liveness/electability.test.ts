@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration, LogEntry } from '../../../contract/index.ts';
-import { inWords, whyNobodyCanLead } from './electability.ts';
+import { describeObstacle, whyNobodyCanLead } from './electability.ts';
 import { entry, FakeCluster, write } from '../testing.ts';
 
 function config(configuration: Partial<Configuration>): LogEntry {
@@ -9,17 +9,17 @@ function config(configuration: Partial<Configuration>): LogEntry {
 }
 
 function reasons({ nodes }: FakeCluster): readonly string[] | null {
-  return whyNobodyCanLead(nodes)?.map(inWords) ?? null;
+  return whyNobodyCanLead(nodes)?.map(describeObstacle) ?? null;
 }
 
-test('whoever has the newest log of a majority can lead', () => {
+test('the server with the newest log of a majority can lead', () => {
   const cluster = new FakeCluster(3);
   cluster.elect(1, 1, write(0, entry(1, 'a')));
   cluster.node(2).up = false;
   expect(reasons(cluster)).toBeNull();
 });
 
-test('a minority elects nobody', () => {
+test('a minority cannot elect a leader', () => {
   const cluster = new FakeCluster(3);
   cluster.node(1).up = false;
   cluster.node(2).up = false;

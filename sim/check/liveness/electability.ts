@@ -56,7 +56,7 @@ function mayStand(node: NodeFacts): boolean {
 }
 
 /** Formats an obstacle, such as `n1 needs n2 (down) and n3 (newer log)`. */
-export function inWords({ candidate, isNoVoter, down, cutOff, newer }: Obstacle): string {
+export function describeObstacle({ candidate, isNoVoter, down, cutOff, newer }: Obstacle): string {
   if (isNoVoter) return `${peerName(candidate)} has no vote`;
   const needed = [
     ...down.map((id) => `${peerName(id)} (down)`),

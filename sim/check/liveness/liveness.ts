@@ -22,13 +22,13 @@ import { breach, type FindingOf } from '../finding.ts';
 import type { Ledger } from '../ledger.ts';
 import { isQuorum, membersOf } from '../quorum.ts';
 import { violationOf, type Violation, type Property } from '../violation.ts';
-import { inWords, whyNobodyCanLead } from './electability.ts';
+import { describeObstacle, whyNobodyCanLead } from './electability.ts';
 
 /**
  * The number of leaders that may be elected in one heal phase. Correct clusters needed at most 4 in
  * 40,000 measured runs; clusters without heartbeats had at least 13.
  */
-const MOST_LEADERSHIPS = 8;
+const MAX_LEADERSHIPS = 8;
 
 export interface LivenessReport {
   readonly verdict: 'recovered' | 'legitimately stuck' | 'stuck';
@@ -117,7 +117,7 @@ function whatIsMissing(
   const afterMs = Math.round((world.nowUs - healedUs) / 1000);
   const leader = leaderOf(world);
   if (leader === 0) {
-    const facts = { afterMs, servers: standingsIn(world) };
+    const facts = { afterMs, servers: serverStates(world) };
     return { missing: { code: 'no-leader', facts }, closing: false };
   }
   if (index === 0) {
@@ -128,7 +128,7 @@ function whatIsMissing(
     const complete = ids.filter((id) => storedIndex(nodes[id]!) >= lastIndex);
     const { configuration } = nodes[leader]!;
     const progresses = (id: PeerId): boolean => changing.includes(id) || complete.includes(id);
-    const facts = { afterMs, leader, servers: standingsIn(world) };
+    const facts = { afterMs, leader, servers: serverStates(world) };
     return {
       missing: { code: 'not-committed', facts },
       closing:
@@ -144,7 +144,7 @@ function whatIsMissing(
   );
   if (behind.length === 0) {
     const leaderships = ledger.leaders.size - earlier.leaderships;
-    const isSteady = leaderships <= MOST_LEADERSHIPS;
+    const isSteady = leaderships <= MAX_LEADERSHIPS;
     // A joint configuration is only an intermediate step, which the leader must complete.
     const isJoint = configuration.outgoing.length > 0;
     if (!isSteady) return lacking({ code: 'leaders-change', facts: { afterMs, leaderships } });
@@ -152,7 +152,7 @@ function whatIsMissing(
     return { missing: null, closing: false };
   }
   const { committedIndex } = ledger;
-  const facts = { afterMs, behind, index, committedIndex, servers: standingsIn(world) };
+  const facts = { afterMs, behind, index, committedIndex, servers: serverStates(world) };
   return {
     missing: { code: 'not-applied', facts },
     // A long log may be fully replicated a moment before any of it is known to be committed.
@@ -176,7 +176,7 @@ export function whatStandsInTheWay(world: RecoveringWorld, aftermathUs: Us): str
   if (obstacles !== null) {
     const up = nodes.filter((node) => node.up).length;
     if (2 * up <= size) return `${up} of ${size} servers are up, which is not a majority`;
-    return `no server can win an election: ${obstacles.map(inWords).join('; ')}`;
+    return `no server can win an election: ${obstacles.map(describeObstacle).join('; ')}`;
   }
   const { raft, network, service, clients, healAtUs, durationUs } = world.config;
   const phaseUs = durationUs - healAtUs;
@@ -229,7 +229,7 @@ export function leaderOf(world: RecoveringWorld): number {
   return leader;
 }
 
-function standingsIn({ config, nodes }: RecoveringWorld): Standing[] {
+function serverStates({ config, nodes }: RecoveringWorld): ServerState[] {
   const { lostForGood = [] } = config;
   return nodes.slice(1).map(({ id, up, view: { role, term, votedFor, commitIndex, log } }) => {
     const { lastIndex, lastTerm } = log;
@@ -239,7 +239,7 @@ function standingsIn({ config, nodes }: RecoveringWorld): Standing[] {
 }
 
 /** The state of a server when the heal phase ends. */
-export interface Standing {
+export interface ServerState {
   readonly id: PeerId;
   readonly does: Role | 'down' | 'lost for good';
   readonly term: number;
@@ -251,27 +251,27 @@ export interface Standing {
 
 /** The ways in which a cluster can fail to recover within `afterMs` of the last fault. */
 const MISSING = {
-  'no-leader': breach<{ afterMs: number; servers: readonly Standing[] }>({
+  'no-leader': breach<{ afterMs: number; servers: readonly ServerState[] }>({
     words: ({ afterMs, servers }) =>
-      `no leader ${afterMs} ms after all faults had stopped (${standings(servers)})`,
+      `no leader ${afterMs} ms after all faults had stopped (${describeServers(servers)})`,
   }),
   'not-committed': breach<{
     afterMs: number;
     leader: PeerId;
-    servers: readonly Standing[];
+    servers: readonly ServerState[];
   }>({
     words: ({ afterMs, leader, servers }) =>
-      `a command proposed after all faults had stopped was not committed within ${afterMs} ms (leader ${peerName(leader)}; ${standings(servers)})`,
+      `a command proposed after all faults had stopped was not committed within ${afterMs} ms (leader ${peerName(leader)}; ${describeServers(servers)})`,
   }),
   'not-applied': breach<{
     afterMs: number;
     behind: readonly PeerId[];
     index: number;
     committedIndex: number;
-    servers: readonly Standing[];
+    servers: readonly ServerState[];
   }>({
     words: ({ afterMs, behind, index, committedIndex, servers }) =>
-      `${behind.map(peerName).join(', ')} had not applied index ${index} ${afterMs} ms after all faults had stopped, ${committedIndex} being committed (${standings(servers)})`,
+      `${behind.map(peerName).join(', ')} had not applied index ${index} ${afterMs} ms after all faults had stopped, ${committedIndex} being committed (${describeServers(servers)})`,
   }),
   'not-read': breach<{ afterMs: number }>({
     words: ({ afterMs }) =>
@@ -306,7 +306,7 @@ export const livenessAfterHeal: Property = {
   breaches: MISSING,
 };
 
-function standings(servers: readonly Standing[]): string {
+function describeServers(servers: readonly ServerState[]): string {
   return servers
     .map(({ id, does, term, votedFor, lastIndex, lastTerm, commitIndex }) => {
       if (does === 'lost for good') return `${peerName(id)} lost for good`;

@@ -12,7 +12,7 @@ type Config = RawScheduleFile['config'];
 type RawFault = RawScheduleFile['faults'][number];
 
 /** Throws RaftSimError E_SCHEMA at the first inconsistent field. `source` names the file. */
-export function checkTogether(file: RawScheduleFile, source: string): void {
+export function checkConsistency(file: RawScheduleFile, source: string): void {
   const check = checkIn(source);
   checkConfig(file.config, check);
   checkRules(file, source, check);
@@ -160,11 +160,11 @@ function checkDecisions(
   check: Check,
 ): void {
   const { peers, clients, adversaries } = config;
-  const beside = 'in a file with decisions';
+  const withDecisions = 'in a file with decisions';
   check(formatVersion > 1, ['decisions'], decisions, 'nothing, as version 1 has no decisions');
-  check(faults.length === 0, ['faults'], faults, `an empty list ${beside}`);
-  check(adversaries.length === 0, ['config', 'adversaries'], adversaries, `none ${beside}`);
-  check(clients.count === 0, ['config', 'clients', 'count'], clients.count, `0 ${beside}`);
+  check(faults.length === 0, ['faults'], faults, `an empty list ${withDecisions}`);
+  check(adversaries.length === 0, ['config', 'adversaries'], adversaries, `none ${withDecisions}`);
+  check(clients.count === 0, ['config', 'clients', 'count'], clients.count, `0 ${withDecisions}`);
   const server = `an integer from 1 to ${peers}`;
   decisions.forEach((decision, i) => {
     if (decision.do !== 'deliver') {

@@ -183,7 +183,7 @@ describe('a schedule file', () => {
     expect([hash, violation!.property]).toEqual([outcome!.hash, 'Vote Once']);
   });
 
-  test('of an older version is watched by the rule that it broke, though that is off by default now', () => {
+  test('of an older version enables the check that it violated, although that is now opt-in', () => {
     const broke = withField(['expect', 'property'], 'Next Beyond Match');
     const { schedule } = parseScheduleFile(broke.replace('Version":3', 'Version":2'), 'x.json');
     expect(schedule.config.with).toEqual(['Next Beyond Match']);
@@ -261,7 +261,7 @@ describe('a bad schedule file is refused with a typed error that says where and 
     ['half a server', withField(['config', 'peers'], 2.5), 'E_SCHEMA', 'config.peers'],
     ['config as list', withField(['config'], []), 'E_SCHEMA', 'config'],
     [
-      'nobody who votes',
+      'no voters',
       withField(['config', 'bootstrap'], { voters: [], learners: [1] }),
       'E_SCHEMA',
       'config.bootstrap.voters',
@@ -302,7 +302,7 @@ describe('a bad schedule file is refused with a typed error that says where and 
     ],
     ['n0 lost', withField(['config', 'lostForGood'], [0]), 'E_SCHEMA', 'config.lostForGood[0]'],
     [
-      'nobody lost, in no list',
+      'lostForGood that is not a list',
       withField(['config', 'lostForGood'], null),
       'E_SCHEMA',
       'config.lostForGood',
@@ -524,7 +524,7 @@ describe('a bad schedule file is refused with a typed error that says where and 
       'decisions[0].torn',
     ],
     [
-      'a checkpoint behind the end',
+      'a checkpoint after the end',
       withField(['expect', 'position'], 1500),
       'E_SCHEMA',
       'expect.checkpoints[1][0]',
@@ -574,7 +574,7 @@ describe('a bad schedule file is refused with a typed error that says where and 
   });
 });
 
-describe('a file that somebody has damaged', () => {
+describe('a damaged file', () => {
   /** Reads `input` and returns the outcome: a schedule or a typed error. Passes any other error on. */
   function outcome(input: string): string {
     try {

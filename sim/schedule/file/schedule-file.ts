@@ -14,7 +14,7 @@ import type { Decision } from '../decision.ts';
 import { allRules } from '../../check/invariants/rules.ts';
 import type { Violation } from '../../check/violation.ts';
 import type { Schedule } from '../schedule.ts';
-import { checkTogether } from './checks.ts';
+import { checkConsistency } from './checks.ts';
 import { checkFormat, fieldOf, schemaError } from './errors.ts';
 import {
   decisionSchema,
@@ -103,8 +103,8 @@ export function parseScheduleFile(text: string, source: string): ScheduleFile {
   const decisions =
     data.decisions == null ? null : each('decisions', data.decisions, decisionSchema);
   const { engine, peer, scenario, expect } = data;
-  checkTogether({ ...data, faults, decisions }, source);
-  const config = withWatchedRule(data);
+  checkConsistency({ ...data, faults, decisions }, source);
+  const config = enableViolatedCheck(data);
   const seed = parseSeed(data.seed)!;
   const drawn = { scenario, seed, config, faults };
   const schedule = decisions === null ? drawn : { ...drawn, decisions };
@@ -115,7 +115,7 @@ export function parseScheduleFile(text: string, source: string): ScheduleFile {
  * Before version 3, every check was always enabled. If an older file records a violation of a check
  * that is now opt-in, this enables that check.
  */
-function withWatchedRule({
+function enableViolatedCheck({
   formatVersion,
   config,
   expect,
@@ -192,19 +192,19 @@ function checkSizes(parsed: unknown, source: string): void {
     ['faults', faults, MAX_FAULTS],
     ['decisions', fieldOf(parsed, 'decisions'), MAX_DECISIONS],
   ];
-  for (const [path, items, most] of lists) checkSize(path, items, most, source);
+  for (const [path, items, max] of lists) checkSize(path, items, max, source);
   if (!Array.isArray(faults)) return;
   faults.forEach((fault: unknown, i) => {
     checkSize(`faults[${i}].links`, fieldOf(fault, 'links'), MAX_PEERS * MAX_PEERS, source);
   });
 }
 
-function checkSize(path: string, items: unknown, most: number, source: string): void {
-  if (!Array.isArray(items) || items.length <= most) return;
+function checkSize(path: string, items: unknown, max: number, source: string): void {
+  if (!Array.isArray(items) || items.length <= max) return;
   throw new RaftSimError('E_TOO_LARGE', {
     source,
     path,
     found: describeValue(items),
-    expected: `at most ${most} items`,
+    expected: `at most ${max} items`,
   });
 }

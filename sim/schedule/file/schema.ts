@@ -208,13 +208,13 @@ const DECISION_KINDS =
 const count = int(0, 1_000_000_000);
 
 /** Whether a value survives a JSON round trip. `-0` and `1e999` do not. */
-function isKept(value: unknown): boolean {
+function survivesJson(value: unknown): boolean {
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
   if (typeof value !== 'object' || value === null) return value !== undefined;
-  return Object.values(value).every(isKept);
+  return Object.values(value).every(survivesJson);
 }
 
-const command = z.custom<z.core.util.JSONType>(isKept, {
+const command = z.custom<z.core.util.JSONType>(survivesJson, {
   error: 'JSON without numbers that cannot be kept, such as -0',
 });
 
