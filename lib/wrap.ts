@@ -30,5 +30,8 @@ export function wrapBelow(text: string, indent: number, width: number): string[]
   if (rest.length === 0) return [first];
   // Reduce the indent rather than print a column of single words.
   const columnWidth = Math.max(width - indent, Math.min(MIN_COLUMN_WIDTH, width));
-  return [first, ...wrap(rest.join(' '), columnWidth).map((line) => ' '.repeat(width - columnWidth) + line)];
+  return [
+    first,
+    ...wrap(rest.join(' '), columnWidth).map((line) => ' '.repeat(width - columnWidth) + line),
+  ];
 }

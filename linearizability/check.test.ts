@@ -85,15 +85,12 @@ describe('the verdict', () => {
 });
 
 describe('fifty clients at once', () => {
-  test.each(Object.entries(HARD_HISTORIES))(
-    'stop at the step limit: %s',
-    (_name, history) => {
-      expect(check(register, history, { ...LIMITS, steps: 10_240 })).toMatchObject({
-        verdict: 'unknown',
-        steps: 10_240,
-      });
-    },
-  );
+  test.each(Object.entries(HARD_HISTORIES))('stop at the step limit: %s', (_name, history) => {
+    expect(check(register, history, { ...LIMITS, steps: 10_240 })).toMatchObject({
+      verdict: 'unknown',
+      steps: 10_240,
+    });
+  });
 
   test('are given up before their states fill the memory', () => {
     const history = HARD_HISTORIES['appends, of which each order leaves another text'];

@@ -161,8 +161,10 @@ function pairEvents(
 }
 
 function arePairs(events: readonly HistoryEvent[]): boolean {
-  const plain = events.filter(({ f }) => f !== 'cas');
-  return plain.length > 0 && plain.every(({ value }) => Array.isArray(value) && value.length === 2);
+  const others = events.filter(({ f }) => f !== 'cas');
+  return (
+    others.length > 0 && others.every(({ value }) => Array.isArray(value) && value.length === 2)
+  );
 }
 
 function keyed(event: HistoryEvent, isKeyed: boolean): HistoryEvent {

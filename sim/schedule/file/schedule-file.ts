@@ -133,7 +133,7 @@ export function printScheduleFile(file: ScheduleFile): string {
   const { engine, peer, schedule, expect } = file;
   // A walk depends on its strategy's code, so files store the resulting decisions instead.
   if (schedule.walk !== undefined)
-    throw new Error('printScheduleFile: a walk must be converted to decisions first');
+    throw new Error('printScheduleFile: a walk must be written down as decisions first');
   const fields: readonly (readonly [string, string])[] = [
     ['format', jsonText(SCHEDULE_FORMAT)],
     ['formatVersion', String(FORMAT_VERSION)],
