@@ -1,65 +1,65 @@
 /**
- * A campaign: many jobs, spread over workers, and what they come to. Jobs are handed out in order and come back in any;
- * they are taken in by index, so the outcome is the same for any number of workers.
+ * Runs a campaign: distributes jobs to workers and aggregates their results. Results arrive in any
+ * order but are processed in job order, so the outcome does not depend on the number of workers.
  */
 import { RaftSimError } from '../../lib/errors.ts';
 import { FailureLog } from './failure-log.ts';
 import type { Divergence, LimitNote, Plan, Progress } from './kind.ts';
 import type { Workers } from './workers.ts';
 
-/** Runs cut short by limits of the simulator that are kept for the report; the totals count them all. */
+/** How many runs that hit a simulator limit are listed in the report. The totals count all. */
 const MAX_LIMITS = 3;
 
-/** Runs that never come back, or use up the memory, before the others are given up: each costs the user's patience. */
+/** A campaign stops after this many runs hang or run out of memory, as each costs a timeout. */
 const MAX_LOST = 3;
 
 export interface CampaignOptions {
   readonly jobs: number;
-  /** Stop after so many different failures; by default never. */
+  /** Stop after this many distinct failures. By default there is no limit. */
   readonly maxFailures?: number;
-  /** No new jobs after so long, what was spent before an interruption included; null: until the last one. */
+  /** Start no jobs after this time, which includes time before an interruption. Null: no limit. */
   readonly timeMs?: number | null;
-  /** Where an interrupted campaign resumes, as far as it is the engine's. */
+  /** The engine state to resume from. */
   readonly from?: Taken | undefined;
   /**
-   * A result was taken in, and all is sound so far: who resumes a campaign that met an error or a divergence should meet it
-   * again. `isUrgent`: a failure was found, whose file is on disk.
+   * Called after each result, but not after an error or a divergence, so that a resumed campaign
+   * meets those again. `isUrgent` means that a failure was found and its file written.
    */
   readonly onTaken?: (taken: Taken, isUrgent: boolean) => void;
 }
 
-/** How far a campaign has come, beside what its plan has added up. */
+/** The engine's share of the state of a campaign. The plan holds the rest. */
 export interface Taken {
-  /** Signatures of the failures that were looked into. */
+  /** The signatures of the triaged failures. */
   readonly signatures: readonly string[];
-  /** Failures beyond these, like them or too many: counted only. */
+  /** The number of failures that were not triaged: duplicates, or beyond `maxFailures`. */
   readonly furtherFailures: number;
   /** The first runs that were cut short. */
   readonly limits: readonly LimitNote[];
   readonly elapsedMs: number;
 }
 
-/** What a campaign needs from outside. */
+/** The environment of a campaign. */
 export interface CampaignHost<Report = never> {
-  /** A monotone clock. */
+  /** A monotonic clock. */
   nowMs(): number;
-  /** Asks to end early; what has been handed out is still taken in. */
+  /** Requests an early stop. Jobs in flight still count. */
   readonly interrupt: AbortSignal;
   onProgress(progress: Progress): void;
-  /** Called in the order of jobs. */
+  /** Called in job order. */
   onFailure?(report: Report): void;
 }
 
-/** What a campaign came to, including what was done before an interruption. */
+/** The result of a campaign, including the work done before an interruption. */
 export interface Outcome<Report> {
-  /** The different failures that were found since it was begun or resumed. */
+  /** The distinct failures found since the campaign was started or resumed. */
   readonly failures: readonly Report[];
-  /** Failures beyond the reported ones, like them or too many: counted only. */
+  /** The number of failures that were not triaged: duplicates, or beyond `maxFailures`. */
   readonly furtherFailures: number;
   /** The first runs that were cut short. */
   readonly limits: readonly LimitNote[];
   readonly divergences: readonly Divergence[];
-  /** What ended it before its time, if it was an error. */
+  /** The error that stopped the campaign, if any. */
   readonly error: RaftSimError | null;
   readonly endedBy: Ending;
   readonly elapsedMs: number;
@@ -68,12 +68,12 @@ export interface Outcome<Report> {
 /** What ended a campaign. */
 export type Ending = 'done' | 'time' | 'failures' | 'divergence' | 'interrupt' | 'error';
 
-/** Whether a run that was cut short is told after those before it, or counted only. */
+/** Whether a run that was cut short is listed after those in `before`, or only counted. */
 export function isKept({ isLost }: LimitNote, before: readonly LimitNote[]): boolean {
   return isLost === true || before.length < MAX_LIMITS;
 }
 
-/** Runs a campaign to its end and stops its workers. Rejects on errors of the simulator itself only. */
+/** Runs a campaign and then stops its workers. Rejects only on internal errors. */
 export async function runCampaign<J, R extends object, F, Report>(
   plan: Plan<J, R, F, Report>,
   options: CampaignOptions,
@@ -159,7 +159,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     if (result instanceof RaftSimError) this.failures.error ??= result;
     else await this.add(result);
     if (this.failures.error !== null) this.endedBy = 'error';
-    // What was found ends it at once, the clock or the user when all is taken in that was handed out.
+    // A finding stops at once. A timeout or an interrupt still waits for the jobs in flight.
     return this.endedBy === null || this.endedBy === 'interrupt' || this.endedBy === 'time';
   }
 
@@ -179,7 +179,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     if (isSound) this.options.onTaken?.(this.taken(), failures.reports.length > before);
   }
 
-  /** One of them is enough to find out why. */
+  /** Investigates only the first, which is enough to find the cause. */
   private async addDivergences([first, ...others]: readonly Divergence[]): Promise<void> {
     this.endedBy = 'divergence';
     const parting = (await this.plan.partingIn?.(first!)) ?? null;
@@ -215,30 +215,28 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   }
 }
 
-/**
- * Spreads tasks over workers and takes in their results by the order of the tasks, so that what comes of them is the same
- * for any number of workers, in whatever order they answer.
- */
-
-/** Tasks under way for each worker: one being run, one waiting, so that no worker idles. */
+/** Tasks in flight per worker: one running and one queued, so that no worker idles. */
 const TASKS_PER_WORKER = 2;
 
-/** `R` must not be a RaftSimError: that is what a task comes to that a worker gave up. */
+/**
+ * Tasks that run in parallel and whose results are processed in task order. `R` must not be
+ * RaftSimError, which stands for the result of a task that failed.
+ */
 export interface OrderedWork<T, R extends object> {
   readonly jobs: number;
-  /** The task with this index, counted from 0; undefined behind the last one. */
+  /** The task with this zero-based index; undefined after the last. */
   taskAt(index: number): T | undefined;
-  /** May reject with a RaftSimError, which is taken in in the place of a result; all else ends the work. */
+  /** A rejection with RaftSimError is processed like a result. Any other aborts the work. */
   run(task: T): Promise<R>;
-  /** Whether to hand out nothing more. What has been handed out is still taken in. */
+  /** Whether to stop starting tasks. Tasks in flight are still processed. */
   isOver(): boolean;
-  /** A result has come, in whatever order. */
+  /** Called for each result as it arrives, in any order. */
   arrived(result: R): void;
-  /** Takes in the next result in order. False: later ones do not count any more. */
+  /** Processes the next result in task order. Returns false to discard all later results. */
   takeIn(result: R | RaftSimError): Promise<boolean> | boolean;
 }
 
-/** Resolves when all that was handed out has been taken in. */
+/** Resolves when every task that was started has been processed. */
 export async function workInOrder<T, R extends object>(work: OrderedWork<T, R>): Promise<void> {
   const desk = new Desk(work);
   await Promise.all(Array.from({ length: work.jobs * TASKS_PER_WORKER }, () => desk.serve()));
@@ -247,7 +245,7 @@ export async function workInOrder<T, R extends object>(work: OrderedWork<T, R>):
 class Desk<T, R extends object> {
   private readonly work: OrderedWork<T, R>;
   private next = 0;
-  /** Results that wait for those before them. */
+  /** Results that arrived before their turn. */
   private readonly waiting = new Map<number, R | RaftSimError>();
   private taken = 0;
   private isTakingIn = false;
@@ -257,7 +255,7 @@ class Desk<T, R extends object> {
     this.work = work;
   }
 
-  /** Hands out one task after the other until there is nothing more to hand out. */
+  /** Runs one task after another until none are left. */
   async serve(): Promise<void> {
     const { work } = this;
     while (!work.isOver()) {
@@ -272,7 +270,7 @@ class Desk<T, R extends object> {
     }
   }
 
-  /** Takes in all results whose turn it is; one at a time, so whoever is at it takes in the others' as well. */
+  /** Processes all results that are due. Only one caller at a time does so, on behalf of all. */
   private async takeIn(): Promise<void> {
     if (this.isTakingIn) return;
     this.isTakingIn = true;

@@ -1,4 +1,7 @@
-/** Jobs that consist of a few runs, some of which are done again to see that they come out the same. */
+/**
+ * Chunks: jobs that consist of a few runs. Some of the runs are repeated to detect nondeterminism,
+ * and a chunk survives the loss of a run that hangs.
+ */
 import { beginRun } from '../watchdog/status.ts';
 import {
   isSame,
@@ -11,15 +14,18 @@ import {
 } from './kind.ts';
 import { isFrozen, isRepeated, type FirstSeed } from './seeds.ts';
 
-/** Runs that a worker gets at once: enough to make the message cheap (a run takes 10 to 100 times as long), few enough to stop soon. */
+/**
+ * Runs per job: enough to amortise the message (a run takes 10 to 100 times as long), and few
+ * enough to stop promptly.
+ */
 export const CHUNK_SIZE = 4n;
 
-/** A job: runs to be done one after the other. */
+/** Runs that one worker executes in sequence. */
 export interface Chunk<I extends RunId> {
   readonly runs: readonly I[];
 }
 
-/** The chunk with this index, of `count` runs in all; undefined if it lies behind the last one. */
+/** The chunk with this index, out of `count` runs in total; undefined after the last. */
 export function chunkAt<I extends RunId>(
   index: number,
   count: bigint,
@@ -31,74 +37,76 @@ export function chunkAt<I extends RunId>(
   return runs.length === 0 ? undefined : { runs };
 }
 
-/** How many workers `runs` keep busy, `limit` at most. There must be one, even if a part of a campaign has no runs. */
+/** How many workers `runs` can keep busy: at most `limit`, and one even for an empty shard. */
 export function workersFor(runs: bigint, limit: number): number {
   const chunks = (runs + CHUNK_SIZE - 1n) / CHUNK_SIZE;
   return chunks < BigInt(limit) ? Math.max(1, Number(chunks)) : limit;
 }
 
-/** Whether a chunk can end behind so many of `all` runs. */
+/** Whether the first `runs` of `all` runs end at a chunk boundary. */
 export function endsChunk(runs: bigint, all: bigint): boolean {
   return runs === all || runs % CHUNK_SIZE === 0n;
 }
 
-/** What is asked of a run that has not passed, or was done again. */
+/** What the engine needs to know about a run that did not pass or was repeated. */
 export interface Judged {
   readonly hash: string;
-  /** Whether the contract between peer and world was broken. */
+  /** Whether the peer broke the peer contract. */
   readonly breaksContract: boolean;
-  /** Why it was cut short, so that it says nothing about the peer; null if it was not. */
+  /** Why the run was cut short, which makes it inconclusive; null if it was not. */
   readonly limit: string | null;
 }
 
 /**
- * A kind of campaign whose jobs are chunks of runs. `S` is what it is asked to do, `I` names a run, `F` is a run done, `T`
- * what several of them add up to.
+ * A campaign kind whose jobs are chunks. `S` is the campaign's specification, `I` identifies a run,
+ * `F` is a finished run, and `T` is the totals of several runs.
  */
 export interface RunsKind<S extends FirstSeed, I extends RunId, F extends RunId, T> {
   readonly name: string;
-  /** What a chunk is called in errors. */
+  /** Names a chunk in errors. */
   sourceOf(chunk: Chunk<I>): string;
-  /** Whoever does the runs. Workers ask for it once a job. */
+  /** Called by a worker once per job. */
   runnerOf(spec: S): Runner<I, F, T> | Promise<Runner<I, F, T>>;
   judge(run: F): Judged;
-  /** `totals` corrected by the run at place `at`, which passed, but broke the contract when everything was frozen. */
+  /**
+   * Corrects `totals` for the run at index `at`, which passed but broke the contract when frozen.
+   */
   correct(totals: T, run: F, at: number): T;
-  /** `totals` with a run at place `at` that was lost. `isMissing`: it is not in them yet. */
+  /** Adds the lost run at index `at` to `totals`. `isMissing` means that it is not counted yet. */
   lose(totals: T, id: I, at: number, isMissing: boolean): T;
 }
 
 export interface Runner<I, F, T> {
   /** Whether peers can be frozen. */
   readonly isPure: boolean;
-  /** Begins to add up runs. */
+  /** Starts a new sum of runs. */
   sum(): RunSum<I, F, T>;
-  /** Does a run once more. `strict`: with everything frozen. */
+  /** Repeats a run. With `strict`, the peer's inputs and outputs are frozen. */
   again(id: I, strict: boolean): F | Promise<F>;
 }
 
 export interface RunSum<I, F, T> {
-  /** Does a run and adds it. */
+  /** Executes a run and adds it to the sum. */
   run(id: I): Done<F> | Promise<Done<F>>;
   totals(): T;
 }
 
 export interface Done<F> {
   readonly hash: string;
-  /** null: it has passed, and nothing more is kept of it. */
+  /** Null if the run passed. */
   readonly run: F | null;
 }
 
-/** Plain data: it crosses back from the worker. */
+/** Plain data, sent back by the worker. */
 export interface ChunkResult<F, T> extends Required<Omit<News<F>, 'further'>> {
-  /** Hash of each run, in order. */
+  /** The hash of each run, in order. */
   readonly hashes: readonly string[];
   readonly totals: T;
-  /** Runs done a second time. */
+  /** The number of repeated runs. */
   readonly repeats: number;
 }
 
-/** How workers do the chunks of such a kind. */
+/** Builds the worker side of a campaign kind whose jobs are chunks. */
 export function kindOfRuns<S extends FirstSeed, I extends RunId, F extends RunId, T>(
   kind: RunsKind<S, I, F, T>,
 ): Kind<S, Chunk<I>, ChunkResult<F, T>> {
@@ -119,7 +127,10 @@ export function kindOfRuns<S extends FirstSeed, I extends RunId, F extends RunId
   };
 }
 
-/** Does all runs of `chunk`, then some of them again, in reverse order, so that state left behind by a run shows. */
+/**
+ * Executes a chunk, then repeats some runs in reverse order to expose state that leaks between
+ * runs.
+ */
 async function runChunk<S extends FirstSeed, I extends RunId, F extends RunId, T>(
   kind: RunsKind<S, I, F, T>,
   spec: S,
@@ -159,7 +170,7 @@ async function runAgain<I, F, T>(
   return done;
 }
 
-/** The result of `chunk` with what came out of runs done a second time. */
+/** Adds the findings of repeated runs to the result of a chunk. */
 function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
   kind: RunsKind<S, I, F, T>,
   { runs }: Chunk<I>,
@@ -173,7 +184,7 @@ function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
     const at = runs.findIndex((id) => isSame(id, run));
     const first = result.hashes[at]!;
     const { hash, breaksContract } = kind.judge(run);
-    // Only a peer that changes what it was given or has returned takes other steps when that is frozen.
+    // Freezing changes a run only if the peer mutates its inputs or outputs.
     if (breaksContract) {
       if ([...failures, ...result.limits].some((other) => isSame(run, other))) continue;
       failures.push(run);
@@ -184,11 +195,10 @@ function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
   return { ...result, totals, failures, divergences, repeats: result.repeats + again.length };
 }
 
-/** Chunks of runs some of which were lost with their workers: the others are done without them, and none is forgotten. */
-
-/** In place of the hash of a run that was lost. */
+/** The placeholder for the hash of a lost run. */
 export const NO_HASH = 'dead'.repeat(4);
 
+/** Lets a chunk complete without the runs that were lost with a worker, and records those. */
 export function withoutRuns<I extends RunId, F extends RunId, T>({
   lose,
 }: Pick<RunsKind<FirstSeed, I, F, T>, 'lose'>): Without<Chunk<I>, ChunkResult<F, T>> {
@@ -201,7 +211,7 @@ export function withoutRuns<I extends RunId, F extends RunId, T>({
       let { totals } = result;
       runs.forEach((id, at) => {
         const note = lost.find((each) => isSame(each, id));
-        // What is known of it already counts for more.
+        // A known failure or limit takes precedence over the loss.
         const isKnown = [...result.failures, ...result.limits].some((each) => isSame(each, id));
         if (note === undefined || isKnown) return;
         if (isMissing) hashes.splice(at, 0, NO_HASH);

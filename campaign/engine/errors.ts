@@ -1,4 +1,7 @@
-/** What a worker sends back. Only data arrives in the main thread, so an error that is the user's to fix is taken apart. */
+/**
+ * Carries errors of the code under test to the main thread. Only plain data crosses threads, so a
+ * RaftSimError is sent as its fields and rebuilt.
+ */
 import { setImmediate as breathe } from 'node:timers/promises';
 import { RaftSimError, type ErrorCode, type ErrorDetails } from '../../lib/errors.ts';
 import { describeThrown, thrownAt } from '../../sim/peer/thrown.ts';
@@ -7,32 +10,31 @@ export type Delivery<R> =
   | { readonly result: R }
   | { readonly code: ErrorCode; readonly details: ErrorDetails };
 
-/** In the worker: does the work. Rejects with all errors but RaftSimErrors. */
+/** In a worker: calls `work` and packs its result or RaftSimError. Rejects with any other error. */
 export async function deliver<R>(work: () => Promise<R> | R): Promise<Delivery<R>> {
   try {
     const result = await work();
-    // What a peer has left behind, such as a promise that is rejected, shows before its result counts.
+    // Yield once, so that an unhandled rejection from the peer surfaces before the result counts.
     await breathe();
     return { result };
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
-    const { code, source, path, found, expected, hint } = error;
-    return { code, details: { source, path, found, expected, hint } };
+    const { code, source, path, found, expected, message, hint } = error;
+    return { code, details: { source, path, found, expected, message, hint } };
   }
 }
 
-/** In the main thread: the result. Throws the RaftSimError that was delivered in its place. */
+/** In the main thread: returns the delivered result, or throws the delivered error. */
 export function unpack<R>(delivery: Delivery<R>): R {
   if ('result' in delivery) return delivery.result;
   throw new RaftSimError(delivery.code, delivery.details);
 }
 
 /**
- * What code under test throws when none of its steps is under way: a promise that is rejected later, a listener. No run can
- * be blamed for it, but it is the peer's all the same.
+ * Attributes an error thrown outside any step, such as a late rejection or a listener's, to the
+ * peer. No particular run can be blamed. Returns null unless the error came from the user's code.
+ * `source` names the work in progress.
  */
-
-/** `error` as the peer's, if it was thrown in the user's code; else null. `source`: what was being done. */
 export function strayError(error: unknown, source: string): RaftSimError | null {
   if (error instanceof RaftSimError) return null;
   const place = thrownAt(error);

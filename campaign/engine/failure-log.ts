@@ -1,10 +1,12 @@
-/** The different failures of a campaign: each is looked into once, the others like it and those too many are counted. */
+/**
+ * Deduplicates the failures of a campaign. Each distinct failure is triaged once, up to a limit.
+ */
 import { createHash } from 'node:crypto';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 
-/** What was found before the campaign was interrupted. */
+/** The failures found before an interruption. */
 export interface Known {
   readonly signatures: readonly string[];
   readonly furtherFailures: number;
@@ -12,11 +14,11 @@ export interface Known {
 
 export class FailureLog<R> {
   readonly reports: R[] = [];
-  /** Failures beyond the reported ones, like them or too many. */
+  /** The number of failures that were not triaged: duplicates, or beyond the limit. */
   further: number;
-  /** What went wrong first, here or in a worker. Nothing is looked into after it. */
+  /** The first error, here or in a worker. It ends triage. */
   error: RaftSimError | null = null;
-  /** Of the reported failures, and of those known before. */
+  /** The signatures of the reported failures and of those known before. */
   readonly signatures: Set<string>;
   private readonly max: number;
   private readonly onFailure: (report: R) => void;
@@ -28,12 +30,12 @@ export class FailureLog<R> {
     this.further = known?.furtherFailures ?? 0;
   }
 
-  /** Whether as many different failures were reported as were asked for. */
+  /** Whether the limit of distinct failures is reached. */
   get isFull(): boolean {
     return this.signatures.size >= this.max;
   }
 
-  /** Looks into a failure, unless there is one like it or enough of them; a RaftSimError on the way is kept. */
+  /** Triages a failure unless it is a duplicate or the log is full. Stores a RaftSimError. */
   async add(signature: string, investigate: () => R | Promise<R>): Promise<void> {
     if (this.error !== null) return;
     if (this.signatures.has(signature) || this.isFull) {
@@ -52,7 +54,7 @@ export class FailureLog<R> {
   }
 }
 
-/** A signature as it is kept: short, whatever a peer may have said in it. */
+/** The stored form of a signature. Its length does not depend on text from the peer. */
 export function signatureDigest(violation: Violation): string {
   return createHash('sha256').update(signatureOf(violation)).digest('hex').slice(0, 16);
 }

@@ -1,49 +1,55 @@
-/** What the engine knows of a kind of campaign: how a job is done, and what its result means. */
+/**
+ * The interfaces between the engine and a campaign kind: `JobKind` executes jobs in a worker, and
+ * `Plan` generates them and aggregates their results in the main thread.
+ */
 import type { Parting } from '../../record/parting.ts';
 
 /**
- * How workers do the jobs of one kind. `S` is what the campaign is asked to do, `J` a job, `R` its result, all of them
- * plain data: they cross to the workers and back.
+ * The worker side of a campaign kind. `S` is the campaign's specification, `J` a job and `R` its
+ * result. All three cross threads and must be plain data.
  */
 export interface Kind<S, J, R extends object> {
-  /** Its name in the table of kinds. */
+  /** The key in kinds/index.ts. */
   readonly name: string;
-  /** What a job is called in errors. */
+  /** Names a job in errors. */
   sourceOf(job: J): string;
   run(spec: S, job: J): R | Promise<R>;
-  /** For kinds of which some jobs are done once more with everything frozen. */
+  /** Present if some jobs are repeated with frozen values. */
   readonly frozen?: Frozen<S, J, R>;
-  /** For kinds that can go on without a run that was lost with its worker. */
+  /** Present if a job can complete without a run that was lost with its worker. */
   readonly without?: Without<J, R>;
 }
 
-/** Jobs without the runs that never come back, or use up the memory. */
+/** How a job completes without the runs that hang or run out of memory. */
 export interface Without<J, R> {
-  /** The name of the run at `place` in the job. */
+  /** Identifies the run at index `place` of the job. */
   idAt(job: J, place: number): RunId;
   /** The job without that run. */
   leaveOut(job: J, place: number): J;
-  /** The result of `job` with lost runs. `isMissing`: they were left out; else they were lost only when frozen. */
+  /**
+   * Adds lost runs to a result. `isMissing` means that they were omitted from it; otherwise only
+   * their frozen repeats were lost.
+   */
   merge(job: J, result: R, lost: readonly LimitNote[], isMissing: boolean): R;
 }
 
 /**
- * Runs with everything frozen that crosses the seam, so that impure peers show. They have a thread of their own: once an
- * engine has seen frozen objects, the same code is slower on all others (measured: a tenth of frozen runs among the others
- * slowed down all by a third).
+ * Repeats runs with the peer's inputs and outputs frozen, to detect impure peers. These runs get a
+ * separate thread, because code that has seen frozen objects stays slower on all objects: freezing
+ * a tenth of the runs slowed all runs by a third.
  */
 export interface Frozen<S, J, R> {
   isDue(spec: S, job: J): boolean;
-  /** Plain data. */
+  /** Returns plain data. */
   run(spec: S, job: J): Promise<object>;
-  /** The result of the job with what came of it when frozen. */
+  /** Combines the result of the job with that of its frozen repeat. */
   merge(job: J, result: R, again: object): R;
 }
 
-/** A run by its name: what has drawn it. Plain data. */
+/** Identifies a run by the values that generate it. Plain data. */
 export interface RunId {
   readonly seed: bigint;
-  /** Of the lab. */
+  /** The name of the test, in a lab campaign. */
   readonly test?: string | undefined;
 }
 
@@ -54,52 +60,52 @@ export function isSame(a: RunId, b: RunId): boolean {
 /** A run that was cut short. */
 export interface LimitNote extends RunId {
   readonly message: string;
-  /** It never came back, or used up the memory. */
+  /** Set if the run hung or ran out of memory. */
   readonly isLost?: boolean | undefined;
 }
 
-/** A run that came out differently the second time. */
+/** A run whose repeat had a different hash. */
 export interface Divergence extends RunId {
-  /** Hashes. */
+  /** The two hashes. */
   readonly first: string;
   readonly second: string;
-  /** Where two further runs part; null: these two were the same. Left out: nobody has looked. */
+  /** Where two further runs diverge. Null if they agree; absent if not investigated. */
   readonly parting?: Parting | null;
 }
 
-/** What in a result is more than numbers. `F` is a failure, to be looked into. */
+/** The noteworthy runs of a job. `F` is a failure that awaits triage. */
 export interface News<F> {
-  /** In the order of the runs. */
+  /** In run order. */
   readonly failures?: readonly F[];
-  /** Failures beyond these, which are only counted. */
+  /** The number of further failures, which are only counted. */
   readonly further?: number;
   readonly limits?: readonly LimitNote[];
   readonly divergences?: readonly Divergence[];
 }
 
-/** How far it has come, counted as jobs arrive: for people, not part of the outcome. */
+/** Counters for the progress display, updated as results arrive. Not part of the outcome. */
 export interface Progress {
-  /** Of what the campaign consists of: runs, hunts, crash points. */
+  /** Completed units of work: runs, trials or crash points. */
   readonly done: number;
   readonly events: number;
   readonly simulatedUs: number;
   readonly faultsApplied: number;
-  /** Runs that broke a property, hunts that found their bug. */
+  /** Runs with a violation, or trials that found their bug. */
   readonly found: number;
 }
 
-/** What a campaign is made of, in the thread that hands out its jobs. `Report` is what comes of looking into a failure. */
+/** The main-thread side of a campaign. `Report` is the result of triaging a failure `F`. */
 export interface Plan<J, R, F, Report> {
-  /** The job with this index, counted from 0; undefined behind the last one. */
+  /** The job with this zero-based index; undefined after the last. */
   jobAt(index: number): J | undefined;
-  /** Counts a result that has come, in whatever order. */
+  /** The progress that a result represents. Called in arrival order. */
   progressOf(result: R): Partial<Progress>;
-  /** Adds up a result; called in the order of jobs. */
+  /** Adds a result to the totals. Called in job order. */
   add(result: R): News<F>;
-  /** Failures with the same signature are taken for one. */
+  /** Failures with equal signatures are duplicates. */
   signatureOf(failure: F): string;
-  /** Looks into a failure. Rejects with RaftSimError if it does not come back. */
+  /** Reruns a failure and builds its report. Rejects with RaftSimError if it does not reproduce. */
   investigate(failure: F): Report | Promise<Report>;
-  /** Looks for the first answer of the code under test that differs between two runs. For kinds that repeat runs. */
+  /** Finds the first output that differs between two runs. For kinds that repeat runs. */
   partingIn?(run: RunId): Parting | null | Promise<Parting | null>;
 }

@@ -1,25 +1,25 @@
-/** Campaigns in parts: machines that know nothing of each other do one each, and `merge` adds up what they came to. */
+/** Splits a campaign into shards. Machines run them independently; `merge` combines the results. */
 import { MAX_SEED } from './seeds.ts';
 
-/** One of `count` parts. */
+/** One of `count` shards. */
 export interface Shard {
-  /** From 1 on. */
+  /** 1 .. `count`. */
   readonly index: number;
   readonly count: number;
 }
 
 export const MAX_SHARDS = 1_000_000;
 
-/** How far the parts of a campaign without a last seed are apart: no machine gets through so many. */
+/** The distance between the shards of an unbounded campaign: more seeds than a machine can run. */
 const STRIDE = 1_000_000_000_000n;
 
-/** Both ends included; `last` lies before `first` if there are none. */
+/** An inclusive range. It is empty if `last` is less than `first`. */
 export interface Range {
   readonly first: bigint;
   readonly last: bigint;
 }
 
-/** The seeds of a part, one behind the other. Parts differ by one seed at most. */
+/** The consecutive seeds of a shard. Shards differ in size by at most one seed. */
 export function seedsOfShard({ first, last }: Range, { index, count }: Shard): Range {
   const [before, parts] = [BigInt(index - 1), BigInt(count)];
   if (last === MAX_SEED) {
@@ -29,7 +29,7 @@ export function seedsOfShard({ first, last }: Range, { index, count }: Shard): R
   return cut({ first, last }, before, parts);
 }
 
-/** Which of `count` jobs are done here, by their numbers from 0 on; without a shard all of them. */
+/** The zero-based indices of the jobs that belong to `shard`; all `count` without one. */
 export function partOf(count: bigint, shard?: Shard): Range {
   const all = { first: 0n, last: count - 1n };
   return shard === undefined ? all : cut(all, BigInt(shard.index - 1), BigInt(shard.count));

@@ -1,25 +1,26 @@
-/** Worker threads, and what it means that one of them gives up. */
+/** The pool of worker threads, each under a watchdog. */
 import { Piscina } from 'piscina';
 import { workerUrl } from '../../project/config/library.ts';
 import { unpack, strayError, type Delivery } from './errors.ts';
-import { lookAt, newDesk, type Desk } from '../watchdog/status.ts';
-import { WorkerLost, keepVigil, type Loss } from '../watchdog/watchdog.ts';
+import { createStatus, readStatus, type WorkerStatus } from '../watchdog/status.ts';
+import { startWatchdog, WorkerLost, type Loss } from '../watchdog/watchdog.ts';
 
 const WORKER_HEAP_MB = 2_048;
 
 export interface Threads<T, R> {
   /**
-   * Performs a task on a free thread; `source` says in errors what it is about. Rejects with {@link WorkerLost} if it never
-   * comes back or takes too much memory, which says nothing about any property, and with RaftSimErrors that it ended in.
+   * Performs a task on a free thread. `source` names the task in errors. Rejects with {@link
+   * WorkerLost} if the task hangs or runs out of memory, which is not a violation, and with any
+   * RaftSimError that the task throws.
    */
   perform(task: T, source: string): Promise<R>;
-  /** Stops all threads at once, whatever they are doing. */
+  /** Terminates all threads immediately. */
   destroy(): Promise<void>;
 }
 
-/** Threads that perform their tasks as the entry of workers does, kinds/worker.ts. */
+/** Starts `count` threads that run kinds/worker.ts. */
 export function createThreads<T, R>(count: number): Threads<T, R> {
-  const threads = new Piscina<AtDesk<T>, Delivery<R>>({
+  const threads = new Piscina<WatchedTask<T>, Delivery<R>>({
     filename: workerUrl(),
     minThreads: count,
     maxThreads: count,
@@ -31,33 +32,33 @@ export function createThreads<T, R>(count: number): Threads<T, R> {
   };
 }
 
-/** A task as it crosses to a worker. */
-export interface AtDesk<T> {
+/** The message that a worker receives. */
+export interface WatchedTask<T> {
   readonly task: T;
-  readonly desk: Desk;
+  readonly status: WorkerStatus;
 }
 
 async function perform<T, R>(
-  threads: Piscina<AtDesk<T>, Delivery<R>>,
+  threads: Piscina<WatchedTask<T>, Delivery<R>>,
   task: T,
   source: string,
 ): Promise<R> {
-  const desk = newDesk();
+  const status = createStatus();
   const abort = new AbortController();
   let loss: Loss | null = null;
-  const endVigil = keepVigil(desk, (found) => {
+  const stopWatchdog = startWatchdog(status, (found) => {
     loss = found;
-    // This ends the worker; the pool starts another one.
+    // This terminates the worker, and the pool starts another.
     abort.abort();
   });
   try {
-    return unpack(await threads.run({ task, desk }, { signal: abort.signal }));
+    return unpack(await threads.run({ task, status }, { signal: abort.signal }));
   } catch (error) {
-    if (isOutOfMemory(error)) loss ??= { stuckMs: null, where: null };
-    if (loss !== null) throw new WorkerLost(source, lookAt(desk).run, loss);
+    if (isOutOfMemory(error)) loss ??= { stuckMs: null, location: null };
+    if (loss !== null) throw new WorkerLost(source, readStatus(status).run, loss);
     throw strayError(error, source) ?? error;
   } finally {
-    endVigil();
+    stopWatchdog();
   }
 }
 

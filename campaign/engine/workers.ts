@@ -1,18 +1,18 @@
-/** Whoever does the jobs of a campaign: worker threads, or this one. */
+/** Executes the jobs of a campaign, either on worker threads or in the current thread. */
 import { setImmediate as breathe } from 'node:timers/promises';
 import { currentSetup, type Setup } from '../../project/config/under-test.ts';
 import { isSame, type Kind, type LimitNote } from './kind.ts';
-import { lossWords, WorkerLost } from '../watchdog/watchdog.ts';
+import { describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
 import { createThreads, type Threads } from './threads.ts';
 
 export interface Workers<J, R> {
-  /** Does a job on a free worker. Rejects with RaftSimError if a worker gives up. */
+  /** Runs a job on a free worker. Rejects with RaftSimError if the worker gives up. */
   run(job: J): Promise<R>;
-  /** Stops all workers at once, whatever they are doing. */
+  /** Terminates all workers immediately. */
   destroy(): Promise<void>;
 }
 
-/** What crosses to a worker thread. `isFrozen`: what is to be done once more with everything frozen. */
+/** A job as sent to a worker. `isFrozen` selects the repeat with frozen values. */
 export interface Task {
   readonly kind: string;
   readonly setup: Setup;
@@ -21,7 +21,7 @@ export interface Task {
   readonly job: unknown;
 }
 
-/** `count` worker threads for the jobs of a campaign. */
+/** Starts `count` worker threads, plus one for frozen repeats if the kind has them. */
 export function startThreads<S, J, R extends object>(
   kind: Kind<S, J, R>,
   spec: S,
@@ -51,13 +51,13 @@ export function startThreads<S, J, R extends object>(
   };
 }
 
-/** What came of a job, without the runs that were lost with their workers. */
+/** The result of a job, and the runs omitted from it because their worker was lost. */
 interface Completed<T> {
   readonly result: T;
   readonly lost: readonly LimitNote[];
 }
 
-/** Does a job; each time that a worker is lost, once more without the run that it was at. */
+/** Runs a job. Whenever the worker is lost, retries without the run that was in progress. */
 async function complete<S, J, R extends object, T>(
   threads: Threads<Task, T>,
   { without }: Kind<S, J, R>,
@@ -72,7 +72,7 @@ async function complete<S, J, R extends object, T>(
     } catch (error) {
       if (!(error instanceof WorkerLost) || error.run < 0 || without === undefined) throw error;
       const { run, loss } = error;
-      lost.push({ ...without.idAt(left, run), message: lossWords(loss), isLost: true });
+      lost.push({ ...without.idAt(left, run), message: describeLoss(loss), isLost: true });
       left = without.leaveOut(left, run);
     }
   }
@@ -88,12 +88,12 @@ function withLost<S, J, R extends object>(
   return lost.length === 0 ? result : without!.merge(job, result, lost, isMissing);
 }
 
-/** No threads: for few jobs they are not worth starting. */
+/** Runs jobs in the current thread, for campaigns too small to be worth starting threads. */
 export function inThisThread<S, J, R extends object>(kind: Kind<S, J, R>, spec: S): Workers<J, R> {
   const { frozen } = kind;
   return {
     async run(job): Promise<R> {
-      // Others get their turn: signals, the progress bar.
+      // Yield to signal handlers and the progress bar.
       await breathe();
       const result = await kind.run(spec, job);
       if (frozen?.isDue(spec, job) !== true) return result;

@@ -1,11 +1,11 @@
-/** The kinds of campaigns, by the names that they go by between threads. */
+/** Dispatches a worker's task to its campaign kind. */
 import type { Kind } from '../engine/kind.ts';
 import type { Task } from '../engine/workers.ts';
 import { useSetup } from '../../project/config/under-test.ts';
 
 type Doer = Pick<Kind<never, never, object>, 'run' | 'frozen'>;
 
-/** A worker loads what it needs, and no other kind. */
+/** Loaded lazily, so that a worker loads only the kind that it runs. */
 const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   fuzz: async () => (await import('./fuzz/runs.ts')).fuzz,
   lab: async () => (await import('./lab/runs.ts')).lab,
@@ -14,7 +14,7 @@ const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   'crash-points': async () => (await import('./crash-points/runs.ts')).crashPoints,
 };
 
-/** In a worker: does a job, or what of it is to be done once more with everything frozen. */
+/** In a worker: runs a job or its frozen repeat. */
 export async function perform(task: Task): Promise<object> {
   const { kind: name, setup, isFrozen, spec, job } = task;
   await useSetup(setup);

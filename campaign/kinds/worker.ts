@@ -1,13 +1,13 @@
 /**
- * The entry point of a worker thread. It does nothing but load a task as an ES module: run from sources, a worker would
- * otherwise get everything translated to CommonJS, where each use of an import is a getter call (measured: two to three
- * times slower), and its thread does not know the loader of the main one.
+ * The entry point of a worker thread. It only loads the real code as ES modules. When run from
+ * sources, a worker does not inherit the main thread's loader and would transpile everything to
+ * CommonJS, where each use of an import is a getter call (measured: two to three times slower).
  */
 import type { Delivery } from '../engine/errors.ts';
-import type { AtDesk } from '../engine/threads.ts';
+import type { WatchedTask } from '../engine/threads.ts';
 import type { Task } from '../engine/workers.ts';
 
-/** See subjects/library.ts, which cannot be imported before the loader is registered. */
+/** See project/config/library.ts, which cannot be imported before the loader is registered. */
 declare const CHECKOUT_BUILD: string | undefined;
 
 async function prepare(): Promise<void> {
@@ -19,14 +19,14 @@ async function prepare(): Promise<void> {
 
 const prepared = prepare();
 
-/** Does a job of whatever kind. */
-export default async function work({ task, desk }: AtDesk<Task>): Promise<Delivery<object>> {
+/** Runs a job of any kind. */
+export default async function work({ task, status }: WatchedTask<Task>): Promise<Delivery<object>> {
   await prepared;
-  const [{ deliver }, { sitDownAt }, { perform }] = await Promise.all([
+  const [{ deliver }, { attachStatus }, { perform }] = await Promise.all([
     import('../engine/errors.ts'),
     import('../watchdog/status.ts'),
     import('./index.ts'),
   ]);
-  sitDownAt(desk);
+  attachStatus(status);
   return deliver(() => perform(task));
 }

@@ -1,124 +1,163 @@
 /**
- * Asks a worker thread where it is. One that is in an endless loop hears no message, so it is stopped by the inspector's
- * protocol, and answers from there.
+ * Pauses another thread and asks where it is. A thread in an endless loop receives no messages, so
+ * this uses the inspector protocol: it pauses the thread and evaluates a query on its stack, which
+ * `answerLocationQueries` in status.ts answers.
+ *
+ * The monitor thread loads this module at the start of every command, so it imports nothing else.
  */
 import { Session } from 'node:inspector';
-import { whereaboutsAt, type Whereabouts } from './status.ts';
 
-const QUESTION = 'raft-sim: where are you?';
+/** What a paused thread is executing. */
+export interface StackLocation {
+  /** The server whose code is running, or NONE. */
+  readonly server: number;
+  /** The server's input: the type of an input, `init`, or `task` for code that awaits. */
+  readonly input: string;
+  /** The position in the user's code, such as `/home/me/raft.ts:12:7`; empty if unknown. */
+  readonly place: string;
+  /** The size of the thread's JavaScript heap. */
+  readonly heapMb: number;
+}
 
-/** One that waits in native code, such as a regular expression, cannot be stopped. */
-const WAIT_MS = 5_000;
+/** Called while the thread is still paused. Receives null if the thread did not answer. */
+type LocationListener = (location: StackLocation | null) => void;
 
-/** Evaluated where the thread was stopped. */
-const ASK = `(() => {
+/** The event on `process` that asks for the location. */
+export const LOCATION_QUERY = 'raft-sim: locate';
+
+const EXPRESSION = `(() => {
   const answers = [];
-  process.emit(${JSON.stringify(QUESTION)}, new Error('here'), answers);
+  process.emit(${JSON.stringify(LOCATION_QUERY)}, new Error('here'), answers);
   return answers[0];
 })()`;
 
-/** In a worker, once: it will answer from now on. */
-export function answerQuestions(): void {
-  const events: NodeJS.EventEmitter = process;
-  events.on(QUESTION, (here: unknown, answers: Whereabouts[]) => answers.push(whereaboutsAt(here)));
-}
+/** A worker that is busy in native code, such as a regular expression, cannot be paused. */
+const WORKER_TIMEOUT_MS = 5_000;
 
-/** What a worker's inspector says, as far as it is read here. */
-interface Message {
-  readonly id?: number;
-  readonly method?: string;
-  readonly params?: { readonly callFrames: readonly { readonly callFrameId: string }[] };
-  readonly result?: {
-    readonly result?: { readonly value?: Whereabouts };
-    readonly exceptionDetails?: object;
+/** In the monitor thread: locates the main thread, then resumes it. */
+export function locateMainThread(onLocation: LocationListener): void {
+  const session = new Session();
+  session.connectToMainThread();
+  const connection: Connection = {
+    post: (method, params, onReply) => session.post(method, params, (_, reply) => onReply?.(reply)),
+    onPause: (listener) => session.once('Debugger.paused', ({ params }) => listener(params)),
+    close: () => session.post('Debugger.disable', () => session.disconnect()),
   };
+  pauseAndLocate(connection, onLocation);
 }
 
-type Hear = (answer: Whereabouts | null) => void;
+let workerInspector: WorkerInspector | null = null;
 
-/** The number of the question itself among the messages to a worker. */
-const ASKED = 3;
+/** In the main thread: locates a worker, then resumes it unless `onLocation` has terminated it. */
+export function locateWorker(threadId: number, onLocation: LocationListener): void {
+  workerInspector ??= new WorkerInspector();
+  const connection = workerInspector.connect(threadId);
+  if (connection === null) return onLocation(null);
+  const timer = setTimeout(() => cancel(), WORKER_TIMEOUT_MS);
+  const cancel = pauseAndLocate(connection, (location) => {
+    clearTimeout(timer);
+    onLocation(location);
+  });
+}
 
-/** The inspectors of all workers, by way of that of this thread. There is one: each of several would hear all of them. */
-class Interviewer {
+/** A connection to the debugger of another thread. */
+interface Connection {
+  post(method: string, params?: object, onReply?: (reply: Reply | undefined) => void): void;
+  onPause(listener: (pause: Pause) => void): void;
+  /** Disables the debugger, which resumes the thread. No listener is called after this. */
+  close(): void;
+}
+
+interface Pause {
+  /** Innermost first. */
+  readonly callFrames: readonly { readonly callFrameId: string }[];
+}
+
+interface Reply {
+  readonly result?: { readonly value?: StackLocation };
+  readonly exceptionDetails?: object;
+}
+
+/** Returns a function that gives up waiting and reports null. */
+function pauseAndLocate(connection: Connection, onLocation: LocationListener): () => void {
+  const finish = (location: StackLocation | null): void => {
+    onLocation(location);
+    connection.close();
+  };
+  // Hosted code has its own `process` object, so try each caller until one reaches the real one.
+  const query = ([frame, ...callers]: Pause['callFrames']): void => {
+    if (frame === undefined) return finish(null);
+    const params = { callFrameId: frame.callFrameId, expression: EXPRESSION, returnByValue: true };
+    connection.post('Debugger.evaluateOnCallFrame', params, (reply) => {
+      const location = reply?.exceptionDetails === undefined ? reply?.result?.value : undefined;
+      if (location === undefined) query(callers);
+      else finish(location);
+    });
+  };
+  connection.onPause(({ callFrames }) => query(callFrames));
+  connection.post('Debugger.enable');
+  connection.post('Debugger.pause');
+  return () => finish(null);
+}
+
+/**
+ * Reaches the inspectors of all workers through that of the main thread. There is one instance,
+ * because every session receives the messages of all workers.
+ */
+class WorkerInspector {
   private readonly session = new Session();
-  /** By thread. */
-  private readonly names = new Map<number, string>();
-  /** By name. */
-  private readonly waiting = new Map<string, Hear>();
-  /** By name: the frames that have not been asked, innermost first. */
-  private readonly frames = new Map<string, string[]>();
+  /** The inspector session of each worker, by thread id. */
+  private readonly sessionIds = new Map<number, string>();
+  /** The listeners of each open connection, by request id or event name. */
+  private readonly listeners = new Map<string, Map<number | string, (data: never) => void>>();
+  private lastRequestId = 0;
 
   constructor() {
-    const { session, names, waiting } = this;
+    const { session, sessionIds, listeners } = this;
     session.connect();
     session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-      // Only the title, such as `[worker 3]`, has the number of the thread; the id counts inspectors.
-      const [, thread] = /^\[worker (\d+)\]/.exec(workerInfo.title) ?? [];
-      names.set(Number(thread), sessionId);
+      // Only the title, such as `[worker 3]`, has the thread id. `workerId` counts inspectors.
+      const [, threadId] = /^\[worker (\d+)\]/.exec(workerInfo.title) ?? [];
+      sessionIds.set(Number(threadId), sessionId);
     });
     session.on('NodeWorker.receivedMessageFromWorker', ({ params: { sessionId, message } }) => {
-      if (waiting.has(sessionId)) this.receive(sessionId, JSON.parse(message) as Message);
+      if (!listeners.has(sessionId)) return;
+      const { id, method, result, params } = JSON.parse(message) as WorkerMessage;
+      listeners.get(sessionId)!.get(id ?? method ?? '')?.((result ?? params) as never);
     });
-    // Those to come are attached as they start.
+    // This also attaches workers that start later.
     session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
   }
 
-  ask(threadId: number, hear: Hear): void {
-    const name = this.names.get(threadId);
-    if (name === undefined) {
-      hear(null);
-      return;
-    }
-    const timer = setTimeout(() => this.finish(name, null), WAIT_MS);
-    this.waiting.set(name, (answer) => {
-      clearTimeout(timer);
-      hear(answer);
-    });
-    this.send(name, 1, 'Debugger.enable');
-    this.send(name, 2, 'Debugger.pause');
-  }
-
-  private receive(name: string, { id, method, params, result }: Message): void {
-    if (method === 'Debugger.paused') {
-      const frames = params!.callFrames.map(({ callFrameId }) => callFrameId);
-      this.frames.set(name, frames);
-      this.evaluate(name);
-    }
-    if (id !== ASKED) return;
-    // A hosted guest has a process of its own: then whoever called it is asked.
-    const hasFailed = result?.exceptionDetails !== undefined;
-    const answer = hasFailed ? null : (result?.result?.value ?? null);
-    if (answer === null && this.frames.get(name)!.length > 0) this.evaluate(name);
-    else this.finish(name, answer);
-  }
-
-  /** Asks the innermost frame that has not been asked. */
-  private evaluate(name: string): void {
-    const callFrameId = this.frames.get(name)!.shift();
-    const asked = { callFrameId, expression: ASK, returnByValue: true };
-    this.send(name, ASKED, 'Debugger.evaluateOnCallFrame', asked);
-  }
-
-  private finish(name: string, answer: Whereabouts | null): void {
-    const hear = this.waiting.get(name);
-    this.waiting.delete(name);
-    // Whoever hears may end the thread, which must still stand still then.
-    hear?.(answer);
-    // It goes on.
-    this.send(name, 4, 'Debugger.disable');
-  }
-
-  private send(sessionId: string, id: number, method: string, params: object = {}): void {
-    const message = JSON.stringify({ id, method, params });
-    this.session.post('NodeWorker.sendMessageToWorker', { sessionId, message });
+  /** Returns null if the worker is not attached. */
+  connect(threadId: number): Connection | null {
+    const sessionId = this.sessionIds.get(threadId);
+    if (sessionId === undefined) return null;
+    const listeners = new Map<number | string, (data: never) => void>();
+    this.listeners.set(sessionId, listeners);
+    const post: Connection['post'] = (method, params = {}, onReply) => {
+      const id = ++this.lastRequestId;
+      if (onReply !== undefined) listeners.set(id, onReply);
+      const message = JSON.stringify({ id, method, params });
+      this.session.post('NodeWorker.sendMessageToWorker', { sessionId, message });
+    };
+    return {
+      post,
+      onPause: (listener) => listeners.set('Debugger.paused', listener),
+      close: () => {
+        // The worker's next task may have opened a connection in the meantime.
+        if (this.listeners.get(sessionId) !== listeners) return;
+        this.listeners.delete(sessionId);
+        post('Debugger.disable');
+      },
+    };
   }
 }
 
-let interviewer: Interviewer | null = null;
-
-/** Tells `hear` where the thread is, and lets it go on after that. null: it did not say. */
-export function askWorker(threadId: number, hear: Hear): void {
-  interviewer ??= new Interviewer();
-  interviewer.ask(threadId, hear);
+/** A reply, with `id` and `result`, or an event, with `method` and `params`. */
+interface WorkerMessage {
+  readonly id?: number;
+  readonly result?: object;
+  readonly method?: string;
+  readonly params?: object;
 }

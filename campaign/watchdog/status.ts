@@ -1,83 +1,81 @@
 /**
- * Where a worker thread can be seen at its task, also when it is too busy to answer: memory that it shares with the main
- * thread.
+ * The watched thread's side of the watchdog. A busy thread cannot send messages, so it publishes
+ * its progress in shared memory and answers location queries while the inspector has it paused.
  */
 import { getHeapStatistics } from 'node:v8';
 import { threadId } from 'node:worker_threads';
-import { NONE, type PeerId } from '../../contract/peer.ts';
-import { countStepsIn, codeUnderWay } from '../../sim/peer/purity-guard.ts';
+import { NONE } from '../../contract/peer.ts';
+import { codeUnderWay, countStepsIn } from '../../sim/peer/purity-guard.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
-import { answerQuestions } from './inspector.ts';
+import { LOCATION_QUERY, type StackLocation } from './inspector.ts';
 
-/** Places in a desk. */
+/** The progress of one task, in memory that its worker shares with the main thread. */
+export type WorkerStatus = Int32Array;
+
+/** The indices of a {@link WorkerStatus}. */
 const THREAD = 0;
 const RUN = 1;
 const STEPS = 2;
 
-export type Desk = Int32Array;
-
-/** What a worker is at. */
-export interface AtWork {
-  /** 0: nobody has begun. */
+export interface StatusSnapshot {
+  /** 0 until a worker starts the task. */
   readonly threadId: number;
-  /** The place of the run under way in its job; -1: none is. */
+  /** The index of the current run in its job; -1 before the first. */
   readonly run: number;
-  /** Changes as long as the run goes on. */
+  /** Changes as long as the run makes progress. */
   readonly steps: number;
 }
 
-let mine: Desk = new Int32Array(3);
-
-/** For a task that no worker has begun. */
-export function newDesk(): Desk {
-  const desk = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
-  desk[RUN] = -1;
-  return desk;
+/** `length` counters that other threads can read. */
+export function sharedCounters(length: number): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(length * Int32Array.BYTES_PER_ELEMENT));
 }
 
-let isAnswering = false;
-
-/** In the worker that begins the task. */
-export function sitDownAt(desk: Desk): void {
-  if (!isAnswering) answerQuestions();
-  isAnswering = true;
-  mine = desk;
-  countStepsIn(desk.subarray(STEPS));
-  desk[THREAD] = threadId;
-}
-
-/** In the worker, before each run: its place in the job. */
-export function beginRun(place: number): void {
-  mine[RUN] = place;
+/** In the main thread: the status of a task that no worker has started. */
+export function createStatus(): WorkerStatus {
+  const status = sharedCounters(3);
+  status[RUN] = -1;
+  return status;
 }
 
 /** In the main thread. */
-export function lookAt(desk: Desk): AtWork {
-  const [threadOf, run, steps] = [THREAD, RUN, STEPS].map((at) => Atomics.load(desk, at));
-  return { threadId: threadOf!, run: run!, steps: steps! };
+export function readStatus(status: WorkerStatus): StatusSnapshot {
+  const load = (index: number): number => Atomics.load(status, index);
+  return { threadId: load(THREAD), run: load(RUN), steps: load(STEPS) };
 }
 
-/** Where code under test is that does not come back: told by the thread in which it runs, once that has been stopped. */
+let current: WorkerStatus | null = null;
 
-/** Plain data. */
-export interface Whereabouts {
-  /** The server whose code is running, or NONE. */
-  readonly server: PeerId;
-  /** What it was given: the type of an input, `init`, or `task` for code that awaits. */
-  readonly input: string;
-  /** The line of the user's code, `/home/me/raft.ts:12:7`; empty if that is not known. */
-  readonly place: string;
-  /** Memory that the thread's JavaScript uses. */
-  readonly heapMb: number;
+/** In a worker, at the start of a task: publishes its progress in `status` from now on. */
+export function attachStatus(status: WorkerStatus): void {
+  if (current === null) answerLocationQueries();
+  current = status;
+  countStepsIn(status.subarray(STEPS));
+  status[THREAD] = threadId;
 }
 
-/** `here`: an error made where this thread was stopped. */
-export function whereaboutsAt(here: unknown): Whereabouts {
-  const code = codeUnderWay();
-  return {
-    server: code?.peer ?? NONE,
-    input: code?.input ?? '',
-    place: thrownAt(here),
-    heapMb: Math.round(getHeapStatistics().used_heap_size / 2 ** 20),
+/** In a worker, before each run. `index` is the position of the run in its job. */
+export function beginRun(index: number): void {
+  if (current !== null) current[RUN] = index;
+}
+
+/**
+ * Makes this thread answer the queries of inspector.ts, until the returned function is called.
+ * `onQuery` runs in this thread, on top of the paused stack.
+ */
+export function answerLocationQueries(onQuery?: (location: StackLocation) => void): () => void {
+  const answer = (here: unknown, answers: StackLocation[]): void => {
+    const code = codeUnderWay();
+    const location = {
+      server: code?.peer ?? NONE,
+      input: code?.input ?? '',
+      place: thrownAt(here),
+      heapMb: Math.round(getHeapStatistics().used_heap_size / 2 ** 20),
+    };
+    onQuery?.(location);
+    answers.push(location);
   };
+  const events: NodeJS.EventEmitter = process;
+  events.on(LOCATION_QUERY, answer);
+  return () => events.off(LOCATION_QUERY, answer);
 }

@@ -1,128 +1,56 @@
 /**
- * Watches a worker at its task, and gives it up when it is stuck in one step for longer than the user has patience, or when a
- * run eats up the memory, which would end the whole process. A run that goes on is left alone, however long it takes. Off
- * while a debugger is attached.
+ * Detects code under test that hangs in one step, and reports where it is. A run that keeps taking
+ * steps is never interrupted, however long it takes, and the watchdog never affects the outcome of
+ * a run that ends. It is disabled while a debugger is attached.
+ *
+ * A thread that hangs cannot watch itself. The main thread watches each worker, and a monitor
+ * thread (monitor.ts) watches the main thread. Both locate the hang with inspector.ts.
  */
 import { url } from 'node:inspector';
+import { extname } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { NONE } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { askWorker } from './inspector.ts';
-import { lookAt, type Desk, type Whereabouts } from './status.ts';
+import { workerUrl } from '../../project/config/library.ts';
+import { countStepsIn } from '../../sim/peer/purity-guard.ts';
+import { locateWorker, type StackLocation } from './inspector.ts';
+import type { MonitorData } from './monitor.ts';
+import {
+  answerLocationQueries,
+  readStatus,
+  sharedCounters,
+  type StatusSnapshot,
+  type WorkerStatus,
+} from './status.ts';
 
-/** How often it is looked at. Times are counted in looks: a machine that slept, or has no time for us, has none for workers. */
-const LOOK_MS = 100;
-
-/** Memory that one step, and one run, may use. V8 ends the process at a list of twice this size, long before its own limit. */
-const MOST_MB_IN_STEP = 512;
-const MOST_MB_IN_RUN = 1_536;
-/** Growth of the whole process during a step of a worker that does not answer, perhaps because it only collects garbage. */
-const MOST_MB_UNANSWERED = 1_024;
+export const PATIENCE_HINT = '--patience 5m waits longer; --patience 0s waits forever.';
 
 export const DEFAULT_PATIENCE_MS = 30_000;
 let patienceMs = DEFAULT_PATIENCE_MS;
 
-/** How long code under test may keep a worker busy with one step; 0: for ever. */
+/** Sets the step timeout of workers, in milliseconds. 0 disables their watchdog. */
 export function setPatience(ms: number): void {
   patienceMs = ms;
 }
 
-/** Calls `onLost` at most once, while the worker is stopped, which must be ended then. Returns what ends the vigil. */
-export function keepVigil(desk: Desk, onLost: (loss: Loss) => void): () => void {
-  if (patienceMs === 0) return () => {};
-  const vigil = new Vigil(desk, onLost);
-  const timer = setInterval(() => vigil.look(), LOOK_MS);
-  return () => clearInterval(timer);
-}
-
-class Vigil {
-  private readonly desk: Desk;
-  private readonly onLost: (loss: Loss) => void;
-  private last: ReturnType<typeof lookAt>;
-  private quietMs = 0;
-  /** Memory of the process when this run was last known to use little of it. */
-  private residentMb = residentMb();
-  /** The same when the present step began. */
-  private beforeStepMb = this.residentMb;
-  /** Stays so once the worker is lost. */
-  private isAsking = false;
-
-  constructor(desk: Desk, onLost: (loss: Loss) => void) {
-    this.desk = desk;
-    this.onLost = onLost;
-    this.last = lookAt(desk);
-  }
-
-  look(): void {
-    const now = lookAt(this.desk);
-    // Before its first run a worker loads the code under test, which the main thread has done as well.
-    const isSameRun = now.run >= 0 && now.run === this.last.run;
-    const isSameStep = isSameRun && now.steps === this.last.steps;
-    this.quietMs = isSameStep && url() === undefined ? this.quietMs + LOOK_MS : 0;
-    this.last = now;
-    if (!isSameRun) this.residentMb = residentMb();
-    if (!isSameStep) this.beforeStepMb = residentMb();
-    const isStuck = this.quietMs >= patienceMs;
-    if (this.isAsking || url() !== undefined) return;
-    if (isStuck || residentMb() - this.residentMb >= MOST_MB_IN_STEP) this.ask(isStuck);
-  }
-
-  private hasGrown(): boolean {
-    return residentMb() - this.beforeStepMb >= MOST_MB_UNANSWERED;
-  }
-
-  private ask(isStuck: boolean): void {
-    this.isAsking = true;
-    const { threadId, run, steps } = this.last;
-    askWorker(threadId, (where) => {
-      const now = lookAt(this.desk);
-      const isSameStep = now.run === run && now.steps === steps;
-      const most = isSameStep ? MOST_MB_IN_STEP : MOST_MB_IN_RUN;
-      if (where !== null && where.heapMb >= most) this.onLost({ stuckMs: null, where });
-      else if (isSameStep && (isStuck || (where === null && this.hasGrown()))) {
-        this.onLost({ stuckMs: this.quietMs, where });
-      } else {
-        this.isAsking = false;
-        this.residentMb = residentMb();
-      }
-    });
-  }
-}
-
-/** Reading it takes half as long as taking in what a worker has done, and each job of each worker asks for it. */
-const FRESH_MS = 10;
-let reading = { mb: 0, atMs: -Infinity };
-
-function residentMb(): number {
-  const atMs = performance.now();
-  if (atMs - reading.atMs >= FRESH_MS) {
-    reading = { mb: process.memoryUsage.rss() / 2 ** 20, atMs };
-  }
-  return reading.mb;
-}
-
-/** A run that never came back, or used up the memory: its worker had to be ended, and nothing is known of it. */
-
-/** What whoever has more patience can do. */
-export const PATIENCE_HINT = '--patience 5m waits longer, --patience 0s for ever.';
-
-/** How a worker was lost. */
+/** Why a thread was given up. */
 export interface Loss {
-  /** How long it was stuck in one step; null: it used up the memory. */
+  /** How long it was stuck in one step; null if it ran out of memory. */
   readonly stuckMs: number | null;
-  /** null: it did not say. */
-  readonly where: Whereabouts | null;
+  /** Null if the thread did not answer. */
+  readonly location: StackLocation | null;
 }
 
-/** E_WORKER_LIMIT, for whoever cannot go on without the run. */
+/** E_WORKER_LIMIT: a worker was terminated, and the outcome of its run is unknown. */
 export class WorkerLost extends RaftSimError {
-  /** The place of the run in its job; -1: none was under way. */
+  /** The index of the run in its job; -1 if no run had started. */
   readonly run: number;
   readonly loss: Loss;
 
   constructor(source: string, run: number, loss: Loss) {
     super('E_WORKER_LIMIT', {
       source,
-      found: lossWords(loss),
+      found: describeLoss(loss),
       expected: 'steps that end',
       hint: PATIENCE_HINT,
     });
@@ -131,16 +59,147 @@ export class WorkerLost extends RaftSimError {
   }
 }
 
-/** `n3 still busy with 'timer' after 30 s, at /home/me/raft.ts:12:7`. */
-export function lossWords({ stuckMs, where }: Loss): string {
-  const [who, input] =
-    where === null || where.server === NONE
+/** For example, `n3 still busy with 'timer' after 30 s, at /home/me/raft.ts:12:7`. */
+export function describeLoss({ stuckMs, location }: Loss): string {
+  const [subject, input] =
+    location === null || location.server === NONE
       ? ['the code under test', '']
-      : [`n${where.server}`, ` with '${where.input}'`];
-  const did =
+      : [`n${location.server}`, ` with '${location.input}'`];
+  const state =
     stuckMs === null
       ? `out of memory${input}`
       : `still busy${input} after ${Math.round(stuckMs / 100) / 10} s`;
-  const place = where === null || where.place === '' ? '' : `, at ${where.place}`;
-  return `${who} ${did}${place}`;
+  const place = location === null || location.place === '' ? '' : `, at ${location.place}`;
+  return `${subject} ${state}${place}`;
+}
+
+function isDebugged(): boolean {
+  return url() !== undefined;
+}
+
+export interface MainWatchdogOptions extends Pick<
+  MonitorData,
+  'timeoutS' | 'lines' | 'showsProgress'
+> {
+  /** Called in the main thread, on top of the stack that hangs. It must end the process. */
+  readonly onHang: (location: StackLocation) => never;
+}
+
+/** Watches the main thread until the returned function is called. A timeout of 0 disables it. */
+export function startMainWatchdog({ onHang, ...options }: MainWatchdogOptions): () => void {
+  if (options.timeoutS === 0 || isDebugged()) return () => {};
+  const [heartbeats, steps] = [sharedCounters(1), sharedCounters(1)];
+  countStepsIn(steps);
+  const timer = setInterval(() => Atomics.add(heartbeats, 0, 1), 500).unref();
+  const monitor = startMonitor({ ...options, heartbeats, steps });
+  monitor.unref();
+  const stopAnswering = answerLocationQueries((location) => {
+    // The simulator's own work, such as writing a large page, has no time limit.
+    if (location.server !== NONE || location.place !== '') onHang(location);
+  });
+  return () => {
+    clearInterval(timer);
+    stopAnswering();
+    void monitor.terminate();
+  };
+}
+
+function startMonitor(workerData: MonitorData): Worker {
+  const extension = extname(workerUrl());
+  const entry = new URL(`../watchdog/monitor${extension}`, workerUrl());
+  if (extension === '.js') return new Worker(entry, { workerData, execArgv: [] });
+  // When the program runs from its sources, the thread needs a TypeScript loader of its own.
+  const href = JSON.stringify(entry.href);
+  const load = `require('node:module').createRequire(${href})('tsx/cjs/api').require(${href}, ${href})`;
+  return new Worker(load, { eval: true, workerData, execArgv: [] });
+}
+
+/**
+ * Watches a worker's task until the returned function is called. Besides hangs it detects runaway
+ * memory use, which would abort the whole process. Calls `onLost` at most once, while the worker is
+ * paused; the callback must terminate the worker.
+ */
+export function startWatchdog(status: WorkerStatus, onLost: (loss: Loss) => void): () => void {
+  if (patienceMs === 0) return () => {};
+  const watchdog = new WorkerWatchdog(status, onLost);
+  const timer = setInterval(() => watchdog.poll(), POLL_MS);
+  return () => clearInterval(timer);
+}
+
+/**
+ * The polling interval. Time is counted in polls and not read from a clock: while the machine
+ * sleeps or starves this thread, the workers do not run either.
+ */
+const POLL_MS = 100;
+
+/** The heap limit of one step. V8 aborts the process on an array of twice this size. */
+const MAX_STEP_MB = 512;
+const MAX_RUN_MB = 1_536;
+/** How much the process may grow during a step whose worker does not answer, perhaps due to GC. */
+const MAX_UNANSWERED_MB = 1_024;
+
+class WorkerWatchdog {
+  private readonly status: WorkerStatus;
+  private readonly onLost: (loss: Loss) => void;
+  private last: StatusSnapshot;
+  private stuckMs = 0;
+  /** The size of the process when the current run was last known to be within its limits. */
+  private baselineMb = residentMb();
+  /** The size of the process when the current step started. */
+  private beforeStepMb = this.baselineMb;
+  /** Stays set once the worker is lost. */
+  private isLocating = false;
+
+  constructor(status: WorkerStatus, onLost: (loss: Loss) => void) {
+    this.status = status;
+    this.onLost = onLost;
+    this.last = readStatus(status);
+  }
+
+  poll(): void {
+    const now = readStatus(this.status);
+    // Loading the code under test has no timeout: the main thread has already loaded it once.
+    const isSameRun = now.run >= 0 && now.run === this.last.run;
+    const isSameStep = isSameRun && now.steps === this.last.steps;
+    this.stuckMs = isSameStep && !isDebugged() ? this.stuckMs + POLL_MS : 0;
+    this.last = now;
+    if (!isSameRun) this.baselineMb = residentMb();
+    if (!isSameStep) this.beforeStepMb = residentMb();
+    const isStuck = this.stuckMs >= patienceMs;
+    if (this.isLocating || isDebugged()) return;
+    if (isStuck || residentMb() - this.baselineMb >= MAX_STEP_MB) this.locate(isStuck);
+  }
+
+  private hasGrown(): boolean {
+    return residentMb() - this.beforeStepMb >= MAX_UNANSWERED_MB;
+  }
+
+  private locate(isStuck: boolean): void {
+    this.isLocating = true;
+    const { threadId, run, steps } = this.last;
+    locateWorker(threadId, (location) => {
+      const now = readStatus(this.status);
+      const isSameStep = now.run === run && now.steps === steps;
+      const maxMb = isSameStep ? MAX_STEP_MB : MAX_RUN_MB;
+      if (location !== null && location.heapMb >= maxMb) this.onLost({ stuckMs: null, location });
+      else if (isSameStep && (isStuck || (location === null && this.hasGrown()))) {
+        this.onLost({ stuckMs: this.stuckMs, location });
+      } else {
+        this.isLocating = false;
+        this.baselineMb = residentMb();
+      }
+    });
+  }
+}
+
+/** Every job reads the resident size, at half the cost of processing its result, so it is cached. */
+const CACHE_MS = 10;
+let reading = { mb: 0, atMs: -Infinity };
+
+function residentMb(): number {
+  const atMs = performance.now();
+  if (atMs - reading.atMs >= CACHE_MS) {
+    reading = { mb: process.memoryUsage.rss() / 2 ** 20, atMs };
+  }
+  return reading.mb;
 }

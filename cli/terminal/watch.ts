@@ -1,4 +1,4 @@
-/** What a long command has while it is at work: a clock, signals that end it in order, a display of how far it has come. */
+/** The environment of a long-running command: a clock, graceful interruption and a progress bar. */
 import type { ExitCode } from './exit-codes.ts';
 import { nowMs } from './clock.ts';
 import { createProgress, type ProgressOptions } from './progress.ts';
@@ -6,19 +6,19 @@ import { catchSignals } from './signals.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface Watch<P> {
-  /** A monotone clock. */
+  /** A monotonic clock. */
   readonly nowMs: () => number;
-  /** Asks to end early. */
+  /** Aborted when a signal requests an early stop. */
   readonly interrupt: AbortSignal;
   readonly onProgress: (progress: P) => void;
-  /** Clears the way for other output; the next progress goes on. */
+  /** Clears the progress bar for other output. The next update redraws it. */
   pause(): void;
 }
 
-/** How the display tells how far it is. */
+/** How the progress bar presents progress `P`. */
 export type Display<P> = Pick<ProgressOptions<P>, 'share' | 'describe' | 'quietMs'>;
 
-/** Does `work` under watch. Returns its exit code, or the one that a signal called for. */
+/** Runs `work` with a progress bar. Returns its exit code, or that of a signal received. */
 export async function underWatch<P>(
   terminal: Terminal,
   display: Display<P>,

@@ -1,4 +1,4 @@
-/** What a person sees who waits for a run. */
+/** The progress notice during a long run. */
 import { execFile } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { describe, expect, test } from '@jest/globals';
 import { MAIN } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 
-const TELLS = /at work for \d+ s; servers have taken [\d,]+ steps/;
+const NOTICE = /running for \d+ s; servers have taken [\d,]+ steps/;
 
 /** Gives a command a terminal. */
 const SCRIPT = '/usr/bin/script';
@@ -15,7 +15,7 @@ const SCRIPT = '/usr/bin/script';
 (process.platform === 'linux' && existsSync(SCRIPT) ? describe : describe.skip)(
   'a long run',
   () => {
-    test('says that it goes on, on a terminal only', async () => {
+    test('prints a progress notice, on a terminal only', async () => {
       const peer = join(temporaryFolder(), 'slow.ts');
       writeFileSync(
         peer,
@@ -30,11 +30,11 @@ export default { ...raft, name: 'slow', step };
       const program = `${process.execPath} ${MAIN} replay 1 --peer ${peer}`;
       const run = promisify(execFile);
       const seen = await run(SCRIPT, ['-qec', program, '/dev/null']);
-      expect(seen.stdout).toMatch(TELLS);
+      expect(seen.stdout).toMatch(NOTICE);
       expect(seen.stdout).toContain('PASS');
       const piped = await run('/bin/sh', ['-c', `${program} 2>&1`]);
       expect(piped.stdout).toContain('PASS');
-      expect(piped.stdout).not.toMatch(TELLS);
+      expect(piped.stdout).not.toMatch(NOTICE);
     });
   },
 );

@@ -14,6 +14,9 @@ import { Visitor } from 'rolldown/utils';
 /** ES modules on the start-up path, which take long to load file by file. */
 export const BUNDLED_PACKAGES: readonly string[] = ['pure-rand', 'zod'];
 
+/** The modules that threads start with. */
+const THREAD_ENTRIES = ['campaign/kinds/worker.ts', 'campaign/watchdog/monitor.ts'];
+
 export interface BundleOptions {
   /** The checkout, as an absolute path. */
   readonly root: string;
@@ -39,7 +42,7 @@ export function publicEntries(root: string): readonly string[] {
 /** Writes the bundle and its source maps. Rejects if a source does not compile. */
 export async function bundle(options: BundleOptions): Promise<readonly OutputChunk[]> {
   const { root, directory, form, entries = [], plugins = [] } = options;
-  const sources = ['cli/main.ts', 'campaign/kinds/worker.ts', ...publicEntries(root), ...entries];
+  const sources = ['cli/main.ts', ...THREAD_ENTRIES, ...publicEntries(root), ...entries];
   const { output } = await build({
     cwd: root,
     input: Object.fromEntries(sources.map((path) => [path.replace(/\.ts$/, ''), join(root, path)])),
