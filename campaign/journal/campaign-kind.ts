@@ -1,52 +1,130 @@
 /**
- * Campaigns that machines can share. Each part leaves a file with what was asked for and what it came to; a kind of campaign
- * says which fields these have, and how two outcomes add up. All else is the same for all kinds.
+ * The definition of a campaign kind that can be stored, sharded and merged. Each kind implements
+ * {@link PartKind} in kinds/NAME/definition.ts. Reading, writing and merging journals is the same
+ * for all kinds, and is the rest of this folder.
  */
 import type { z } from 'zod';
-import { isKept } from '../engine/campaign.ts';
+import { isKept, type Outcome } from '../engine/campaign.ts';
 import type { LimitNote } from '../engine/kind.ts';
 import type { Shard } from '../engine/shard.ts';
+import type { ProcessId } from './ownership.ts';
 
-/** Kinds by the commands that run them. */
+/** The kinds, named after the commands that run them. */
 export const PART_NAMES = ['fuzz', 'coverage', 'lab', 'bugs', 'crash-points'] as const;
 
 export type PartName = (typeof PART_NAMES)[number];
 
-/** `Q` is what was asked for, `S` what came of it. Plain data. */
-export interface PartKind<Q, S> {
+/**
+ * `Q` is the request and `S` the stored state, both plain data. `O` is the outcome that the command
+ * reports, and `Report` a triaged failure.
+ */
+export interface PartKind<Q, S, O = unknown, Report = unknown> {
   readonly name: PartName;
-  /** Both as they are in files, where seeds are decimal texts. */
+  /** The schemas of a journal's `request` and `done` fields. */
   readonly request: z.ZodType<Q>;
   readonly done: z.ZodType<S>;
-  /** What goes into files, where that is not the data as it is. */
+  /** The inverses of the schemas, needed only if those transform more than seeds. */
   requestJson?(request: Q): object;
   doneJson?(state: S): object;
-  /** Throws RaftSimError (E_SCHEMA) at the first field that contradicts another. */
-  check(request: Q, state: S, source: string): void;
-  /** Which part of the campaign was asked for; undefined: all of it. */
+  /** Checks that the fields of a journal are consistent with each other. */
+  validate(request: Q, state: S, check: FieldCheck): void;
+  /** Throws RaftSimError if the code loaded now cannot have produced the journal. */
+  verify?(file: JournalFile<Q, S>, source: string): unknown;
+  /** Undefined if the request covers the whole campaign. */
   shardOf(request: Q): Shard | undefined;
   withShard(request: Q, shard: Shard | undefined): Q;
-  /** How many runs, hunts or crash points were asked for here; null: as many as there is time for. */
+  /** The number of runs, trials or crash points in the request's shard; null if unknown. */
   sizeOf(request: Q): bigint | null;
+  /** The state before any work is done. */
   readonly nothing: S;
   /**
-   * Both taken together; in any order it comes to the same. `directory`: where the files of the failures in `more` are, unless
-   * these say so themselves.
+   * Combines two states; must be commutative and associative. `directory` holds the failure files
+   * of `more`, unless a failure names its own.
    */
   add(sum: S, more: S, from: { readonly request: Q; readonly directory: string }): S;
+  /**
+   * Builds the outcome that one machine would have produced, rerunning each stored failure for its
+   * report. Rejects with E_DIVERGED if one does not reproduce.
+   */
+  restore(merged: Merged<Q, S>, host: RestoreHost<Report>): Promise<O>;
 }
 
-/** What is kept of a failure: enough to look into it again. */
+/** Throws RaftSimError E_SCHEMA unless `ok`. `path` names the field, and `found` is its value. */
+export type FieldCheck = (ok: boolean, path: string, found: unknown, expected: string) => void;
+
+/** The contents of a journal. */
+export interface JournalFile<Q, S> {
+  readonly engine: { readonly name: string; readonly version: string; readonly semantics: number };
+  /** `code` is a digest of the peer's sources, unless the peer is built in. */
+  readonly peer: { readonly name: string; readonly code?: string | undefined };
+  /** The process that wrote the journal. */
+  readonly owner: ProcessId;
+  /** In a result: the ISO date and the checked-out commit. Neither affects merging. */
+  readonly written?: string | undefined;
+  readonly commit?: string | undefined;
+  readonly request: Q;
+  /** Named digests of other inputs that affect the outcome, such as the generated schedules. */
+  readonly basis: Readonly<Record<string, string>>;
+  /** Whether the campaign ended, as opposed to being interrupted. */
+  readonly ended: boolean;
+  readonly state: S;
+}
+
+/** The sum of shard results. */
+export interface Merged<Q, S> {
+  /** The request without a shard. */
+  readonly request: Q;
+  readonly basis: Readonly<Record<string, string>>;
+  readonly state: S;
+  /** The number of shards in the campaign. */
+  readonly parts: number;
+  /** The indices of the shards whose result is absent or incomplete. */
+  readonly missing: readonly number[];
+}
+
+export interface RestoreHost<Report> {
+  /** Called before each failure is rerun. */
+  onProgress(done: number, all: number): void;
+  onFailure?(report: Report): void;
+}
+
+/** Triages stored failures in order, reporting each to `host`. */
+export async function triageAll<F, Report>(
+  notes: readonly F[],
+  host: RestoreHost<Report>,
+  triage: (note: F) => Report | Promise<Report>,
+): Promise<readonly Report[]> {
+  const reports: Report[] = [];
+  for (const note of notes) {
+    host.onProgress(reports.length, notes.length);
+    const report = await triage(note);
+    host.onFailure?.(report);
+    reports.push(report);
+  }
+  return reports;
+}
+
+/** The engine's share of a merged outcome. */
+export function mergedOutcome<Report>(
+  failures: readonly Report[],
+  sums: Pick<Outcome<Report>, 'furtherFailures' | 'limits' | 'elapsedMs'>,
+): Outcome<Report> {
+  const { furtherFailures, limits, elapsedMs } = sums;
+  const ending = { divergences: [], error: null, endedBy: 'done' } as const;
+  return { failures, furtherFailures, limits, elapsedMs, ...ending };
+}
+
+/** What the stored failures of all kinds have in common. */
 export interface Found {
-  /** Failures with the same signature are taken for one. */
+  /** Failures with equal signatures are duplicates. */
   readonly signature: string;
-  /** Where its files are, of merged results. */
+  /** The directory of the failure's files. Set by merging. */
   readonly directory?: string | undefined;
 }
 
 type Order<T> = (a: T, b: T) => number;
 
-/** The first failure of each signature, in order: one machine would have told that one. */
+/** The first failure of each signature, sorted: those that one machine would have reported. */
 export function firstOfEach<F extends Found>(
   known: readonly F[],
   more: readonly F[],
@@ -63,7 +141,7 @@ export function firstOfEach<F extends Found>(
   return [...first.values()].toSorted(order);
 }
 
-/** Of runs that were cut short, those that one machine would have kept. */
+/** Of the runs that were cut short, those that one machine would have listed. */
 export function firstLimits(
   known: readonly LimitNote[],
   more: readonly LimitNote[],

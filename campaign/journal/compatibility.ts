@@ -1,7 +1,10 @@
-/** Which package versions may share a campaign. */
+/** Which versions may share a campaign, and how the journals of older ones are read. */
+import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { packageVersion } from '../../project/files/package-version.ts';
 import { NO_CHECK_COUNTS } from '../../sim/check/invariants/catalogue.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
+import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
+import type { JournalFile } from './campaign-kind.ts';
 
 /**
  * Earlier versions whose seeds give the same runs and verdicts as this one, except where a wrong
@@ -19,8 +22,6 @@ export function isCompatibleVersion(version: string): boolean {
 export function campaignVersion(version: string): string {
   return isCompatibleVersion(version) ? (COMPATIBLE_VERSIONS[0] ?? version) : version;
 }
-
-/** Upgrades the layout of older journals in memory. The files are never rewritten. */
 
 /** Whether a parsed journal has format version 1 or 2, which only older engine semantics wrote. */
 export function isOldJournal(parsed: unknown): boolean {
@@ -93,4 +94,40 @@ function mayHideViolations(evaluations: unknown, faults: unknown): boolean {
   return (
     Number(fieldOf(evaluations, 'Fresh Reads')) > 0 && ['jump-clock', 'skew-clock'].some(isApplied)
   );
+}
+
+/** Throws RaftSimError E_OTHER_ENGINE if an incompatible version of raft-sim wrote the journal. */
+export function checkEngine({ engine }: JournalFile<unknown, unknown>, source: string): void {
+  requireSame(source, 'engine.name', engine.name, 'raft-sim');
+  requireSame(source, 'engine.semantics', engine.semantics, ENGINE_SEMANTICS);
+  if (isCompatibleVersion(engine.version)) return;
+  requireSame(source, 'engine.version', engine.version, packageVersion());
+}
+
+/** Throws RaftSimError E_OTHER_ENGINE unless the field at `path` has the expected value. */
+export function requireSame(
+  source: string,
+  path: string,
+  found: string | number,
+  expected: string | number,
+): void {
+  if (found === expected) return;
+  throw new RaftSimError('E_OTHER_ENGINE', {
+    source,
+    path,
+    found: describeValue(found),
+    expected: `${describeValue(expected)}, as in this raft-sim`,
+    hint: 'Use the version of raft-sim that started the campaign, or start again.',
+  });
+}
+
+/** E_DIVERGED: work that a journal records no longer gives the same result. */
+export function changed(source: string, found: string, hash: string | null = null): RaftSimError {
+  return new RaftSimError('E_DIVERGED', {
+    source,
+    found,
+    expected:
+      hash === null ? 'the same as when the campaign started' : `${hash}, as in the journal`,
+    hint: 'The scenario, the peer or the simulator has changed since; start the campaign again.',
+  });
 }

@@ -1,4 +1,4 @@
-/** The kinds of value that files of campaigns are made of, beside those of schedule files. */
+/** Schemas of the fields that journals have in addition to those of schedule files. */
 import { z } from 'zod';
 import { parseSeed } from '../../sim/random/choose.ts';
 import { bool, int, text, oneOf } from '../../sim/schedule/file/fields.ts';
@@ -7,7 +7,7 @@ import { LACK_NAMES } from '../../sim/check/invariants/catalogue.ts';
 
 export const count = int(0, Number.MAX_SAFE_INTEGER);
 
-/** A decimal text in the file. */
+/** Stored as a decimal string. */
 export const seed = z
   .custom<string>((value) => typeof value === 'string' && parseSeed(value) !== undefined, {
     error: 'a decimal number from 0 to 18446744073709551615, in quotes',
@@ -20,7 +20,7 @@ export function hex(digits: number): z.ZodType<string> {
   return z.custom<string>(isHex, { error: `${digits} hexadecimal digits` });
 }
 
-/** How long something took, or how much of it there was. */
+/** A non-negative finite number. */
 export const amount = z.custom<number>(
   (value) => typeof value === 'number' && Number.isFinite(value) && value >= 0,
   { error: 'a number from 0 on' },

@@ -1,7 +1,7 @@
 /**
- * The file of a campaign as JSON: what was asked for, by whom it is done, and how far it has come. It is the journal from which
- * an interrupted campaign resumes, and the result that `merge` reads. Data that nobody vouches for, like schedule files: no path
- * is ever read from it.
+ * The JSON format of a campaign's journal: its request, its owner and its state. An interrupted
+ * campaign resumes from it, and `merge` reads it as the result of a shard. Like a schedule file it
+ * is untrusted input, so no path is ever taken from it.
  */
 import { z } from 'zod';
 import { describeValue, jsonText, RaftSimError } from '../../lib/errors.ts';
@@ -10,28 +10,16 @@ import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { hex } from './fields.ts';
 import { isOldJournal, migrateJournal, addCheckFields } from './compatibility.ts';
-import { PART_NAMES, type PartKind, type PartName } from './campaign-kind.ts';
-import type { ProcessId } from './ownership.ts';
+import {
+  PART_NAMES,
+  type FieldCheck,
+  type JournalFile,
+  type PartKind,
+  type PartName,
+} from './campaign-kind.ts';
 
 export const JOURNAL_FORMAT = 'raft-sim/campaign';
 export const JOURNAL_VERSION = 4;
-
-export interface JournalFile<Q, S> {
-  readonly engine: { readonly name: string; readonly version: string; readonly semantics: number };
-  /** `code`: a digest of its sources, if they are the user's. */
-  readonly peer: { readonly name: string; readonly code?: string | undefined };
-  /** Who wrote it. */
-  readonly owner: ProcessId;
-  /** Of a campaign of seeds that is kept: when this was written, and which commit was checked out. Merging looks at neither. */
-  readonly written?: string | undefined;
-  readonly commit?: string | undefined;
-  readonly request: Q;
-  /** Digests of what the outcome depends on beside the request, such as what a scenario draws, by name. */
-  readonly basis: Readonly<Record<string, string>>;
-  /** Whether the campaign has come to its end, whatever ended it. */
-  readonly ended: boolean;
-  readonly state: S;
-}
 
 const envelope = {
   format: text(100),
@@ -46,7 +34,7 @@ const envelope = {
   ended: bool,
 };
 
-/** The text of the file. Something must have been done. */
+/** Serialises a journal. Its state must contain some completed work. */
 export function printJournal<Q, S>(kind: PartKind<Q, S>, file: JournalFile<Q, S>): string {
   const { engine, peer, owner, written, commit, request, basis, ended, state } = file;
   const raw = {
@@ -66,7 +54,7 @@ export function printJournal<Q, S>(kind: PartKind<Q, S>, file: JournalFile<Q, S>
   return `${jsonText(withoutBigints(raw))}\n`;
 }
 
-/** The same data with seeds as decimal texts. */
+/** Copies JSON data, converting bigints to decimal strings. */
 export function withoutBigints(value: unknown): unknown {
   const json = JSON.stringify(value, (_, each: unknown) =>
     typeof each === 'bigint' ? String(each) : each,
@@ -75,8 +63,9 @@ export function withoutBigints(value: unknown): unknown {
 }
 
 /**
- * Reads a file of this kind; `source` names it in errors. Throws RaftSimError: what `parseCheckedJson` throws, E_FORMAT,
- * E_FORMAT_TOO_NEW, E_OTHER_ENGINE (see stored.ts) or E_SCHEMA. Never throws anything else.
+ * Parses a journal of this kind. `source` names it in errors. Throws only RaftSimError: those of
+ * `parseCheckedJson`, E_FORMAT, E_FORMAT_TOO_NEW, E_OTHER_ENGINE (see kinds/fuzz/legacy.ts) or
+ * E_SCHEMA.
  */
 export function parseJournal<Q, S>(
   input: string,
@@ -99,17 +88,18 @@ export function parseJournal<Q, S>(
   const result = schema.safeParse(parsed, { jitless: true });
   if (!result.success) throw schemaError(parsed, result.error.issues, source);
   const { engine, peer, owner, written, commit, request, basis, ended, done } = result.data;
+  const check: FieldCheck = (ok, path, value, expected) => {
+    if (ok) return;
+    const found = describeValue(typeof value === 'bigint' ? String(value) : value);
+    throw new RaftSimError('E_SCHEMA', { source, path, found, expected });
+  };
   const { index, count } = kind.shardOf(request) ?? { index: 1, count: 1 };
-  if (index > count) {
-    const expected = `a number from 1 to ${count}`;
-    const path = 'request.shard.index';
-    throw new RaftSimError('E_SCHEMA', { source, path, found: String(index), expected });
-  }
-  kind.check(request, done, source);
+  check(index <= count, 'request.shard.index', index, `a number from 1 to ${count}`);
+  kind.validate(request, done, check);
   return { engine, peer, owner, written, commit, request, basis, ended, state: done };
 }
 
-/** Which kind of campaign the file is of. Throws as {@link parseJournal} does. */
+/** Reads only the kind of a journal. Throws as {@link parseJournal} does. */
 export function kindOf(input: string, source: string): PartName {
   return kindIn(parseCheckedJson(input, source, 'the result of a campaign'), source);
 }

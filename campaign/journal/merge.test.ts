@@ -12,7 +12,7 @@ import { inThisThread } from '../engine/workers.ts';
 import { runFuzz, type FuzzOutcome, type FuzzState } from '../kinds/fuzz/fuzz.ts';
 import { fuzz } from '../kinds/fuzz/runs.ts';
 import type { Shard } from '../engine/shard.ts';
-import { checkFuzz, fuzzPart, type CampaignRequest } from '../kinds/fuzz/definition.ts';
+import { fuzzPart, type CampaignRequest } from '../kinds/fuzz/definition.ts';
 import { parseJournal } from './file.ts';
 import { Journal } from '../kinds/fuzz/journal.ts';
 import { findResults, mergeResults, type Merged } from './merge.ts';
@@ -87,7 +87,7 @@ function essence({ lastSeed, totals, hash, found, furtherFailures, limits }: Fuz
 }
 
 const merge = (paths: readonly string[]): Merged<CampaignRequest, FuzzState> =>
-  mergeResults(fuzzPart, paths, checkFuzz);
+  mergeResults(fuzzPart, paths);
 
 function mergedEssence({ state }: Merged<CampaignRequest, FuzzState>): object {
   const hash = state.digest.slice(0, 16);

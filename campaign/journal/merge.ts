@@ -1,32 +1,25 @@
 /**
- * What the parts of a campaign came to, taken together: the same as if one machine had done all of it. Each part has left a
- * file, with its failures beside it.
+ * Merges shard results into the result that one machine would have produced. Each shard leaves a
+ * journal, with its failure files in the same directory.
  */
+import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
-import { checkEngine } from '../kinds/fuzz/definition.ts';
-import { isCompatibleVersion } from './compatibility.ts';
-import { kindOf, parseJournal, withoutBigints, type JournalFile } from './file.ts';
-import type { PartKind, PartName } from './campaign-kind.ts';
+import { originOf } from '../../project/config/under-test.ts';
+import { campaignVersion, checkEngine, isCompatibleVersion } from './compatibility.ts';
+import { kindOf, parseJournal, withoutBigints } from './file.ts';
+import type { JournalFile, Merged, PartKind, PartName } from './campaign-kind.ts';
 import { JOURNAL_ENDING } from './writer.ts';
 
 const RESULT = 'the result of a campaign, as --results leaves it';
 
-export interface Merged<Q, S> {
-  /** As one machine would have been asked. */
-  readonly request: Q;
-  readonly basis: Readonly<Record<string, string>>;
-  readonly state: S;
-  readonly parts: number;
-  /** Parts that have left nothing, or that have not come to their end. */
-  readonly missing: readonly number[];
-}
+export type { Merged };
 
-/** The results below these directories, and files named themselves, in order. Throws RaftSimError E_FILE. */
+/** The given files and the results below the given directories, sorted. Throws E_FILE if none. */
 export function findResults(paths: readonly string[]): readonly string[] {
   const found = paths.flatMap((path) => resultsAt(path));
   if (found.length > 0) return found.toSorted();
@@ -47,23 +40,19 @@ export function resultsAt(path: string): readonly string[] {
   }
 }
 
-/** Which kind of campaign has left the result. Throws what reading and parsing it throws. */
+/** The campaign kind of a result. Throws RaftSimError if the file cannot be read or parsed. */
 export function kindOfResult(path: string): PartName {
   return kindOf(readTextFile(path, RESULT), path);
 }
 
-/** What a kind asks of the first file: whether this engine can report it. The others are like it. */
-export type CheckFirst<Q, S> = (file: JournalFile<Q, S>, source: string) => unknown;
-
 /**
- * Adds up the results in these files, of which there is one at least. Throws RaftSimError: what reading and parsing a file
- * throw, E_OTHER_ENGINE, what `check` throws, and E_SCHEMA at the first file that is of another campaign than the first one, or
- * of a part that was there before.
+ * Merges the results in `paths`, which must not be empty. Throws RaftSimError: if a file cannot be
+ * read or parsed, E_OTHER_ENGINE, those of `kind.verify`, and E_SCHEMA at the first file that
+ * belongs to another campaign or repeats a shard.
  */
 export function mergeResults<Q, S>(
   kind: PartKind<Q, S>,
   paths: readonly string[],
-  check: CheckFirst<Q, S> = () => undefined,
   onRead: (files: number) => void = () => undefined,
 ): Merged<Q, S> {
   const read = (path: string): JournalFile<Q, S> =>
@@ -71,9 +60,10 @@ export function mergeResults<Q, S>(
   const source = paths[0]!;
   const first = read(source);
   checkEngine(first, source);
-  check(first, source);
+  // The other files must match the first, so verifying that one is enough.
+  kind.verify?.(first, source);
   const head = headOf(kind, first);
-  /** By the number of the part: the file that it came from. */
+  /** The file of each shard, by shard index. */
   const sources = new Map<number, string>();
   const ended = new Set<number>();
   const request = kind.withShard(first.request, undefined);
@@ -86,7 +76,7 @@ export function mergeResults<Q, S>(
     const { index } = partOf(kind, file);
     const before = sources.get(index);
     if (before !== undefined) {
-      throw other(path, PART, String(index), `another part than ${before} has`);
+      throw other(path, PART, String(index), `a different shard than that of ${before}`);
     }
     sources.set(index, path);
     if (file.ended) ended.add(index);
@@ -96,7 +86,7 @@ export function mergeResults<Q, S>(
   const { count: parts } = partOf(kind, first);
   const missing: number[] = [];
   for (let index = 1; index <= parts; index++) {
-    // There may be fewer seeds than parts, and none for this one.
+    // With fewer seeds than shards, some shards are empty and need no result.
     const isEmpty = (): boolean =>
       kind.sizeOf(kind.withShard(request, { index, count: parts })) === 0n;
     if (!ended.has(index) && !isEmpty()) missing.push(index);
@@ -104,9 +94,61 @@ export function mergeResults<Q, S>(
   return { request, basis: first.basis, state: sum.total(kind.nothing), parts, missing };
 }
 
-/** Adds up sums of as many parts each, so that what is there is not copied again for every part of thousands. */
+/** The results that belong to one campaign. */
+export interface FoundCampaign {
+  /** Eight hexadecimal digits, derived from what all shards have in common. */
+  readonly id: string;
+  readonly kind: PartKind<unknown, unknown>;
+  readonly paths: string[];
+  /** The journal at `paths[0]`. */
+  readonly first: JournalFile<unknown, unknown>;
+  /** The latest of the ISO dates in the journals; empty if they have none. */
+  written: string;
+}
+
+/** Groups results by campaign, the newest last. Skips files that cannot be read. */
+export function groupByCampaign(
+  paths: readonly string[],
+  kindNamed: (name: PartName) => PartKind<unknown, unknown>,
+): readonly FoundCampaign[] {
+  const campaigns = new Map<string, FoundCampaign>();
+  for (const path of paths) {
+    try {
+      const text = readTextFile(path, RESULT);
+      const kind = kindNamed(kindOf(text, path));
+      const file = parseJournal(text, path, kind);
+      const engine = { ...file.engine, version: campaignVersion(file.engine.version) };
+      const key = JSON.stringify([kind.name, headOf(kind, { ...file, engine })]);
+      const id = createHash('sha256').update(key).digest('hex').slice(0, 8);
+      const campaign = campaigns.get(key) ?? { id, kind, paths: [], first: file, written: '' };
+      campaigns.set(key, campaign);
+      campaign.paths.push(path);
+      if ((file.written ?? '') > campaign.written) campaign.written = file.written!;
+    } catch (error) {
+      if (!(error instanceof RaftSimError)) throw error;
+    }
+  }
+  return [...campaigns.values()].toSorted(
+    (a, b) => Number(a.written > b.written) - Number(a.written < b.written),
+  );
+}
+
+/** Whether the campaign ran with the code that is loaded now. */
+export function isCurrentCode({ kind, first, paths }: FoundCampaign): boolean {
+  if (first.peer.code !== originOf({ name: first.peer.name }).code) return false;
+  try {
+    checkEngine(first, paths[0]!);
+    kind.verify?.(first, paths[0]!);
+    return true;
+  } catch (error) {
+    if (error instanceof RaftSimError) return false;
+    throw error;
+  }
+}
+
+/** Sums pairwise, so that merging thousands of shards does not copy the total for each one. */
 class PairwiseSum<S> {
-  /** At place k what 2^k parts come to; undefined: there is none. */
+  /** Entry k is the sum of 2^k shards, or undefined. */
   private readonly sums: (S | undefined)[] = [];
   private readonly plus: (a: S, b: S) => S;
 
@@ -141,7 +183,7 @@ function partOf<Q, S>(
   return kind.shardOf(request) ?? { index: 1, count: 1 };
 }
 
-/** What all parts of a campaign have in common. */
+/** The fields that all shards of a campaign have in common. */
 function headOf<Q, S>(kind: PartKind<Q, S>, file: JournalFile<Q, S>): unknown {
   const { engine, peer, request, basis } = file;
   const whole = kind.withShard(request, undefined);
@@ -149,7 +191,7 @@ function headOf<Q, S>(kind: PartKind<Q, S>, file: JournalFile<Q, S>): unknown {
   return withoutBigints({ engine, peer, request: asked, basis });
 }
 
-/** Names the first field that differs. */
+/** Throws E_SCHEMA at the first field that differs. */
 function requireSame(path: string, found: unknown, source: string, expected: unknown): void {
   const place = differenceOf(found, expected);
   if (place === null) return;
@@ -170,7 +212,7 @@ function differenceOf(a: unknown, b: unknown): readonly string[] | null {
   return null;
 }
 
-/** Says of a file of another kind which one decides. */
+/** Calls `read`. If the file is of another kind, the error names the file that set the kind. */
 function readLike<F>(source: string, read: () => F): F {
   try {
     return read();
@@ -181,6 +223,6 @@ function readLike<F>(source: string, read: () => F): F {
 }
 
 function other(source: string, path: string, found: string, expected: string): RaftSimError {
-  const hint = 'Name the files of one campaign, each part once.';
+  const hint = 'Merge the results of one campaign, with each shard once.';
   return new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
 }

@@ -1,7 +1,8 @@
 /**
- * One process at a time resumes a campaign. Its journal names its owner, but two that find that owner dead must not both take
- * its place: whoever is first to make a folder named after the dead one may. Such a folder lives for milliseconds. If its maker
- * dies meanwhile, he is the dead one whose place is to be taken.
+ * Ensures that only one process resumes a campaign. A journal names its owner, but two processes
+ * may both find that owner dead. The first to create a claim, a directory named after the dead
+ * owner, wins. A claim exists for milliseconds. If its creator dies meanwhile, the next process
+ * claims the creator's place in the same way.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -17,24 +18,24 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '../../lib/system-error.ts';
 
-/** The file in a claim that names its maker. */
+/** The file in a claim that identifies its creator. */
 const MAKER = 'maker.json';
 
-/** What makes this process the only one to change a journal. */
+/** The exclusive right to change a journal. */
 export interface Claim {
-  /** The process that was faster; null: this one may go on. */
+  /** The process that claimed it first; null if this process holds the claim. */
   readonly rival: ProcessId | null;
-  /** To be called when the journal names its new owner, or stays as it is. */
+  /** Call this once the journal names its new owner, or is left unchanged. */
   release(): void;
 }
 
-/** Claims the journal at `path`, whose `owner` has ended. Throws errors of the system. */
+/** Claims the journal at `path`, whose `owner` has exited. Throws file system errors. */
 export function claimJournal(path: string, owner: ProcessId): Claim {
   const me = thisProcess();
   const own = join(dirname(path), `.${basename(path)}.${me.pid}.tmp`);
   const claims: string[] = [];
   const release = (): void => claims.forEach((claim) => remove(claim, own));
-  // A folder that is moved is there with all that it holds, or not at all. Unlike links, every file system has that.
+  // Renaming a directory is atomic and, unlike linking, works on every file system.
   mkdirSync(own, { recursive: true });
   writeFileSync(join(own, MAKER), JSON.stringify(me));
   try {
@@ -51,7 +52,7 @@ export function claimJournal(path: string, owner: ProcessId): Claim {
   }
 }
 
-/** Removes a claim at once: one that is removed file by file is empty for a moment, and another could take its place. */
+/** Removes a claim atomically. If it were briefly empty, another could be renamed over it. */
 function remove(claim: string, own: string): void {
   try {
     renameSync(claim, own);
@@ -63,7 +64,10 @@ function remove(claim: string, own: string): void {
   rmSync(own, { recursive: true, force: true });
 }
 
-/** For the new owner, once the journal names him: whoever holds another claim will see that. Killed processes leave some. */
+/**
+ * Removes all claims, including those of killed processes. Call it once the journal names the new
+ * owner: any other holder of a claim then sees that owner and backs off.
+ */
 export function discardClaims(path: string): void {
   const directory = dirname(path);
   const start = `.${basename(path)}.`;
@@ -73,21 +77,21 @@ export function discardClaims(path: string): void {
   }
 }
 
-/** Who has made the claim before; null: it is ours. */
+/** Tries to create the claim. Returns null on success, otherwise the process that holds it. */
 function moveOrReadRival(own: string, claim: string): ProcessId | null {
   for (;;) {
     try {
       renameSync(own, claim);
       return null;
     } catch (error) {
-      // A folder takes no place that is taken, which each system says in its own way.
+      // The error code for an existing target differs between systems.
       const isTaken = ['ENOTEMPTY', 'EEXIST'].includes(systemErrorCode(error)) || existsSync(claim);
       if (!isTaken) throw error;
     }
     try {
       return JSON.parse(readFileSync(join(claim, MAKER), 'utf8')) as ProcessId;
     } catch (error) {
-      // It has been released in between.
+      // The claim was released in the meantime.
       if (systemErrorCode(error) !== 'ENOENT') throw error;
     }
   }
@@ -97,11 +101,10 @@ function nameOf({ pid, started }: ProcessId): string {
   return createHash('sha256').update(`${pid} ${started}`).digest('hex').slice(0, 8);
 }
 
-/** Which process is meant, so that one that has ended is not mistaken for another that got its number. */
-
+/** Identifies a process even if its pid is reused later. */
 export interface ProcessId {
   readonly pid: number;
-  /** When it was started, in whatever unit the system has; empty where it does not tell. */
+  /** The start time, in a system-specific form; empty if the system does not report it. */
   readonly started: string;
 }
 
@@ -109,12 +112,12 @@ export function thisProcess(): ProcessId {
   return { pid: process.pid, started: startOf(process.pid) };
 }
 
-/** Whether the process is running, on this machine. */
+/** Whether the process is running on this machine. */
 export function isAlive({ pid, started }: ProcessId): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    // EPERM: there is one, of another user.
+    // EPERM means that the process exists and belongs to another user.
     if (!(error instanceof Error && 'code' in error && error.code === 'EPERM')) return false;
   }
   const now = startOf(pid);
@@ -125,20 +128,20 @@ function startOf(pid: number): string {
   return process.platform === 'linux' ? startOnLinux(pid) : startByPs(pid);
 }
 
-/** Field 22 of its stat file: clock ticks since the machine was started. */
+/** Reads field 22 of the stat file, the start time in clock ticks since boot. */
 function startOnLinux(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The name of the program, in brackets, may hold anything; what follows has no brackets.
+    // The program name, in parentheses, may contain anything. Later fields have no parentheses.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    // A process that was killed stays as a zombie until its parent takes notice.
+    // A killed process remains a zombie until its parent reaps it.
     return fields[0] === 'Z' ? 'ended' : (fields[19] ?? '');
   } catch {
     return '';
   }
 }
 
-/** As `ps` tells it, in words that do not depend on the user's settings. Windows has none. */
+/** Asks `ps`, with a fixed locale and time zone. Returns '' on Windows, which has no `ps`. */
 function startByPs(pid: number): string {
   try {
     const env = { PATH: process.env['PATH'] ?? '', LC_ALL: 'C', TZ: 'UTC' };

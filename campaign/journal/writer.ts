@@ -1,26 +1,185 @@
-/** The files that parts of a campaign leave for `merge`: their names, and how those are written that come at the end only. */
+/**
+ * Writes the journal of a campaign of any kind. Every write is atomic and synced, so a campaign can
+ * be killed at any moment. A failure's file is written before the journal records its run as done.
+ */
 import { createHash } from 'node:crypto';
-import type { Outcome } from '../engine/campaign.ts';
-import { writeArtefact } from '../../project/files/artefact.ts';
-import { thisEngine } from '../../project/files/version.ts';
+import { existsSync, rmdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { RaftSimError } from '../../lib/errors.ts';
 import { currentSetup, originOf } from '../../project/config/under-test.ts';
+import { discardTemporaries, writeArtefact } from '../../project/files/artefact.ts';
+import { commitUnderTest } from '../../project/files/commit.ts';
+import { thisEngine } from '../../project/files/version.ts';
+import type { Ending, Outcome } from '../engine/campaign.ts';
+import type { JournalFile, PartKind } from './campaign-kind.ts';
 import { campaignVersion } from './compatibility.ts';
-import { printJournal, withoutBigints, type JournalFile } from './file.ts';
-import type { PartKind } from './campaign-kind.ts';
+import { printJournal, withoutBigints } from './file.ts';
 import { thisProcess } from './ownership.ts';
 
-/** Not .json: whoever looks for schedule files finds only those. */
+/** Not `.json`, so that a search for schedule files does not find journals. */
 export const JOURNAL_ENDING = '.journal';
 
-/** What files say of the peer whose runs they hold. */
+/** The most work that a kill can lose. A shorter campaign writes a journal only for a failure. */
+const WRITE_INTERVAL_MS = 2_000;
+
+export interface WriterOptions<Q, S> {
+  readonly kind: PartKind<Q, S>;
+  readonly directory: string;
+  /** The file to replace; null chooses an unused name. */
+  readonly name: string | null;
+  readonly peer: { readonly name: string };
+  readonly request: Q;
+  readonly basis: JournalFile<Q, S>['basis'];
+  /** Whether the journal is kept after the campaign ends, as a result for `merge`. */
+  readonly isResult: boolean;
+  /** A monotonic clock. */
+  readonly nowMs: () => number;
+  /** Called the first time that a write fails. The campaign may then be impossible to resume. */
+  readonly onError: (error: RaftSimError) => void;
+}
+
+export class JournalWriter<Q, S> {
+  private readonly options: WriterOptions<Q, S>;
+  private header: Omit<JournalFile<Q, S>, 'state'>;
+  private readonly hadDirectory: boolean;
+  private name: string | null;
+  private writtenMs: number;
+  private latest: S | null = null;
+  private hasFailed = false;
+
+  constructor(options: WriterOptions<Q, S>) {
+    const { directory, name, peer, request, basis, isResult, nowMs } = options;
+    this.options = options;
+    this.name = name;
+    this.writtenMs = nowMs();
+    this.hadDirectory = existsSync(directory);
+    this.header = {
+      engine: thisEngine(),
+      peer: testedPeer(peer),
+      owner: thisProcess(),
+      commit: isResult ? commitUnderTest() : undefined,
+      request,
+      basis,
+      ended: false,
+    };
+  }
+
+  /** Records the latest state. Writes it if it is urgent or the interval has passed. */
+  note(state: S, isUrgent: boolean): void {
+    this.latest = state;
+    if (isUrgent || this.options.nowMs() - this.writtenMs >= WRITE_INTERVAL_MS) this.write(state);
+  }
+
+  /**
+   * Keeps or ends the journal, depending on how the campaign stopped. Returns its path if it can be
+   * resumed, otherwise null. After a divergence, a result is not marked as ended.
+   */
+  conclude(endedBy: Ending): string | null {
+    if (endedBy === 'interrupt' || endedBy === 'error') return this.keep();
+    if (endedBy === 'divergence' && this.options.isResult) this.keep();
+    else this.end();
+    return null;
+  }
+
+  /** Saves the latest state for resuming. Returns the journal's path; null if there is none. */
+  keep(): string | null {
+    if (this.name === null && !this.options.isResult) return null;
+    if (this.latest !== null) this.write(this.latest);
+    return this.name === null ? null : join(this.options.directory, this.name);
+  }
+
+  /** Marks a result as ended, or removes a journal that is not a result. */
+  end(): void {
+    if (!this.options.isResult) return this.remove();
+    this.header = { ...this.header, ended: true };
+    this.keep();
+  }
+
+  private remove(): void {
+    if (this.name === null) return;
+    const { directory } = this.options;
+    try {
+      rmSync(join(directory, this.name), { force: true });
+      // This fails, as intended, if the directory holds failure files.
+      if (!this.hadDirectory) rmdirSync(directory);
+    } catch {
+      // What remains is a directory in use, or a journal that ends at once when it is resumed.
+    }
+    this.name = null;
+  }
+
+  private write(state: S): void {
+    const { kind, directory, nowMs, onError, isResult } = this.options;
+    this.writtenMs = nowMs();
+    const written = isResult ? new Date().toISOString() : undefined;
+    const name = this.name ?? this.unusedName();
+    try {
+      if (this.name === null) discardTemporaries(directory, null);
+      const text = printJournal(kind, { ...this.header, written, state });
+      writeArtefact(directory, name, text, isResult ? '--results' : undefined);
+      this.name = name;
+    } catch (error) {
+      if (!(error instanceof RaftSimError)) throw error;
+      // A full disk may recover, so later writes still try, but the error is reported once.
+      if (!this.hasFailed) onError(error);
+      this.hasFailed = true;
+    }
+  }
+
+  private unusedName(): string {
+    const { kind, directory, peer, request, isResult } = this.options;
+    const { pid, started } = this.header.owner;
+    for (let attempt = 0; ; attempt++) {
+      const name = isResult
+        ? resultName(kind, peer, request, attempt)
+        : fileName(`${pid} ${started} ${attempt}`);
+      if (!existsSync(join(directory, name))) return name;
+    }
+  }
+}
+
+/**
+ * Writes the result of a completed campaign, for kinds that keep no journal while they run.
+ * Replaces an earlier result of the same command. Throws RaftSimError E_WRITE.
+ */
+export function writeResult<Q, S>(
+  directory: string,
+  kind: PartKind<Q, S>,
+  { peer, request, state }: Pick<JournalFile<Q, S>, 'peer' | 'request' | 'state'>,
+): void {
+  // The configuration file may define strategies, invariants and peers.
+  const code = currentSetup().config?.code;
+  const writer = new JournalWriter({
+    kind,
+    directory,
+    name: resultName(kind, peer, request),
+    peer,
+    request,
+    basis: code === undefined ? {} : { config: code },
+    isResult: true,
+    nowMs: () => 0,
+    onError(error) {
+      throw error;
+    },
+  });
+  writer.note(state, false);
+  writer.end();
+}
+
+/** Whether a campaign completed. If not, its shard counts as missing and must be run again. */
+export function isOver({ endedBy }: Pick<Outcome<unknown>, 'endedBy'>): boolean {
+  return !['interrupt', 'error', 'divergence'].includes(endedBy);
+}
+
+/** How a journal identifies the peer under test. */
 export function testedPeer(peer: { readonly name: string }): JournalFile<unknown, unknown>['peer'] {
   const { name, code } = originOf(peer);
   return code === undefined ? { name } : { name, code };
 }
 
 /**
- * The name of the file for the result of a campaign. The same command has the same one, so that it goes on where it was killed,
- * or takes the place of what it left before; other code has another.
+ * The file name of a result. It depends on the request and on the code, so the same command resumes
+ * or replaces its earlier result, and changed code starts a new one.
  */
 export function resultName<Q, S>(
   kind: PartKind<Q, S>,
@@ -28,47 +187,15 @@ export function resultName<Q, S>(
   request: Q,
   attempt = 0,
 ): string {
-  const asked = kind.requestJson?.(request) ?? request;
+  const json = kind.requestJson?.(request) ?? request;
   // The name must survive an upgrade, or a restarted shard would leave a second result.
   const engine = { ...thisEngine(), version: campaignVersion(thisEngine().version) };
-  const words = [kind.name, engine, testedPeer(peer), asked];
-  return nameOf(JSON.stringify(withoutBigints(attempt === 0 ? words : [...words, attempt])));
+  const key = [kind.name, engine, testedPeer(peer), json];
+  return fileName(JSON.stringify(withoutBigints(attempt === 0 ? key : [...key, attempt])));
 }
 
-/** `campaign-0123456789abcdef.journal`: long enough for a million parts to have different ones. */
-export function nameOf(words: string): string {
-  const id = createHash('sha256').update(words).digest('hex').slice(0, 16);
+/** `campaign-0123456789abcdef.journal`: long enough for a million shards not to collide. */
+function fileName(key: string): string {
+  const id = createHash('sha256').update(key).digest('hex').slice(0, 16);
   return `campaign-${id}${JOURNAL_ENDING}`;
-}
-
-export interface Result<Q, S> {
-  readonly peer: { readonly name: string };
-  readonly request: Q;
-  readonly state: S;
-}
-
-/** Whether a campaign has come to its end. Otherwise its part is missing, and the same command does it again. */
-export function isOver({ endedBy }: Pick<Outcome<unknown>, 'endedBy'>): boolean {
-  return !['interrupt', 'error', 'divergence'].includes(endedBy);
-}
-
-/** Writes the result of a campaign that has come to its end, for kinds that keep no journal meanwhile. Throws RaftSimError E_WRITE. */
-export function writeResult<Q, S>(
-  directory: string,
-  kind: PartKind<Q, S>,
-  { peer, ...result }: Result<Q, S>,
-): void {
-  // Strategies, rules and peers may come from there.
-  const code = currentSetup().config?.code;
-  const basis: Readonly<Record<string, string>> = code === undefined ? {} : { config: code };
-  const file = {
-    engine: thisEngine(),
-    peer: testedPeer(peer),
-    owner: thisProcess(),
-    basis,
-    ended: true,
-    ...result,
-  };
-  const name = resultName(kind, peer, result.request);
-  writeArtefact(directory, name, printJournal(kind, file), '--results');
 }

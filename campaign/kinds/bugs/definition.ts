@@ -1,7 +1,9 @@
-/** Hunts for planted bugs: what is in the files of their parts, and how these add up. */
+/**
+ * The `bugs` campaign kind, which runs trials for planted bugs: its runner, its stored form, and
+ * how its shards merge.
+ */
 import { z } from 'zod';
 import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
-import { describeValue, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
@@ -19,24 +21,11 @@ import {
   MAX_REPEAT,
   MAX_SERIES,
   hunts,
-  type HuntResult,
   type HuntRequest,
   type Hunt,
   type HuntConditions,
   type HuntId,
 } from './trial.ts';
-
-/** A hunt by its number in the request, from 0 on. */
-interface NumberedHunt extends HuntResult {
-  readonly number: number;
-  readonly seconds: number;
-}
-
-export interface HuntsState {
-  /** By their numbers. */
-  readonly hunts: readonly NumberedHunt[];
-  readonly elapsedMs: number;
-}
 
 const names = z.array(text(100)).min(1);
 const caught = z.strictObject({
@@ -47,7 +36,24 @@ const caught = z.strictObject({
   position: count,
 });
 
-export const huntsPart: PartKind<HuntRequest, HuntsState> = {
+const stateSchema = z.strictObject({
+  // The trials, sorted by `number`, their zero-based index in the request.
+  hunts: z.array(
+    z.strictObject({
+      number: count,
+      caught: caught.nullable(),
+      events: count,
+      runs: count,
+      limited: count,
+      seconds: amount,
+    }),
+  ),
+  elapsedMs: amount,
+});
+
+type HuntsState = z.infer<typeof stateSchema>;
+
+export const huntsPart: PartKind<HuntRequest, HuntsState, HuntsOutcome, never> = {
   name: 'bugs',
   request: z.strictObject({
     bugs: z.array(oneOf([...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name))).min(1),
@@ -61,39 +67,15 @@ export const huntsPart: PartKind<HuntRequest, HuntsState> = {
     rules: ruleChoice.optional(),
     shard: shard.optional(),
   }),
-  done: z.strictObject({
-    hunts: z.array(
-      z.strictObject({
-        number: count,
-        caught: caught.nullable(),
-        events: count,
-        runs: count,
-        limited: count,
-        seconds: amount,
-      }),
-    ),
-    elapsedMs: amount,
-  }),
-  check(request, { hunts }, source) {
-    const strange = request.strategies.find((name) => strategyNamed(name) === undefined);
-    if (strange !== undefined) {
-      throw new RaftSimError('E_SCHEMA', {
-        source,
-        path: 'request.strategies',
-        found: describeValue(strange),
-        expected: 'names of strategies',
-      });
-    }
+  done: stateSchema,
+  validate(request, { hunts }, check) {
+    const unknown = request.strategies.find((name) => strategyNamed(name) === undefined);
+    check(unknown === undefined, 'request.strategies', unknown, 'names of strategies');
     const { first, last } = huntsOf(request);
     hunts.forEach(({ number }, i) => {
-      const before = i === 0 ? Number(first) - 1 : hunts[i - 1]!.number;
-      if (number > before && number <= last) return;
-      throw new RaftSimError('E_SCHEMA', {
-        source,
-        path: `done.hunts[${i}].number`,
-        found: describeValue(number),
-        expected: `a number from ${before + 1} to ${last}`,
-      });
+      const min = i === 0 ? Number(first) : hunts[i - 1]!.number + 1;
+      const ok = number >= min && number <= last;
+      check(ok, `done.hunts[${i}].number`, number, `a number from ${min} to ${last}`);
     });
   },
   shardOf: (request) => request.shard,
@@ -104,9 +86,17 @@ export const huntsPart: PartKind<HuntRequest, HuntsState> = {
     hunts: [...sum.hunts, ...more.hunts].toSorted((a, b) => a.number - b.number),
     elapsedMs: sum.elapsedMs + more.elapsedMs,
   }),
+  restore: ({ request, state: { hunts, elapsedMs } }) =>
+    Promise.resolve({
+      request,
+      hunts: hunts.map(({ number, ...result }) => ({ ...huntAt(request, number)!, ...result })),
+      isComplete: hunts.length === huntCount(request),
+      error: null,
+      elapsedMs,
+    }),
 };
 
-/** What is kept of hunts that are all over. */
+/** The stored state of a completed campaign. */
 export function huntsState({ request, hunts, elapsedMs }: HuntsOutcome): HuntsState {
   const first = Number(huntsOf(request).first);
   return {
@@ -117,28 +107,20 @@ export function huntsState({ request, hunts, elapsedMs }: HuntsOutcome): HuntsSt
   };
 }
 
-/** The hunts as one machine would have done them. */
-export function huntsOutcome(request: HuntRequest, { hunts, elapsedMs }: HuntsState): HuntsOutcome {
-  return {
-    request,
-    hunts: hunts.map(({ number, ...result }) => ({ ...huntAt(request, number)!, ...result })),
-    isComplete: hunts.length === huntCount(request),
-    error: null,
-    elapsedMs,
-  };
-}
-
 /** Many hunts, spread over workers; they are taken in by the order of the request, so all but times depends on it alone. */
 
 export interface HuntsOutcome extends Pick<Outcome<never>, 'error' | 'elapsedMs'> {
   readonly request: HuntRequest;
-  /** In order. There is no gap, unless parts are missing. */
+  /** In the order of the request, without gaps unless shards are missing. */
   readonly hunts: readonly Hunt[];
-  /** Whether these are all that were asked for. */
+  /** Whether all requested trials are present. */
   readonly isComplete: boolean;
 }
 
-/** Hunts until all is done. Rejects on errors of the simulator itself only. */
+/**
+ * Runs the trials on workers. Apart from timings, the outcome depends only on the request. Rejects
+ * only on internal errors.
+ */
 export async function runHunts(
   request: HuntRequest,
   jobs: number,

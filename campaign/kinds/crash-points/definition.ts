@@ -1,98 +1,77 @@
-/** Crash points of a run: what is in the files of their parts, and how these add up. */
+/** The `crash-points` campaign kind: its stored form, and how its shards merge. */
 import { z } from 'zod';
-import { jsonText, RaftSimError } from '../../../lib/errors.ts';
+import { jsonText } from '../../../lib/errors.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
 import { CrashTrials } from '../../../search/crash-points/trials.ts';
-import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import { int, MAX_PEERS, text } from '../../../sim/schedule/file/fields.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import { toSeed } from '../../engine/seeds.ts';
-import type { Shard } from '../../engine/shard.ts';
 import {
   crashFailureOf,
+  crashPlacesOf,
   type CrashFailure,
   type CrashPlaces,
   type CrashSearch,
 } from './crash-points.ts';
-import { changed, knownScenario, MOST_FAILURES } from '../fuzz/definition.ts';
+import { changed } from '../../journal/compatibility.ts';
+import { knownScenario, MOST_FAILURES } from '../fuzz/definition.ts';
 import { amount, count, hex, seed, shard } from '../../journal/fields.ts';
-import { firstOfEach, type Found, type PartKind } from '../../journal/campaign-kind.ts';
+import {
+  firstOfEach,
+  mergedOutcome,
+  triageAll,
+  type Found,
+  type PartKind,
+} from '../../journal/campaign-kind.ts';
 
-export interface CrashPartRequest {
-  /** What the run is called: `seed 1`, or the name of a file. */
-  readonly source: string;
-  readonly scenario: string;
-  /** How the run is drawn; null: it is that of the file. */
-  readonly drawn: {
-    readonly seed: bigint;
-    readonly peers: number;
-    readonly rules: RuleChoice;
-  } | null;
-  /** What the schedule file holds; null: there is none. */
-  readonly file: unknown;
-  readonly maxDecisions: number | null;
-  readonly limit: number;
-  readonly maxFailures: number;
-  readonly shard?: Shard | undefined;
-}
+const bound = int(1, 10_000_000);
 
-/** A failure by the number of its crash point, from 0 on. */
-interface CrashNote extends Found {
-  readonly point: number;
-}
+const requestSchema = z.strictObject({
+  // The name of the run in reports: `seed 1`, or a file name.
+  source: text(10_000),
+  scenario: text(100),
+  // Exactly one of `drawn` and `file` is null. `file` holds the contents of a schedule file.
+  drawn: z.strictObject({ seed, peers: int(1, MAX_PEERS), rules: ruleChoice }).nullable(),
+  file: z.unknown(),
+  maxDecisions: bound.nullable(),
+  limit: bound,
+  maxFailures: int(1, MOST_FAILURES),
+  shard: shard.optional(),
+});
 
-export interface CrashPartState {
-  readonly tried: number;
-  readonly runs: number;
-  readonly events: number;
-  readonly limited: number;
-  /** Runs that have failed. */
-  readonly failed: number;
-  readonly found: readonly CrashNote[];
-  readonly elapsedMs: number;
-}
+const stateSchema = z.strictObject({
+  tried: count,
+  runs: count,
+  events: count,
+  limited: count,
+  failed: count,
+  // `point` is the zero-based index among the chosen crash points.
+  found: z.array(z.strictObject({ point: count, signature: hex(16) })).readonly(),
+  elapsedMs: amount,
+});
 
-const most = int(1, 10_000_000);
+export type CrashPartRequest = z.infer<typeof requestSchema>;
+type CrashPartState = z.infer<typeof stateSchema>;
+type CrashNote = CrashPartState['found'][number] & Found;
 
-export const crashPart: PartKind<CrashPartRequest, CrashPartState> = {
+export const crashPart: PartKind<CrashPartRequest, CrashPartState, CrashSearch, CrashFailure> = {
   name: 'crash-points',
-  request: z.strictObject({
-    source: text(10_000),
-    scenario: text(100),
-    drawn: z.strictObject({ seed, peers: int(1, MAX_PEERS), rules: ruleChoice }).nullable(),
-    file: z.unknown(),
-    maxDecisions: most.nullable(),
-    limit: most,
-    maxFailures: int(1, MOST_FAILURES),
-    shard: shard.optional(),
-  }),
-  done: z.strictObject({
-    tried: count,
-    runs: count,
-    events: count,
-    limited: count,
-    failed: count,
-    found: z.array(z.strictObject({ point: count, signature: hex(16) })),
-    elapsedMs: amount,
-  }),
-  check({ limit }, { tried, failed, found }, source) {
-    const require = (ok: boolean, path: string, value: number, expected: string): void => {
-      if (ok) return;
-      throw new RaftSimError('E_SCHEMA', { source, path, found: String(value), expected });
-    };
-    require(tried <= limit, 'done.tried', tried, `${limit} or less`);
-    require(failed >= found.length, 'done.failed', failed, `${found.length} or more`);
+  request: requestSchema,
+  done: stateSchema,
+  validate({ limit }, { tried, failed, found }, check) {
+    check(tried <= limit, 'done.tried', tried, `${limit} or less`);
+    check(failed >= found.length, 'done.failed', failed, `${found.length} or more`);
     found.forEach(({ point }, i) =>
-      require(point < limit, `done.found[${i}].point`, point, `less than ${limit}`),
+      check(point < limit, `done.found[${i}].point`, point, `less than ${limit}`),
     );
   },
   shardOf: (request) => request.shard,
   withShard: (request, part) => ({ ...request, shard: part }),
-  // Only the run tells how many there are.
+  // The number of points is known only after executing the run.
   sizeOf: () => null,
   nothing: { tried: 0, runs: 0, events: 0, limited: 0, failed: 0, found: [], elapsedMs: 0 },
   add: (sum, more, { directory }) => ({
@@ -104,9 +83,23 @@ export const crashPart: PartKind<CrashPartRequest, CrashPartState> = {
     found: firstOfEach(sum.found, more.found, directory, (a, b) => a.point - b.point),
     elapsedMs: sum.elapsedMs + more.elapsedMs,
   }),
+  async restore({ request, state: { found, failed, elapsedMs, ...totals } }, host) {
+    const { source, maxDecisions, limit } = request;
+    const run = crashedRun(request);
+    const places = crashPlacesOf({ ...run, maxDecisions: maxDecisions ?? undefined, limit });
+    const failures = await triageAll(found, host, (note) =>
+      crashFailureAt(places, { ...run, source }, note),
+    );
+    const furtherFailures = failed - failures.length;
+    return {
+      ...places,
+      ...totals,
+      ...mergedOutcome(failures, { furtherFailures, limits: [], elapsedMs }),
+    };
+  },
 };
 
-/** The run that was asked for. Throws RaftSimError: E_UNKNOWN_SCENARIO, and what `parseScheduleFile` throws. */
+/** The requested run. Throws E_UNKNOWN_SCENARIO and the errors of `parseScheduleFile`. */
 export function crashedRun({ source, scenario: name, drawn, file }: CrashPartRequest): {
   readonly scenario: Scenario;
   readonly schedule: Schedule;
@@ -125,7 +118,7 @@ export function crashedRun({ source, scenario: name, drawn, file }: CrashPartReq
   };
 }
 
-/** What is kept of a search that has come to its end. */
+/** The stored state of a completed search. */
 export function crashPartState(search: CrashSearch): CrashPartState {
   const { tried, runs, events, limited, failures, furtherFailures, chosen, elapsedMs } = search;
   const points = chosen.map((point) => jsonText(point));
@@ -143,8 +136,8 @@ export function crashPartState(search: CrashSearch): CrashPartState {
   };
 }
 
-/** Looks into a failure of which only this is left. Throws RaftSimError E_DIVERGED if it does not come again. */
-export function crashFailureAt(
+/** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
+function crashFailureAt(
   { base, chosen }: CrashPlaces,
   { scenario, source }: { readonly scenario: Scenario; readonly source: string },
   { point: number, signature, directory = '.' }: CrashNote,

@@ -1,8 +1,7 @@
-/** Campaigns of seeds: what is in their files, and how their parts add up. */
+/** The `fuzz` and `coverage` campaign kinds: their stored form, and how their shards merge. */
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { describeValue, RaftSimError, didYouMean } from '../../../lib/errors.ts';
-import { packageVersion } from '../../../project/files/package-version.ts';
 import { scenarioNamed, scenarios } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
@@ -12,21 +11,36 @@ import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { FAULT_NAMES, SITUATION_NAMES } from '../../../sim/coverage/tally.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { bool, int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
-import { ENGINE_SEMANTICS, printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
+import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import type { Regression } from '../../corpus/regressions.ts';
 import { CHUNK_SIZE, endsChunk, NO_HASH } from '../../engine/chunk.ts';
 import { addDigests } from '../../engine/run-digest.ts';
 import { MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
-import { bySeed, firstLimits, firstOfEach, type PartKind } from '../../journal/campaign-kind.ts';
-import { isCompatibleVersion } from '../../journal/compatibility.ts';
+import { investigate, type FailureReport } from '../../failures/failure.ts';
+import {
+  bySeed,
+  firstLimits,
+  firstOfEach,
+  mergedOutcome,
+  triageAll,
+  type FieldCheck,
+  type JournalFile,
+  type PartKind,
+} from '../../journal/campaign-kind.ts';
+import { changed, checkEngine, requireSame } from '../../journal/compatibility.ts';
 import { count, each, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
-import type { JournalFile } from '../../journal/file.ts';
-import { NOTHING_DONE, type FuzzState } from './fuzz.ts';
-import { runCount, seedsOf, runSeed, drawRun, type FuzzSpec } from './runs.ts';
+import {
+  noteOf,
+  NOTHING_DONE,
+  type FailureNote,
+  type FuzzOutcome,
+  type FuzzState,
+} from './fuzz.ts';
+import { registeredScenario, runCount, seedsOf, runSeed, drawRun, type FuzzSpec } from './runs.ts';
 import { addTotals, type Totals } from './totals.ts';
 
-/** What a campaign was asked to do, as far as its outcome depends on it. */
+/** The options that affect the outcome of a campaign. */
 export interface CampaignRequest {
   readonly spec: FuzzSpec;
   readonly timeMs: number | null;
@@ -53,7 +67,10 @@ const request = z
     return { spec: { ...spec, rules, shard: part }, timeMs, maxFailures, strict };
   });
 
-/** More than an object may have fields. Which names there are depends on the peer: checkEngine looks at them. */
+/**
+ * Stored as pairs, because there can be more cells than an object in a file may have fields. The
+ * valid names depend on the peer; {@link checkCells} checks them.
+ */
 const cells = z
   .array(z.tuple([text(200), count]))
   .superRefine((all, context) => {
@@ -113,7 +130,7 @@ const done = z
     return { ...rest, found: failures.map((note) => ({ ...note, artefact: null })) };
   });
 
-export const fuzzPart: PartKind<CampaignRequest, FuzzState> = {
+export const fuzzPart: PartKind<CampaignRequest, FuzzState, FuzzOutcome, FailureReport> = {
   name: 'fuzz',
   request,
   done,
@@ -122,12 +139,13 @@ export const fuzzPart: PartKind<CampaignRequest, FuzzState> = {
     ...rest,
     elapsedMs: Math.round(elapsedMs),
     totals: { ...sums, tally: { ...sums.tally, cells: Object.entries(sums.tally.cells) } },
-    // Where their files are follows from the directory.
+    // File paths are not stored. They follow from the journal's directory.
     failures: found.map(({ seed: value, property, kind, hash, signature }) => {
       return { seed: value, property, kind, hash, signature };
     }),
   }),
-  check,
+  validate,
+  verify: checkFuzz,
   shardOf: ({ spec }) => spec.shard,
   withShard: ({ spec, ...rest }, part) => ({ ...rest, spec: { ...spec, shard: part } }),
   sizeOf: ({ spec }) => (spec.lastSeed === MAX_SEED ? null : runCount(spec)),
@@ -136,7 +154,7 @@ export const fuzzPart: PartKind<CampaignRequest, FuzzState> = {
     const found = firstOfEach(sum.found, more.found, directory, bySeed);
     const added = addTotals(sum.totals, more.totals);
     return {
-      // It is known again when all are done.
+      // The seeds have no gaps only when all shards are present.
       lastSeed:
         BigInt(added.runs) === runCount({ ...spec, shard: undefined }) ? spec.lastSeed : null,
       firstHash: null,
@@ -149,48 +167,72 @@ export const fuzzPart: PartKind<CampaignRequest, FuzzState> = {
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },
+  async restore({ request: { spec }, state, parts, missing }, host) {
+    const scenario = watchedBy(registeredScenario(spec.scenario), spec.rules ?? {});
+    const failures = await triageAll(state.found, host, (note) =>
+      reproduceFailure(scenario, spec, note, note.directory ?? '.'),
+    );
+    return {
+      ...mergedOutcome(failures, state),
+      spec,
+      lastSeed: missing.length === 0 ? state.lastSeed : null,
+      totals: state.totals,
+      hash: state.digest.slice(0, 16),
+      found: failures.map((report) => noteOf(report)),
+      parts: { done: parts - missing.length, count: parts },
+    };
+  },
 };
 
-/** The same runs, asked for another reason. */
+/** `coverage` does the same runs as `fuzz` and only reports them differently. */
 export const coveragePart: typeof fuzzPart = { ...fuzzPart, name: 'coverage' };
 
-function check({ spec }: CampaignRequest, state: FuzzState, source: string): void {
-  const require = (ok: boolean, path: string, value: unknown, expected: string): void => {
-    if (ok) return;
-    const found = describeValue(typeof value === 'bigint' ? String(value) : value);
-    throw new RaftSimError('E_SCHEMA', { source, path, found, expected });
-  };
+/** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
+export function reproduceFailure(
+  scenario: Scenario,
+  spec: FuzzSpec,
+  { seed: value, kind, hash }: FailureNote,
+  directory: string,
+  source = directory,
+): FailureReport {
+  // A violation of the peer contract may show only with frozen values.
+  const run = runSeed(scenario, spec, value, kind === 'contract');
+  const { result } = run;
+  if (result.verdict !== 'violation' || result.hash !== hash) {
+    throw changed(source, `hash ${result.hash} of seed ${value} (${result.verdict})`, hash);
+  }
+  return investigate(scenario, { seed: value, ...run }, directory);
+}
+
+function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck): void {
   const { peersMin, peersMax, firstSeed, lastSeed } = spec;
-  require(peersMin <= peersMax, 'request.peersMax', peersMax, `${peersMin} or more`);
-  require(firstSeed <= lastSeed, 'request.lastSeed', lastSeed, `${firstSeed} or more`);
+  check(peersMin <= peersMax, 'request.peersMax', peersMax, `${peersMin} or more`);
+  check(firstSeed <= lastSeed, 'request.lastSeed', lastSeed, `${firstSeed} or more`);
   const { first, last: end } = seedsOf(spec);
   const last = state.lastSeed!;
   const isIn = (value: bigint, to: bigint): boolean => value >= first && value <= to;
-  require(isIn(last, end), 'done.lastSeed', last, `a seed from ${first} to ${end}`);
+  check(isIn(last, end), 'done.lastSeed', last, `a seed from ${first} to ${end}`);
   const runs = last - first + 1n;
   const isWhole = endsChunk(runs, end - first + 1n);
-  require(isWhole, 'done.lastSeed', last, `the last of ${CHUNK_SIZE} seeds`);
+  check(isWhole, 'done.lastSeed', last, `the last of ${CHUNK_SIZE} seeds`);
   const counted = state.totals.runs;
-  require(BigInt(counted) === runs, 'done.totals.runs', counted, `${runs}, the seeds done`);
+  check(BigInt(counted) === runs, 'done.totals.runs', counted, `${runs}, the seeds done`);
   const signatures = new Set<string>();
   state.found.forEach(({ seed: value, signature }, i) => {
     const path = `done.failures[${i}]`;
-    require(isIn(value, last), `${path}.seed`, value, `a seed from ${first} to ${last}`);
-    require(!signatures.has(
-      signature,
-    ), `${path}.signature`, signature, 'each kind of failure once');
+    check(isIn(value, last), `${path}.seed`, value, `a seed from ${first} to ${last}`);
+    check(!signatures.has(signature), `${path}.signature`, signature, 'each kind of failure once');
     signatures.add(signature);
   });
 }
 
-/** Whether this engine is the one to go on with the journal of a campaign of seeds, or to report its result. */
-
-/** Seeds whose draws are compared. */
+/** How many seeds {@link drawsOf} covers. */
 const DRAWS = 16n;
 
 /**
- * The scenario of the journal. Throws RaftSimError: E_UNKNOWN_SCENARIO, E_OTHER_ENGINE, or E_DIVERGED if scenario, peer or
- * simulator have changed without another version, so that what is done and what is left would not fit together.
+ * Checks that this process would produce the same runs as the one that wrote the journal, and
+ * returns the scenario. Throws RaftSimError: E_UNKNOWN_SCENARIO, E_OTHER_ENGINE, or E_DIVERGED if
+ * the scenario, peer or simulator changed without a new version number.
  */
 export function checkFuzz(file: JournalFile<CampaignRequest, FuzzState>, source: string): Scenario {
   const { peer, request, basis, state } = file;
@@ -200,7 +242,10 @@ export function checkFuzz(file: JournalFile<CampaignRequest, FuzzState>, source:
   requireSame(source, 'peer.name', peer.name, scenario.peer.name);
   checkCells(state.totals.tally.cells, scenario, source);
   if (drawsOf(scenario, spec) !== basis['draws']) {
-    throw changed(source, `scenario ${scenario.name} draws other schedules from the same seeds`);
+    throw changed(
+      source,
+      `scenario ${scenario.name} generates different schedules from the same seeds`,
+    );
   }
   const { first } = seedsOf(spec);
   checkInvariants(state.totals, scenario, spec, source);
@@ -222,33 +267,6 @@ export function knownScenario(name: string, source: string): Scenario {
       name,
       scenarios.map((each) => each.name),
     ),
-  });
-}
-
-/** Throws RaftSimError E_OTHER_ENGINE if an incompatible version of raft-sim has written the file. */
-export function checkEngine(
-  { engine }: Pick<JournalFile<unknown, unknown>, 'engine'>,
-  source: string,
-): void {
-  requireSame(source, 'engine.name', engine.name, 'raft-sim');
-  requireSame(source, 'engine.semantics', engine.semantics, ENGINE_SEMANTICS);
-  if (isCompatibleVersion(engine.version)) return;
-  requireSame(source, 'engine.version', engine.version, packageVersion());
-}
-
-function requireSame(
-  source: string,
-  path: string,
-  found: string | number,
-  expected: string | number,
-): void {
-  if (found === expected) return;
-  throw new RaftSimError('E_OTHER_ENGINE', {
-    source,
-    path,
-    found: describeValue(found),
-    expected: `${describeValue(expected)}, as in this raft-sim`,
-    hint: 'Go on with the version of raft-sim that started the campaign, or start again.',
   });
 }
 
@@ -297,7 +315,7 @@ function checkInvariants(
   });
 }
 
-/** A digest of what the scenario draws for the first seeds of a campaign. */
+/** A digest of the schedules that the scenario generates for the first seeds of a campaign. */
 export function drawsOf(scenario: Scenario, spec: FuzzSpec): string {
   const digest = createHash('sha256');
   for (let value = spec.firstSeed; value < spec.firstSeed + DRAWS && value <= MAX_SEED; value++) {
@@ -326,19 +344,8 @@ function checkRun(
   hash: string | null,
   source: string,
 ): void {
-  // It would be lost again, and this process with it.
+  // The run would hang again, this time in the main thread.
   if (hash === NO_HASH) return;
   const { result } = runSeed(scenario, spec, seed);
   if (result.hash !== hash) throw changed(source, `hash ${result.hash} of seed ${seed}`, hash);
-}
-
-/** E_DIVERGED: what was done does not come out the same any more. */
-export function changed(source: string, found: string, hash: string | null = null): RaftSimError {
-  return new RaftSimError('E_DIVERGED', {
-    source,
-    found,
-    expected:
-      hash === null ? 'the same as when the campaign started' : `${hash}, as in the journal`,
-    hint: 'The scenario, the peer or the simulator has changed since; start the campaign again.',
-  });
 }

@@ -77,7 +77,7 @@ export function isStoredCampaign(path: string): boolean {
   }
 }
 
-/** Throws RaftSimError: what reading and parsing throw, and E_OTHER_ENGINE unless {@link isStoredCampaign}. */
+/** Throws RaftSimError if reading fails, and E_OTHER_ENGINE unless {@link isStoredCampaign}. */
 export function readStoredCampaign(path: string): StoredCampaign {
   const input = readTextFile(path, JOURNAL);
   const kind = kindOf(input, path);

@@ -1,6 +1,6 @@
-/** Campaigns of the lab: what is in the files of their parts, and how these add up. */
+/** The `lab` campaign kind: its stored form, and how its shards merge. */
 import { z } from 'zod';
-import { describeValue, RaftSimError } from '../../../lib/errors.ts';
+import { describeValue } from '../../../lib/errors.ts';
 import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
 import { int, oneOf, text, bool } from '../../../sim/schedule/file/fields.ts';
 import type { LimitNote, RunId } from '../../engine/kind.ts';
@@ -11,13 +11,20 @@ import {
   type LabFailureNote,
   type LabFailureReport,
 } from './failure.ts';
-import { addLabSums, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
+import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
 import { labRunCount, labRunnerOf, verdictOf, type LabSpec } from './runs.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
-import { changed, MOST_FAILURES } from '../fuzz/definition.ts';
-import type { JournalFile } from '../../journal/file.ts';
+import { changed } from '../../journal/compatibility.ts';
+import { MOST_FAILURES } from '../fuzz/definition.ts';
 import { amount, count, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
-import { bySeed, firstLimits, firstOfEach, type PartKind } from '../../journal/campaign-kind.ts';
+import {
+  bySeed,
+  firstLimits,
+  firstOfEach,
+  mergedOutcome,
+  triageAll,
+  type PartKind,
+} from '../../journal/campaign-kind.ts';
 
 export interface LabPartRequest extends LabSpec {
   readonly maxFailures: number;
@@ -34,7 +41,7 @@ export interface LabPartState {
 const test = oneOf(ALL_LAB_TESTS.map(({ name }) => name));
 const amounts = z.array(amount);
 
-export const labPart: PartKind<LabPartRequest, LabPartState> = {
+export const labPart: PartKind<LabPartRequest, LabPartState, LabOutcome, LabFailureReport> = {
   name: 'lab',
   request: z.strictObject({
     tests: z.array(test).min(1),
@@ -68,37 +75,42 @@ export const labPart: PartKind<LabPartRequest, LabPartState> = {
     limits,
     elapsedMs: amount,
   }),
-  check(request, { sums, found }, source) {
+  validate(request, { sums, found }, check) {
     const { tests, firstSeed, lastSeed } = request;
-    const require = (ok: boolean, path: string, value: unknown, expected: string): void => {
-      if (ok) return;
-      throw new RaftSimError('E_SCHEMA', { source, path, found: describeValue(value), expected });
-    };
-    const last = String(lastSeed);
-    require(firstSeed <= lastSeed, 'request.lastSeed', last, `${firstSeed} or more`);
+    check(firstSeed <= lastSeed, 'request.lastSeed', lastSeed, `${firstSeed} or more`);
     sums.tests.forEach(({ test: name, runs, failed, limits: cut, ...passed }, i) => {
       const path = `done.sums.tests[${i}]`;
       const isNew = sums.tests.findIndex((each) => each.test === name) === i;
-      require(isNew && tests.includes(name), `${path}.test`, name, 'each test of the request once');
+      check(isNew && tests.includes(name), `${path}.test`, name, 'each test of the request once');
       for (const [field, { length }] of Object.entries(passed)) {
         const ok = length === runs - failed - cut;
-        require(ok, `${path}.${field}`, passed.seconds, `one for each of ${runs - failed - cut} runs`);
+        check(
+          ok,
+          `${path}.${field}`,
+          passed.seconds,
+          `one for each of ${runs - failed - cut} runs`,
+        );
       }
     });
     const runs = sums.tests.reduce((all, each) => all + each.runs, 0);
     const most = labRunCount(request);
-    require(BigInt(runs) <= most, 'done.sums.tests', runs, `${most} runs or less`);
+    check(BigInt(runs) <= most, 'done.sums.tests', runs, `${most} runs or less`);
     found.forEach(({ test: name, seed: value }, i) => {
       const ok = tests.includes(name) && value >= firstSeed && value <= lastSeed;
-      require(ok, `done.found[${i}]`, `${name}, seed ${value}`, 'a run of the request');
+      check(ok, `done.found[${i}]`, `${name}, seed ${value}`, 'a run of the request');
     });
+  },
+  verify({ peer }, source) {
+    const { name } = subjectUnderTest();
+    if (peer.name === name) return;
+    throw otherPeer(peer, `${describeValue(name)}, the peer under test`, source);
   },
   shardOf: (request) => request.shard,
   withShard: (request, part) => ({ ...request, shard: part }),
   sizeOf: labRunCount,
   nothing: { sums: NO_LAB_RUNS, found: [], limits: [], elapsedMs: 0 },
   add(sum, more, { request: { tests }, directory }) {
-    // All tests run with one seed before they do with the next.
+    // All tests run with one seed before any runs with the next.
     const order = (a: RunId, b: RunId): number =>
       bySeed(a, b) || tests.indexOf(a.test ?? '') - tests.indexOf(b.test ?? '');
     return {
@@ -108,22 +120,22 @@ export const labPart: PartKind<LabPartRequest, LabPartState> = {
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },
+  async restore({ request: { maxFailures: _, ...spec }, state }, host) {
+    const { sums, found } = state;
+    const totals = labTotalsOf(spec, sums);
+    const failures = await triageAll(found, host, (note) => labFailureAt(note, spec.without));
+    const furtherFailures = totals.failed - failures.length;
+    return { ...totals, spec, sums, ...mergedOutcome(failures, { ...state, furtherFailures }) };
+  },
 };
 
-/** What is kept of a campaign that has come to its end. */
+/** The stored state of a completed campaign. */
 export function labPartState({ sums, failures, limits: cut, elapsedMs }: LabOutcome): LabPartState {
   return { sums, found: failures.map((each) => labNoteOf(each)), limits: cut, elapsedMs };
 }
 
-/** Throws RaftSimError E_SCHEMA if the servers were others than those that run here. */
-export function requireSubject({ peer }: JournalFile<unknown, unknown>, source: string): void {
-  const { name } = subjectUnderTest();
-  if (peer.name === name) return;
-  throw otherPeer(peer, `${describeValue(name)}, the peer under test`, source);
-}
-
-/** Looks into a failure of which only this is left. Throws RaftSimError: E_DIVERGED if it does not come again. */
-export async function labFailureAt(
+/** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
+async function labFailureAt(
   { test: name, seed: value, hash, directory = '.' }: LabFailureNote,
   without?: readonly string[],
 ): Promise<LabFailureReport> {

@@ -1,42 +1,28 @@
-/** `raft-sim merge`: the report of a campaign whose parts were done elsewhere, as one machine would have printed it. */
+/** `raft-sim merge`: combines shard results into the report that one machine would have printed. */
 import type { Command } from 'commander';
 import { replayRegressions } from '../../../campaign/corpus/round.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
-import type { PartName, PartKind } from '../../../campaign/journal/campaign-kind.ts';
+import type {
+  Merged,
+  PartKind,
+  PartName,
+  RestoreHost,
+} from '../../../campaign/journal/campaign-kind.ts';
 import {
   findResults,
+  groupByCampaign,
+  isCurrentCode,
   kindOfResult,
   mergeResults,
-  type CheckFirst,
-  type Merged,
+  type FoundCampaign,
 } from '../../../campaign/journal/merge.ts';
-import { huntsOutcome, huntsPart } from '../../../campaign/kinds/bugs/definition.ts';
-import {
-  crashPlacesOf,
-  type CrashFailure,
-} from '../../../campaign/kinds/crash-points/crash-points.ts';
-import {
-  crashedRun,
-  crashFailureAt,
-  crashPart,
-} from '../../../campaign/kinds/crash-points/definition.ts';
-import {
-  checkFuzz,
-  fuzzPart,
-  coveragePart,
-  type CampaignRequest,
-} from '../../../campaign/kinds/fuzz/definition.ts';
-import {
-  failureOf,
-  noteOf,
-  type FuzzOutcome,
-  type FuzzState,
-} from '../../../campaign/kinds/fuzz/fuzz.ts';
+import { huntsPart } from '../../../campaign/kinds/bugs/definition.ts';
+import { crashedRun, crashPart } from '../../../campaign/kinds/crash-points/definition.ts';
+import { coveragePart, fuzzPart } from '../../../campaign/kinds/fuzz/definition.ts';
 import { isStoredCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
-import { labFailureAt, labPart, requireSubject } from '../../../campaign/kinds/lab/definition.ts';
-import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
-import { labTotalsOf } from '../../../campaign/kinds/lab/lab.ts';
+import { labPart } from '../../../campaign/kinds/lab/definition.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
 import { filled } from '../../options/filled.ts';
@@ -45,8 +31,10 @@ import { usage } from '../../options/parse.ts';
 import { missingWords } from '../../report/missing.ts';
 import { pagesOf } from '../../report/page-code.ts';
 import { reporterOption, Reporters, type ReporterChoice } from '../../reporters/reporters.ts';
+import { commandLine } from '../../terminal/commands.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, invocation, plural } from '../../terminal/format.ts';
+import { grouped, invocation, plural, shellQuote } from '../../terminal/format.ts';
+import { printError } from '../../terminal/print-error.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display, type Watch } from '../../terminal/watch.ts';
 import { checkPage } from '../bugs/page.ts';
@@ -62,97 +50,22 @@ import { concludeLab } from '../lab/many.ts';
 import { printLabFailure } from '../lab/report.ts';
 
 const HELP = filled(`
-Machines that share a campaign do one part each, with the same command but for --shard. merge sees which command has left the
---results, and adds them up: report, hash and exit code are those of one machine that has done all of it, as are the first seeds
-of all failures. Only times and speeds differ. Regressions are replayed here, and --strict is judged here, on the whole.
+Machines share a campaign by running the same command with different values of --shard. merge combines their --results. The
+report, the hash, the exit code and the first seed of each failure are those of one machine running the whole campaign; only
+times and speeds differ. merge also replays the regressions and applies --strict to the whole.
 
-If a part is missing, or was killed, the report names it, and the exit code is 6 unless something has failed. The same command
-does it again; of 'fuzz' and 'coverage' it goes on where the part was killed.
+If a shard is missing or was killed, the report names it, and the exit code is 6 unless something failed. Run that shard's
+command again; 'fuzz' and 'coverage' resume where they stopped.
+
+If the results belong to several campaigns, merge lists them. Choose one with --campaign.
 
 Examples
-  ${invocation()} fuzz --seeds 1..1000000 --shard 3/16   on the third of sixteen machines; writes results/
-  ${invocation()} lab --seeds 1..1000 --shard auto       where the variables of Slurm or of a CI service say which part
+  ${invocation()} fuzz --seeds 1..1000000 --shard 3/16
+  ${invocation()} lab --seeds 1..1000 --shard auto
   ${invocation()} merge results`);
 
-/** For each kind of campaign who merges it, and the options that it takes. */
-const MERGERS: Readonly<Record<PartName, readonly [Merger, ...(keyof MergeFlags)[]]>> = {
-  fuzz: [mergeFuzz, 'report', 'regressions', 'strict', 'verbose', 'reporter'],
-  coverage: [mergeCoverage, 'strict', 'html', 'json'],
-  lab: [mergeLab, 'reporter'],
-  bugs: [mergeBugs, 'json', 'update'],
-  'crash-points': [mergeCrashPoints],
-};
-
-/** Work that is done sooner needs no display. */
-const QUIET_MS = 2_000;
-
-/** Adds the command to `program`. */
-export function addMergeCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
-  program
-    .command('merge')
-    .description('add up the results of a campaign whose parts ran elsewhere')
-    .argument('<results...>', 'directories or files that --results has written')
-    .option(
-      '--report <directory>',
-      'fuzz: directory for pages of failures, to open in a browser',
-      outputDirectory('--report'),
-    )
-    .option('--no-code', "fuzz: leave the peer's code out of these pages")
-    .option('--regressions <directory>', 'fuzz: directory of schedules to replay first')
-    .option('--strict', 'fuzz, coverage: fail if something that should have been tested was not')
-    .option(
-      '--verbose',
-      'fuzz: also print how often each fault, situation and invariant had its turn',
-    )
-    .option('--html <file>', 'coverage: also write the tables to this file', outputFile('--html'))
-    .option(
-      '--json <file>',
-      'coverage, bugs: also write all of it to this file',
-      outputFile('--json'),
-    )
-    .option('--update', 'bugs: write the tables into docs/bug-finding.md')
-    .addOption(reporterOption())
-    .addHelpText('after', HELP)
-    .action(async (results: readonly string[], flags: MergeFlags, command: Command) => {
-      const files = findResults(results);
-      const kind = kindOfResult(files[0]!);
-      const [merge, ...taken] = MERGERS[kind];
-      for (const { long, name } of givenIn(command)) {
-        if (!taken.includes(name)) throw usage(long, `results of ${kind}`, whoTakes(name));
-      }
-      const display: Display<MergeProgress> = {
-        share: ({ done, all }) => done / all,
-        describe: ({ done, all, of }) => `${grouped(done)} of ${grouped(all)} ${of}`,
-        quietMs: QUIET_MS,
-      };
-      finish(
-        await underWatch(terminal, display, (watch) => merge({ terminal, files, flags, watch })),
-      );
-    });
-}
-
-/** The options on the command line that not every kind takes. */
-function givenIn(
-  command: Command,
-): readonly { readonly long: string; readonly name: keyof MergeFlags }[] {
-  const all = Object.values(MERGERS).flatMap(([, ...names]) => names);
-  return [...new Set(all)]
-    .filter((name) => command.getOptionValueSource(name) === 'cli')
-    .map((name) => ({ long: `--${name}`, name }));
-}
-
-function whoTakes(option: keyof MergeFlags): string {
-  const kinds = Object.entries(MERGERS).filter(([, [, ...names]]) => names.includes(option));
-  return `those of ${kinds.map(([name]) => name).join(' or ')}`;
-}
-
-/** What `merge` is asked for, whatever kind of campaign has left the results. */
-
-export interface MergeFlags {
+interface MergeFlags {
+  readonly campaign?: string;
   readonly report?: string;
   readonly code?: boolean;
   readonly regressions?: string;
@@ -164,58 +77,185 @@ export interface MergeFlags {
   readonly update?: true;
 }
 
-export interface MergeProgress {
+interface MergeProgress {
   readonly done: number;
   readonly all: number;
-  /** What is counted: `results`, `failures`. */
-  readonly of: string;
+  readonly unit: 'results' | 'failures';
 }
 
-export interface MergeRequest {
+interface MergeRequest {
   readonly terminal: Terminal;
-  /** The results, of which there is one at least. */
+  /** Never empty. */
   readonly files: readonly string[];
   readonly flags: MergeFlags;
   readonly watch: Watch<MergeProgress>;
 }
 
-/** Prints what the results come to. Returns the exit code; throws RaftSimError if a file is bad, or of another campaign. */
-export type Merger = (request: MergeRequest) => Promise<ExitCode>;
-
-/** Adds the results up under watch. Throws what `mergeResults` throws. */
-export function merged<Q, S>(
-  { files, watch }: MergeRequest,
-  kind: PartKind<Q, S>,
-  check?: CheckFirst<Q, S>,
-): Merged<Q, S> {
-  const all = files.length;
-  return mergeResults(kind, files, check, (done) => watch.onProgress({ done, all, of: 'results' }));
+interface Merger {
+  readonly kind: PartKind<unknown, unknown>;
+  /** Prints the merged report and returns the exit code. */
+  readonly run: (request: MergeRequest) => Promise<ExitCode>;
+  /** The options that apply to this kind. */
+  readonly options: readonly (keyof MergeFlags)[];
 }
 
-/** Looks into one failure after the other, each of which is run again. */
-export async function lookInto<F>(
-  { watch }: MergeRequest,
-  failures: readonly F[],
-  look: (failure: F) => Promise<void> | void,
-): Promise<void> {
-  const all = failures.length;
-  for (const [done, failure] of failures.entries()) {
-    watch.onProgress({ done, all, of: 'failures' });
-    await look(failure);
+const MERGERS: Readonly<Record<PartName, Merger>> = {
+  fuzz: {
+    kind: fuzzPart,
+    run: mergeFuzz,
+    options: ['report', 'regressions', 'strict', 'verbose', 'reporter'],
+  },
+  coverage: { kind: coveragePart, run: mergeCoverage, options: ['strict', 'html', 'json'] },
+  lab: { kind: labPart, run: mergeLab, options: ['reporter'] },
+  bugs: { kind: huntsPart, run: mergeBugs, options: ['json', 'update'] },
+  'crash-points': { kind: crashPart, run: mergeCrashPoints, options: [] },
+};
+
+const DISPLAY: Display<MergeProgress> = {
+  share: ({ done, all }) => done / all,
+  describe: ({ done, all, unit }) => `${grouped(done)} of ${grouped(all)} ${unit}`,
+  quietMs: 2_000,
+};
+
+/** Adds the command to `program`. */
+export function addMergeCommand(
+  program: Command,
+  terminal: Terminal,
+  finish: (code: ExitCode) => void,
+): void {
+  program
+    .command('merge')
+    .description('combine the results of a sharded campaign into one report')
+    .argument('<results...>', 'directories or files written by --results')
+    .option('--campaign <id>', 'merge only this campaign, if there are several')
+    .option(
+      '--report <directory>',
+      'fuzz: write an HTML page for each failure here',
+      outputDirectory('--report'),
+    )
+    .option('--no-code', "fuzz: omit the peer's code from these pages")
+    .option('--regressions <directory>', 'fuzz: directory of schedules to replay first')
+    .option('--strict', 'fuzz, coverage: fail if something that should have been tested was not')
+    .option('--verbose', 'fuzz: also print the counts of faults, coverage points and invariants')
+    .option('--html <file>', 'coverage: also write the tables to this file', outputFile('--html'))
+    .option(
+      '--json <file>',
+      'coverage, bugs: also write the data to this file',
+      outputFile('--json'),
+    )
+    .option('--update', 'bugs: write the tables into docs/bug-finding.md')
+    .addOption(reporterOption())
+    .addHelpText('after', HELP)
+    .action(async (results: readonly string[], flags: MergeFlags, command: Command) => {
+      const all = findResults(results);
+      try {
+        const files = flags.campaign === undefined ? all : selectCampaign(all, flags.campaign);
+        const kind = kindOfResult(files[0]!);
+        rejectOtherOptions(command, kind);
+        const { run } = MERGERS[kind];
+        finish(
+          await underWatch(terminal, DISPLAY, (watch) => run({ terminal, files, flags, watch })),
+        );
+      } catch (error) {
+        if (!(error instanceof RaftSimError)) throw error;
+        const campaigns = campaignsIn(all);
+        const isChosen = flags.campaign !== undefined;
+        if (isChosen ? error.source !== '--campaign' : campaigns.length < 2) throw error;
+        finish(printError(terminal, error));
+        listCampaigns(terminal, campaigns, command.parent!.args.slice(1));
+      }
+    });
+}
+
+/** Throws RaftSimError E_USAGE if an option was given that applies only to other kinds. */
+function rejectOtherOptions(command: Command, kind: PartName): void {
+  for (const option of Object.values(MERGERS).flatMap(({ options }) => options)) {
+    if (command.getOptionValueSource(option) !== 'cli') continue;
+    const kinds = Object.entries(MERGERS).flatMap(([name, { options }]) =>
+      options.includes(option) ? [name] : [],
+    );
+    if (kinds.includes(kind)) continue;
+    throw usage(`--${option}`, `results of ${kind}`, `those of ${kinds.join(' or ')}`);
   }
 }
 
-/** Merges the results of `fuzz`. */
+function campaignsIn(files: readonly string[]): readonly FoundCampaign[] {
+  return groupByCampaign(files, (name) => MERGERS[name].kind);
+}
 
-async function mergeFuzz(asked: MergeRequest): Promise<ExitCode> {
-  const { terminal, files, flags, watch } = asked;
+/** The files of the campaign `id`. Throws RaftSimError E_USAGE if there is no such campaign. */
+function selectCampaign(files: readonly string[], id: string): readonly string[] {
+  const campaign = campaignsIn(files).find((each) => each.id === id);
+  if (campaign === undefined) throw usage('--campaign', id, 'the id of a campaign in the results');
+  return campaign.paths;
+}
+
+/** Lists the campaigns on stderr, each with the command that merges it. `args` are the user's. */
+function listCampaigns(
+  terminal: Terminal,
+  campaigns: readonly FoundCampaign[],
+  args: readonly string[],
+): void {
+  const words = args
+    .filter((arg, i) => !/^--campaign(?:=|$)/.test(arg) && args[i - 1] !== '--campaign')
+    .map((arg) =>
+      arg.replace(
+        /^(--[\w-]*=?)?(.*)$/s,
+        (_, option = '', value: string) => `${option}${value === '' ? '' : shellQuote(value)}`,
+      ),
+    );
+  terminal.err('');
+  terminal.err(
+    `Found ${plural(campaigns.length, 'campaign')}, the newest last. Choose one with --campaign:`,
+  );
+  for (const campaign of campaigns) {
+    const { id, kind, paths, first, written } = campaign;
+    const { name, code } = first.peer;
+    const shards = plural(kind.shardOf(first.request)?.count ?? 1, 'shard');
+    const date = written === '' ? '' : `, ${written.slice(0, 16).replace('T', ' ')} UTC`;
+    terminal.err('');
+    terminal.err(printable(`  ${id}  ${kind.name}, ${paths.length} of ${shards}${date}`));
+    terminal.err(printable(`    peer ${name}${code === undefined ? '' : `, code ${code}`}`));
+    terminal.err(
+      isCurrentCode(campaign)
+        ? `    ${commandLine(`merge --campaign ${id} ${words.join(' ')}`)}`
+        : '    ran with other code: restore that code to merge it',
+    );
+  }
+}
+
+/** Reads and sums the results, with a progress bar. Throws as `mergeResults` does. */
+function readResults<Q, S>({ files, watch }: MergeRequest, kind: PartKind<Q, S>): Merged<Q, S> {
+  const all = files.length;
+  return mergeResults(kind, files, (done) => watch.onProgress({ done, all, unit: 'results' }));
+}
+
+/** Builds the outcome with a progress bar, which it clears for `onFailure` and at the end. */
+async function restore<Q, S, O, Report>(
+  { watch }: MergeRequest,
+  kind: PartKind<Q, S, O, Report>,
+  merged: Merged<Q, S>,
+  onFailure?: RestoreHost<Report>['onFailure'],
+): Promise<O> {
+  const outcome = await kind.restore(merged, {
+    onProgress: (done, all) => watch.onProgress({ done, all, unit: 'failures' }),
+    onFailure(report) {
+      watch.pause();
+      onFailure?.(report);
+    },
+  });
+  watch.pause();
+  return outcome;
+}
+
+async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
+  const { terminal, files, flags, watch } = request;
   if (isStoredCampaign(files[0]!)) return reportStored(terminal, files, flags);
-  const sum = merged(asked, fuzzPart, checkFuzz);
-  const { request, state, basis, parts } = sum;
-  const { spec, maxFailures } = request;
+  const merged = readResults(request, fuzzPart);
+  const { spec, maxFailures, strict } = merged.request;
   const scenario = watchedBy(registeredScenario(spec.scenario), spec.rules ?? {});
   const corpus = corpusFor(scenario, flags.regressions, spec.rules);
-  requireCorpus(corpus, basis['corpus'] ?? '', flags.regressions);
+  requireCorpus(corpus, merged.basis['corpus'] ?? '', flags.regressions);
   const reporters = new Reporters(terminal, flags.reporter);
   const reports: FailureReport[] = [];
   const onFailure = (report: FailureReport): void => {
@@ -223,166 +263,82 @@ async function mergeFuzz(asked: MergeRequest): Promise<ExitCode> {
     printFailure(reporters.console, report);
     reports.push(report);
   };
-  const failuresDirectory = state.found[0]?.directory ?? 'failures';
-  const first = await replayRegressions(
+  const failuresDirectory = merged.state.found[0]?.directory ?? 'failures';
+  const regressions = await replayRegressions(
     { scenario, regressions: corpus.regressions, maxFailures, failuresDirectory },
     { ...watch, onFailure },
   );
-  const isOver = first.error !== null || first.failures.length >= maxFailures;
-  await lookInto(asked, isOver ? [] : state.found, ({ seed, directory = '.' }) =>
-    onFailure(failureOf(scenario, spec, seed, directory)),
-  );
+  const isStopped = regressions.error !== null || regressions.failures.length >= maxFailures;
+  const outcome = isStopped ? null : await restore(request, fuzzPart, merged, onFailure);
   watch.pause();
   const end: FuzzConclusion = {
     scenario,
     spec,
-    outcome: isOver ? null : fuzzOutcomeOf(sum, reports),
-    regressions: first,
+    outcome,
+    regressions,
     reports,
     earlier: [],
     directory: failuresDirectory,
-    work: plural(parts, 'part'),
-    strict: request.strict || flags.strict === true,
+    work: plural(merged.parts, 'shard'),
+    strict: strict || flags.strict === true,
     verbose: flags.verbose === true,
     journal: null,
     pages: pagesOf(flags),
-    missing: missingWords(sum),
+    missing: missingWords(merged),
   };
   return conclude(end, reporters, { ...watch, onProgress() {} });
 }
 
-/** As one machine would have come to it. */
-export function fuzzOutcomeOf(
-  { request, state, parts, missing }: Merged<CampaignRequest, FuzzState>,
-  failures: readonly FailureReport[],
-): FuzzOutcome {
-  const { lastSeed, totals, digest, furtherFailures, limits, elapsedMs } = state;
-  return {
-    spec: request.spec,
-    lastSeed: missing.length === 0 ? lastSeed : null,
-    totals,
-    hash: digest.slice(0, 16),
-    found: failures.map((report) => noteOf(report)),
-    failures,
-    furtherFailures,
-    limits,
-    divergences: [],
-    error: null,
-    endedBy: 'done',
-    elapsedMs,
-    parts: { done: parts - missing.length, count: parts },
-  };
-}
-
-/** Merges the results of `coverage`. */
-
-async function mergeCoverage(asked: MergeRequest): Promise<ExitCode> {
-  const { terminal, flags, watch } = asked;
-  const { html, json } = flags;
+async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
+  const { terminal, flags } = request;
   checkFiles(flags);
-  const sum = merged(asked, coveragePart, checkFuzz);
-  const { spec, strict } = sum.request;
-  const scenario = watchedBy(registeredScenario(spec.scenario), spec.rules ?? {});
-  const failures: FailureReport[] = [];
-  await lookInto(asked, sum.state.found, ({ seed, directory = '.' }) => {
-    failures.push(failureOf(scenario, spec, seed, directory));
-  });
-  watch.pause();
-  return reportCoverage(terminal, fuzzOutcomeOf(sum, failures), {
-    scenario,
+  const merged = readResults(request, coveragePart);
+  const { spec, strict } = merged.request;
+  return reportCoverage(terminal, await restore(request, coveragePart, merged), {
+    scenario: watchedBy(registeredScenario(spec.scenario), spec.rules ?? {}),
     strict: strict || flags.strict === true,
-    missing: missingWords(sum),
-    html,
-    json,
+    missing: missingWords(merged),
+    html: flags.html,
+    json: flags.json,
   });
 }
 
-/** Merges the results of `lab`. */
-
-async function mergeLab(asked: MergeRequest): Promise<ExitCode> {
-  const { terminal, flags, watch } = asked;
-  const sum = merged(asked, labPart, requireSubject);
-  const { maxFailures: _, ...spec } = sum.request;
-  const { sums, found, limits, elapsedMs } = sum.state;
-  const totals = labTotalsOf(spec, sums);
-  const reporters = new Reporters(terminal, flags.reporter);
-  const failures: LabFailureReport[] = [];
-  await lookInto(asked, found, async (note) => {
-    const report = await labFailureAt(note, spec.without);
-    watch.pause();
-    printLabFailure(reporters.console, report);
-    failures.push(report);
-  });
-  watch.pause();
-  const outcome = {
-    ...totals,
-    spec,
-    sums,
-    failures,
-    furtherFailures: totals.failed - failures.length,
-    limits,
-    divergences: [],
-    error: null,
-    endedBy: 'done',
-    elapsedMs,
-  } as const;
-  return concludeLab(outcome, reporters, plural(sum.parts, 'part'), missingWords(sum));
+async function mergeLab(request: MergeRequest): Promise<ExitCode> {
+  const merged = readResults(request, labPart);
+  const reporters = new Reporters(request.terminal, request.flags.reporter);
+  const outcome = await restore(request, labPart, merged, (report) =>
+    printLabFailure(reporters.console, report),
+  );
+  return concludeLab(outcome, reporters, plural(merged.parts, 'shard'), missingWords(merged));
 }
 
-/** Merges the results of `bugs`. */
-
-function mergeBugs(asked: MergeRequest): Promise<ExitCode> {
-  const { terminal, flags, watch } = asked;
-  const { json, update } = flags;
-  if (update === true) checkPage();
-  const sum = merged(asked, huntsPart);
-  const { bugs } = sum.request;
-  if (update === true && bugs.length < PLANTED_BUGS.length) {
+async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
+  const { json, update = false } = request.flags;
+  if (update) checkPage();
+  const merged = readResults(request, huntsPart);
+  const { bugs } = merged.request;
+  if (update && bugs.length < PLANTED_BUGS.length) {
     throw usage('--update', `results of ${bugs.join(' ')}`, 'those of all planted bugs');
   }
-  watch.pause();
-  return Promise.resolve(
-    concludeHunts(terminal, huntsOutcome(sum.request, sum.state), {
-      work: plural(sum.parts, 'part'),
-      missing: missingWords(sum),
-      json,
-      update: update === true,
-    }),
-  );
+  return concludeHunts(request.terminal, await restore(request, huntsPart, merged), {
+    work: plural(merged.parts, 'shard'),
+    missing: missingWords(merged),
+    json,
+    update,
+  });
 }
 
-/** Merges the results of `crash-points`. */
-
-async function mergeCrashPoints(asked: MergeRequest): Promise<ExitCode> {
-  const { terminal, watch } = asked;
-  const sum = merged(asked, crashPart);
-  const { source, maxDecisions, limit } = sum.request;
-  const run = crashedRun(sum.request);
-  const places = crashPlacesOf({ ...run, maxDecisions: maxDecisions ?? undefined, limit });
-  const failures: CrashFailure[] = [];
-  await lookInto(asked, sum.state.found, (note) => {
-    const failure = crashFailureAt(places, { ...run, source }, note);
-    watch.pause();
-    printCrashFailure(terminal, failure, source);
-    failures.push(failure);
-  });
-  watch.pause();
-  const { found: _, failed, elapsedMs, ...totals } = sum.state;
-  const search = {
-    ...places,
-    ...totals,
-    failures,
-    furtherFailures: failed - failures.length,
-    limits: [],
-    divergences: [],
-    error: null,
-    endedBy: 'done',
-    elapsedMs,
-  } as const;
+async function mergeCrashPoints(request: MergeRequest): Promise<ExitCode> {
+  const { terminal } = request;
+  const merged = readResults(request, crashPart);
+  const { source } = merged.request;
+  const search = await restore(request, crashPart, merged, (failure) =>
+    printCrashFailure(terminal, failure, source),
+  );
   return concludeCrashSearch(terminal, search, {
     source,
-    unwatched: unwatchedIn(run),
-    elapsedMs,
-    missing: missingWords(sum),
+    unwatched: unwatchedIn(crashedRun(merged.request)),
+    elapsedMs: search.elapsedMs,
+    missing: missingWords(merged),
   });
 }
