@@ -1,6 +1,6 @@
 /**
- * What a campaign should have tested and has not: faults that never took effect, situations and cells never reached,
- * invariants never evaluated. A green campaign with such gaps is not as green as it looks.
+ * Finds what a campaign should have tested but did not: faults that never took effect, coverage
+ * points and cells never reached, and invariants never evaluated. Such gaps weaken a pass.
  */
 import type { Scenario, ScenarioFeature } from '../../scenarios/recipes/scenario.ts';
 import { ownRaft } from '../../scenarios/subject.ts';
@@ -20,10 +20,10 @@ import {
 } from '../../sim/check/invariants/catalogue.ts';
 
 export interface Gaps {
-  /** Faults that the scenario provides for and that never took effect. */
+  /** Faults that the scenario enables but that never took effect. */
   readonly faults: readonly FaultName[];
   readonly situations: readonly SituationName[];
-  /** Cells that so many runs should have reached, by name. */
+  /** The names of cells that this many runs should have reached. */
   readonly cells: readonly string[];
   /** Cells that were reached although they are declared impossible, by name. */
   readonly contradicted: readonly string[];
@@ -35,35 +35,36 @@ export interface Gaps {
   readonly undecided: number;
   /** Whether the scenario carries a planted bug that was not found. */
   readonly plantedBugMissed: boolean;
-  /** Schedules of the corpus that should show the planted bug and do not. */
+  /** Regressions that should expose the planted bug but do not. */
   readonly blindRegressions: readonly string[];
 }
 
 /**
- * What is expected in so many runs is asked for. If it is as frequent as it was when the rates were taken, it is missing
- * by chance in one campaign of e^20, or 500 million; should it become half as frequent, in one of 20,000.
+ * A cell is required if at least this many runs are expected to reach it. At the measured rate it
+ * is then missed by chance in one campaign of e^20 (500 million), and at half that rate in one of
+ * 20,000.
  */
 const EXPECTED_RUNS = 20;
 
-/** Situations that so many runs should reach are asked for in campaigns of any size: those of CI are as large. */
+/** Coverage points expected in this many runs, the size of a CI campaign, are always required. */
 const THOROUGH_RUNS = 1_500;
 
 const RATES: ReadonlyMap<string, number> = new Map(COVERAGE_RATES);
 
-/** Whether `runs` runs of the chaos scenario should reach a cell or a situation. */
+/** Whether `runs` runs of the chaos scenario should reach a cell or a coverage point. */
 export function isExpected(name: string, runs: number): boolean {
   const counted = RATES.get(name) ?? 0;
-  // The rate is an estimate: three standard deviations below it are hardly ever wrong.
+  // The rate is an estimate, so assume three standard deviations less.
   const atLeast = Math.max(0, counted - 3 * Math.sqrt(counted));
   return (atLeast / RATE_RUNS) * runs >= EXPECTED_RUNS;
 }
 
-/** The rules that watch the runs of a scenario. */
+/** The checks that are enabled in the runs of a scenario. */
 export function rulesOf(scenario: Scenario): RuleSet {
   return rulesFor(scenario.draw({ high: 0, low: 1 }, 3).config, completePeer(scenario.peer));
 }
 
-/** What became of every check in the runs of a scenario. */
+/** The status of every check after the runs of a scenario. */
 export function checksOf(scenario: Scenario, counts: CheckCounts): readonly CheckResult[] {
   const { without } = scenario.draw({ high: 0, low: 1 }, 3).config;
   return checkResults(completePeer(scenario.peer), counts, rulesOf(scenario).unwatched, without);
@@ -90,7 +91,8 @@ export function gapsOf(
   const { thorough, planted, peer } = scenario;
   const { invariants } = rulesOf(scenario);
   const catalogue = catalogueOf(completePeer(peer));
-  // The rates are those of our Raft. Another may have no snapshots, or send other messages under the same names.
+  // The rates are those of the built-in Raft. Others may lack snapshots or use messages
+  // differently.
   const isMeasured = planted || peer === ownRaft;
   const expected = invariants.filter(
     (rule) =>
@@ -105,7 +107,7 @@ export function gapsOf(
               tally.situations[name] === 0 && isExpected(name, Math.max(runs, THOROUGH_RUNS)),
           )
         : [],
-    // A peer with a planted bug may well go other ways, and its runs end early.
+    // A peer with a planted bug may behave differently, and its runs end early.
     cells:
       thorough && isMeasured && !planted
         ? catalogue.cells

@@ -1,6 +1,6 @@
 /**
- * Looks into a failing run: runs it again with recording, says what happened just before the end and which faults were
- * in effect, finds out whether a local finding leads to an end-to-end one, and writes the schedule file.
+ * Triages a failing run. Reruns it with recording, collects the last events and the active faults,
+ * checks whether a local violation leads to an end-to-end one, and writes the schedule file.
  */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -25,14 +25,14 @@ import { partingIn, unrepeated } from './nondeterminism.ts';
 
 const LINES_KEPT = 12;
 
-/** A run that a seed has drawn, and what it came to. Plain data. */
+/** The result of one seed's run. Plain data. */
 export interface Finding {
   readonly seed: bigint;
   readonly peers: number;
   readonly result: RunResult;
 }
 
-/** What the same schedule comes to if only the promises of the protocol are checked. */
+/** The outcome of the same schedule when only end-to-end invariants are checked. */
 export interface EndToEndView {
   /** The end-to-end (or liveness, or contract) violation, or null if the run ends without one. */
   readonly violation: Violation | null;
@@ -43,31 +43,28 @@ export interface EndToEndView {
 export interface FailureReport {
   readonly scenario: string;
   readonly seed: bigint;
-  /** The name of the schedule of the corpus that it was; undefined: the seed drew it. */
+  /** The name of the regression that failed; undefined for a generated run. */
   readonly regression?: string | undefined;
   readonly peers: number;
   readonly schedule: Schedule;
   readonly result: RunResult;
   readonly violation: Violation;
-  /** The events that cannot both be, if there are any. */
+  /** The events that contradict each other, if any. */
   readonly conflict: Conflict | null;
   /** The last events, one line each. */
   readonly lines: readonly string[];
-  /** Faults of the timeline (and strikes of adversaries) in effect at the end. */
+  /** The faults active at the end, from the timeline or from adversaries. */
   readonly faultsInEffect: readonly Fault[];
-  /** What the configuration did to messages, writes and clocks throughout. */
+  /** The configured conditions of the network, disks and clocks, described for the report. */
   readonly conditions: readonly string[];
-  /** For local findings only. */
+  /** Only for local violations. */
   readonly endToEnd: EndToEndView | null;
-  /** Where the schedule file is, or why it could not be written. */
+  /** The path of the schedule file, or the reason why it could not be written. */
   readonly artefact: string | null;
   readonly artefactError: RaftSimError | null;
 }
 
-/**
- * Throws RaftSimError E_NONDETERMINISM if the run comes out differently than it did in the worker, Error if it did not fail
- * there at all.
- */
+/** Triages a seed's failure. Throws as {@link reportFailure} does. */
 export function investigate(
   scenario: Scenario,
   finding: Finding,
@@ -80,15 +77,15 @@ export function investigate(
   return reportFailure(scenario, { schedule, result, source }, directory);
 }
 
-/** A run that has broken a property. */
+/** A run with a violation. */
 export interface FailingRun {
   readonly schedule: Schedule;
-  /** What it came to before. */
+  /** The result of the original run. */
   readonly result: RunResult;
   readonly source: string;
 }
 
-/** Throws RaftSimError E_NONDETERMINISM if the run comes out differently than before, Error if it had not failed at all. */
+/** Throws RaftSimError E_NONDETERMINISM if the rerun differs, and Error if the run did not fail. */
 export function reportFailure(
   scenario: Scenario,
   run: FailingRun,
@@ -97,11 +94,11 @@ export function reportFailure(
   const { schedule, source } = run;
   const trace = new TraceLines(completePeer(scenario.peer), { keep: LINES_KEPT });
   const recorded = recordRun(scenario.peer, schedule, { trace });
-  // A peer that changes what it was given may well break something else when that is not frozen, as here it is.
+  // The rerun freezes values. A peer that mutates its input may have failed differently before.
   const impure = recorded.result.violation?.kind === 'contract';
   const result = impure ? recorded.result : run.result;
   const { violation } = result;
-  if (violation === null) throw new Error('investigate: the run did not break a property');
+  if (violation === null) throw new Error('reportFailure: the run has no violation');
   if (recorded.result.hash !== result.hash) {
     throw unrepeated({
       source,
@@ -155,7 +152,7 @@ function writeFailure(
   }
 }
 
-/** `election-safety-0123456789abcdef.json`: made of what was found, so that the same failure always has the same file. */
+/** For example, `election-safety-0123456789abcdef.json`. The same failure gets the same name. */
 export function failureFileName(property: string, hash: string, extension = 'json'): string {
   return `${property.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')}-${hash}.${extension}`;
 }
@@ -164,7 +161,7 @@ function conditionsOf(config: SimulationConfig): readonly string[] {
   const { network, disk, clocks, adversaries } = config;
   const words: string[] = [];
   if (network.lossPpm > 0) words.push(`${share(network.lossPpm)} of messages lost`);
-  if (network.duplicatePpm > 0) words.push(`${share(network.duplicatePpm)} doubled`);
+  if (network.duplicatePpm > 0) words.push(`${share(network.duplicatePpm)} duplicated`);
   if (network.stragglerPpm > 0)
     words.push(`${share(network.stragglerPpm)} late by up to ${network.stragglerMaxUs / 1000} ms`);
   if (disk.onCrash === 'lose') words.push('crashes lose unfinished writes');
@@ -179,12 +176,14 @@ function share(ppm: number): string {
   return `${ppm / 10_000} %`;
 }
 
-/** The conflict behind a failure, for reports, which have no recording at hand. */
 
-/** A recording holds every state. A report must not run out of memory for it. */
+/** A recording holds every state, and a report must not run out of memory for it. */
 const MOST_EVENTS = 200_000;
 
-/** Records the run that ended in `result`. Null if no two events are at odds in it, or if it cannot be recorded. */
+/**
+ * Records the run that ended in `result` and finds the conflicting events. Null if there are none,
+ * or if the run cannot be recorded.
+ */
 export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult): Conflict | null {
   const kind = result.violation?.kind;
   if (kind !== 'local' && kind !== 'end-to-end') return null;

@@ -1,13 +1,13 @@
-/** Runs that should have been the same and were not: where they part, and the error that says so. */
+/** Finds where two runs of the same schedule diverge, and reports it. */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { AnswerLog, partingOf, type Parting } from '../../record/parting.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 
-const HINT = 'Something outside the schedule decides: a clock, chance, or state kept between runs.';
+const HINT = 'The run depends on more than its schedule: a clock, randomness, or state kept between runs.';
 
-/** Where two further runs of `schedule` part; null: these two are the same. */
+/** Runs `schedule` twice more and returns where the runs diverge; null if they agree. */
 export function partingIn(peer: Peer, schedule: Schedule): Parting | null {
   return partingOf(answersIn(peer, schedule), answersIn(peer, schedule));
 }
@@ -23,14 +23,14 @@ function answersIn(peer: Peer, schedule: Schedule): AnswerLog {
 /** Two runs that differ. */
 export interface Unrepeated {
   readonly source: string;
-  /** What they came to: a hash, and perhaps after how many events. */
+  /** The outcome of each run: its hash, and optionally its number of events. */
   readonly first: string;
   readonly second: string;
   readonly parting: Parting | null;
   readonly hint?: string;
 }
 
-/** E_NONDETERMINISM, with the first answer that differs if it is known. */
+/** Builds E_NONDETERMINISM, naming the first output that differs if it is known. */
 export function unrepeated({
   source,
   first,

@@ -25,9 +25,9 @@ import { unrepeated, partingIn } from './nondeterminism.ts';
 export type TraceSink = (number: number, lines: readonly string[]) => void;
 
 /**
- * How the run compares with its file. `unknown`: there is nothing to compare with. `other-semantics`: an older or newer
- * engine wrote the file, so only the outcome can be compared. `changed`: a schedule of decisions came to something else,
- * because the peer, the checks or the file has changed since.
+ * How a run compares with its file. `unknown`: the file has no recorded outcome. `other-semantics`:
+ * an older or newer engine wrote the file, so only the verdict can be compared. `changed`: the
+ * outcome differs because the peer, the checks or the file has changed.
  */
 export type Comparison =
   | { readonly kind: 'unknown' }
@@ -36,12 +36,13 @@ export type Comparison =
   | {
       readonly kind: 'changed';
       readonly outcome: ChangedOutcome;
-      /** Whether only the outcome is another, or none at all. */
+      /** Whether the run had the same events as the recorded one. */
       readonly sameSteps: boolean;
     };
 
 /**
- * `same`: the recorded violation, or none where none was recorded; `gone`: there was one and is none; `other`: all else.
+ * `same`: the recorded violation, or again none. `gone`: the recorded violation no longer occurs.
+ * `other`: anything else.
  */
 export type ChangedOutcome = 'same' | 'gone' | 'other';
 
@@ -67,7 +68,7 @@ export function replay(
   });
 }
 
-/** Throws RaftSimError E_INAPPLICABLE if decisions of the schedule in `source` were passed over in its run. */
+/** Throws RaftSimError E_INAPPLICABLE if the run skipped any decision of the schedule. */
 export function requireApplicable({ inapplicable }: RunResult, source: string): void {
   const [first] = inapplicable;
   if (first === undefined) return;
@@ -86,9 +87,10 @@ export function requireApplicable({ inapplicable }: RunResult, source: string): 
 }
 
 /**
- * Compares a run with what its file says. Throws RaftSimError E_DIVERGED if an engine of the same semantics recorded
- * something else for a drawn schedule of the same code. If that is known to have changed, or the schedule is one of
- * decisions, which still mean something then, the difference is returned.
+ * Compares a run with the outcome that its file recorded. Throws RaftSimError E_DIVERGED if a
+ * generated schedule gives a different outcome with the same engine semantics and code. Returns the
+ * difference if the code is known to have changed, or if the schedule consists of decisions, which
+ * stay meaningful when the code changes.
  */
 export function compare(file: ScheduleFile, run: RecordedRun, source: string): Comparison {
   const { expect, engine } = file;
@@ -120,7 +122,7 @@ export function compare(file: ScheduleFile, run: RecordedRun, source: string): C
   });
 }
 
-/** A file holds the property and who broke it, not the words in which it was broken. */
+/** A file records the invariant and the server that violated it, but not the message. */
 function changedOutcome(expect: Expectation, { verdict, violation }: RunResult): ChangedOutcome {
   if (expect.verdict !== verdict) {
     return expect.verdict === 'violation' && verdict === 'pass' ? 'gone' : 'other';

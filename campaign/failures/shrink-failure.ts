@@ -1,6 +1,6 @@
 /**
- * Shrinks a failing schedule and keeps the smallest one found so far in a file: whatever happens meanwhile, the file on
- * disk is a whole one that fails.
+ * Shrinks a failing schedule and keeps the smallest one so far in a file. Even if the process is
+ * killed, that file is complete and fails.
  */
 import { existsSync } from 'node:fs';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
@@ -22,13 +22,13 @@ import { isReplaceable, writeArtefactTo } from '../../project/files/artefact.ts'
 import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 
-/** So often others get their turn: signals, the progress bar. */
+/** How often to yield to signal handlers and the progress bar. */
 const BREATH_MS = 50;
-/** So often the best so far is written. */
+/** How often the smallest schedule so far is written. */
 const WRITE_EVERY_MS = 2_000;
-/** Runs spent on what in the result mattered. */
+/** The budget of runs for finding which steps of the result are necessary. */
 const NECESSITY_RUNS = 1_000;
-/** Longer stories are not asked what in them mattered. */
+/** Longer counterexamples skip that analysis. */
 const MAX_STEPS_ASKED = 300;
 
 export interface ShrinkRequest {
@@ -36,32 +36,32 @@ export interface ShrinkRequest {
   readonly schedule: Schedule;
   /** Names the schedule in errors. */
   readonly source: string;
-  /** Where the result goes. */
+  /** The path of the result. */
   readonly output: string;
   readonly maxRuns: number;
-  /** Wall-clock time after which no run begins; undefined: no limit. */
+  /** Wall-clock time after which no run starts; undefined for no limit. */
   readonly timeMs: number | undefined;
-  /** Whether to go on from what is in the output file, if it is there. */
+  /** Whether to continue from the output file, if it exists. */
   readonly resume: boolean;
 }
 
 export interface ShrinkHost {
-  /** A monotone clock. */
+  /** A monotonic clock. */
   nowMs(): number;
-  /** Asks to end early; the best so far is kept. */
+  /** Requests an early stop. The smallest schedule so far is kept. */
   readonly interrupt: AbortSignal;
   onProgress(progress: ShrinkProgress): void;
 }
 
 export interface ShrinkReport {
   readonly result: ShrinkResult;
-  /** The shrunk run, once more. */
+  /** A recording of the shrunk run. */
   readonly recorded: RecordedRun;
   readonly story: Story;
   readonly interrupted: boolean;
-  /** Whether the time was over before the runs. */
+  /** Whether the time ran out before the budget of runs did. */
   readonly timeIsUp: boolean;
-  /** Whether `result.best` is that of an earlier shrink, which this one did not get as small. */
+  /** Whether `result.best` comes from an earlier shrink, which got further than this one. */
   readonly isEarlier: boolean;
 }
 
@@ -108,7 +108,7 @@ export async function shrinkFailure(
   }
 }
 
-/** What an earlier shrink of this schedule came to, if it is there; it must fail in the same way. */
+/** The result of an earlier shrink, if there is one. It must fail with the same signature. */
 function resumed({ scenario, schedule, output, source }: ShrinkRequest): Schedule {
   if (!existsSync(output)) return schedule;
   const { file } = readSchedule(output);
@@ -132,7 +132,7 @@ function notResumable(source: string, found: string, expected: string): RaftSimE
   return new RaftSimError('E_USAGE', { source, found, expected, hint });
 }
 
-/** What is in the output file, if that still breaks a property of the same scenario. */
+/** The schedule in the output file, if it is of the same scenario and still fails. */
 function earlierResult({ scenario, output }: ShrinkRequest): Failing | null {
   if (!existsSync(output)) return null;
   try {
@@ -140,7 +140,7 @@ function earlierResult({ scenario, output }: ShrinkRequest): Failing | null {
     if (schedule.scenario !== scenario.name || schedule.decisions === undefined) return null;
     return shrink(scenario.peer, schedule, 1)?.best ?? null;
   } catch (error) {
-    // Whatever else it is, it is no result to keep.
+    // An invalid file is not a result worth keeping.
     if (error instanceof RaftSimError) return null;
     throw error;
   }

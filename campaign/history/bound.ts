@@ -1,33 +1,34 @@
 /**
- * How often runs may fail after what was seen, whoever looks when: a bound that holds for all numbers of runs at once. One
- * for a number that was fixed beforehand would be wrong more often with each look, and a history is looked at each morning.
+ * An upper bound on the failure rate that is valid for all numbers of runs at once. A history is
+ * inspected every morning, and a fixed-sample bound would be wrong more often with each inspection.
  *
- * It is a confidence sequence by the method of mixtures (Robbins 1970; Howard, Ramdas, McAuliffe, Sekhon 2021). Somebody bets
- * against "a share p of all runs fails", at fair odds: if that is true, he will ever have 1/ERROR times his stake with a
- * probability of at most ERROR (Ville 1939). Each p at which he has that much is refused. Most of his stake says that no run
- * fails, so that the bound without a failure is hardly above the 3/n of a fixed number; the rest is spread over all shares,
- * most over small ones.
+ * This is a confidence sequence by the method of mixtures (Robbins 1970; Howard, Ramdas, McAuliffe,
+ * Sekhon 2021). A gambler bets at fair odds against "a fraction p of all runs fails". If that is
+ * true, the probability that the wealth ever reaches 1/ERROR times the stake is at most ERROR
+ * (Ville 1939), so every p at which it does is rejected. Most of the stake is on no run failing,
+ * which keeps the bound without failures close to the fixed-sample 3/n. The rest is spread over all
+ * rates, favouring small ones.
  */
 
-/** One bound in twenty may ever be wrong. */
+/** The probability that the bound is ever wrong. */
 export const ERROR = 0.05;
 
-/** The part of the stake on "no run fails"; the rest is spread as Beta(SMALL, 1). */
+/** The fraction of the stake on "no run fails". The rest is spread as Beta(SMALL, 1). */
 const ON_NONE = 0.9;
 const SMALL = 0.1;
 
 const STEPS = 100;
 
 /**
- * The largest share of failing runs that `failures` in `runs` allow. Runs must be independent, as those of different seeds
- * are.
+ * The largest failure rate consistent with `failures` in `runs`. The runs must be independent, as
+ * those of different seeds are.
  */
 export function failureBound(failures: number, runs: number): number {
   if (runs === 0) return 1;
   const passes = runs - failures;
   const spread = Math.log(1 - ON_NONE) + logBeta(SMALL + failures, 1 + passes) - logBeta(SMALL, 1);
   const won = failures === 0 ? Math.log(ON_NONE + Math.exp(spread)) : spread;
-  // Refused is each share that makes this outcome ERROR times less likely than what was won on it.
+  // A rate is rejected if its likelihood is below ERROR times that of the mixture.
   const isAllowed = (share: number): boolean =>
     (failures === 0 ? 0 : failures * Math.log(share)) +
       (passes === 0 ? 0 : passes * Math.log1p(-share)) >
@@ -45,7 +46,7 @@ function logBeta(a: number, b: number): number {
   return logGamma(a) + logGamma(b) - logGamma(a + b);
 }
 
-/** Stirling's series, from where it is exact enough on. */
+/** Stirling's series, after shifting the argument to where the series is accurate. */
 function logGamma(value: number): number {
   let x = value;
   let before = 0;

@@ -1,4 +1,6 @@
-/** Where a campaign goes on that runs again and again, each time with new seeds, for as long as the code stays the same. */
+/**
+ * Finds the first untested seed for `fuzz --since`, which takes new seeds until the code changes.
+ */
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
@@ -14,17 +16,17 @@ import { rulesKey, type History, type PastResult } from './history.ts';
 
 export interface Continuation {
   readonly firstSeed: bigint;
-  /** The result that it goes on behind; null: there is none of this code. */
+  /** The result to continue after; null if there is none for this code. */
   readonly behind: PastResult | null;
-  /** Whether there are results of the same runs, but of other code. */
+  /** Whether there are results with the same options but different code. */
   readonly isOtherCode: boolean;
-  /** Results that cannot be read, and why. */
+  /** The errors of results that cannot be read. */
   readonly unread: readonly RaftSimError[];
 }
 
 /**
- * The first seed from that of `spec` on that lies behind all that the same code has done. Throws RaftSimError E_USAGE while
- * another process adds to the same history.
+ * The first seed, from `spec.firstSeed` on, after all that this code has tested. Throws
+ * RaftSimError E_USAGE while another process is adding to the same history.
  */
 export function continuationOf(scenario: Scenario, spec: FuzzSpec, history: History): Continuation {
   const { results } = history;
@@ -32,7 +34,7 @@ export function continuationOf(scenario: Scenario, spec: FuzzSpec, history: Hist
   const alike = results
     .filter((result) => isAlike(result, scenario, spec) && nextOf(result) <= MAX_SEED)
     .toSorted((a, b) => (nextOf(a) > nextOf(b) ? -1 : 1));
-  // Without a digest of its sources, and with options of a configuration file, only runs tell what code it was.
+  // A source digest may be absent and does not cover configuration options, so rerun to be sure.
   const behind = alike.find((result) => isSameCode(result, unread)) ?? null;
   if (behind !== null && !behind.ended && isAlive(behind.owner)) throw running(behind);
   const next = behind === null ? 0n : nextOf(behind);
@@ -70,15 +72,15 @@ function isAsked(runs: PastResult['runs'], spec: FuzzSpec): boolean {
 }
 
 /**
- * The first seed of a campaign behind that of `result`. Parts of one without an end lie far apart: the next one begins so
- * much later as the part has done, so that each of its parts, however many, lies behind.
+ * The first seed of the campaign that follows `result`. The shards of an unbounded campaign are far
+ * apart, so advancing the first seed by one shard's runs advances every shard, however many.
  */
 function nextOf({ request, lastSeed, totals }: PastResult): bigint {
   const isEndless = request.lastSeed === MAX_SEED;
   return isEndless ? request.firstSeed + BigInt(totals.runs) : lastSeed + 1n;
 }
 
-/** Whether the first and the last run still come out the same. Adds to `unread` if it cannot tell. */
+/** Whether the first and last run still have the same hashes. Adds to `unread` on other errors. */
 function isSameCode({ path }: PastResult, unread: RaftSimError[]): boolean {
   try {
     checkFuzz(parseJournal(readTextFile(path, 'the result of a campaign'), path, fuzzPart), path);
@@ -94,7 +96,7 @@ function running({ path, owner: { pid } }: PastResult): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source: path,
     found: `a campaign that is running, as process ${pid}`,
-    expected: 'one that has ended, to go on behind it',
-    hint: 'Let it finish, or stop it; use --jobs to have more workers.',
+    expected: 'a finished campaign to continue from',
+    hint: 'Let it finish, or stop it. Use --jobs for more workers.',
   });
 }

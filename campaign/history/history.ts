@@ -1,6 +1,7 @@
 /**
- * What the results that are kept say of past campaigns. A history outlives versions of raft-sim: only what all of them write is
- * read, and what cannot be read is told, not thrown, as one bad file must not end what runs each night.
+ * Reads a directory of past fuzz results. A history outlives versions of raft-sim, so only the
+ * fields that all versions write are required. Unreadable files are reported and skipped: one bad
+ * file must not stop a nightly job.
  */
 import { statSync, existsSync } from 'node:fs';
 import { z } from 'zod';
@@ -27,7 +28,7 @@ const date = z
   })
   .transform((value) => Date.parse(value));
 
-/** Other fields may be there, and are passed over. */
+/** Unknown fields are ignored. */
 const schema = z.object({
   engine: z.object({ name: text(100), version: text(100), semantics: count }),
   peer: z.object({ name: text(100), code: text(100).optional() }),
@@ -51,6 +52,7 @@ const schema = z.object({
       violations: count,
       limits: count,
       events: count,
+      excused: count.default(0),
       tally: z.object({ situations: z.record(text(100), count) }),
     }),
     failures: z.array(
@@ -67,15 +69,14 @@ const schema = z.object({
 
 type Raw = z.infer<typeof schema>;
 
-/** A campaign, or a part of one, as far as it came. */
+/** The result of a campaign or shard, which may be incomplete. */
 export interface PastResult extends Pick<Raw, 'engine' | 'peer' | 'owner' | 'ended' | 'commit'> {
   readonly path: string;
   readonly writtenMs: number;
-  /** Which runs a seed draws, and who judges them. */
   readonly runs: RunsAsked;
-  /** As it was asked for: of all parts. */
+  /** The requested seeds, across all shards. */
   readonly request: { readonly firstSeed: bigint; readonly lastSeed: bigint };
-  /** The seeds done here, one behind the other. */
+  /** The consecutive seeds that this result covers. */
   readonly firstSeed: bigint;
   readonly lastSeed: bigint;
   readonly elapsedMs: number;
@@ -83,23 +84,23 @@ export interface PastResult extends Pick<Raw, 'engine' | 'peer' | 'owner' | 'end
   readonly failures: Raw['done']['failures'];
 }
 
-/** What two campaigns have in common if a seed means the same in both. */
+/** The options that must be equal for a seed to mean the same run in two campaigns. */
 export interface RunsAsked {
   readonly scenario: string;
   readonly peersMin: number;
   readonly peersMax: number;
-  /** Which rules watch, as JSON. */
+  /** The choice of checks, as JSON. */
   readonly rules: string;
 }
 
 export interface History {
   /** The oldest first. */
   readonly results: readonly PastResult[];
-  /** Files that cannot be read, and why. */
+  /** The errors of files that cannot be read. */
   readonly unread: readonly RaftSimError[];
 }
 
-/** All results below `directory`; none if it is not there. */
+/** Reads all results below `directory`. A missing directory is an empty history. */
 export function readHistory(directory: string): History {
   const results: ReadResult[] = [];
   const unread: RaftSimError[] = [];
@@ -134,7 +135,7 @@ function pathsIn(directory: string): readonly string[] {
   return existsSync(directory) ? resultsAt(directory).toSorted() : [];
 }
 
-/** Null: the journal of a campaign whose outcome is not kept, or of another kind of campaign. Throws RaftSimError. */
+/** Null for a journal that is not a result, or not of `fuzz`. Throws RaftSimError. */
 function readResult(path: string): ReadResult | null {
   const what = 'the result of a campaign';
   const parsed = migrateJournal(parseCheckedJson(readTextFile(path, what), path, what));
@@ -164,7 +165,7 @@ function readResult(path: string): ReadResult | null {
   };
 }
 
-/** The same text for the same choice of rules. */
+/** A comparable form of a choice of checks. */
 export function rulesKey(rules: unknown): string {
   return jsonText(rules ?? {});
 }

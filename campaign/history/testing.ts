@@ -1,4 +1,4 @@
-/** Results of campaigns that nobody has run, for tests of what a history says. */
+/** Writes fake campaign results, for tests of histories. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageVersion } from '../../project/files/package-version.ts';
@@ -12,9 +12,10 @@ export interface Made {
   readonly commit?: string;
   /** A digest of the peer's sources. */
   readonly code?: string;
-  /** Signatures of the failures, each with the seed that has met it. */
+  /** The seed of each failure, by signature. */
   readonly failures?: Readonly<Record<string, number>>;
   readonly violations?: number;
+  readonly excused?: number;
   readonly eventsPerSecond?: number;
   readonly missing?: readonly string[];
   readonly scenario?: string;
@@ -22,7 +23,7 @@ export interface Made {
 
 const SITUATIONS = ['leader-elected', 'split-vote', 'figure-8-window', 'tail-lost'];
 
-/** Writes a result as fuzz leaves it, as far as a history reads it. */
+/** Writes the fields of a fuzz result that a history reads. Returns the path. */
 export function leaveResult(directory: string, made: Made): string {
   const { date, first, runs, commit, code, failures = {}, missing = [] } = made;
   const events = runs * 500;
@@ -51,6 +52,7 @@ export function leaveResult(directory: string, made: Made): string {
         runs,
         violations: made.violations ?? Object.keys(failures).length,
         limits: 0,
+        excused: made.excused,
         events,
         tally: { situations: Object.fromEntries(situations) },
       },

@@ -1,5 +1,6 @@
 /**
- * What a history comes to: for each peer, and each way in which its runs are drawn, the days, the versions and the failures.
+ * Summarises a history by day, by code version and by failure, separately for each peer and set of
+ * options. The summaries are written by `trends --json`, so their field names are fixed.
  */
 import { dirname, join } from 'node:path';
 import type { RaftSimError } from '../../lib/errors.ts';
@@ -10,7 +11,7 @@ import { failureBound, ERROR } from './bound.ts';
 import type { History, PastResult, RunsAsked } from './history.ts';
 
 export interface Trends {
-  /** The one that ran last comes first. */
+  /** The most recently run first. */
   readonly trends: readonly Trend[];
   readonly unread: readonly RaftSimError[];
 }
@@ -21,11 +22,11 @@ export interface Trend {
   readonly results: number;
   readonly runs: number;
   readonly events: number;
-  /** Those on which a campaign ended, the first one first. */
+  /** The days on which a campaign ended, the oldest first. */
   readonly days: readonly Day[];
   /** The newest last. */
   readonly versions: readonly Version[];
-  /** Those that the newest version has come first. */
+  /** The failures of the newest version come first. */
   readonly failures: readonly FailureTrend[];
 }
 
@@ -35,9 +36,9 @@ export interface Day {
   readonly runs: number;
   readonly events: number;
   readonly violations: number;
-  /** Of all machines, one after the other. */
+  /** Summed over all machines. */
   readonly elapsedMs: number;
-  /** The names of the situations that were reached. */
+  /** The names of the coverage points that were reached. */
   readonly reached: readonly string[];
 }
 
@@ -77,23 +78,24 @@ function dateOf({ writtenMs }: PastResult): string {
   return new Date(writtenMs).toISOString().slice(0, 10);
 }
 
-/** The versions of the code that a history has seen, and what can be said of each. */
 
-/** Code that did not change: what is said of one run of it holds for all. */
+/** One version of the code. Its runs are samples of the same distribution. */
 export interface Version {
   readonly raftSim: string;
-  /** A digest of the peer's sources; null: it is one that comes with raft-sim. */
+  /** A digest of the peer's sources; null for a built-in peer. */
   readonly code: string | null;
   /** The first commit that had this code, if that is known. */
   readonly commit: string | null;
   /** When its first campaign ended. */
   readonly firstMs: number;
-  /** Runs that came to their end, each seed once. */
+  /** Completed runs, counting each seed once. */
   readonly runs: number;
   readonly violations: number;
-  /** The share of runs that fails is below this, with 95 %, whoever looks when. */
+  /** Violations that a lease on a clock outside its bounds explains. They are not failures. */
+  readonly excused: number;
+  /** An upper bound on the failure rate, with 95 % confidence. See bound.ts. */
   readonly bound: number;
-  /** The names of the situations that it has never reached. */
+  /** The names of the coverage points that it never reached. */
   readonly missing: readonly string[];
 }
 
@@ -103,14 +105,14 @@ export interface Campaigns {
   readonly results: readonly PastResult[];
 }
 
-/** By when they ran last: a version may come back. `results`: the oldest first. */
+/** Sorted by their latest result, because code may be reverted. `results` are oldest first. */
 export function versionsOf(results: readonly PastResult[]): readonly Campaigns[] {
   return groupedBy(results, codeOf)
     .map((group) => ({ version: versionOf(group), results: group }))
     .toSorted((a, b) => a.results.at(-1)!.writtenMs - b.results.at(-1)!.writtenMs);
 }
 
-/** Without a digest of its sources a peer may change with each commit. */
+/** Without a source digest, every commit counts as a new version. */
 function codeOf({ engine, peer, commit }: PastResult): string {
   return JSON.stringify([campaignVersion(engine.version), engine.semantics, peer.code ?? commit]);
 }
@@ -129,12 +131,13 @@ function versionOf(results: readonly PastResult[]): Version {
     firstMs: writtenMs,
     runs,
     violations,
+    excused: sum(distinct, ({ totals }) => totals.excused),
     bound: failureBound(Math.min(violations, runs), runs),
     missing: namesIn(results).filter((name) => !reached.includes(name)),
   };
 }
 
-/** The same seed gives the same run, which says nothing new: of results that overlap, one counts. */
+/** Keeps one of each group of overlapping results, as a repeated seed is no new evidence. */
 function withoutRepeats(results: readonly PastResult[]): readonly PastResult[] {
   const bySeed = results.toSorted(
     (a, b) => Number(a.firstSeed - b.firstSeed) || Number(b.lastSeed - a.lastSeed),
@@ -147,7 +150,7 @@ function withoutRepeats(results: readonly PastResult[]): readonly PastResult[] {
   return kept;
 }
 
-/** Failures of runs that only results beside `distinct` have: they must not be passed over, even if their runs are. */
+/** Counts the failures outside `distinct`. They must count even though their runs do not. */
 function failuresBeside(distinct: readonly PastResult[], all: readonly PastResult[]): number {
   const seeds = new Set(all.flatMap(({ failures }) => failures.map(({ seed }) => seed)));
   const isIn = (seed: bigint): boolean =>
@@ -155,7 +158,7 @@ function failuresBeside(distinct: readonly PastResult[], all: readonly PastResul
   return [...seeds].filter((seed) => !isIn(seed)).length;
 }
 
-/** The names of the situations that were reached. */
+/** The names of the coverage points that were reached. */
 export function reachedIn(results: readonly PastResult[]): readonly string[] {
   return namesIn(results).filter((name) =>
     results.some(({ totals }) => (totals.tally.situations[name] ?? 0) > 0),
@@ -168,15 +171,16 @@ function namesIn(results: readonly PastResult[]): readonly string[] {
 
 /** The failures of a history, each kind once: since when there has been one, and whether it has gone. */
 
+/** One distinct failure over time. */
 export interface FailureTrend {
   readonly signature: string;
   readonly property: string;
   readonly kind: string;
   readonly first: Sighting;
   readonly last: Sighting;
-  /** How many runs it took to meet it, on average. */
+  /** The mean number of runs needed to find it. */
   readonly took: number;
-  /** Null: the newest version has it. */
+  /** Null if the newest version has the failure. */
   readonly gone: Gone | null;
 }
 
@@ -184,18 +188,18 @@ export interface Sighting {
   readonly atMs: number;
   readonly seed: bigint;
   readonly version: Version;
-  /** Where the campaign has left its schedule file. */
+  /** The path of its schedule file. */
   readonly file: string;
 }
 
 export interface Gone {
   /** The first version without it. */
   readonly since: Version;
-  /** How many runs there have been without it, of that version and those behind it. */
+  /** The runs without it, of that version and all later ones. */
   readonly runs: number;
-  /** How likely it is that it would not have been met in so many runs, had nothing changed. */
+  /** The probability of missing it in that many runs if nothing had changed. */
   readonly luck: number;
-  /** Whether that is unlikely enough to say so. */
+  /** Whether that probability is low enough to call the failure fixed. */
   readonly isMended: boolean;
 }
 
@@ -206,7 +210,7 @@ interface Met extends Sighting {
   readonly campaigns: Campaigns;
 }
 
-/** `versions`: the newest last. Failures that it has come first, then those that may have gone. */
+/** `versions` are oldest first. The failures of the newest come first, fixed ones last. */
 export function failuresOf(versions: readonly Campaigns[]): readonly FailureTrend[] {
   const met = versions.flatMap((campaigns) => metIn(campaigns));
   return groupedBy(withCurrentSignatures(met), ({ signature }) => signature)
@@ -257,7 +261,7 @@ function failureOf(met: readonly Met[], versions: readonly Campaigns[]): Failure
     having.flatMap(({ results }) => results),
     (result) => runsUntil(signature, result),
   );
-  // A seed that was run again has not met it once more.
+  // A seed that was run twice counts as one sighting.
   const times = groupedBy(met, ({ seed, campaigns }) => {
     return `${versions.indexOf(campaigns)} ${seed}`;
   }).length;
@@ -277,15 +281,16 @@ function sightingOf({ atMs, seed, version, file }: Met): Sighting {
   return { atMs, seed, version, file };
 }
 
-/** A campaign notes the first run of each kind of failure: what comes behind that says nothing of it. */
+/** A campaign stores only the first run of each failure, so its later runs are no evidence. */
 function runsUntil(signature: string, { failures, firstSeed, totals }: PastResult): number {
   const note = failures.find((each) => each.signature === signature);
   return note === undefined ? totals.runs : Number(note.seed - firstSeed) + 1;
 }
 
 /**
- * Had nothing changed, the sightings could lie anywhere among all runs. That all of them lie among the first `before` has this
- * probability: a failure met once in 1,000 runs must stay away for 19,000.
+ * If nothing had changed, the sightings could fall anywhere among all runs. `luck` is the
+ * probability that all of them fall among the first `before`. A failure seen once in 1,000 runs
+ * must be absent for 19,000 to count as fixed.
  */
 function goneIn(newer: readonly Campaigns[], before: number, times: number): Gone {
   const runs = sum(newer, ({ version }) => version.runs);
@@ -293,9 +298,8 @@ function goneIn(newer: readonly Campaigns[], before: number, times: number): Gon
   return { since: newer[0]!.version, runs, luck, isMended: luck <= ERROR };
 }
 
-/** Lists taken apart, and added up. */
 
-/** In the order in which the first of each group comes. */
+/** Groups are in the order of their first element. */
 export function groupedBy<T>(
   all: readonly T[],
   keyOf: (one: T) => string,

@@ -1,4 +1,4 @@
-/** Puts a temporal query to many runs, spread over workers. The answer does not depend on their number. */
+/** Evaluates a temporal query on many runs. The answer does not depend on the number of workers. */
 import { parseQuery } from '../../../record/predicates/query.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import type { Plan } from '../../engine/kind.ts';
@@ -19,7 +19,7 @@ const MATCHES_KEPT = 10;
 export interface Tally {
   runs: number;
   matching: number;
-  /** See {@link Reply}. */
+  /** The numbers of runs with {@link Reply.isCut} and with {@link Reply.isUntimed}. */
   cut: number;
   untimed: number;
   /** The first runs that match. */
@@ -28,14 +28,14 @@ export interface Tally {
   nowhere: readonly string[];
 }
 
-/** Throws RaftSimError E_USAGE if `query` is none for these runs. */
+/** Validates `query` against these runs. Throws RaftSimError E_USAGE if it is invalid. */
 export function questionOf(
   query: string,
   population: Population,
   { first, last }: Seeds,
 ): Question {
   const { peer, size } = recordSeed(population, first);
-  // A peer that declares no kinds of message shows them by sending them.
+  // If the peer declares no message kinds, learn them from a few runs.
   for (let seed = first + 1n; seed <= last && seed < first + SEEDS_A_JOB; seed++) {
     if (!peer.declaresKinds) recordSeed(population, seed);
   }
@@ -47,7 +47,7 @@ export function questionOf(
   return { ...population, query, vocabulary };
 }
 
-/** Rejects on errors of the simulator itself only. */
+/** Rejects only on internal errors. */
 export async function askRuns(
   question: Question,
   seeds: Seeds,

@@ -1,4 +1,4 @@
-/** In a worker: records runs and puts a temporal query to each. */
+/** The worker side of `ask`: records runs and evaluates a temporal query on each. */
 import { timelineOf } from '../../../debugger/event-facts.ts';
 import type { Vocabulary } from '../../../record/predicates/facts.ts';
 import { firstMatch, parseQuery } from '../../../record/predicates/query.ts';
@@ -9,7 +9,7 @@ import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Kind } from '../../engine/kind.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
 
-/** Which runs seeds draw. Plain data. */
+/** The parameters that generate a run from a seed. Plain data. */
 export interface Population extends PeerRange {
   readonly scenario: string;
   readonly rules: RuleChoice;
@@ -20,7 +20,7 @@ export interface Question extends Population {
   readonly vocabulary: Vocabulary;
 }
 
-/** Seeds, both ends included. */
+/** An inclusive range. */
 export interface Seeds {
   readonly first: bigint;
   readonly last: bigint;
@@ -28,12 +28,12 @@ export interface Seeds {
 
 export interface Reply {
   readonly seed: bigint;
-  /** The events that match; null: the run does not. */
+  /** The numbers of the matching events; null if the run does not match. */
   readonly match: readonly number[] | null;
   readonly events: number;
   /** Whether a violation or a limit ended it. */
   readonly isCut: boolean;
-  /** Whether the query measures time, and a part of the run has no clock. */
+  /** Whether the query measures time but some of the run has no clock. */
   readonly isUntimed: boolean;
 }
 

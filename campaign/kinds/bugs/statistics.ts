@@ -1,7 +1,7 @@
 /**
- * Estimates from hunts of which some were given up at a cap. What is averaged is the *restricted mean*: of the events up to
- * the bug or up to the cap, whichever came first. An average of the successful hunts alone would praise a strategy for
- * giving up on the hard ones.
+ * Estimates and tests for trials that are censored at a cap. The average used is the restricted
+ * mean: events up to the bug or up to the cap, whichever came first. Averaging only the successful
+ * trials would reward a strategy for giving up on the hard ones.
  */
 import { Sequence } from '../../../sim/random/choose.ts';
 
@@ -15,35 +15,36 @@ const Z = 1.959963984540054;
 
 const RESAMPLES = 2_000;
 
-/** Resampling must come out the same each time. */
+/** Fixed, so that reports are reproducible. */
 const RESAMPLING_SEED = { high: 0, low: 20_260_101 };
 
-/** NaN of nothing. */
+/** NaN for an empty list. */
 export function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** Of positive numbers; NaN of nothing. */
+/** The values must be positive. NaN for an empty list. */
 export function geometricMean(values: readonly number[]): number {
   return Math.exp(mean(values.map((value) => Math.log(value))));
 }
 
 /**
- * The number of events by which at least half of the hunts had found the bug; null if fewer ever did. With one cap for all,
- * this is the median of the Kaplan-Meier curve. `found`: events of the successful ones among `hunts`.
+ * The number of events by which at least half of the trials had found the bug; null if fewer ever
+ * did. With a common cap, this is the Kaplan-Meier median. `found` holds the events of the
+ * successful trials.
  */
 export function medianOf(found: readonly number[], hunts: number): number | null {
   const half = Math.ceil(hunts / 2);
   return found.toSorted((a, b) => a - b)[half - 1] ?? null;
 }
 
-/** Wilson's 95 % interval of a probability, after `found` of `hunts`; `hunts` at least 1. */
+/** Wilson's 95 % interval for `found` successes in at least one trial. */
 export function wilson(found: number, hunts: number): Interval {
   const share = found / hunts;
   const z2 = (Z * Z) / hunts;
   const centre = share + z2 / 2;
   const reach = Z * Math.sqrt((share * (1 - share)) / hunts + z2 / (4 * hunts));
-  // At the ends the formula gives 0 and 1 but for rounding.
+  // The formula gives 0 and 1 at the extremes only up to rounding.
   const low = found === 0 ? 0 : (centre - reach) / (1 + z2);
   const high = found === hunts ? 1 : (centre + reach) / (1 + z2);
   return { low, high };
@@ -60,13 +61,13 @@ export function meanInterval(values: readonly number[]): Interval {
   return { low: quantile(means, 0.025), high: quantile(means, 0.975) };
 }
 
-/** The same of the geometric mean of positive values. */
+/** The same interval for the geometric mean of positive values. */
 export function geometricMeanInterval(values: readonly number[]): Interval {
   const { low, high } = meanInterval(values.map((value) => Math.log(value)));
   return { low: Math.exp(low), high: Math.exp(high) };
 }
 
-/** Between neighbours in proportion, as most statistics packages do it by default (type 7). */
+/** Interpolates linearly, the default of most statistics packages (type 7). */
 function quantile(sorted: readonly number[], share: number): number {
   const at = share * (sorted.length - 1);
   const below = Math.floor(at);
@@ -74,17 +75,15 @@ function quantile(sorted: readonly number[], share: number): number {
   return value + (at - below) * ((sorted[below + 1] ?? value) - value);
 }
 
-/**
- * Whether one strategy needs fewer events than another, by ranks: hunts given up at the cap are all alike, and later than
- * any that were not. Written here because no maintained package computes the test exactly in the presence of ties.
- */
+// Rank tests follow. Censored trials tie with each other and rank after all successful ones. No
+// maintained package computes the Mann-Whitney test exactly in the presence of ties.
 
-/** Up to so many values in all, the distribution is counted out. */
+/** The largest combined sample for which the exact distribution is computed. */
 const EXACT_UP_TO = 60;
 
 /**
- * Vargha and Delaney's A12: the probability that a value of `a` is smaller than one of `b`, ties counting half. 0.5: no
- * difference; 1: `a` always is. Both not empty.
+ * Vargha and Delaney's A12: the probability that a value of `a` is smaller than one of `b`, with
+ * ties counting half. 0.5 means no difference. Neither list may be empty.
  */
 export function smallerShare(a: readonly number[], b: readonly number[]): number {
   let halves = 0;
@@ -93,9 +92,9 @@ export function smallerShare(a: readonly number[], b: readonly number[]): number
 }
 
 /**
- * The two-sided p-value of the Mann-Whitney test: how probable is it that the rank sum of `a` lies so far from what is to be
- * expected, if both come from one distribution? Exact, given the ties (Streitberg and Röhmel's shift algorithm), with up
- * to 60 values in all; beyond, the normal approximation with corrections for ties and continuity.
+ * The two-sided p-value of the Mann-Whitney test. Up to 60 values in total it is exact, given the
+ * ties (Streitberg and Röhmel's shift algorithm). Beyond that it uses the normal approximation with
+ * corrections for ties and continuity.
  */
 export function mannWhitney(a: readonly number[], b: readonly number[]): number {
   const ranks = doubledRanks([...a, ...b]);
@@ -107,7 +106,7 @@ export function mannWhitney(a: readonly number[], b: readonly number[]): number 
     : approximate(ranks, a.length, distance);
 }
 
-/** Holm's correction: p-values that hold for all tests together, in the order given. */
+/** Holm's correction for multiple tests. Returns the adjusted p-values in the order given. */
 export function holm(values: readonly number[]): number[] {
   const order = values.map((_, i) => i).sort((i, j) => values[i]! - values[j]!);
   const corrected = Array.from(values);
@@ -119,7 +118,9 @@ export function holm(values: readonly number[]): number[] {
   return corrected;
 }
 
-/** Twice the rank of each value, from 1 on; equal ones share the mean of their ranks. Doubled, they are integers. */
+/**
+ * Twice the one-based rank of each value. Ties share their mean rank; doubled, it is an integer.
+ */
 function doubledRanks(values: readonly number[]): number[] {
   const sorted = values.toSorted((a, b) => a - b);
   const ranks = new Map<number, number>();
@@ -160,16 +161,16 @@ function exact(ranks: readonly number[], size: number, distance: number): number
 function approximate(ranks: readonly number[], size: number, distance: number): number {
   const all = ranks.length;
   const mid = all + 1;
-  // The variance of a sum drawn without replacement; ties are in the ranks themselves.
+  // The variance of a sum sampled without replacement. The ranks already account for ties.
   const spread = total(ranks.map((rank) => (rank - mid) ** 2)) / (all - 1);
   const variance = (spread * size * (all - size)) / all;
-  // Half a rank toward the middle, doubled as the ranks are.
+  // The continuity correction is half a rank, doubled like the ranks.
   return variance === 0 ? 1 : tails(Math.max(0, distance - 1) / Math.sqrt(variance));
 }
 
 /**
- * How probable it is that a standard normal variable lies at least `z` >= 0 from 0. Numerical Recipes' `erfcc`: relative
- * error below 1.2e-7 everywhere.
+ * P(|Z| >= z) for a standard normal Z and z >= 0. Uses `erfcc` from Numerical Recipes, whose
+ * relative error is below 1.2e-7 everywhere.
  */
 function tails(z: number): number {
   const x = z / Math.SQRT2;

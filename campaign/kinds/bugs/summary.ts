@@ -1,4 +1,7 @@
-/** What hunts come to: for each bug and strategy, and for each strategy over all bugs. Plain data. */
+/**
+ * Summarises trials per bug and strategy, and compares each strategy with the baseline. The
+ * summaries are written by `bugs --json`, so their field names are fixed.
+ */
 import type { PlantedBug } from '../../../scenarios/bugs/index.ts';
 import { hashName } from '../../../sim/random/mix.ts';
 import {
@@ -19,18 +22,18 @@ import type { HuntRequest, OracleSet, Hunt } from './trial.ts';
 export interface Cell {
   readonly hunts: number;
   readonly found: number;
-  /** Of the probability to find the bug before the cap. */
+  /** The 95 % interval of the probability of finding the bug before the cap. */
   readonly foundInterval: Interval;
-  /** null: above the cap. */
+  /** Null if the median is above the cap. */
   readonly medianEvents: number | null;
   readonly restrictedMean: number;
   readonly restrictedMeanInterval: Interval;
-  /** Means over all hunts, those given up included. */
+  /** Means over all trials, including those that gave up. */
   readonly runs: number;
   readonly seconds: number;
-  /** How often each property was the first to break. */
+  /** How often each invariant was the first to be violated. */
   readonly properties: Readonly<Record<string, number>>;
-  /** null: without baseline, or the baseline itself. */
+  /** Null for the baseline itself, or if it was not measured. */
   readonly comparison: Comparison | null;
 }
 
@@ -41,16 +44,16 @@ export interface StrategySummary {
   readonly found: number;
   /** Bugs found at least once. */
   readonly bugsFound: number;
-  /** Geometric mean of the restricted means; null without hunts. */
+  /** The geometric mean of the restricted means; null without trials. */
   readonly geometricMean: number | null;
-  /** null where {@link Cell.comparison} is, or without bugs of that half. */
+  /** Null where {@link Cell.comparison} is, or if the half has no bugs. */
   readonly ratio: Ratio | null;
   readonly ratioTuning: Ratio | null;
   readonly ratioHeldOut: Ratio | null;
   /** Bugs for which it needs fewer or more events with a corrected p below 0.05. */
   readonly better: readonly string[];
   readonly worse: readonly string[];
-  /** All hunts taken together. */
+  /** Totals over all trials. */
   readonly events: number;
   readonly runs: number;
   readonly limited: number;
@@ -61,22 +64,25 @@ export interface BugSummary {
   readonly bug: string;
   readonly isHeldOut: boolean;
   readonly isDifficult: boolean;
-  /** In the order of the strategies; null: no hunt came to its end. */
+  /** In the order of the strategies; null where no trial completed. */
   readonly cells: readonly (Cell | null)[];
 }
 
-/** All that was measured with one set of properties watched. */
+/** The measurements for one oracle set. */
 export interface OracleSummary {
   readonly oracles: OracleSet;
   readonly bugs: readonly BugSummary[];
   readonly strategies: readonly StrategySummary[];
-  /** Geometric mean of what the best strategy of each bug needs: no choice among these does better. null without hunts. */
+  /**
+   * The geometric mean of each bug's best restricted mean: a lower bound for any choice among these
+   * strategies. Null without trials.
+   */
   readonly bestPerBug: number | null;
   /** Bugs that no strategy found. */
   readonly neverFound: readonly string[];
 }
 
-/** One summary for each set of properties. Deterministic, but for seconds. */
+/** One summary for each oracle set. Deterministic except for seconds. */
 export function summarise(request: HuntRequest, hunts: readonly Hunt[]): OracleSummary[] {
   return request.oracles.map((oracles) => {
     const those = hunts.filter((each) => each.oracles === oracles);
@@ -140,7 +146,7 @@ function cellOf(hunts: readonly Hunt[], comparison: Comparison | null): Cell {
   };
 }
 
-/** The strategy at place `at`; `hunts` are all of its own. */
+/** Summarises the strategy in column `at`, given all its trials. */
 function summariseStrategy(
   strategy: string,
   rows: readonly BugSummary[],
@@ -176,26 +182,27 @@ function summariseStrategy(
   };
 }
 
-/** A strategy beside the baseline: on one bug, and over many. */
 
-/** The strategy that others are compared with, where it has been measured. */
+/** The strategy that the others are compared with, if it was measured. */
 export const BASELINE = 'uniform';
 
-/** Below so small a corrected p-value, a difference is taken for one. */
+/** The significance level for corrected p-values. */
 const SIGNIFICANT = 0.05;
 
-/** Beside the baseline, on one bug. */
+/** A strategy compared with the baseline on one bug. */
 export interface Comparison {
   /** Restricted mean divided by the baseline's: below 1 is better. */
   readonly ratio: number;
-  /** How probable it is that a hunt needs fewer events than one with the baseline (A12). */
+  /** The probability that a trial needs fewer events than one of the baseline (A12). */
   readonly fewerEvents: number;
-  /** Mann-Whitney, two-sided, as it is and corrected for the number of bugs (Holm). */
+  /** Two-sided Mann-Whitney p-values: raw, and corrected for the number of bugs (Holm). */
   readonly p: number;
   readonly pCorrected: number;
 }
 
-/** The geometric mean, over bugs, of restricted means beside the baseline's. A bug that neither finds counts with 1. */
+/**
+ * The geometric mean over bugs of {@link Comparison.ratio}. A bug that neither finds counts as 1.
+ */
 export interface Ratio {
   readonly bugs: number;
   readonly mean: number;
@@ -203,10 +210,9 @@ export interface Ratio {
   readonly interval: Interval;
 }
 
-/** What is needed of a hunt. */
 type Spent = Pick<Hunt, 'caught' | 'events'>;
 
-/** Bug by bug, hunts with a strategy beside those with the baseline; null where one of them has not been measured. */
+/** Compares a strategy's trials with the baseline's, per bug; null where either has none. */
 export function compareAll(
   hunts: readonly (readonly Spent[])[],
   base: readonly (readonly Spent[])[],
@@ -235,7 +241,7 @@ export function restrictedMean(hunts: readonly Spent[]): number {
   return mean(hunts.map(({ events }) => events));
 }
 
-/** Over all bugs that were compared; null without any. */
+/** Aggregates the comparisons of several bugs; null if there are none. */
 export function ratioOf(comparisons: readonly Comparison[]): Ratio | null {
   if (comparisons.length === 0) return null;
   const ratios = comparisons.map(({ ratio }) => ratio);
@@ -246,13 +252,13 @@ export function ratioOf(comparisons: readonly Comparison[]): Ratio | null {
   };
 }
 
-/** Whether it needs fewer events than the baseline, or more; null if chance explains the difference. */
+/** Whether the strategy needs fewer or more events; null if the difference is not significant. */
 export function tendency({ pCorrected, fewerEvents }: Comparison): 'better' | 'worse' | null {
   if (pCorrected >= SIGNIFICANT) return null;
   return fewerEvents > 0.5 ? 'better' : 'worse';
 }
 
-/** For ranks: a hunt given up comes after one that found the bug with its very last event. */
+/** A trial that gave up must rank after one that found the bug with its very last event. */
 function ranked(hunts: readonly Spent[]): number[] {
   return hunts.map(({ caught, events }) => (caught === null ? Infinity : events));
 }
@@ -260,14 +266,14 @@ function ranked(hunts: readonly Spent[]): number[] {
 /** Which of the planted bugs are for tuning strategies, and which are kept aside so that the figures mean something. */
 
 /**
- * Whether this bug is one of those that whoever tunes a strategy must not look at: about half of them, by a hash of the
- * name. So a bug stays in its half, whatever others come before or behind it.
+ * Whether the bug is in the held-out half, which must not be used to tune strategies. The split
+ * hashes the name, so adding or removing bugs does not move others.
  */
 export function isHeldOut({ name }: Pick<PlantedBug, 'name'>): boolean {
   return (hashName(name) & 1) === 1;
 }
 
-/** Those that random schedules found hardly ever, whatever the strategy, in trials before these strategies were written. */
+/** Bugs that random schedules rarely found, in experiments that predate the current strategies. */
 export const DIFFICULT: readonly string[] = [
   'reply-of-any-term',
   'term-not-saved',

@@ -1,6 +1,7 @@
 /**
- * What a comparison of strategies is asked to do, and which hunts follow from it. Everything here is a pure function of the
- * request, so that any number of workers, in any order, do the same hunts.
+ * A trial executes runs with one strategy until a planted bug is found or the event cap is reached.
+ * The trials and their seeds are a pure function of the request, so they do not depend on the
+ * number of workers or on their order. Stored files call a trial a "hunt".
  */
 import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
 import { PLANTED_BUGS, type PlantedBug } from '../../../scenarios/bugs/index.ts';
@@ -16,55 +17,55 @@ import type { Kind } from '../../engine/kind.ts';
 import { peersOf } from '../../engine/seeds.ts';
 import { partOf, type Range, type Shard } from '../../engine/shard.ts';
 
-/** Which properties are watched: all of them, or only what users of the protocol are promised. */
+/** Which invariants are checked: all, or only the end-to-end guarantees of the protocol. */
 export type OracleSet = 'all' | 'end-to-end';
 
 /** Plain data. */
 export interface HuntRequest {
-  /** Names of planted bugs, of strategies, and what is watched: each with each. */
+  /** Every combination of bug, strategy and oracle set is measured. */
   readonly bugs: readonly string[];
   readonly strategies: readonly string[];
   readonly oracles: readonly OracleSet[];
-  /** Hunts for each of these combinations, 1 .. {@link MAX_REPEAT}. */
+  /** Trials per combination, 1 .. {@link MAX_REPEAT}. */
   readonly repeat: number;
-  /** A hunt that has come to so many events is given up. */
+  /** A trial gives up after this many events. */
   readonly cap: number;
-  /** Cluster sizes: each seed has one of these, drawn from itself, unless the bug calls for a certain size. */
+  /** The range of cluster sizes. Each seed selects one, unless the bug needs a particular size. */
   readonly peersMin: number;
   readonly peersMax: number;
-  /** Series have no seed in common, 1 .. {@link MAX_SERIES}: tune with one, report with another. */
+  /** 1 .. {@link MAX_SERIES}. Series share no seeds: tune with one and report with another. */
   readonly series: number;
-  /** Which rules watch, beside `oracles`. */
+  /** Checks to enable or disable, on top of `oracles`. */
   readonly rules?: RuleChoice | undefined;
-  /** Only this part of the hunts is done here. */
+  /** Run only the trials of this shard. */
   readonly shard?: Shard | undefined;
 }
 
-/** One hunt: runs with one strategy until a bug shows. Plain data: it crosses to the workers. */
+/** Identifies a trial. Plain data, sent to the workers. */
 export interface HuntId {
   readonly bug: string;
   readonly strategy: string;
   readonly oracles: OracleSet;
-  /** Counted from 0. */
+  /** Zero-based. */
   readonly repetition: number;
 }
 
 export const MAX_REPEAT = 1_000;
 export const MAX_SERIES = 1_000;
 
-/** How many hunts there are, wherever they are done. */
+/** The number of trials across all shards. */
 export function huntCount({ bugs, strategies, oracles, repeat }: HuntRequest): number {
   return bugs.length * strategies.length * oracles.length * repeat;
 }
 
-/** The hunts that are done here, by their numbers from 0 on. */
+/** The zero-based indices of the trials in the request's shard. */
 export function huntsOf(request: HuntRequest): Range {
   return partOf(BigInt(huntCount(request)), request.shard);
 }
 
 /**
- * The hunt with this index; undefined behind the last one. A repetition of everything comes before the next, so that what
- * is there after an interruption compares like with like.
+ * The trial with this index; undefined after the last. Each repetition covers all combinations
+ * before the next starts, so an interrupted campaign still compares like with like.
  */
 export function huntAt(request: HuntRequest, index: number): HuntId | undefined {
   if (index >= huntCount(request)) return undefined;
@@ -80,9 +81,9 @@ export function huntAt(request: HuntRequest, index: number): HuntId | undefined 
 }
 
 /**
- * The seed of the `run`-th run (from 0) of a repetition of hunts for `bug`. Its bits are those of the series (10), the
- * repetition (10), the bug's name (12) and the run (32), so that no two series or repetitions share a seed, and bugs
- * hardly ever do. Strategies are compared on the same seeds.
+ * The seed of a trial's run number `run` (zero-based). Its bits are the series (10), the repetition
+ * (10), a hash of the bug's name (12) and the run (32). No two series or repetitions share a seed,
+ * and bugs rarely do. All strategies get the same seeds.
  */
 export function huntSeed(series: number, repetition: number, bug: string, run: number): Seed {
   const high = (series << 22) | (repetition << 12) | (hashName(bug) & 0xfff);
@@ -91,7 +92,7 @@ export function huntSeed(series: number, repetition: number, bug: string, run: n
 
 /** One hunt: run after run, with one strategy, until a planted bug shows or the events are used up. */
 
-/** How a bug came to light. */
+/** The run that exposed a bug. */
 export interface Catch {
   readonly seed: bigint;
   readonly peers: number;
@@ -101,19 +102,19 @@ export interface Catch {
   readonly position: number;
 }
 
-/** Plain data: it crosses back from the worker. */
+/** Plain data, sent back by the worker. */
 export interface HuntResult {
-  /** null: the cap came first. */
+  /** Null if the cap was reached first. */
   readonly caught: Catch | null;
-  /** Events up to the violation, all runs before it included; the cap, if there was none until then. */
+  /** Events up to the violation, including all earlier runs; the cap if there was none. */
   readonly events: number;
-  /** Runs begun. */
+  /** Runs started. */
   readonly runs: number;
-  /** Of these, runs that were cut short by a limit of the simulator: they cost events and tell nothing. */
+  /** Runs that hit a simulator limit. They cost events but are inconclusive. */
   readonly limited: number;
 }
 
-/** What a hunt needs of a planted bug. Nothing of how the bug could be provoked. */
+/** What a trial knows about a planted bug. It deliberately omits how to provoke the bug. */
 export type Prey = Pick<PlantedBug, 'name' | 'peer' | 'peers'>;
 
 /** What all hunts of a request have in common. */
@@ -122,7 +123,7 @@ export type HuntConditions = Pick<
   'cap' | 'peersMin' | 'peersMax' | 'series' | 'rules'
 >;
 
-/** Hunts once. Deterministic. */
+/** Runs one trial. Deterministic. */
 export function hunt(
   { name, peer, peers: size }: Prey,
   strategy: Strategy,
@@ -140,7 +141,7 @@ export function hunt(
     const config = withRules(withRules(drawn.config, rules), checks);
     const schedule = { scenario: `bug-${name}`, seed, ...drawn, config };
     const { violation, events, verdict } = outcomeOf(runToEnd(peer, schedule));
-    // A run without events costs one all the same: a strategy that draws nothing else must come to its end.
+    // An empty run costs one event, so that a strategy that generates only those terminates.
     spent += Math.max(1, events);
     if (verdict === 'limit') limited++;
     const runs = run + 1;
@@ -153,9 +154,9 @@ export function hunt(
   }
 }
 
-/** A hunt that is over. Plain data: it crosses back from the worker. */
+/** A completed trial. Plain data, sent back by the worker. */
 export interface Hunt extends HuntId, HuntResult {
-  /** How long it took on the clock of its worker, with whatever else the machine did to it meanwhile. */
+  /** Wall-clock time, which includes the effects of other load on the machine. */
   readonly seconds: number;
 }
 
@@ -170,7 +171,7 @@ export const hunts: Kind<HuntConditions, HuntId, Hunt> = {
   },
 };
 
-/** The planted bug of this name. Throws Error if there is none, which the command line has checked. */
+/** Throws Error if there is no such bug. The command line has already checked this. */
 export function registeredBug(name: string): PlantedBug {
   const bug = [...PLANTED_BUGS, ...DEPRECATED_BUGS].find((each) => each.name === name);
   if (bug === undefined) throw new Error(`no planted bug '${name}'`);

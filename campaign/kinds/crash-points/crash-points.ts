@@ -1,6 +1,6 @@
 /**
- * Crashes the servers of one run at every place where that can make a difference, and looks into what breaks. Points are
- * handed out in order and their results taken in in order, so the outcome is the same for any number of workers.
+ * Crashes the servers of one run at every point where a crash can matter, and triages the failures.
+ * The outcome does not depend on the number of workers.
  */
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { crashBase, type CrashBase } from '../../../search/crash-points/base.ts';
@@ -18,9 +18,9 @@ import { inThisThread, startThreads } from '../../engine/workers.ts';
 import { reportFailure, type FailureReport } from '../../failures/failure.ts';
 import { crashPoints, type CrashResult } from './runs.ts';
 
-/** Points in one task: enough for the way to the first of them not to count, few enough for all workers to end together. */
+/** Enough to amortise replaying up to the first point, and few enough to balance the workers. */
 const POINTS_PER_TASK = 25;
-/** For fewer a worker thread is not worth starting. */
+/** A worker thread is not worth starting for fewer tasks. */
 const TASKS_PER_WORKER = 4;
 
 export interface CrashRequest {
@@ -28,19 +28,19 @@ export interface CrashRequest {
   readonly schedule: Schedule;
   /** Names the schedule in errors. */
   readonly source: string;
-  /** Of the run so many decisions at most; undefined: all before its heal phase. */
+  /** Use at most this many decisions of the run; undefined means all before the heal phase. */
   readonly maxDecisions: number | undefined;
-  /** So many points at most. */
+  /** The maximum number of points. */
   readonly limit: number;
-  /** Only this part of the points is tried here. */
+  /** Try only the points of this shard. */
   readonly shard?: Shard | undefined;
   readonly jobs: number;
-  /** Stop after so many different failures. */
+  /** Stop after this many distinct failures. */
   readonly maxFailures: number;
   readonly failuresDirectory: string;
 }
 
-/** A crash that breaks something, looked into. */
+/** A crash that leads to a violation, with its report. */
 export interface CrashFailure {
   readonly finding: CrashFinding;
   readonly report: FailureReport;
@@ -49,16 +49,16 @@ export interface CrashFailure {
 /** Where servers can crash in a run. */
 export interface CrashPlaces {
   readonly base: CrashBase;
-  /** In how many ways a server could have crashed somewhere in the run. */
+  /** The number of possible crashes in the run. */
   readonly ways: number;
-  /** How many of these differ from each other. */
+  /** How many of these have distinct effects. */
   readonly different: number;
-  /** Those of them that are to be tried, wherever that is done. */
+  /** The points to try, across all shards. */
   readonly chosen: readonly CrashPoint[];
 }
 
 export interface CrashSearch extends Outcome<CrashFailure>, CrashTotals, CrashPlaces {
-  /** The part that was to be tried here, if not all of them were. */
+  /** The shard that was tried, if not all points were. */
   readonly shard?: Shard | undefined;
 }
 
@@ -83,7 +83,7 @@ export function crashPlacesOf({
   return { base, ways, different: points.length, chosen: sampleEvenly(points, limit) };
 }
 
-/** `onProgress` is told of how many points there are as well. Rejects with Error on errors of the simulator itself only. */
+/** `onProgress` also receives the number of points. Rejects only on internal errors. */
 export async function searchCrashPoints(
   request: CrashRequest,
   host: Omit<CampaignHost<CrashFailure>, 'onProgress'> & {
@@ -102,7 +102,7 @@ export async function searchCrashPoints(
     threads > 1
       ? startThreads(crashPoints, base.schedule, threads)
       : inThisThread(crashPoints, base.schedule);
-  // What the run breaks by itself is no finding.
+  // A violation that the run has without any inserted crash is not a finding.
   const signatures = base.violation === null ? [] : [signatureDigest(base.violation)];
   const outcome = await runCampaign(
     plan,
@@ -156,7 +156,7 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
   }
 }
 
-/** Looks into a crash that breaks something. Throws what `reportFailure` throws. */
+/** Triages a finding. Throws as `reportFailure` does. */
 export function crashFailureOf(
   {
     scenario,

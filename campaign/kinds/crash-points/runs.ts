@@ -1,4 +1,4 @@
-/** Tries some of the crash points of a run, in a worker. */
+/** The worker side of `crash-points`: tries a batch of crash points. */
 import type { CrashPoint } from '../../../search/crash-points/crash-point.ts';
 import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -6,19 +6,19 @@ import { signatureDigest } from '../../engine/failure-log.ts';
 import type { Kind } from '../../engine/kind.ts';
 import { registeredScenario } from '../fuzz/runs.ts';
 
-/** Plain data: it crosses back. */
+/** Plain data, sent back by the worker. */
 export interface CrashResult {
   readonly points: number;
   readonly runs: number;
   readonly events: number;
   readonly limits: number;
-  /** Of the failures that are alike the first, in order of points. */
+  /** The first failure of each signature, in the order of the points. */
   readonly findings: readonly CrashFinding[];
-  /** How many more there were like these. */
+  /** The number of duplicates. */
   readonly further: number;
 }
 
-/** What is asked for is the run, as decisions that can each be carried out; jobs are points in order of position. */
+/** The specification is the run as applicable decisions. A job is points sorted by position. */
 export const crashPoints: Kind<Schedule, readonly CrashPoint[], CrashResult> = {
   name: 'crash-points',
   sourceOf: (points) => `crash points from decision ${points[0]!.position} on`,

@@ -1,4 +1,4 @@
-/** A fuzz campaign: runs that the seeds of a scenario draw, and what they come to. */
+/** A fuzz campaign: runs the schedules that a scenario generates from a range of seeds. */
 import type { Parting } from '../../../record/parting.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
@@ -23,29 +23,29 @@ export interface FuzzRequest {
   readonly timeMs: number | null;
   readonly maxFailures: number;
   readonly failuresDirectory: string;
-  /** Where an interrupted campaign resumes. */
+  /** The state to resume from. */
   readonly from?: FuzzState | undefined;
   readonly journal?: FuzzJournal | undefined;
 }
 
-/** Keeps what a campaign must know to be resumed if it is interrupted. */
+/** Receives the states from which a campaign can be resumed. */
 export interface FuzzJournal {
-  /** So far has it come. `isUrgent`: a failure was found, whose file is on disk. */
+  /** `isUrgent` means that a failure was found and its file written. */
   note(state: FuzzState, isUrgent: boolean): void;
 }
 
-/** What it came to, including what was done before an interruption. */
+/** The result of a campaign, including the work done before an interruption. */
 export interface FuzzOutcome extends Outcome<FailureReport>, Pick<Sums, 'lastSeed' | 'totals'> {
   readonly spec: FuzzSpec;
   /** A digest over the hashes of all runs. */
   readonly hash: string;
-  /** The different failures, those included that were found before an interruption. */
+  /** The distinct failures, including those found before an interruption. */
   readonly found: readonly FailureNote[];
-  /** If it was done in parts: how many of them there are, and how many have come to their end. */
+  /** For a merged campaign: the numbers of completed shards and of all shards. */
   readonly parts?: { readonly done: number; readonly count: number };
 }
 
-/** Runs a campaign to its end. Rejects on errors of the simulator itself only. */
+/** Runs a fuzz campaign. Rejects only on internal errors. */
 export async function runFuzz(
   request: FuzzRequest,
   host: CampaignHost<FailureReport>,
@@ -63,7 +63,7 @@ export async function runFuzz(
   return { ...outcome, spec, lastSeed, totals, hash: digest.slice(0, 16), found };
 }
 
-/** The report of a failure of which only the seed is left. Throws what {@link investigate} throws. */
+/** Reruns a failing seed and builds its report. Throws as {@link investigate} does. */
 export function failureOf(
   scenario: Scenario,
   spec: FuzzSpec,
@@ -82,7 +82,7 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, Finding, FailureReport>
   sums: Sums;
   readonly found: FailureNote[];
   private readonly request: FuzzRequest;
-  /** Where chunks begin: there is no gap where a campaign was interrupted, as that was between two of them. */
+  /** The first seed to run. A campaign is interrupted between chunks, so no seed is skipped. */
   private readonly first: bigint;
 
   constructor(request: FuzzRequest) {
@@ -143,42 +143,41 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, Finding, FailureReport>
   }
 }
 
-/** How far a campaign has come: all that must be known to resume it as if it had never been interrupted. */
 
-/** What all runs up to a seed add up to. Plain data. */
+/** The totals of all runs up to a seed. Plain data. */
 export interface Sums {
-  /** The last seed that was taken in, all from the first one on having been; null if none was. */
+  /** All seeds up to and including this one are counted; null before the first. */
   readonly lastSeed: bigint | null;
-  /** Hashes of the runs with the first and the last seed, by which it shows later whether they still come out the same. */
+  /** The hashes of the first and last run, used later to detect changed code. */
   readonly firstHash: string | null;
   readonly lastHash: string | null;
   readonly totals: Totals;
   readonly digest: RunDigest;
 }
 
-/** Everything up to a seed is done, and came to this. Plain data. */
+/** Everything needed to resume a campaign as if it had not been interrupted. Plain data. */
 export interface FuzzState extends Sums {
-  /** The different failures so far, each in a file of its own. */
+  /** The distinct failures so far. Each has its own schedule file. */
   readonly found: readonly FailureNote[];
-  /** Violations beyond these, like them or too many: counted only. */
+  /** The number of violations that were not triaged: duplicates, or beyond `maxFailures`. */
   readonly furtherFailures: number;
   /** The first runs that were cut short. */
   readonly limits: readonly LimitNote[];
   readonly elapsedMs: number;
 }
 
-/** What is kept of a failure when it has been printed and its file is written. */
+/** What remains of a failure after it is reported. */
 export interface FailureNote {
   readonly seed: bigint;
   readonly property: string;
   readonly kind: Violation['kind'];
-  /** Hash of the run. */
+  /** The hash of the run. */
   readonly hash: string;
-  /** A digest of the failure's signature: one like it is not looked into again. */
+  /** A digest of the failure's signature, to recognise duplicates. */
   readonly signature: string;
-  /** Where the schedule file is; null if it could not be written. */
+  /** The path of the schedule file; null if it could not be written. */
   readonly artefact: string | null;
-  /** Where its files are, of merged results. */
+  /** The directory of the failure's files. Set by merging. */
   readonly directory?: string | undefined;
 }
 

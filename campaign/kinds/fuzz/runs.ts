@@ -1,4 +1,4 @@
-/** The runs of a fuzz campaign: which there are, and how one is done. */
+/** The worker side of a fuzz campaign: generates and executes its runs. */
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
@@ -12,24 +12,23 @@ import type { Finding } from '../../failures/failure.ts';
 import { seedsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
 import { RunningTotals, type Totals } from './totals.ts';
 
-/** What a campaign is asked to do. Plain data: it crosses to the workers. */
+/** Determines the runs of a campaign. Plain data, sent to the workers. */
 export interface FuzzSpec extends PeerRange {
   readonly scenario: string;
   readonly firstSeed: bigint;
-  /** The last seed, included. A campaign limited by time has the largest there is. */
+  /** Inclusive. A campaign limited only by time has the largest possible seed here. */
   readonly lastSeed: bigint;
-  /** Which rules watch, on top of what the scenario says. */
+  /** Checks to enable or disable, on top of the scenario's own choice. */
   readonly rules?: RuleChoice | undefined;
-  /** Only this part of the seeds is run here. */
+  /** Run only the seeds of this shard. */
   readonly shard?: Shard | undefined;
 }
 
-/** The seeds that are run here. */
+/** The seeds of the specification's shard, or all of them. */
 export function seedsOf({ firstSeed: first, lastSeed: last, shard }: FuzzSpec): Range {
   return shard === undefined ? { first, last } : seedsOfShard({ first, last }, shard);
 }
 
-/** Number of runs in all. */
 export function runCount(spec: FuzzSpec): bigint {
   return sizeOf(seedsOf(spec));
 }
@@ -56,7 +55,7 @@ export const fuzzRuns: RunsKind<FuzzSpec, RunId, Finding, Totals> = {
 
 export const fuzz = kindOfRuns(fuzzRuns);
 
-/** Whoever does the runs of `scenario`. */
+/** Executes the runs of `scenario`. */
 export function runnerOf(scenario: Scenario, spec: PeerRange): Runner<RunId, Finding, Totals> {
   return {
     isPure: true,
@@ -79,7 +78,7 @@ export function runnerOf(scenario: Scenario, spec: PeerRange): Runner<RunId, Fin
   };
 }
 
-/** The run that a campaign does with this seed. `strict`: with everything frozen. */
+/** Executes the run of one seed. With `strict`, the peer's inputs and outputs are frozen. */
 export function runSeed(
   scenario: Scenario,
   spec: PeerRange,
@@ -90,7 +89,7 @@ export function runSeed(
   return { peers, result: runSchedule(scenario.peer, schedule, { strict }) };
 }
 
-/** The run that this seed draws. */
+/** Generates the schedule of one seed. */
 export function drawRun(
   scenario: Scenario,
   spec: PeerRange,
@@ -101,7 +100,7 @@ export function drawRun(
   return { peers, schedule: { scenario: scenario.name, seed, ...scenario.draw(seed, peers) } };
 }
 
-/** Throws Error if the scenario is not registered, which the main thread has checked. */
+/** Throws Error if the scenario is not registered. The main thread has already checked this. */
 export function registeredScenario(name: string): Scenario {
   const scenario = scenarioNamed(name);
   if (scenario === undefined) throw new Error(`no scenario '${name}'`);

@@ -1,4 +1,7 @@
-/** Sums over runs: of one chunk in a worker, of a whole campaign in the main thread. Plain data. */
+/**
+ * Totals over the runs of a chunk or a campaign. The library's `fuzz()` uses this module in
+ * browsers, so it must not depend on Node.
+ */
 import type { PeerMessage } from '../../../contract/peer.ts';
 import { checkCountsOf, type RunOutcome } from '../../../sim/run.ts';
 import type { Simulation } from '../../../sim/engine/simulation.ts';
@@ -12,21 +15,21 @@ import { formatSeed } from '../../../sim/random/choose.ts';
 
 export interface Totals extends CheckCounts {
   readonly runs: number;
-  /** Runs that broke a property. */
+  /** Runs with a violation. */
   readonly violations: number;
-  /** Runs that were cut short and say nothing. */
+  /** Runs that were cut short and are inconclusive. */
   readonly limits: number;
-  /** Runs done a second time. */
+  /** Runs that were repeated to check determinism. */
   readonly repeats: number;
   readonly events: number;
   readonly simulatedUs: number;
   /** Highest log index committed, summed over runs. */
   readonly committed: number;
-  /** Commands that clients got answers for. */
+  /** Client commands that received a reply. */
   readonly answered: number;
-  /** Runs that came to their end, where recovery is judged. */
+  /** Runs that finished their heal phase, after which recovery is checked. */
   readonly judged: number;
-  /** Runs that recovered after the chaos, and runs that could not be expected to. */
+  /** Runs that recovered after the faults, and runs that could not be expected to. */
   readonly recovered: number;
   readonly legitimatelyStuck: number;
   readonly tally: TallyReport;
@@ -57,13 +60,13 @@ export const NO_RUNS: Totals = {
   ...NO_CHECK_COUNTS,
 };
 
-/** Adds runs up by their counters, without making a report of each. */
+/** Sums the counters of runs directly, without building a report for each. */
 export class RunningTotals {
   private sums: Sums = NO_RUNS;
   private tally: Tally | null = null;
   private checks = NO_CHECK_COUNTS;
 
-  /** Adds a run that has come to its end; all runs are of one peer. */
+  /** Adds a finished run. All runs must use the same peer. */
   add<S, M extends PeerMessage>(simulation: Simulation<S, M>, outcome: RunOutcome): void {
     this.sums = addSums(this.sums, sumsOf(simulation, outcome));
     this.tally ??= new Tally(simulation.tally.catalogue);
@@ -124,7 +127,6 @@ function lowest(a: bigint | null, b: bigint | null): bigint | null {
   return a === null || (b !== null && b < a) ? b : a;
 }
 
-/** The sum of two sums, such as those of two chunks. */
 export function addTotals(a: Totals, b: Totals): Totals {
   return { ...addSums(a, b), tally: addReports(a.tally, b.tally), ...addCheckCounts(a, b) };
 }

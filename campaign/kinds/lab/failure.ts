@@ -1,6 +1,7 @@
 /**
- * Looks into a failing run of the lab: runs it again with a trace, keeps the last events before it failed, and writes a file
- * that other commands open: a schedule, or if it cannot be one, the test and the seed.
+ * Triages a failing lab run: reruns it with a trace, keeps the last events before the failure, and
+ * writes a file that other commands can open. The file is a schedule if possible, and otherwise
+ * names the test and the seed.
  */
 import { createHash } from 'node:crypto';
 import { NONE, type PeerMessage, type Peer } from '../../../contract/peer.ts';
@@ -27,9 +28,9 @@ import { toSeed } from '../../engine/seeds.ts';
 import { registeredTest, type LabFinding, type LabRunId } from './runs.ts';
 import { sameRun, traceLab, type LabTraceSink } from './trace.ts';
 
-/** Events before a failure that are told. */
+/** How many events before a failure are reported. */
 const EVENTS_KEPT = 12;
-/** Of peers in the lab's own style, where a line tells less than an event of others: a call or a write. */
+/** The same for lab-style peers, whose trace lines are smaller units: one call or one write. */
 const ACTS_KEPT = 24;
 
 export interface LabFailureReport {
@@ -38,19 +39,19 @@ export interface LabFailureReport {
   readonly run: LabRun;
   /** The names of the disabled checks. */
   readonly without?: readonly string[];
-  /** The last events up to the failure, one line each, and what belongs to them. */
+  /** The trace lines of the last events up to the failure. */
   readonly lines: readonly string[];
-  /** Where the file is that other commands open; null: there is none. */
+  /** The path of the failure's file; null if there is none. */
   readonly artefact: string | null;
-  /** Whether it holds a schedule, or names the test and the seed only. */
+  /** Whether the file holds a schedule, or only the test and the seed. */
   readonly isSchedule: boolean;
-  /** Why there is no schedule of a pure peer, or no file at all. */
+  /** Why a pure peer's schedule, or any file at all, could not be written. */
   readonly artefactError: RaftSimError | null;
 }
 
 /**
- * Throws RaftSimError E_NONDETERMINISM if the run comes out differently than before. `directory` is where the file goes;
- * null: nowhere.
+ * Writes the failure's file to `directory`, unless that is null. Throws RaftSimError
+ * E_NONDETERMINISM if the rerun differs.
  */
 export async function investigateLab(
   subject: LabSubject,
@@ -59,7 +60,7 @@ export async function investigateLab(
 ): Promise<LabFailureReport> {
   const { seed } = finding;
   const test = registeredTest(finding.test);
-  // A failure that a later check has noticed lies behind us by then. The time is told to the microsecond.
+  // A check may detect a failure after it happened, so omit later events. Times are exact to 1 us.
   const failedUs = Math.round((finding.run.report.failedAtMs ?? Infinity) * 1000);
   const kept = subject.peer === null ? ACTS_KEPT : EVENTS_KEPT;
   const last: (readonly string[])[] = [];
@@ -86,13 +87,13 @@ export async function investigateLab(
   };
 }
 
-/** What is kept of a failure to look into it again. Plain data. */
+/** What is stored of a failure in order to rerun it. Plain data. */
 export interface LabFailureNote extends LabRunId {
-  /** Hash of the run. */
+  /** The hash of the run. */
   readonly hash: string;
   /** A digest of {@link labSignatureOf}. */
   readonly signature: string;
-  /** Where its file is, of merged results. */
+  /** The directory of the failure's file. Set by merging. */
   readonly directory?: string | undefined;
 }
 
@@ -103,7 +104,7 @@ export function labNoteOf({ test: { name: test }, seed, run }: LabFailureReport)
 
 type Written = Pick<LabFailureReport, 'artefact' | 'isSchedule' | 'artefactError'>;
 
-/** Of a failure that goes to no file. */
+/** The file fields of a failure that has no file. */
 export const NOT_WRITTEN: Written = { artefact: null, isSchedule: false, artefactError: null };
 
 /** Writes the schedule, or if there is none, the test and the seed. */
@@ -131,7 +132,7 @@ function write(
   return { artefact: attempt(labRun), isSchedule: false, artefactError };
 }
 
-/** The text of a file that names the run, which has failed. */
+/** The text of a file that identifies a failing run by its test and seed. */
 function labRunFile(subject: LabSubject, test: LabTest, seed: bigint, run: LabRun): string {
   const { hash, events: position, simulatedUs: timeUs } = run;
   const { property, kind, peer } = violationIn(test, run)!;
@@ -155,8 +156,8 @@ function labRunFile(subject: LabSubject, test: LabTest, seed: bigint, run: LabRu
 }
 
 /**
- * Failures with the same signature are taken for one. A broken property is one wherever it shows; what a test expected
- * means something in that test only.
+ * Failures with equal signatures are duplicates. A violation is the same in every test, whereas a
+ * failed expectation is specific to its test.
  */
 export function labSignatureOf({ test, run }: LabFinding): string {
   if (run.violation !== null) return signatureOf(run.violation);
@@ -164,20 +165,17 @@ export function labSignatureOf({ test, run }: LabFinding): string {
   return `${test}: ${words}`;
 }
 
-/**
- * A run of the lab as a schedule file, which every command for recorded runs opens. The test's script is no part of it:
- * what it did to the servers, and what became of all messages, is there as decisions.
- *
- * Only runs of pure peers can be written down so. Time is lost, as in all decisions: a test that failed because something
- * took too long becomes a run that ends where the test gave up.
- */
 
-/** The scenario whose servers are the peer under test, and in which nothing else happens. */
+/** The scenario that runs the peer under test without faults. */
 const SCENARIO = 'calm';
 
 /**
- * The text of the file. A service of the lab may capture a snapshot in the middle of what it applies; in the file it does so
- * behind that. Throws RaftSimError E_TIMING if the run hangs on the difference.
+ * Converts a pure peer's lab run to the text of a schedule file. The test's script is replaced by
+ * decisions: what it did to the servers, and the outcome of every message. Decisions have no times,
+ * so a test that timed out becomes a run that ends where the test gave up.
+ *
+ * A lab service may take a snapshot in the middle of applying a batch, whereas the schedule takes
+ * it afterwards. Throws RaftSimError E_TIMING if the outcome depends on this difference.
  */
 export function labScheduleFile(
   peer: Peer,
@@ -203,12 +201,12 @@ export function labScheduleFile(
       hint: 'This failure depends on when services take snapshots; run the test again to see it.',
     });
   }
-  // Without the decisions that did not apply.
+  // This drops the decisions that did not apply.
   const { schedule } = writeDown(peer, told);
   return printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
 }
 
-/** A snapshot that has nothing to add is not taken, and not written. */
+/** These decisions may not apply, because a redundant snapshot is neither taken nor written. */
 function isOfDisk(decision: Decision): boolean {
   return decision.do === 'snapshot' || decision.do === 'persist';
 }

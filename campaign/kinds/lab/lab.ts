@@ -1,4 +1,4 @@
-/** A campaign of the lab: its tests with many seeds, and what they come to. */
+/** A lab campaign: runs lab tests with many seeds and sums up the results. */
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import {
   addCheckCounts,
@@ -27,25 +27,25 @@ export type LabWorkers = Workers<Chunk<LabRunId>, LabResult>;
 
 export interface LabRequest {
   readonly spec: LabSpec;
-  /** What the workers run, to look into failures here. */
+  /** The implementation that the workers run, needed here to triage failures. */
   readonly subject: LabSubject;
   readonly jobs: number;
-  /** Stop after so many different failures. */
+  /** Stop after this many distinct failures. */
   readonly maxFailures: number;
-  /** Where traces of failures go; null: nowhere. */
+  /** The directory for the files of failures; null writes none. */
   readonly failuresDirectory: string | null;
 }
 
-/** What all runs come to. */
+/** The reported totals of a campaign. */
 export interface LabTotals {
   readonly runs: number;
   readonly failed: number;
   /** Runs that were cut short. */
   readonly limited: number;
-  /** Runs done a second time. */
+  /** Runs that were repeated to check determinism. */
   readonly repeats: number;
   readonly events: number;
-  /** Virtual. */
+  /** Simulated time. */
   readonly seconds: number;
   readonly tests: readonly LabTestTotals[];
   /** A digest over the hashes of all runs. */
@@ -54,11 +54,11 @@ export interface LabTotals {
 
 export interface LabOutcome extends Outcome<LabFailureReport>, LabTotals {
   readonly spec: LabSpec;
-  /** What these follow from, to be added to others. */
+  /** The raw sums behind the totals, which can be merged with other shards'. */
   readonly sums: LabSums;
 }
 
-/** Runs a campaign to its end. Rejects on errors of the simulator itself only. */
+/** Runs a lab campaign. Rejects only on internal errors. */
 export async function runLabCampaign(
   request: LabRequest,
   host: CampaignHost<LabFailureReport>,
@@ -88,7 +88,7 @@ export async function runLabCampaign(
   return { ...outcome, spec, sums, ...labTotalsOf(spec, sums) };
 }
 
-/** What is told of these runs: the tests in their order, those included that have not run. */
+/** Derives the totals. Tests are in the requested order, including those that did not run. */
 export function labTotalsOf({ tests }: LabSpec, sums: LabSums): LabTotals {
   const { repeats, events, seconds, digest } = sums;
   const totals = tests.map((test) =>
@@ -116,7 +116,7 @@ class LabCounter {
     this.counters = new Map(tests.map((test) => [test, new LabTestCounter(test)]));
   }
 
-  /** Tallies and hashes are of the same runs, in the same order. */
+  /** `totals` and `hashes` describe the same runs in the same order. */
   add({ totals, hashes, repeats }: LabResult): void {
     totals.forEach((tally, i) => {
       const { test, seed, events, seconds } = tally;
@@ -142,37 +142,37 @@ function sum(values: readonly number[]): number {
 
 /** What runs of the lab come to, taken together: sums that add up, whoever did the runs, and what is told of them. */
 
-/** Of some runs; the median of an even number is the lower one in the middle. */
+/** For an even number of values, the median is the lower of the middle two. */
 export interface Spread {
   readonly min: number;
   readonly median: number;
   readonly max: number;
 }
 
-/** What the runs of one test add up to. Plain data. */
+/** The sums of one test's runs. Plain data. */
 export interface LabTestSums {
   readonly test: string;
   readonly runs: number;
   readonly failed: number;
   /** Runs that were cut short. */
   readonly limits: number;
-  /** What each run cost that passed, in any order. Seconds are virtual. */
+  /** The cost of each passing run, in any order. Seconds are simulated. */
   readonly seconds: readonly number[];
   readonly rpcs: readonly number[];
   readonly bytes: readonly number[];
 }
 
-/** What all runs add up to. Plain data. */
+/** The sums of all runs. Plain data. */
 export interface LabSums extends CheckCounts {
-  /** Runs done a second time. */
+  /** Runs that were repeated to check determinism. */
   readonly repeats: number;
   readonly events: number;
-  /** Virtual. */
+  /** Simulated time. */
   readonly seconds: number;
   readonly digest: RunDigest;
   /** Set if some runs are from a version that did not count checks. */
   readonly isUncounted?: boolean | undefined;
-  /** Those that have run. */
+  /** Only the tests that have run. */
   readonly tests: readonly LabTestSums[];
 }
 
@@ -185,7 +185,7 @@ export const NO_LAB_RUNS: LabSums = {
   ...NO_CHECK_COUNTS,
 };
 
-/** Both taken together. No run may be in both of them. */
+/** Adds the sums of two disjoint sets of runs. */
 export function addLabSums(a: LabSums, b: LabSums): LabSums {
   const tests = new Map(a.tests.map((each) => [each.test, each]));
   for (const more of b.tests) {
@@ -216,7 +216,7 @@ function addTests(a: LabTestSums, b: LabTestSums): LabTestSums {
 }
 
 export interface LabTestTotals extends Pick<LabTestSums, 'test' | 'runs' | 'failed' | 'limits'> {
-  /** What those cost that passed; null if none did. Seconds are virtual. */
+  /** The cost of the passing runs; null if none passed. Seconds are simulated. */
   readonly seconds: Spread | null;
   readonly rpcs: Spread | null;
   readonly bytes: Spread | null;

@@ -1,4 +1,4 @@
-/** Opens a file that names a run of the lab: does the run again, keeps all of it, and compares it with what the file says. */
+/** Opens a file that names a lab run: reruns and records it, and compares it with the file. */
 import type { LabRun } from '../../../lab/run.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { describeValue } from '../../../lib/errors.ts';
@@ -16,7 +16,7 @@ export interface OpenedLabRun {
   readonly comparison: Comparison;
 }
 
-/** Whether `target` of a command is such a file. Whoever reads it says what is wrong with one that cannot be read. */
+/** Whether a command's `target` is such a file. False if unreadable; the caller reports that. */
 export function isLabRunFile(target: string): boolean {
   if (/^[0-9]+$/.test(target)) return false;
   try {
@@ -27,8 +27,8 @@ export function isLabRunFile(target: string): boolean {
 }
 
 /**
- * Throws RaftSimError: what reading the file throws, E_SCHEMA if another peer is under test, E_DIVERGED if the same code comes
- * to something else.
+ * Throws RaftSimError if the file cannot be read, E_SCHEMA if a different peer is under test, and
+ * E_DIVERGED if the same code gives a different outcome.
  */
 export async function openLabRun(path: string): Promise<OpenedLabRun> {
   const file = parseLabRunFile(readTextFile(path, 'a run of the lab'), path);

@@ -1,4 +1,4 @@
-/** The runs of a campaign of the lab: which there are, and how one is done. */
+/** The worker side of a lab campaign: enumerates and executes its runs. */
 import type { LabTest } from '../../../lab/report/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { labTestNamed } from '../../../lab/suite/index.ts';
@@ -10,14 +10,14 @@ import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
 
-/** Plain data: it crosses to the workers. */
+/** Determines the runs of a campaign. Plain data, sent to the workers. */
 export interface LabSpec {
   /** Names of the tests to run with each seed. */
   readonly tests: readonly string[];
   readonly firstSeed: bigint;
   /** The last seed, included. */
   readonly lastSeed: bigint;
-  /** Only this part of the runs is done here. */
+  /** Execute only the runs of this shard. */
   readonly shard?: Shard | undefined;
   /** The names of the disabled checks; absent if there are none. */
   readonly without?: readonly string[] | undefined;
@@ -28,37 +28,37 @@ export interface LabRunId extends RunId {
   readonly test: string;
 }
 
-/** The runs that are done here, by their numbers from 0 on. */
+/** The zero-based indices of the runs in the specification's shard. */
 export function labPartOf({ tests, firstSeed, lastSeed, shard }: LabSpec): Range {
   return partOf((lastSeed - firstSeed + 1n) * BigInt(tests.length), shard);
 }
 
-/** Number of runs to be done here. */
+/** The number of runs in the specification's shard. */
 export function labRunCount(spec: LabSpec): bigint {
   return sizeOf(labPartOf(spec));
 }
 
-/** The first seed runs with all tests, then the second, and so on; failures are told in this order. */
+/** All tests run with the first seed, then with the second. Failures are reported in this order. */
 export function labRunAt({ tests, firstSeed }: LabSpec, number: bigint): LabRunId {
   const count = BigInt(tests.length);
   return { test: tests[Number(number % count)]!, seed: firstSeed + number / count };
 }
 
-/** How a run went. `limit`: it was cut short and says nothing about the peer. */
+/** `limit` means that the run was cut short and is inconclusive. */
 export type LabVerdict = 'passed' | 'failed' | 'limit';
 
 /** What is kept of every run. */
 export interface LabTally extends LabRunId {
   readonly verdict: LabVerdict;
   readonly events: number;
-  /** Virtual. */
+  /** Simulated time. */
   readonly seconds: number;
   readonly rpcs: number;
   readonly bytes: number;
   readonly checkCounts?: CheckCounts | undefined;
 }
 
-/** A run that did not simply pass. */
+/** A run that did not pass, or was repeated. */
 export interface LabFinding extends LabRunId {
   readonly run: LabRun;
 }
@@ -82,7 +82,7 @@ export const labRuns: RunsKind<LabSpec, LabRunId, LabFinding, readonly LabTally[
 
 export const lab = kindOfRuns(labRuns);
 
-/** Whoever does the runs with the servers of `subject`. */
+/** Executes runs with the servers of `subject`. */
 export function labRunnerOf(
   subject: LabSubject,
 ): Runner<LabRunId, LabFinding, readonly LabTally[]> {
@@ -128,7 +128,7 @@ function tallyOf({ test, seed, run }: LabFinding): LabTally {
   };
 }
 
-/** The test of this name, which the command line has checked. */
+/** Throws Error if there is no such test. The command line has already checked this. */
 export function registeredTest(name: string): LabTest {
   const test = labTestNamed(name);
   if (test === undefined) throw new Error(`no test '${name}'`);

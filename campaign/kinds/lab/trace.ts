@@ -1,6 +1,7 @@
 /**
- * A run of the lab in words: every event of pure peers, and what peers in the lab's own style do, most of whose events are
- * pauses that end.
+ * Reruns a lab test with a trace, and checks that the rerun matches. The trace of a pure peer has
+ * every event. That of a lab-style peer has its actions instead, because most of its events are
+ * only sleeps that end.
  */
 import type { PeerMessage } from '../../../contract/peer.ts';
 import { ActTrace } from '../../../lab/acts/act-trace.ts';
@@ -18,9 +19,7 @@ import { registeredTest, type LabRunId } from './runs.ts';
 /** Receives the lines of each event, with its number and time. */
 export type LabTraceSink = (number: number, lines: readonly string[], timeUs: number) => void;
 
-/**
- * Does a run with a trace, and with everything frozen that crosses the seam. `recorder` writes down what pure peers decided.
- */
+/** Executes a run with a trace and frozen values. `recorder` collects a pure peer's decisions. */
 export function traceLab(
   subject: LabSubject,
   test: LabTest,
@@ -57,11 +56,11 @@ export function traceLab(
 /** Whether a run of the lab comes out the same again, and if not, where it takes another way. */
 
 const HINT =
-  "Something outside the seed decides: a clock, chance, or state kept between runs. In the lab's own style, env.sleep takes the place of setTimeout, env.int that of Math.random, and env.nowMs that of Date.now.";
+  "The run depends on more than its seed: a clock, randomness, or state kept between runs. In a lab-style server, use env.sleep instead of setTimeout, env.int instead of Math.random, and env.nowMs instead of Date.now.";
 
 /**
- * The run, as which `recorded` came out when everything was frozen. Throws RaftSimError E_NONDETERMINISM if they are not
- * the same.
+ * Compares `run` with `recorded`, its rerun with frozen values, and returns the one to report.
+ * Throws RaftSimError E_NONDETERMINISM if they differ.
  */
 export async function sameRun(
   subject: LabSubject,
@@ -69,7 +68,7 @@ export async function sameRun(
   run: LabRun,
   recorded: LabRun,
 ): Promise<LabRun> {
-  // A peer that changes what it was given may well break something else when that is not frozen, as there it is.
+  // Freezing exposes a peer that mutates its input, which may have failed differently without it.
   if (recorded.violation?.kind === 'contract') return recorded;
   if (recorded.hash === run.hash) return run;
   throw unrepeated({
@@ -81,7 +80,7 @@ export async function sameRun(
   });
 }
 
-/** Where two further runs part; null: these two are the same. */
+/** Executes the run twice more and returns where the two diverge; null if they agree. */
 export async function labPartingIn(subject: LabSubject, id: LabRunId): Promise<Parting | null> {
   return partingOf(await answersIn(subject, id), await answersIn(subject, id));
 }
