@@ -1,4 +1,4 @@
-/** Peers that would take the whole process with them, as a user meets them: each ends with a word about it, never green. */
+/** Peers that hang, exit or exhaust memory. Each must be reported, and must never pass. */
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
@@ -81,24 +81,26 @@ export default (...args) => {
   expect(ended).toBe(5);
 });
 
-test('a campaign hears of what its workers reject', async () => {
+test('a campaign reports unhandled rejections in its workers', async () => {
   const code = steps("Promise.reject(new Error('late'));");
   writeFileSync(join(directory, 'rejects.mjs'), `import { raft } from 'raft-sim/raft';\n${code}\n`);
   const args = ['fuzz', '--seeds', '1..8', '--jobs', '1', '--peer', 'rejects.mjs'];
   const { code: ended, out } = await runProgramAlone(args, { cwd: directory });
-  expect(out).toMatch(/E_PEER_CONTRACT: seeds 1\.\.4: found Error: late, .*rejects\.mjs:2:/);
+  expect(out.replaceAll(/\s+/g, ' ')).toMatch(
+    /E_PEER_CONTRACT: seeds 1\.\.4: found Error: late, .*rejects\.mjs:2:/,
+  );
   expect(ended).toBe(1);
 });
 
 test.each([
-  ['never comes back', '2s', 'for (;;);', "still busy with 'timer' after 2"],
+  ['hangs', '2s', 'for (;;);', "still busy with 'timer' after 2"],
   [
     'uses up the memory',
     '1m',
     'for (const all = []; ; ) all.push(Array(1e5).fill(all));',
     "out of memory with 'timer'",
   ],
-])('a campaign goes on without the run of a peer that %s', async (_, patience, code, words) => {
+])('a campaign continues without the run of a peer that %s', async (_, patience, code, words) => {
   // In one of these seeds a server gets that far.
   const text = `import { raft } from 'raft-sim/raft';\n${steps(`if (s.term === 13 && c.id === 5) ${code}`)}\n`;
   writeFileSync(join(directory, 'lost.mjs'), text);
@@ -106,7 +108,7 @@ test.each([
   const args = ['fuzz', '--seeds', '1..17', '--jobs', '1', ...which];
   const { code: ended, out } = await runProgramAlone(args, { cwd: directory });
   expect(out).toContain(': 17 runs\n');
-  expect(out).toContain('FAILED: the code under test never came back, or ran out of memory');
+  expect(out).toContain('FAILED: the code under test hung or ran out of memory');
   const [, seed] = /seed (\d+): n\d /.exec(out) ?? [];
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(
     new RegExp(`seed ${seed}: n\\d ${words}.*, at .*lost\\.mjs:2:`),
@@ -115,7 +117,7 @@ test.each([
   expect(ended).toBe(5);
 });
 
-test('a hosted class that never comes back is told with its line', async () => {
+test('a hosted class that hangs is reported with its line', async () => {
   const glue = `export default () => {
   setTimeout(() => { for (;;); }, 10);
   return { receive() {}, propose: () => false, show: () => ({ role: 'follower', term: 0 }) };
@@ -134,7 +136,7 @@ test('a hosted class that never comes back is told with its line', async () => {
   }
 });
 
-nightlyTest('a peer that takes its time is left alone', async () => {
+nightlyTest('a peer that is slow is not interrupted', async () => {
   const code = steps(
     'const end = performance.timeOrigin; for (let k = 0; k < 3e6; k++) c.id + end;',
   );

@@ -41,7 +41,7 @@ export function strayError(error: unknown, source: string): RaftSimError | null 
   if (place === '') return null;
   return new RaftSimError('E_PEER_CONTRACT', {
     source,
-    found: `${describeThrown(error)}, thrown by the peer when no step of it was under way, at ${place}`,
+    found: `${describeThrown(error)}, thrown by the peer outside any step, at ${place}`,
     expected: 'a pure function, which leaves no promise or listener behind',
   });
 }

@@ -176,7 +176,6 @@ function share(ppm: number): string {
   return `${ppm / 10_000} %`;
 }
 
-
 /** A recording holds every state, and a report must not run out of memory for it. */
 const MOST_EVENTS = 200_000;
 

@@ -5,7 +5,8 @@ import { AnswerLog, partingOf, type Parting } from '../../record/parting.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 
-const HINT = 'The run depends on more than its schedule: a clock, randomness, or state kept between runs.';
+const HINT =
+  'The run depends on more than its schedule: a clock, randomness, or state kept between runs.';
 
 /** Runs `schedule` twice more and returns where the runs diverge; null if they agree. */
 export function partingIn(peer: Peer, schedule: Schedule): Parting | null {

@@ -122,7 +122,7 @@ function resumed({ scenario, schedule, output, source }: ShrinkRequest): Schedul
   if (after !== null && signatureOf(after) === signatureOf(before)) return file.schedule;
   throw notResumable(
     output,
-    after === null ? 'a run that breaks no property' : `a violation of ${after.property}`,
+    after === null ? 'a run without a violation' : `a violation of ${after.property}`,
     `the result of an earlier shrink of ${source}: a violation of ${before.property} with the same signature`,
   );
 }
@@ -183,8 +183,8 @@ function write({ scenario, output }: ShrinkRequest, run: RecordedRun, schedule: 
 function notFailing(source: string): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source,
-    found: 'a run that breaks no property',
-    expected: 'one that does',
+    found: 'a run without a violation',
+    expected: 'a failing run',
     hint: 'There is nothing to shrink.',
   });
 }

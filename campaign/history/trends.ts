@@ -78,7 +78,6 @@ function dateOf({ writtenMs }: PastResult): string {
   return new Date(writtenMs).toISOString().slice(0, 10);
 }
 
-
 /** One version of the code. Its runs are samples of the same distribution. */
 export interface Version {
   readonly raftSim: string;
@@ -168,8 +167,6 @@ export function reachedIn(results: readonly PastResult[]): readonly string[] {
 function namesIn(results: readonly PastResult[]): readonly string[] {
   return [...new Set(results.flatMap(({ totals }) => Object.keys(totals.tally.situations)))];
 }
-
-/** The failures of a history, each kind once: since when there has been one, and whether it has gone. */
 
 /** One distinct failure over time. */
 export interface FailureTrend {
@@ -297,7 +294,6 @@ function goneIn(newer: readonly Campaigns[], before: number, times: number): Gon
   const luck = (before / (before + runs)) ** times;
   return { since: newer[0]!.version, runs, luck, isMended: luck <= ERROR };
 }
-
 
 /** Groups are in the order of their first element. */
 export function groupedBy<T>(

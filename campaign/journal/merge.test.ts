@@ -173,7 +173,7 @@ describe('results that are not those of one campaign', () => {
   test('a part that is there twice', () => {
     const words = refusal(([first], folder) => copyFileSync(first!, join(folder, 'copy.journal')));
     expect(words).toMatch(
-      /copy\.journal: at request\.shard\.index: found [123], expected another part than .*0\.journal has/,
+      /copy\.journal: at request\.shard\.index: found [123], expected a different shard than that of .*0\.journal/,
     );
   });
 

@@ -9,7 +9,7 @@ type Doer = Pick<Kind<never, never, object>, 'run' | 'frozen'>;
 const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
   fuzz: async () => (await import('./fuzz/runs.ts')).fuzz,
   lab: async () => (await import('./lab/runs.ts')).lab,
-  hunt: async () => (await import('./bugs/trial.ts')).hunts,
+  bugs: async () => (await import('./bugs/trial.ts')).hunts,
   ask: async () => (await import('./ask/runs.ts')).ask,
   'crash-points': async () => (await import('./crash-points/runs.ts')).crashPoints,
 };

@@ -107,8 +107,6 @@ export function huntsState({ request, hunts, elapsedMs }: HuntsOutcome): HuntsSt
   };
 }
 
-/** Many hunts, spread over workers; they are taken in by the order of the request, so all but times depends on it alone. */
-
 export interface HuntsOutcome extends Pick<Outcome<never>, 'error' | 'elapsedMs'> {
   readonly request: HuntRequest;
   /** In the order of the request, without gaps unless shards are missing. */

@@ -182,7 +182,6 @@ function summariseStrategy(
   };
 }
 
-
 /** The strategy that the others are compared with, if it was measured. */
 export const BASELINE = 'uniform';
 
@@ -262,8 +261,6 @@ export function tendency({ pCorrected, fewerEvents }: Comparison): 'better' | 'w
 function ranked(hunts: readonly Spent[]): number[] {
   return hunts.map(({ caught, events }) => (caught === null ? Infinity : events));
 }
-
-/** Which of the planted bugs are for tuning strategies, and which are kept aside so that the figures mean something. */
 
 /**
  * Whether the bug is in the held-out half, which must not be used to tune strategies. The split

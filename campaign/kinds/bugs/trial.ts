@@ -90,8 +90,6 @@ export function huntSeed(series: number, repetition: number, bug: string, run: n
   return { high, low: run | 0 };
 }
 
-/** One hunt: run after run, with one strategy, until a planted bug shows or the events are used up. */
-
 /** The run that exposed a bug. */
 export interface Catch {
   readonly seed: bigint;
@@ -161,9 +159,9 @@ export interface Hunt extends HuntId, HuntResult {
 }
 
 export const hunts: Kind<HuntConditions, HuntId, Hunt> = {
-  name: 'hunt',
+  name: 'bugs',
   sourceOf: ({ bug, strategy, repetition }) =>
-    `hunt ${repetition + 1} for ${bug} with strategy ${strategy}`,
+    `trial ${repetition + 1} for ${bug} with strategy ${strategy}`,
   run(conditions, id) {
     const startMs = performance.now();
     const result = hunt(registeredBug(id.bug), registeredStrategy(id.strategy), conditions, id);

@@ -143,7 +143,6 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, Finding, FailureReport>
   }
 }
 
-
 /** The totals of all runs up to a seed. Plain data. */
 export interface Sums {
   /** All seeds up to and including this one are counted; null before the first. */

@@ -165,7 +165,6 @@ export function labSignatureOf({ test, run }: LabFinding): string {
   return `${test}: ${words}`;
 }
 
-
 /** The scenario that runs the peer under test without faults. */
 const SCENARIO = 'calm';
 

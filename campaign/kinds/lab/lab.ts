@@ -140,8 +140,6 @@ function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** What runs of the lab come to, taken together: sums that add up, whoever did the runs, and what is told of them. */
-
 /** For an even number of values, the median is the lower of the middle two. */
 export interface Spread {
   readonly min: number;

@@ -53,10 +53,8 @@ export function traceLab(
   });
 }
 
-/** Whether a run of the lab comes out the same again, and if not, where it takes another way. */
-
 const HINT =
-  "The run depends on more than its seed: a clock, randomness, or state kept between runs. In a lab-style server, use env.sleep instead of setTimeout, env.int instead of Math.random, and env.nowMs instead of Date.now.";
+  'The run depends on more than its seed: a clock, randomness, or state kept between runs. In a lab-style server, use env.sleep instead of setTimeout, env.int instead of Math.random, and env.nowMs instead of Date.now.';
 
 /**
  * Compares `run` with `recorded`, its rerun with frozen values, and returns the one to report.

@@ -1,4 +1,4 @@
-/** `raft-sim ask`: in how many runs does this happen, and in which? */
+/** `raft-sim ask`: counts the runs that match a temporal query. */
 import type { Command } from 'commander';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { askRuns, questionOf, type Tally } from '../../../campaign/kinds/ask/ask.ts';
@@ -22,10 +22,10 @@ import { peersOfRuns, scenarioOfRuns } from '../../options/scenario.ts';
 import { commandLine, seedTarget } from '../../terminal/commands.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, label, plural, rateWords } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
 
-/** Its runs go by the clock, so that `within` means something. */
+/** Its runs are timed, which `within` needs. */
 const DEFAULT_SCENARIO = 'chaos';
 
 const HELP = filled(`
@@ -52,8 +52,8 @@ export function addAskCommand(
 ): void {
   program
     .command('ask')
-    .argument('<query>', 'what is to happen, in which order')
-    .description('count the runs in which something happens, and name the first')
+    .argument('<query>', 'the events to look for, in order')
+    .description('count the runs that match a query, and show the first')
     .addOption(boundedSeedsOption())
     .addOption(scenarioOfRuns().default(scenarioNamed(DEFAULT_SCENARIO), DEFAULT_SCENARIO))
     .addOption(peersOfRuns())
@@ -83,7 +83,7 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
     watch.pause();
     if (error !== null) throw error;
     requirePlaces({ nowhere: () => tally.nowhere }, 'ask');
-    report(terminal, question, tally);
+    report(wrapping(terminal), question, tally);
     return ExitCode.Pass;
   });
 }

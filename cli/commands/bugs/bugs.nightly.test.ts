@@ -1,4 +1,4 @@
-/** `raft-sim bugs`, interrupted by a signal while its worker threads are in long hunts. */
+/** `raft-sim bugs`, interrupted by a signal while its worker threads are in long trials. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -14,12 +14,12 @@ test('ends in order when it is interrupted (exit code 130), with what there is',
   // The first sign of progress.
   await new Promise<void>((seen) => {
     child.stderr.on('data', (data: Buffer) => {
-      if (/ of [0-9]+,000 hunts/.test(data.toString())) seen();
+      if (/ of [0-9]+,000 trials/.test(data.toString())) seen();
     });
   });
   child.kill('SIGINT');
   const { code, out } = await outcome;
-  expect(out).toMatch(/INCOMPLETE after [0-9,]+ hunts: uniform found/);
+  expect(out).toMatch(/INCOMPLETE after [0-9,]+ trials: uniform found/);
   expect(JSON.parse(readFileSync(json, 'utf8'))).toMatchObject({ isComplete: false });
   expect(code).toBe(130);
 });

@@ -24,6 +24,7 @@ import { printBugs } from './report.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { withoutSpeed } from '../../../test/timeless.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 jest.setTimeout(120_000);
@@ -57,7 +58,7 @@ function keeping(lines: string[]): Terminal {
 
 /** The report without the parts that differ from run to run. */
 function timeless(report: string): string {
-  return report.replaceAll(/^ {2}(?:Speed|Seconds a hunt|JSON) .*$/gm, '');
+  return withoutSpeed(report).replaceAll(/^ {2}JSON .*$/gm, '');
 }
 
 interface Written {
@@ -82,16 +83,16 @@ describe('raft-sim bugs', () => {
       runProgramAlone(['bugs', ...args, '--jobs', '2', '--json', 'new/two.json']),
     ]);
     expect(one.out).toContain(
-      'Planted bugs, all properties watched: 2 bugs, 3 hunts each, up to 300,000 events a hunt, 3..5 servers, series 1\n',
+      'Planted bugs, all invariants\n2 bugs, 3 trials each, up to 300,000 events per trial, 3..5 servers, series 1\n',
     );
     expect(one.out).toMatch(
       /^ {4}double-vote +[0-9,]+ \(3\/3\)\n {4}early-vote +[0-9,]+ \(3\/3\)$/m,
     );
-    expect(one.out).toMatch(/^ {2}Hunts that found it +6\/6$/m);
+    expect(one.out).toMatch(/^ {2}Successful trials +6\/6$/m);
     expect(one.out).toContain('Verdict    uniform found 2 of 2 bugs');
     expect(timeless(two.out).trimEnd()).toBe(timeless(one.out).trimEnd());
     expect([one.code, two.code]).toEqual([0, 0]);
-    // Each hunt reports a seed that repeats its run.
+    // Each trial reports a seed that repeats its run.
     const { hunts, isComplete } = readJson('one.json');
     expect({ isComplete, hunts: hunts.length }).toEqual({ isComplete: true, hunts: 6 });
     for (const { bug, strategy, caught } of hunts) {
@@ -109,9 +110,9 @@ describe('raft-sim bugs', () => {
     const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1', '--cap', '40'];
     const { code, out } = await bugs(...args, '--oracles', 'both', '--peers', '3', '--series', '9');
     expect(out).toContain(
-      'all properties watched: 1 bug, 1 hunt each, up to 40 events a hunt, 3 servers, series 9',
+      'all invariants\n1 bug, 1 trial each, up to 40 events per trial, 3 servers, series 9',
     );
-    expect(out).toContain('Planted bugs, end-to-end properties watched: ');
+    expect(out).toContain('Planted bugs, end-to-end invariants\n');
     expect(out).toMatch(/commit-by-counting +>40 \(0\/1\)/);
     expect(out).toContain('Not found  commit-by-counting');
     expect(out).toContain('Verdict    uniform found 0 of 1 bug');
@@ -119,15 +120,15 @@ describe('raft-sim bugs', () => {
   });
 
   ciTest('ends in order when it is interrupted (exit code 130), with what there is', async () => {
-    // Many short hunts, so the signal arrives in time.
+    // Many short trials, so the signal arrives in time.
     const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1000'];
     const outcome = bugs(...args, '--cap', '999', '--jobs', '1', '--json', 'some.json');
-    // Each hunt yields before it starts.
+    // Each trial yields before it starts.
     while (process.listenerCount('SIGINT') === 0) await breathe();
     for (let turn = 0; turn < 20; turn++) await breathe();
     process.emit('SIGINT', 'SIGINT');
     const { code, out } = await outcome;
-    expect(out).toMatch(/INCOMPLETE after [0-9,]+ hunts: uniform found/);
+    expect(out).toMatch(/INCOMPLETE after [0-9,]+ trials: uniform found/);
     const { isComplete, hunts } = readJson('some.json');
     expect(isComplete).toBe(false);
     expect(hunts.length).toBeGreaterThan(0);
@@ -191,7 +192,7 @@ describe('what is wrong on the command line is told (exit code 2)', () => {
     [['--json', ''], '--json: found "", expected the name of a file'],
     [['--json', '/'], '--json: found "/", expected the name of a file'],
     [['double-vote', '--update'], '--update: found "double-vote", expected all planted bugs'],
-    [['--update', '--shard', '1/2'], '--update: found "--shard", expected all hunts'],
+    [['--update', '--shard', '1/2'], '--update: found "--shard", expected all trials'],
   ])('%j', async (args, message) => {
     const { code, printed } = await bugs(...args);
     expect(printed).toContain(message);
@@ -255,7 +256,7 @@ describe('the tables', () => {
     const outcome = { request, hunts, isComplete: true, error: null, elapsedMs: 1_000 };
     const end = { work: '2 workers', missing: null };
     expect(printBugs(keeping(lines), outcome, tables, end)).toBe(6);
-    expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(120);
+    expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80);
     const heads = lines.filter((line) => /^ {2}Bug /.test(line)).map((line) => line.split(/ +/));
     expect(heads.slice(0, heads.length / 2).flatMap((words) => words.slice(2))).toEqual(strategies);
     expect(lines.filter((line) => line.includes('early-ack '))).toHaveLength(heads.length);

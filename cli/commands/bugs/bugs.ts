@@ -1,4 +1,4 @@
-/** `raft-sim bugs`: how many events, runs and seconds each strategy needs to find each planted bug. */
+/** `raft-sim bugs`: measures the events, runs and time each strategy needs to find each bug. */
 import { Option, type Command } from 'commander';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { sizeOf } from '../../../campaign/engine/shard.ts';
@@ -35,19 +35,19 @@ import { checkPage } from './page.ts';
 import { concludeHunts } from './report.ts';
 
 const BUGS_HELP = filled(`
-A hunt is a sequence of runs with one strategy. It ends when one violates a property, or when the events of all of them
-exceed the cap. Strategies know nothing about the bugs. A cell of the table is the number of events within which half of
-the hunts found the bug, and how many hunts found it. Below are the means, in which a hunt that was given up counts with
-the cap, and their ratio to those of 'uniform', if that is measured (below 1: fewer events).
+A trial is a sequence of runs with one strategy. It ends when a run fails a check, or when the runs together exceed the cap
+of events. Strategies know nothing about the bugs. A cell of the table shows the median number of events to find the bug,
+and how many trials found it. The means below the table count an unsuccessful trial at the cap. If 'uniform' is measured,
+their ratios to its means are shown too (below 1: fewer events).
 
 Everything except times depends only on the options, not on --jobs. --series selects the seeds: tune with one series,
 report with another. The exit code is 0 if the first strategy found every bug at least once, otherwise 6.
 
 Examples
   ${invocation()} bugs double-vote commit-by-counting --repeat 3
-  ${invocation()} bugs --strategy uniform,timed --oracles both --json bugs.json`);
+  ${invocation()} bugs --strategy uniform,timed --json bugs.json`);
 
-/** Whose runs these are, in the results. */
+/** The name that results record as the peer. */
 const PLANTED = { name: 'planted bugs' };
 
 /** Adds the command to `program`. */
@@ -60,7 +60,7 @@ export function addBugsCommand(
   program
     .command('bugs')
     .description('measure how soon each strategy finds each planted bug')
-    .argument('[names...]', 'planted bugs (default: all, see raft-sim list)')
+    .argument('[names...]', "planted bugs (default: all; see 'list bugs')")
     .addOption(
       new Option('--strategy <S,S...>', 'the strategies to compare')
         .argParser(parseStrategies)
@@ -69,25 +69,25 @@ export function addBugsCommand(
     .addOption(
       new Option(
         '--oracles <set>',
-        'properties to check: all, the end-to-end ones, or both in turn',
+        'invariants to check: all, the end-to-end ones, or both in turn',
       )
         .choices(Object.keys(ORACLES))
         .default('all'),
     )
     .option(
       '--repeat <R>',
-      'hunts per bug and strategy',
+      'trials per bug and strategy',
       (text) => parseInteger('--repeat', text, 1, MAX_REPEAT),
       10,
     )
     .option(
       '--cap <events>',
-      'give up a hunt after this many events',
+      'give up a trial after this many events',
       (text) => parseInteger('--cap', text, 1, MAX_CAP),
       DEFAULT_CAP,
     )
     .addOption(
-      new Option('--peers <N|A..B>', 'servers in the cluster; each seed takes its own from a range')
+      new Option('--peers <N|A..B>', 'servers in the cluster; with a range, each seed picks a size')
         .argParser(parsePeerRange)
         .default({ min: 3, max: 5 }, '3..5'),
     )
@@ -100,7 +100,7 @@ export function addBugsCommand(
     .addOption(withoutOption())
     .addOption(withOption())
     .addOption(jobsOption())
-    .addOption(shardOption('hunts'))
+    .addOption(shardOption('trials'))
     .addOption(resultsOption())
     .option('--json <file>', 'also write everything to this file', outputFile('--json'))
     .option('--update', 'write the tables into docs/bug-finding.md')
@@ -119,8 +119,8 @@ async function bugs(
   const request = huntRequestOf(names, flags);
   const results = resultsOf(flags);
   if (update === true) {
-    if (names.length > 0) throw usage('--update', names.join(' '), 'all planted bugs beside it');
-    if (shard !== undefined) throw usage('--update', '--shard', 'all hunts');
+    if (names.length > 0) throw usage('--update', names.join(' '), 'all planted bugs');
+    if (shard !== undefined) throw usage('--update', '--shard', 'all trials');
     checkPage();
   }
   const all = Number(sizeOf(huntsOf(request)));
@@ -129,13 +129,13 @@ async function bugs(
     share: ({ done }) => done / all,
     describe: ({ done, found, events }, elapsedMs) =>
       [
-        `${grouped(done)} of ${plural(all, 'hunt')}`,
+        `${grouped(done)} of ${plural(all, 'trial')}`,
         `${grouped(found)} successful`,
         `${perSecond(events, elapsedMs)} events/s`,
       ].join(', '),
   };
   return underWatch(terminal, display, async (watch) => {
-    // The first hunt may take a while.
+    // Show the bar at once, because the first trial may take a while.
     watch.onProgress({ done: 0, events: 0, simulatedUs: 0, faultsApplied: 0, found: 0 });
     const outcome = await runHunts(request, jobs, watch);
     watch.pause();
@@ -148,10 +148,8 @@ async function bugs(
   });
 }
 
-/** The options of `raft-sim bugs`, and what they ask for. */
-
 export const DEFAULT_CAP = 300_000;
-/** A worker must come to the end of a hunt before it is taken for one in an endless loop. */
+/** Bounds the duration of one trial, which is a single job for a worker. */
 export const MAX_CAP = 5_000_000;
 
 /** The values of --oracles. */
@@ -173,7 +171,7 @@ export interface BugsFlags extends RuleFlags, ShardFlags {
   readonly update?: true;
 }
 
-/** What hunts are asked for. Throws RaftSimError E_USAGE if a bug is not known. */
+/** Throws RaftSimError E_USAGE if a bug is unknown. */
 export function huntRequestOf(words: readonly string[], flags: BugsFlags): HuntRequest {
   const { strategy, oracles, repeat, cap, peers, series, shard } = flags;
   return {
@@ -190,20 +188,20 @@ export function huntRequestOf(words: readonly string[], flags: BugsFlags): HuntR
   };
 }
 
-/** The planted bugs that are meant, each once and in the order of the catalogue. Throws RaftSimError E_USAGE. */
+/** The named bugs, without duplicates, in catalogue order. Throws RaftSimError E_USAGE. */
 function parseBugs(words: readonly string[]): readonly string[] {
   if (words.length === 0) return PLANTED_BUGS.map(({ name }) => name);
   const names = [...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name);
   const wanted = words.map((word) => word.replace(/^bug-/, ''));
   words.forEach((word, i) => {
     if (names.includes(wanted[i]!)) return;
-    const hint = didYouMean(wanted[i]!, names, `See ${invocation()} list.`);
+    const hint = didYouMean(wanted[i]!, names, `See: ${invocation()} list bugs`);
     throw usage('bugs', word, 'the name of a planted bug', hint);
   });
   return names.filter((name) => wanted.includes(name));
 }
 
-/** Names with commas between them, each taken once. Throws RaftSimError E_USAGE. */
+/** Parses comma-separated names and drops duplicates. Throws RaftSimError E_USAGE. */
 export function parseStrategies(text: string): readonly string[] {
   const words = text.split(',');
   const names = allStrategies().map(({ name }) => name);
@@ -215,7 +213,7 @@ export function parseStrategies(text: string): readonly string[] {
   return [...new Set(words)];
 }
 
-/** The best and the baseline, if they are there; all of them otherwise. */
+/** The best strategy and the baseline if both are registered; otherwise all strategies. */
 export function defaultStrategies(): readonly string[] {
   const preferred = ['portfolio', 'uniform'];
   const isThere = preferred.every((name) => strategyNamed(name) !== undefined);

@@ -1,30 +1,32 @@
-/** Words of the report on planted bugs that the terminal and the page in the docs have in common. */
+/** Formatting that the terminal report of `bugs` shares with the tables in the manual. */
 import { BASELINE, type Cell, type StrategySummary } from '../../../campaign/kinds/bugs/summary.ts';
 import type { HuntRequest, OracleSet } from '../../../campaign/kinds/bugs/trial.ts';
 import type { Interval } from '../../../campaign/kinds/bugs/statistics.ts';
 import { grouped, plural } from '../../terminal/format.ts';
 
-/** What is watched, in words. */
 export const ORACLE_WORDS: Readonly<Record<OracleSet, string>> = {
-  all: 'all properties watched',
-  'end-to-end': 'end-to-end properties watched',
+  all: 'all invariants',
+  'end-to-end': 'end-to-end invariants',
 };
 
-/** `39 bugs, 10 hunts each, up to 300,000 events a hunt, 3..5 servers, series 1`. */
+/** `39 bugs, 10 trials each, up to 300,000 events per trial, 3..5 servers, series 1`. */
 export function describeRequest(request: HuntRequest): string {
   const { bugs, repeat, cap, peersMin, peersMax, series } = request;
   const servers =
     peersMin === peersMax ? plural(peersMin, 'server') : `${peersMin}..${peersMax} servers`;
   return [
     plural(bugs.length, 'bug'),
-    `${plural(repeat, 'hunt')} each`,
-    `up to ${grouped(cap)} events a hunt`,
+    `${plural(repeat, 'trial')} each`,
+    `up to ${grouped(cap)} events per trial`,
     servers,
     `series ${series}`,
   ].join(', ');
 }
 
-/** Which strategies have the least median, or, if none has one, the least mean; none if there is nothing to choose from. */
+/**
+ * Marks the cells with the lowest median or, if none has one, the lowest mean. Marks none if all
+ * are equal.
+ */
 export function bestOf(cells: readonly (Cell | null)[]): readonly boolean[] {
   const found = cells.map((cell) => (cell === null || cell.found === 0 ? null : cell));
   const hasMedian = found.some((cell) => cell !== null && cell.medianEvents !== null);
@@ -37,7 +39,7 @@ export function bestOf(cells: readonly (Cell | null)[]): readonly boolean[] {
   return values.map((each) => isChoice && each === least);
 }
 
-/** `1,234 (10/10)`: median events, and how many of how many hunts found the bug. */
+/** `1,234 (10/10)`: the median events, and the successful trials out of all. */
 export function formatCell(cell: Cell | null, cap: number): string {
   if (cell === null) return '-';
   const { medianEvents, found, hunts } = cell;
@@ -50,7 +52,7 @@ export function rounded(value: number | null): string {
   return value === null ? '-' : grouped(Math.round(value));
 }
 
-/** To the baseline, which is 1 to itself. */
+/** The ratio to the baseline, which is 1 for the baseline itself. */
 export function formatRatio({ strategy, ratio }: StrategySummary): string {
   if (strategy === BASELINE) return '1';
   return ratio === null ? '-' : ratio.mean.toFixed(2);

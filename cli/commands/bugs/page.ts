@@ -1,4 +1,4 @@
-/** Keeps the tables of docs/bug-finding.md: what `raft-sim bugs --update` has measured, between two marks in the text. */
+/** `bugs --update`: writes the measured tables into the manual, between two marker comments. */
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import {
   BASELINE,
@@ -20,7 +20,7 @@ import {
 } from './format.ts';
 import { grouped } from '../../terminal/format.ts';
 
-/** From where the command is run: from a checkout of this project. */
+/** Relative to the working directory, which must be a checkout of this project. */
 const PAGE = 'docs/bug-finding.md';
 const BEGIN = '<!-- measured: raft-sim bugs --update writes from here -->';
 const END = '<!-- to here -->';
@@ -52,7 +52,7 @@ function cutPage(): { readonly before: string; readonly after: string } {
   return { before: text.slice(0, from), after: text.slice(to + END.length) };
 }
 
-/** All of it as Markdown. Deterministic, but for seconds. */
+/** The tables as Markdown. Deterministic except for seconds. */
 export function printTables(request: HuntRequest, tables: readonly OracleSummary[]): string {
   return [
     `Taken by \`${commandOf(request)}\`: ${describeRequest(request)}.`,
@@ -60,7 +60,7 @@ export function printTables(request: HuntRequest, tables: readonly OracleSummary
   ].join('\n\n');
 }
 
-/** The command line that repeats it. */
+/** The command line that repeats the measurement. */
 function commandOf({
   strategies,
   oracles,
@@ -110,15 +110,15 @@ function sectionsOf({ cap }: HuntRequest, table: OracleSummary): string[] {
 
 const STRATEGY_HEAD = [
   'strategy',
-  'hunts that found it',
+  'successful trials',
   'bugs found',
   'geometric mean of events',
   `ratio to ${BASELINE} [95 %]`,
   'tuning half [95 %]',
   'held-out half [95 %]',
   'better, worse (p < 0.05)',
-  'runs a hunt',
-  'seconds a hunt',
+  'runs per trial',
+  'seconds per trial',
 ];
 
 function strategyRows({ strategies }: OracleSummary): string[][] {
@@ -149,7 +149,7 @@ const DETAIL_HEAD = [
   `A12, p to ${BASELINE}`,
   'runs',
   'seconds',
-  'first to break',
+  'first violated',
 ];
 
 function detailRows({ bug, cells }: BugSummary, names: readonly string[]): string[][] {
@@ -178,7 +178,7 @@ function formatP(p: number): string {
   return p < 0.001 ? '<0.001' : p.toFixed(3);
 }
 
-/** A table with columns of even width, as the formatter of this project writes them. */
+/** A table with aligned columns, as the project's formatter would write it. */
 function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const escaped = rows.map((row) => row.map((cell) => cell.replaceAll('|', '\\|')));
   const widths = head.map((title, i) =>

@@ -1,4 +1,4 @@
-/** Prints how soon strategies find planted bugs. All but times depends on the request alone. */
+/** Prints how quickly strategies find planted bugs. Only the times depend on the machine. */
 import type { HuntsOutcome } from '../../../campaign/kinds/bugs/definition.ts';
 import {
   BASELINE,
@@ -7,11 +7,7 @@ import {
   type OracleSummary,
   type StrategySummary,
 } from '../../../campaign/kinds/bugs/summary.ts';
-import {
-  registeredBug,
-  type HuntRequest,
-  type OracleSet,
-} from '../../../campaign/kinds/bugs/trial.ts';
+import { registeredBug, type HuntRequest } from '../../../campaign/kinds/bugs/trial.ts';
 import { printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { thisEngine } from '../../../project/files/version.ts';
@@ -23,7 +19,7 @@ import { printMissing } from '../../report/missing.ts';
 import { printUnwatched } from '../../report/unwatched.ts';
 import { ExitCode, exitCodeFor } from '../../terminal/exit-codes.ts';
 import { formatDuration, grouped, label, perSecond, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import {
   bestOf,
   describeRequest,
@@ -35,21 +31,21 @@ import {
 } from './format.ts';
 import { updatePage } from './page.ts';
 
-/** Wider tables are cut into several, with some of the strategies each. */
-const WIDTH = 120;
+/** Wider tables are split into several, each with some of the strategies. */
+const WIDTH = 80;
 /** Between columns. */
 const GAP = 2;
 
 export interface HuntsEnd {
-  /** Who has done it: `2 workers`. */
+  /** For example, `2 workers`. */
   readonly work: string;
-  /** Parts without a result, in words; null: none are missing. */
+  /** A description of the shards without a result; null if there are none. */
   readonly missing: string | null;
 }
 
 /**
- * Prints everything. Returns the exit code: whether the first strategy has found every bug, with all properties if those were
- * watched. Of a part nothing is asked but that it has come to its end.
+ * Prints the report and returns the exit code. The campaign passes if the first strategy found
+ * every bug with the first oracle set. A shard only has to complete.
  */
 export function printBugs(
   terminal: Terminal,
@@ -58,10 +54,11 @@ export function printBugs(
   { work, missing }: HuntsEnd,
 ): ExitCode {
   const { request, hunts, isComplete, error, elapsedMs } = outcome;
-  const out = (text: string): void => terminal.out(text);
+  const out = (text: string): void => wrapping(terminal).out(text);
   for (const table of tables) {
     out('');
-    out(terminal.style('bold', headline(request, table.oracles)));
+    out(terminal.style('bold', `Planted bugs, ${ORACLE_WORDS[table.oracles]}`));
+    out(describeRequest(request));
     for (const block of blocksOf(table, request.cap)) printBlock(terminal, block);
     if (table.neverFound.length > 0) printList(terminal, 'Not found', table.neverFound);
   }
@@ -75,26 +72,36 @@ export function printBugs(
   printMissing(terminal, missing);
   out(`${label('Verdict')}${verdict(terminal, outcome, missed)}`);
   if (error !== null) printError(terminal, error);
-  printUnwatched(terminal, unwatchedIn(request));
+  printUnwatched(wrapping(terminal), unwatchedIn(request));
   const events = hunts.reduce((sum, each) => sum + each.events, 0);
   const speed = `${perSecond(events, elapsedMs)} events/s`;
   out(
-    `${label('Speed')}${formatDuration(elapsedMs)} with ${work}: ${plural(hunts.length, 'hunt')}, ${speed}`,
+    `${label('Speed')}${formatDuration(elapsedMs)} with ${work}: ${plural(hunts.length, 'trial')}, ${speed}`,
   );
+  for (const table of tables) printSeconds(terminal, table, tables.length > 1);
   const isEnough = missed.length === 0 || request.shard !== undefined;
   return isComplete && isEnough ? ExitCode.Pass : ExitCode.Untested;
 }
 
-/** The rules that no hunt was watched by, beside those that its set of properties leaves out. */
+/** Times go under `Speed`, so that the tables are the same on every machine. */
+function printSeconds(
+  terminal: Terminal,
+  { oracles, strategies }: OracleSummary,
+  namesOracles: boolean,
+): void {
+  const which = namesOracles ? ` (${ORACLE_WORDS[oracles]})` : '';
+  for (const { strategy, seconds, hunts } of strategies) {
+    if (hunts === 0) continue;
+    terminal.out(`${label('')}${strategy}: ${(seconds / hunts).toFixed(2)} s per trial${which}`);
+  }
+}
+
+/** The checks that were disabled in all trials, apart from those that the oracle set omits. */
 export function unwatchedIn({ bugs, rules = {} }: HuntRequest): readonly Unwatched[] {
   return rulesFor(rules, completePeer(registeredBug(bugs[0]!).peer)).unwatched;
 }
 
-function headline(request: HuntRequest, oracles: OracleSet): string {
-  return `Planted bugs, ${ORACLE_WORDS[oracles]}: ${describeRequest(request)}`;
-}
-
-/** Bugs that the first strategy has not found with the first set of properties. */
+/** The bugs that the first strategy did not find with the first oracle set. */
 function missedBy([first]: readonly OracleSummary[]): readonly string[] {
   return first!.bugs.filter(({ cells }) => (cells[0]?.found ?? 0) === 0).map(({ bug }) => bug);
 }
@@ -105,24 +112,24 @@ function verdict(
   missed: readonly string[],
 ): string {
   const { bugs, strategies, shard } = request;
-  const where = shard === undefined ? '' : `part ${shard.index} of ${shard.count}: `;
+  const where = shard === undefined ? '' : `shard ${shard.index} of ${shard.count}: `;
   const found = `${where}${strategies[0]} found ${bugs.length - missed.length} of ${plural(bugs.length, 'bug')}`;
   if (!isComplete) {
-    return terminal.style('yellow', `INCOMPLETE after ${plural(hunts.length, 'hunt')}: ${found}`);
+    return terminal.style('yellow', `INCOMPLETE after ${plural(hunts.length, 'trial')}: ${found}`);
   }
   const isFine = missed.length === 0 || shard !== undefined;
   return terminal.style(isFine ? 'green' : 'yellow', found);
 }
 
-/** A line of a table: what stands before the columns, and in each of them. */
+/** A table row: its heading and one cell per strategy. */
 interface Line {
   readonly head: string;
   readonly cells: readonly string[];
-  /** Which cells stand out. */
+  /** Which cells are highlighted. */
   readonly best: readonly boolean[];
 }
 
-/** One table for as many strategies as fit beside each other. */
+/** A table with as many strategies as fit side by side. */
 interface Block {
   readonly lines: readonly (Line | null)[];
   readonly headWidth: number;
@@ -168,17 +175,13 @@ function bugLine({ bug, cells }: BugSummary, cap: number): Line {
 function summaryLines(strategies: readonly StrategySummary[]): Line[] {
   const line = (head: string, of: (summary: StrategySummary) => string): Line =>
     plain(head, strategies.map(of));
-  const all = [
-    line('Hunts that found it', ({ found, hunts }) => `${grouped(found)}/${grouped(hunts)}`),
+  return [
+    line('Successful trials', ({ found, hunts }) => `${grouped(found)}/${grouped(hunts)}`),
     line('Bugs found', ({ bugsFound }) => grouped(bugsFound)),
     line('Geometric mean of mean events', (each) => rounded(each.geometricMean)),
     ...(strategies.some(({ ratio }) => ratio !== null) ? ratioLines(line) : []),
-    line('Runs a hunt', ({ runs, hunts }) => (hunts === 0 ? '-' : (runs / hunts).toFixed(1))),
-    line('Seconds a hunt', ({ seconds, hunts }) =>
-      hunts === 0 ? '-' : (seconds / hunts).toFixed(2),
-    ),
+    line('Runs per trial', ({ runs, hunts }) => (hunts === 0 ? '-' : (runs / hunts).toFixed(1))),
   ];
-  return all;
 }
 
 function ratioLines(
@@ -214,32 +217,22 @@ function printBlock(terminal: Terminal, { lines, headWidth, cellWidth }: Block):
   }
 }
 
-/** Names behind a label, as many lines as they need. */
 function printList(terminal: Terminal, title: string, names: readonly string[]): void {
-  const lines: string[] = [];
-  for (const name of names) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + name.length < WIDTH - 20) {
-      lines[lines.length - 1] = `${last}, ${name}`;
-    } else lines.push(name);
-  }
   terminal.out('');
-  lines.forEach((line, i) => {
-    const end = i < lines.length - 1 ? ',' : '';
-    terminal.out(`${label(i === 0 ? title : '')}${line}${end}`);
-  });
+  wrapping(terminal).out(`${label(title)}${names.join(', ')}`);
 }
 
-/** The end of hunts, wherever they were done: what is printed and written. */
-
 export interface HuntsConclusion extends HuntsEnd {
-  /** A file for all of it. */
+  /** The path of the JSON file to write. */
   readonly json?: string | undefined;
-  /** Whether the tables go into the page of the docs. */
+  /** Whether to write the tables into the manual. */
   readonly update?: boolean;
 }
 
-/** Returns the exit code. Throws RaftSimError if a file cannot be written. */
+/**
+ * Prints and writes the results of a campaign or a merge. Returns the exit code. Throws
+ * RaftSimError if a file cannot be written.
+ */
 export function concludeHunts(
   terminal: Terminal,
   outcome: HuntsOutcome,
@@ -258,7 +251,7 @@ export function concludeHunts(
   return error === null ? code : exitCodeFor(error);
 }
 
-/** Everything that was asked for and measured; seeds as decimal strings, as in schedule files. */
+/** The request and all measurements. Seeds are decimal strings, as in schedule files. */
 function jsonOf(
   { request, hunts, isComplete }: HuntsOutcome,
   tables: readonly OracleSummary[],

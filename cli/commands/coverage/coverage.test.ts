@@ -59,7 +59,7 @@ describe('raft-sim coverage', () => {
     first = await coverage('--scenario', 'chaos', '--seeds', SEEDS, '--html', html, '--json', json);
   }, 300_000);
 
-  test('prints every kind of message, event, situation and the faults, in 100 columns', () => {
+  test('prints every kind of message, event, situation and the faults, in 80 columns', () => {
     expect(first.code).toBe(0);
     for (const name of [
       ...Object.keys(chaos.peer.kinds!),
@@ -67,12 +67,12 @@ describe('raft-sim coverage', () => {
       ...situationsOf(raft),
       'crash',
     ]) {
-      expect(first.out).toMatch(new RegExp(`^${name} `, 'm'));
+      expect(first.out).toMatch(new RegExp(`^${name}(?: |$)`, 'm'));
     }
     expect(first.out).toMatch(/situations \d+ of \d+, cells \d+ of 262/);
-    const table = first.out.slice(first.out.indexOf('message '), first.out.indexOf('Not tested'));
+    const table = first.out.slice(first.out.indexOf(' term '), first.out.indexOf('Not tested'));
     const widest = Math.max(...table.split('\n').map((line) => [...line].length));
-    expect(widest).toBeLessThanOrEqual(100);
+    expect(widest).toBeLessThanOrEqual(80);
   });
 
   ciTest(
@@ -178,7 +178,7 @@ describe('names that a peer chose', () => {
     printCoverage(keeping(lines), NO_RUNS, hostile);
     // oxlint-disable-next-line no-control-regex -- they are what must not get through
     expect(lines.join('\n')).not.toMatch(/[\u001b\u202e]/);
-    expect(Math.max(...lines.map((line) => [...line].length))).toBeLessThanOrEqual(100);
+    expect(Math.max(...lines.map((line) => [...line].length))).toBeLessThanOrEqual(80);
   });
 });
 

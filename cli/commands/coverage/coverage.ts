@@ -1,4 +1,4 @@
-/** `raft-sim coverage`: runs a campaign and prints what of the catalogue it reached. */
+/** `raft-sim coverage`: runs a campaign and prints the cells and coverage points it reached. */
 import type { Command } from 'commander';
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
@@ -42,17 +42,17 @@ import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
 import { filled } from '../../options/filled.ts';
 
 const COVERAGE_HELP = filled(`
-A cell is a server's role, an event, and for messages a comparison of its term and of its sender's log with the server's
-own. The catalogue declares which cells are impossible. Situations are named by what a Raft expert would ask about. See
-docs/coverage.md.
+A cell is a combination of a server's role and an event. For a message, it also compares the message's term and the sender's
+log with the receiver's. Some cells are declared impossible. A coverage point is a named situation, such as a split vote.
+See docs/fuzzing.md.
 
-With --strict the exit code is 6 where that of 'fuzz --strict' would be: if a fault never took effect, or if the campaign
-should have reached a situation or a cell and did not. Violations are counted and written to files and the exit code is 1,
-but the runs continue. Only the progress line depends on --jobs.
+With --strict the exit code is 6, as for 'fuzz --strict', if a fault never took effect or the campaign missed a coverage
+point or a cell that it should have reached. A violation is written to a file and sets the exit code to 1, but the runs
+continue. Only the progress line depends on --jobs.
 
 Examples
   ${invocation()} coverage --seeds 1..200 --html coverage.html
-  ${invocation()} coverage --scenario crashes --peers 3..7 --json coverage.json`);
+  ${invocation()} coverage --scenario crashes --json coverage.json`);
 
 interface CoverageFlags extends RuleFlags, ShardFlags, CoverageFiles {
   readonly seeds: { readonly first: bigint; readonly last: bigint };
@@ -63,7 +63,7 @@ interface CoverageFlags extends RuleFlags, ShardFlags, CoverageFiles {
   readonly strict?: true;
 }
 
-/** Adds the command to `program`. `options`: those that it shares with other commands, with their defaults. */
+/** Adds the command to `program`. */
 export function addCoverageCommand(
   program: Command,
   terminal: Terminal,
@@ -71,7 +71,7 @@ export function addCoverageCommand(
 ): void {
   program
     .command('coverage')
-    .description('run many seeds and show which situations they reached and missed')
+    .description('run many seeds and show what they covered and missed')
     .addOption(boundedSeedsOption())
     .addOption(scenarioOfRuns())
     .addOption(peersOfRuns())
@@ -110,7 +110,7 @@ async function coverage(
   const request: CampaignRequest = {
     spec,
     timeMs: null,
-    // What is looked for is where the runs get to: a violation does not end that.
+    // Coverage needs all runs, so violations do not stop the campaign.
     maxFailures: MOST_FAILURES,
     strict: strict === true,
   };
@@ -144,7 +144,7 @@ async function coverage(
     const outcome = await runFuzz({ ...asked, from: resumed?.state, journal }, watch);
     watch.pause();
     journal?.conclude(outcome.endedBy);
-    // Of a campaign in parts, merge judges the whole.
+    // For a sharded campaign, merge applies --strict to the whole.
     const isJudged = strict === true && shard === undefined;
     return reportCoverage(terminal, outcome, {
       scenario,

@@ -1,6 +1,6 @@
 /**
- * The coverage of a campaign as one HTML file: no script, nothing loaded from anywhere, light or dark as the reader's
- * system is. Names that a peer chose are text like any other.
+ * Coverage as a self-contained HTML page without scripts, in the reader's colour scheme. Names
+ * chosen by the peer are escaped like any other text.
  */
 import { escapeHtml } from '../../../explorer/html.ts';
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
@@ -26,15 +26,14 @@ td.text:last-child { min-width: 16rem; } p.note { max-width: 60rem; }
 `;
 
 export interface CoveragePage {
-  /** Which runs: `Scenario chaos, 5 servers, seeds 1..40: 40 runs`. */
+  /** For example, `Scenario chaos, 5 servers, seeds 1..40: 40 runs`. */
   readonly headline: string;
-  /** `situations 41 of 42, cells 223 of 262`. */
+  /** The numbers of coverage points and cells that were reached. */
   readonly reached: string;
   readonly scenario: Scenario;
   readonly totals: Totals;
 }
 
-/** The text of the file. */
 export function coverageHtml({ headline, reached, scenario, totals }: CoveragePage): string {
   const { cells, situations, faults } = totals.tally;
   const matrix = matrixOf(catalogueOf(completePeer(scenario.peer)));
@@ -76,7 +75,7 @@ ${wideHtml(
 ${messages.join('\n')}
 </tbody></table>`,
 )}
-<p class="note">${legend} Why a cell cannot be shows when the pointer rests on it.</p>
+<p class="note">${legend} Hover over an impossible cell to see the reason.</p>
 <h2>Other events</h2>
 ${wideHtml(
   'Other events',
@@ -86,11 +85,11 @@ ${wideHtml(
 ${others.join('\n')}
 </tbody></table>`,
 )}
-<h2>Situations</h2>
+<h2>Coverage points</h2>
 ${wideHtml(
-  'Situations',
+  'Coverage points',
   `<table>
-<thead><tr><th class="text" scope="col">situation</th><th scope="col">times</th><th class="text" scope="col">meaning</th></tr></thead>
+<thead><tr><th class="text" scope="col">coverage point</th><th scope="col">times</th><th class="text" scope="col">meaning</th></tr></thead>
 <tbody>
 ${named.join('\n')}
 </tbody></table>`,

@@ -1,4 +1,4 @@
-/** Prints and writes what a campaign has reached, wherever its runs were done. */
+/** Prints and writes the coverage of a campaign or a merge. */
 import { NO_REGRESSIONS } from '../../../campaign/corpus/round.ts';
 import { gapsOf, hasGaps, checksOf, rulesOf } from '../../../campaign/coverage/gaps.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
@@ -13,7 +13,7 @@ import { printCheckSummary } from '../../report/checks.ts';
 import { printMissing } from '../../report/missing.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, label } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { printExcused, excusedIn } from '../fuzz/excused.ts';
 import { printFuzzProblems } from '../fuzz/problems.ts';
 import { printGaps } from '../fuzz/report-gaps.ts';
@@ -21,13 +21,13 @@ import { coverageWords, fuzzExitCode, headline, printFuzzVerdict } from '../fuzz
 import { coverageHtml } from './html.ts';
 import { printCoverage } from './table.ts';
 
-/** Files that the tables are written to, beside the terminal. */
+/** The output files. */
 export interface CoverageFiles {
   readonly html?: string | undefined;
   readonly json?: string | undefined;
 }
 
-/** Throws RaftSimError E_USAGE if one would take the place of the other. */
+/** Throws RaftSimError E_USAGE if both name the same file. */
 export function checkFiles({ html, json }: CoverageFiles): void {
   if (html === undefined || json === undefined) return;
   requireOther('--json', json, [html], 'another file than that of --html');
@@ -36,16 +36,17 @@ export function checkFiles({ html, json }: CoverageFiles): void {
 export interface CoverageEnd extends CoverageFiles {
   readonly scenario: Scenario;
   readonly strict: boolean;
-  /** Parts without a result, in words; null: none are missing. */
+  /** A description of the shards without a result; null if there are none. */
   readonly missing: string | null;
 }
 
 /** Returns the exit code. Throws RaftSimError E_WRITE. */
 export function reportCoverage(
-  terminal: Terminal,
+  output: Terminal,
   outcome: FuzzOutcome,
   { scenario, strict, missing, html, json }: CoverageEnd,
 ): ExitCode {
+  const terminal = wrapping(output);
   const { totals } = outcome;
   const gaps = gapsOf(scenario, totals);
   const reached = coverageWords(totals, scenario);
@@ -84,12 +85,10 @@ function write(
   terminal.out(`${label(title)}${printable(path)}`);
 }
 
-/** The coverage of a campaign as JSON, for other programs. */
-
 export const COVERAGE_FORMAT = 'raft-sim/coverage';
 export const COVERAGE_VERSION = 2;
 
-/** The text of the file: every cell and every situation of the catalogue, with how often it was reached. */
+/** Coverage as JSON: the count of every cell and coverage point. */
 export function coverageJson(outcome: FuzzOutcome, scenario: Scenario): string {
   const { spec, lastSeed, totals } = outcome;
   const { peer } = scenario;
@@ -101,7 +100,7 @@ export function coverageJson(outcome: FuzzOutcome, scenario: Scenario): string {
     peersMin: spec.peersMin,
     peersMax: spec.peersMax,
     firstSeed: spec.firstSeed.toString(),
-    // null: parts are missing.
+    // Null if shards are missing.
     lastSeed: lastSeed === null ? null : String(lastSeed),
     runs: totals.runs,
     events: totals.events,

@@ -1,4 +1,4 @@
-/** The coverage of a campaign on a terminal, in 100 columns. */
+/** The coverage tables on a terminal, in 80 columns. */
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import { ROLES } from '../../../contract/index.ts';
 import { printable } from '../../../lib/errors.ts';
@@ -15,19 +15,20 @@ import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tal
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import type { Style, Terminal } from '../../terminal/terminal.ts';
 
-const WIDTH = 100;
-const EVENT = 21;
+const WIDTH = 80;
 const TERM_WORDS: Readonly<Record<TermRelation, string>> = {
-  older: 'old ',
+  older: 'old',
   same: 'same',
-  newer: 'new ',
+  newer: 'new',
 };
-const LABEL = EVENT + 4;
-/** The columns of one role, each with the space before it. */
+/** Column widths. */
+const TERM = 5;
+const LABEL = 25;
+/** The columns of one role. Each is one space wider than its heading. */
 const LOG_HEADS = ['behind', 'equal', 'ahead', 'confl'] as const;
 const LOG_WIDTHS = LOG_HEADS.map((head) => head.length + 1);
 const ROLE = LOG_WIDTHS.reduce((sum, width) => sum + width, 0);
-/** The columns of events that are no messages. */
+/** The width of a column in the table of other events. */
 const NARROW = 11;
 const NAME = 28;
 const COUNT = 6;
@@ -38,13 +39,13 @@ const STYLES: Readonly<Partial<Record<Mark['kind'], Style>>> = {
   contradicted: 'red',
 };
 
-/** Prints the cells, the situations and the faults of a campaign. */
+/** Prints the cells, coverage points and faults of a campaign. */
 export function printCoverage(terminal: Terminal, { tally }: Totals, scenario: Scenario): void {
   printMatrix(terminal, tally.cells, scenario);
   terminal.out('');
   for (const line of LEGEND) terminal.out(terminal.style('dim', line));
   terminal.out('');
-  terminal.out(`${'situation'.padEnd(NAME)}${'times'.padStart(COUNT)}`);
+  terminal.out(`${'coverage point'.padEnd(NAME)}${'times'.padStart(COUNT)}`);
   for (const name of situationsOf(scenario.peer)) {
     const [first = '', ...more] = wrap(SITUATIONS[name], WIDTH - NAME - COUNT - 2);
     const count = countText(terminal, tally.situations[name], COUNT);
@@ -55,7 +56,7 @@ export function printCoverage(terminal: Terminal, { tally }: Totals, scenario: S
   terminal.out(`${'fault'.padEnd(NAME)}${'times'.padStart(COUNT)}`);
   for (const name of FAULT_NAMES) {
     const { attempted, applied } = tally.faults[name];
-    // What the scenario has no use for is no gap.
+    // A fault that the scenario does not use is not a gap.
     if (attempted === 0 && !scenario.faults.includes(name)) continue;
     const vain = attempted > applied ? `  of ${short(attempted)} attempts` : '';
     terminal.out(`${name.padEnd(NAME)}${countText(terminal, applied, COUNT)}${vain}`);
@@ -73,14 +74,13 @@ function printMatrix(
   const heads = LOG_HEADS.map((head) => ` ${head}`).join('');
   terminal.out('');
   terminal.out(
-    `${' '.repeat(LABEL)}${ROLES.map((role) => ` ${role}`.padEnd(ROLE)).join('')}`.trimEnd(),
+    `${' '.repeat(TERM)}${ROLES.map((role) => ` ${role}`.padEnd(ROLE)).join('')}`.trimEnd(),
   );
-  terminal.out(`${'message'.padEnd(EVENT)}term${heads.repeat(ROLES.length)}`);
+  terminal.out(`${'term'.padStart(TERM)}${heads.repeat(ROLES.length)}`);
   for (const { event, term, cells: row } of matrix.messages) {
-    const isFirst = term === null || term === 'older';
-    const name = isFirst ? fit(event, EVENT - 1).padEnd(EVENT) : ' '.repeat(EVENT);
+    if (term === null || term === 'older') terminal.out(fit(event, WIDTH));
     const widths = (column: number): number => LOG_WIDTHS[column % LOG_RELATIONS.length]!;
-    terminal.out(`${name}${term === null ? '    ' : TERM_WORDS[term]}${cells(row, widths)}`);
+    terminal.out(`${(term === null ? '' : TERM_WORDS[term]).padStart(TERM)}${cells(row, widths)}`);
   }
   terminal.out('');
   terminal.out(
@@ -110,21 +110,19 @@ function styled(terminal: Terminal, style: Style | undefined, text: string): str
   return style === undefined ? text : terminal.style(style, text);
 }
 
-/** A name that a peer chose, in so many columns. */
+/** Escapes and truncates a name chosen by the peer. */
 function fit(name: string, width: number): string {
   const safe = printable(name);
   return safe.length <= width ? safe : `${safe.slice(0, width - 1)}…`;
 }
 
-/** What a table of coverage shows for one cell, on a terminal and in HTML alike. */
-
-/** What a cell shows: how often it was reached, and how that is to be taken. */
+/** How a cell is shown, on the terminal and in HTML. */
 export interface Mark {
   readonly text: string;
   readonly kind: 'reached' | 'missing' | 'impossible' | 'contradicted';
 }
 
-/** `counts`: how often each cell was reached, by name; those that were not may be left out. */
+/** `counts` holds the count of each cell by name. Cells never reached may be absent. */
 export function markOf({ name, status }: Cell, counts: Readonly<Record<string, number>>): Mark {
   const count = counts[name] ?? 0;
   if (status === 'impossible') {
@@ -134,7 +132,7 @@ export function markOf({ name, status }: Cell, counts: Readonly<Record<string, n
   return count === 0 ? { text: '-', kind: 'missing' } : { text: short(count), kind: 'reached' };
 }
 
-/** `7`, `12`, `3k`, `2M`: rounded down, so that four characters do up to a trillion. */
+/** `7`, `12`, `3k`, `2M`: rounded down, so that four characters suffice up to a trillion. */
 export function short(count: number): string {
   if (count < 1_000) return String(count);
   if (count < 1_000_000) return `${Math.floor(count / 1_000)}k`;
@@ -142,9 +140,11 @@ export function short(count: number): string {
   return `${Math.floor(count / 1_000_000_000)}G`;
 }
 
-/** What the marks mean, and what the columns compare. */
+/** Explains the marks and the columns. */
 export const LEGEND: readonly string[] = [
-  'A number: so often (3k: 3,000 and more). -: never. ·: cannot be; a number behind ! would be a bug.',
-  'term: that of the message, beside the receiver’s. behind, equal, ahead, confl: the sender’s log',
-  'when the message arrives, beside the receiver’s; confl(ict): neither is a prefix of the other.',
+  'Cells: a count (3k: 3,000 or more); -: never reached; ·: impossible;',
+  '!N: reached although declared impossible, which indicates a bug.',
+  'term: the message’s term, compared with the receiver’s.',
+  'behind, equal, ahead: the sender’s log on arrival, compared with the receiver’s.',
+  'confl(ict): neither log is a prefix of the other.',
 ];

@@ -40,13 +40,17 @@ describe('raft-sim crash-points', () => {
     const shrunk = await run('shrink', file, '--runs', '200', '--output', small);
     expect(shrunk.code).toBe(0);
     const twice = await crash(`${small} --limit 5`);
-    expect(twice.out).toMatch(/By itself +the run breaks .* without any further crash/);
+    expect(twice.out.replaceAll(/\s+/g, ' ')).toMatch(
+      /Original +the run violates .* without an inserted crash/,
+    );
     expect(twice.code).toBe(1);
   });
 
   ciTest('a long run is cut, which it says', async () => {
     const { code, out } = await crash('1 --scenario chaos --peers 3 --decisions 300 --limit 10');
-    expect(out).toMatch(/of them different; --limit leaves 10, spread evenly; 10 tried$/m);
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
+      'of them different; --limit leaves 10, spread evenly; 10 tried Runs',
+    );
     expect(code).toBe(0);
   });
 

@@ -1,4 +1,4 @@
-/** `raft-sim crash-points`: crashes the servers of one run at every place where that can make a difference. */
+/** `raft-sim crash-points`: crashes the servers of one run at every point where it can matter. */
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import type { Command } from 'commander';
 import { jobsOption } from '../../options/common.ts';
@@ -55,8 +55,8 @@ recover. All invariants are checked. A failure is a schedule file of decisions, 
 Everything except the speed depends only on the run and the options, not on --jobs.
 
 Examples
-  ${invocation()} crash-points 1 --scenario calm --peers 3 --decisions 150
-  ${invocation()} crash-points failures/FILE.json --limit 500 --max-failures 10`);
+  ${invocation()} crash-points 1 --scenario calm --decisions 150
+  ${invocation()} crash-points 2 --limit 500 --max-failures 10`);
 
 const DEFAULT_LIMIT = 2_000;
 
@@ -123,7 +123,7 @@ export function addCrashPointsCommand(
     });
 }
 
-/** What is asked for, as the results of a part hold it. */
+/** The request in the form that results store. */
 function crashRequestOf(target: string, flags: CrashPointsFlags): CrashPartRequest {
   const { decisions, limit, maxFailures, shard } = flags;
   const asked = { maxDecisions: decisions ?? null, limit, maxFailures, shard };
@@ -190,7 +190,7 @@ async function crashPoints(
   });
 }
 
-/** The rules that do not watch the run. */
+/** The checks that are disabled in the run. */
 export function unwatchedIn({
   scenario,
   schedule,

@@ -1,4 +1,4 @@
-/** Prints what came of crash points: each failure with the crash that led to it, and what was tried. */
+/** Prints the report of `crash-points`: each failure with its crash, and a summary. */
 import type {
   CrashFailure,
   CrashSearch,
@@ -20,14 +20,15 @@ import {
   plural,
   shellQuote,
 } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../terminal/commands.ts';
 
 export function printCrashFailure(
-  terminal: Terminal,
+  output: Terminal,
   { finding, report }: CrashFailure,
   source: string,
 ): void {
+  const terminal = wrapping(output);
   const { point, continuation, schedule } = finding;
   const { violation, artefact, artefactError } = report;
   const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
@@ -42,7 +43,7 @@ export function printCrashFailure(
   line('Crash', describeCrashPoint(point));
   line('Then', describeContinuation(point.node, continuation));
   if (finding.beforeCrash) {
-    line('', 'but it breaks before the crash, as soon as the others reply');
+    line('', 'but the violation occurs before the crash, as soon as the others reply');
   }
   line('Events', 'the last ones, position/term for log entries, w1, w2, ... for writes to disk:');
   for (const each of report.lines) terminal.out(`    ${each}`);
@@ -56,22 +57,21 @@ export function printCrashFailure(
   }
 }
 
-/** How the run is called, and how long it all took. */
 export interface CrashSummaryOptions {
   readonly source: string;
   readonly unwatched: readonly Unwatched[];
   readonly elapsedMs: number;
-  /** Parts without a result, in words; null: none are missing. */
+  /** A description of the shards without a result; null if there are none. */
   readonly missing: string | null;
 }
 
-/** Prints what a search came to, wherever it was done. Returns the exit code. */
+/** Prints the summary of a search or a merge. Returns the exit code. */
 export function concludeCrashSearch(
   terminal: Terminal,
   search: CrashSearch,
   options: CrashSummaryOptions,
 ): ExitCode {
-  printCrashSearch(terminal, search, options);
+  printCrashSearch(wrapping(terminal), search, options);
   const { base, failures, limited, tried } = search;
   const failed = failures.length + (base.violation === null ? 0 : 1);
   const code = exitCodeOf(verdictOf({ runs: tried, failed, limited }, search), search);
@@ -93,8 +93,8 @@ function printCrashSearch(
   if (base.violation !== null) {
     const { property, message } = base.violation;
     line(
-      'By itself',
-      `the run breaks ${property} without any further crash: ${printable(message)}`,
+      'Original',
+      `the run violates ${property} without an inserted crash: ${printable(message)}`,
     );
   }
   line('Points', pointsOf(search));
@@ -126,8 +126,8 @@ function pointsOf({
     interrupt: ': interrupted',
     error: ': an error',
   };
-  const part = shard === undefined ? '' : `; part ${shard.index} of ${shard.count}`;
-  const done = `${part}; ${tried === different ? 'all' : grouped(tried)} tried`;
+  const where = shard === undefined ? '' : `; shard ${shard.index} of ${shard.count}`;
+  const done = `${where}; ${tried === different ? 'all' : grouped(tried)} tried`;
   return `${all}${cut}${done}${tried === chosen ? '' : (reasons[endedBy] ?? '')}`;
 }
 

@@ -98,7 +98,6 @@ async function told(words: string, results: string, written = ''): Promise<Told>
     withoutSpeed(text)
       .replaceAll(folder, 'FOLDER')
       .replaceAll(new RegExp(`${results}(?:/[0-9]+)?`, 'g'), 'RESULTS')
-      .replaceAll(/^ +Seconds a hunt .*$/gm, '')
       .replaceAll(/"(?:elapsedMs|seconds)": [0-9.e-]+/g, '')
       .replaceAll(/ (?:time|timestamp)="[^"]*"/g, '');
   const files = readdirSync(folder).map((name): [string, string] => {

@@ -18,8 +18,8 @@ beforeAll(async () => {
 
 test('a missing part is named', async () => {
   const { code, out } = await run('merge', results);
-  expect(out).toContain('seeds from 1..30 in 2 of 3 parts: 20 runs');
-  expect(out).toContain('Missing    part 2 of 3');
+  expect(out).toContain('seeds from 1..30 in 2 of 3 shards: 20 runs');
+  expect(out).toContain('Missing    shard 2 of 3');
   expect(code).toBe(1);
 });
 
@@ -36,6 +36,6 @@ test('the report is that of one machine', async () => {
 test('a part that is done again says what it came to', async () => {
   const { code, out, err } = await part(2);
   expect(err).toContain('resuming campaign-');
-  expect(out).toContain('seeds 11..20 (part 2 of 3): 10 runs');
+  expect(out).toContain('seeds 11..20 (shard 2 of 3): 10 runs');
   expect(code).toBe(1);
 });

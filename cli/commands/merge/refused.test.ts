@@ -58,7 +58,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     const all = await merge(copiesOf(kind));
     expect([all.code, all.out]).toEqual([0, expect.not.stringContaining('Missing')]);
     const some = await merge(copiesOf(kind, [1, 3]));
-    expect([some.code, some.out]).toEqual([6, expect.stringContaining('Missing    part 2 of 3')]);
+    expect([some.code, some.out]).toEqual([6, expect.stringContaining('Missing    shard 2 of 3')]);
   });
 
   test.each<[name: string, field: string, value: unknown]>([
@@ -89,7 +89,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     mkdirSync(folder);
     copyFileSync(first!, join(folder, '1.journal'));
     const { code, err } = await merge([first!, ...others, folder]);
-    expect(err).toContain('at request.shard.index: found 1, expected another part than');
+    expect(err).toContain('at request.shard.index: found 1, expected a different shard than');
     expect(code).toBe(3);
   });
 
@@ -126,4 +126,34 @@ test('options of other kinds are refused (exit code 2)', async () => {
   const { code, err } = await run('merge', ...copiesOf('lab'), '--strict');
   expect(err).toContain('--strict: found "results of lab", expected those of fuzz or coverage');
   expect(code).toBe(2);
+});
+
+describe('results of several campaigns', () => {
+  /** Shards 1 to 3 of the current code, and shard 1 of other code. */
+  function mixed(): string {
+    const [first] = copiesOf('lab');
+    const old = join(first!, '..', '0.journal');
+    copyFileSync(first!, old);
+    edit(old, ['peer', 'code'], 'a'.repeat(16));
+    edit(old, ['written'], '2020-01-02T03:04:05.000Z');
+    return join(first!, '..');
+  }
+
+  test('are listed, with a command that merges the current one', async () => {
+    const { code, err } = await run('merge', mixed(), '--reporter', 'console');
+    expect(code).toBe(3);
+    expect(err).toMatch(
+      /Found 2 campaigns.*1 of 3 shards, 2020-01-02 03:04 UTC.*ran with other code.*3 of 3 shards/s,
+    );
+    const commands = err.match(/merge --campaign .*/g)!;
+    expect(commands).toEqual([expect.stringMatching(/ --reporter console$/)]);
+    const chosen = await run(...commands[0].split(' '));
+    expect([chosen.code, chosen.out]).toEqual([0, expect.stringContaining('3 runs')]);
+  });
+
+  test('an unknown id is rejected, and the known ones are listed (exit code 2)', async () => {
+    const { code, err } = await run('merge', mixed(), '--campaign', 'none');
+    expect([code, err]).toEqual([2, expect.stringContaining('Found 2 campaigns')]);
+    expect(err).not.toContain('--campaign none');
+  });
 });

@@ -1,4 +1,4 @@
-/** Trends as one HTML file: no script, nothing loaded from anywhere, light or dark as the reader's system is. */
+/** Trends as a self-contained HTML page without scripts, in the reader's colour scheme. */
 import type {
   FailureTrend,
   Trend,
@@ -12,6 +12,7 @@ import { commandLine, fileTarget } from '../../terminal/commands.ts';
 import { capital, grouped, plural } from '../../terminal/format.ts';
 import {
   boundWords,
+  describeExcused,
   compact,
   dateWords,
   foundWords,
@@ -38,10 +39,8 @@ th, td { border-top: 1px solid var(--line); padding: .35rem clamp(.7rem, 3vw, 1.
 th { border: 0; color: var(--faint); font-weight: 400; } .number { text-align: right; } td:last-child, th:last-child { padding-right: 0; }
 `;
 
-/** Versions that are listed. */
 const MOST_VERSIONS = 10;
 
-/** The text of the file. */
 export function trendsPage({ trends }: Trends): string {
   return htmlPage({
     title: ` trends: ${trends.map(({ peer }) => peer)[0] ?? ''}`,
@@ -61,14 +60,14 @@ function article(trend: Trend): string {
   return `<article>
 <h1>${text(subjectWords(trend))}</h1>
 <p class="verdict ${newest.violations === 0 ? 'good' : 'bad'}">${text(capital(found))}</p>
-<p>${text(capital(bound))}, with 95 % confidence, whenever you look.</p>
+<p>${text(capital(bound))}, with 95 % confidence.</p>${newest.excused === 0 ? '' : `\n<p class="maybe">${text(describeExcused(newest))}.</p>`}
 ${open!.length === 0 ? '' : `<h2>Failures</h2>\n${list(open!)}`}
 <div class="charts">
 ${chartsOf(trend)
   .map((chart) => chartOf(days, chart))
   .join('\n')}
 </div>
-${mended!.length === 0 ? '' : `<h2>Mended</h2>\n${list(mended!)}`}
+${mended!.length === 0 ? '' : `<h2>Fixed</h2>\n${list(mended!)}`}
 <h2>Versions</h2>
 ${versionTable(versions)}
 </article>`;
@@ -80,15 +79,15 @@ function chartsOf({ days, versions }: Trend): readonly Chart[] {
     ...versions.flatMap(({ missing }) => missing),
   ]);
   return [
-    { title: 'Seeds a day', valueOf: ({ runs }) => runs, wordsOf: compact, tellsFailures: true },
-    { title: 'Events a day', valueOf: ({ events }) => events, wordsOf: compact },
+    { title: 'Seeds per day', valueOf: ({ runs }) => runs, wordsOf: compact, tellsFailures: true },
+    { title: 'Events per day', valueOf: ({ events }) => events, wordsOf: compact },
     {
-      title: 'Events a second',
+      title: 'Events per second',
       valueOf: ({ events, elapsedMs }) => events / (Math.max(elapsedMs, 1) / 1_000),
       wordsOf: compact,
     },
     {
-      title: 'Situations reached',
+      title: 'Coverage points reached',
       valueOf: ({ reached }) => reached.length,
       wordsOf: (value) => `${value} of ${names.size}`,
       most: names.size,
@@ -103,7 +102,7 @@ function list(failures: readonly FailureTrend[]): string {
 function failure(one: FailureTrend): string {
   const { property, kind, first, last, gone } = one;
   const { name, reason } = stateOf(one);
-  // Those that are mended have a heading that says so.
+  // Fixed failures are already under a heading that says so.
   const state =
     gone?.isMended === true
       ? ''
@@ -131,33 +130,32 @@ ${rows.map((version) => row(version, tellsMissing)).join('\n')}
 function row(version: Version, tellsMissing: boolean): string {
   const { firstMs, runs, violations, missing } = version;
   const bad = violations > 0 ? ' bad' : '';
-  const never = missing.length > 3 ? plural(missing.length, 'situation') : missing.join(', ');
+  const never = missing.length > 3 ? plural(missing.length, 'coverage point') : missing.join(', ');
   return `<tr><td>${text(versionName(version))}</td><td>${dateWords(firstMs)}</td><td class="number">${grouped(runs)}</td><td class="number${bad}">${grouped(violations)}</td>${tellsMissing ? `<td>${text(never)}</td>` : ''}</tr>`;
 }
 
 /**
- * Days as bars, in SVG. Pictures stretch to the width they are given, and texts stay outside, so that both can be read on a
- * phone and on a wide screen alike.
+ * A bar chart over days. The SVG stretches to the available width and the text stays outside it, so
+ * the chart is legible on both phones and wide screens.
  */
-
 export interface Chart {
   readonly title: string;
   readonly valueOf: (day: Day) => number;
   readonly wordsOf: (value: number) => string;
-  /** What the highest bar can be; left out: the highest that there is. */
+  /** The top of the scale; by default the highest value. */
   readonly most?: number;
-  /** Whether days with a violation stand out. */
+  /** Whether to highlight days with a violation. */
   readonly tellsFailures?: true;
 }
 
-/** As many days as a phone has room for. */
+/** As many bars as fit on a phone. */
 const MOST_DAYS = 90;
-/** A bar as wide as the page says nothing. */
+/** Keeps a single bar from filling the page. */
 const FEWEST_DAYS = 14;
 const DAY_MS = 24 * 3_600_000;
 const HEIGHT = 40;
 
-/** The days that are shown: so many, up to the last one. */
+/** The range of days to show, ending with the latest. */
 export function spanOf(days: readonly Day[]): { readonly first: string; readonly count: number } {
   const [start, end] = [days[0]!, days.at(-1)!].map(({ date }) => Date.parse(date));
   const all = Math.round((end! - start!) / DAY_MS) + 1;
@@ -165,7 +163,7 @@ export function spanOf(days: readonly Day[]): { readonly first: string; readonly
   return { first: new Date(end! - (count - 1) * DAY_MS).toISOString().slice(0, 10), count };
 }
 
-/** A figure, with the value of the last day. */
+/** Renders a figure whose caption has the value of the last day. */
 export function chartOf(days: readonly Day[], chart: Chart): string {
   const { title, valueOf, wordsOf, most } = chart;
   const { first, count } = spanOf(days);

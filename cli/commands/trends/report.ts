@@ -1,4 +1,4 @@
-/** Trends on a terminal. */
+/** Prints trends, and holds the wording that the terminal shares with the HTML page. */
 import type {
   Day,
   Trend,
@@ -13,7 +13,7 @@ import { commandLine, fileTarget } from '../../terminal/commands.ts';
 import { grouped, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Days and failures that are listed; the page has more of them, and the JSON file all. */
+/** How many days and failures are listed. The page has more, and the JSON file has all. */
 const MOST_ROWS = 14;
 
 export function printTrends(terminal: Terminal, { trends }: Trends): void {
@@ -29,12 +29,13 @@ function printTrend(terminal: Terminal, trend: Trend): void {
   const style = newest.violations === 0 ? 'green' : 'red';
   const words = `${foundWords(newest)}: ${boundWords(newest)}, with 95 % confidence`;
   for (const line of wrap(words, 78)) terminal.out(`  ${terminal.style(style, line)}`);
+  if (newest.excused > 0) terminal.out(`  ${terminal.style('yellow', describeExcused(newest))}`);
   terminal.out('');
   printDays(terminal, trend);
   printFailures(terminal, trend);
 }
 
-const HEAD = ['day', 'seeds', 'events', 'events/s', 'situations', 'violations'];
+const HEAD = ['day', 'seeds', 'events', 'events/s', 'coverage', 'violations'];
 
 function printDays(terminal: Terminal, { days, versions }: Trend): void {
   const all = days.flatMap(({ reached }) => reached);
@@ -78,13 +79,11 @@ function printFailures(terminal: Terminal, { failures }: Trend): void {
   if (others > 0) terminal.out(`\n  and ${grouped(others)} other failures`);
 }
 
-/** What trends are called, and what is said of them, on a terminal and on a page alike. */
-
 /** `raft, scenario chaos, 3 to 5 servers` */
 export function subjectWords({ peer, asked }: Trend): string {
   const { scenario, peersMin: min, peersMax: max, rules } = asked;
   const servers = min === max ? plural(min, 'server') : `${min} to ${max} servers`;
-  const choice = rules === '{}' ? '' : `, rules ${rules}`;
+  const choice = rules === '{}' ? '' : `, checks ${rules}`;
   return `${peer}, scenario ${scenario}, ${servers}${choice}`;
 }
 
@@ -94,7 +93,7 @@ export function versionName({ commit, code, raftSim }: Version): string {
   return printable(code === null ? `raft-sim ${raftSim}` : `code ${code.slice(0, 8)}`);
 }
 
-/** What its runs have shown: `no violation in 3,204,112 runs of 4f2a91c0`. */
+/** `no violation in 3,204,112 runs of 4f2a91c0` */
 export function foundWords(version: Version): string {
   const { runs, violations } = version;
   const name = versionName(version);
@@ -102,7 +101,11 @@ export function foundWords(version: Version): string {
   return `${plural(violations, 'violation')} in ${plural(runs, 'run')} of ${name}`;
 }
 
-/** `fewer than 1 run in 1,000,000 fails`: a little more than is known, never less. */
+export function describeExcused({ excused }: Version): string {
+  return `${plural(excused, 'violation')} excused: a lease on a clock outside its bounds`;
+}
+
+/** `fewer than 1 run in 1,000,000 fails`. Rounding only ever weakens the claim. */
 export function boundWords({ bound }: Version): string {
   if (bound > 0.1) return `fewer than ${Math.ceil(bound * 100)} % of runs fail`;
   return `fewer than 1 run in ${plain(1 / bound)} fails`;
@@ -124,22 +127,22 @@ export function dateWords(atMs: number): string {
 }
 
 export interface State {
-  readonly name: 'still there' | 'not seen since' | 'mended';
-  /** Why that may be said. */
+  readonly name: 'still there' | 'not seen since' | 'fixed';
+  /** The evidence for that. */
   readonly reason: string;
 }
 
-/** Whether a failure has gone, as far as that can be known. */
+/** Describes whether a failure is gone, as far as the runs can show. */
 export function stateOf({ gone, took }: FailureTrend): State {
-  const often = `met once in ${plural(took, 'run')}`;
+  const often = `seen once in ${plural(took, 'run')}`;
   if (gone === null) return { name: 'still there', reason: often };
   const { since, runs, luck, isMended } = gone;
   const away = `${plural(runs, 'run')} without it since ${versionName(since)}`;
-  if (isMended) return { name: 'mended', reason: `${away}; before, ${often}` };
+  if (isMended) return { name: 'fixed', reason: `${away}; before, ${often}` };
   const chance = Math.min(99, Math.ceil(luck * 100));
   return {
     name: 'not seen since',
-    reason: `${away}; before, ${often}: ${chance} % that this is luck`,
+    reason: `${away}; before, ${often}: it is missed by chance with probability ${chance} %`,
   };
 }
 

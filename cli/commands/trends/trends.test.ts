@@ -25,10 +25,19 @@ test('nights without a violation', async () => {
     '  no violation in 3,200,000 runs of 4f2a91c0: fewer than 1 run in 1,000,000',
     '  fails, with 95 % confidence',
     '',
-    '         day      seeds  events  events/s  situations  violations',
-    '  2026-03-01  1,200,000   600 M    50.0 k      4 of 4           -',
-    '  2026-03-02  2,000,000  1.00 G    50.0 k      4 of 4           -',
+    '         day      seeds  events  events/s  coverage  violations',
+    '  2026-03-01  1,200,000   600 M    50.0 k    4 of 4           -',
+    '  2026-03-02  2,000,000  1.00 G    50.0 k    4 of 4           -',
   ]);
+});
+
+test('excused violations are shown, and do not count as failures', async () => {
+  leaveResult(history, { date: '2026-03-01', first: 1, runs: 100, commit: COMMIT, excused: 2 });
+  const html = join(folder, 'a.html');
+  const { out } = await run('trends', history, '--html', html);
+  expect(out).toContain('no violation in 100 runs');
+  for (const text of [out, readFileSync(html, 'utf8')])
+    expect(text).toContain('2 violations excused');
 });
 
 test('failures, as page and as data too', async () => {
@@ -39,7 +48,7 @@ test('failures, as page and as data too', async () => {
   const { code, out } = await run('trends', history, '--html', html, '--json', json);
   expect(code).toBe(0);
   expect(out).toContain('<b>Vote</b> (local): not seen since');
-  expect(out).toContain('100 runs without it since bbbbbbb2; before, met once in 40 runs');
+  expect(out).toContain('100 runs without it since bbbbbbb2; before, seen once in 40 runs');
   const page = readFileSync(html, 'utf8');
   expect(page).toContain('&lt;b&gt;Vote&lt;/b&gt;');
   expect(page).not.toMatch(/<b>Vote|<script|https?:/);
@@ -50,7 +59,7 @@ test('failures, as page and as data too', async () => {
   });
 });
 
-test('of what fuzz leaves', async () => {
+test('reads the results of fuzz --since', async () => {
   await run('fuzz', '--scenario', 'canary@uniform', '--since', history, '--time', '50ms');
   const { code, out } = await run('trends', history);
   expect([code, out]).toEqual([0, expect.stringMatching(/violations? in \d+ runs? of /)]);
@@ -58,7 +67,7 @@ test('of what fuzz leaves', async () => {
   expect((await run('replay', file!)).code).toBe(1);
 });
 
-test('without any result there are none', async () => {
+test('an empty history is an error', async () => {
   const { code, err } = await run('trends', history);
   expect([code, err]).toEqual([3, expect.stringContaining('results of fuzz --since')]);
 });
@@ -74,7 +83,7 @@ test.each([
   expect(compact(value)).toBe(words);
 });
 
-test('a bound is rounded to what is sure', () => {
+test('a bound is rounded conservatively', () => {
   const words = (bound: number): string => boundWords({ bound } as never);
   expect(words(1 / 167_999)).toBe('fewer than 1 run in 160,000 fails');
   expect(words(0.0501)).toBe('fewer than 1 run in 19 fails');

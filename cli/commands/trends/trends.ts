@@ -1,4 +1,4 @@
-/** `raft-sim trends`: what a history of campaigns comes to. */
+/** `raft-sim trends`: summarises a history of campaigns. */
 import type { Command } from 'commander';
 import { readHistory } from '../../../campaign/history/history.ts';
 import { trendsOf, type Trends } from '../../../campaign/history/trends.ts';
@@ -9,21 +9,21 @@ import { outputFile, requireOther } from '../../options/output.ts';
 import { printUnread } from '../../options/since.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation, label } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { trendsPage } from './page.ts';
 import { printTrends } from './report.ts';
 
 const HELP = filled(`
-fuzz --since keeps a result of each campaign in a directory. trends shows what they come to: seeds, events, speed and the
-situations reached on each day, and each kind of failure with where it was first and last seen.
+fuzz --since keeps the result of each campaign in a directory. trends shows the seeds, events, speed and coverage points of
+each day, and when each distinct failure was first and last seen.
 
-How rarely runs fail is said of the newest version of the code only, and holds whenever and however often you look. A failure
-is called mended if newer code has run for so long without it that luck explains it with 5 % at most.
+The bound on the failure rate applies to the newest version of the code, and stays valid however often you check it. A failure
+is marked fixed once its absence from newer code is significant at the 5 % level.
 
-Files that cannot be read are named and passed over. The exit code is 0 if there is a result, whatever it says.
+Unreadable files are reported and skipped. The exit code is 0 if there is any result, even one with failures.
 
 Examples
-  ${invocation()} fuzz --since results --time 10m   each night
+  ${invocation()} fuzz --since results --time 10m
   ${invocation()} trends results --html trends.html`);
 
 interface TrendsFlags {
@@ -39,8 +39,8 @@ export function addTrendsCommand(
 ): void {
   program
     .command('trends')
-    .description('show what campaigns came to from day to day')
-    .argument('<directory>', 'where fuzz --since or --results has left them')
+    .description('show the results of campaigns over time')
+    .argument('<directory>', 'the directory given to fuzz --since or --results')
     .option('--html <file>', 'also write a page with charts to this file', outputFile('--html'))
     .option('--json <file>', 'also write all figures to this file', outputFile('--json'))
     .addHelpText('after', HELP)
@@ -49,7 +49,10 @@ export function addTrendsCommand(
     });
 }
 
-/** Returns the exit code. Throws RaftSimError: E_FILE if there is no result, E_USAGE or E_WRITE if a file cannot be written. */
+/**
+ * Returns the exit code. Throws RaftSimError: E_FILE if there is no result, E_USAGE or E_WRITE if a
+ * file cannot be written.
+ */
 function trends(terminal: Terminal, directory: string, { html, json }: TrendsFlags): ExitCode {
   if (html !== undefined && json !== undefined) {
     requireOther('--json', json, [html], 'another file than that of --html');
@@ -60,7 +63,7 @@ function trends(terminal: Terminal, directory: string, { html, json }: TrendsFla
     const expected = 'results of fuzz --since or fuzz --results';
     throw new RaftSimError('E_FILE', { source: directory, found: 'none', expected });
   }
-  printTrends(terminal, all);
+  printTrends(wrapping(terminal), all);
   if (html !== undefined || json !== undefined) terminal.out('');
   if (html !== undefined) write(terminal, 'HTML', '--html', html, trendsPage(all));
   if (json !== undefined) write(terminal, 'JSON', '--json', json, trendsJson(all));
@@ -78,12 +81,10 @@ function write(
   terminal.out(`${label(title)}${printable(path)}`);
 }
 
-/** Trends as JSON, for other programs. */
-
 export const TRENDS_FORMAT = 'raft-sim/trends';
 export const TRENDS_VERSION = 1;
 
-/** The text of the file. Seeds are texts: JSON numbers are too small for them. */
+/** Trends as JSON. Seeds are strings, because they exceed the precision of JSON numbers. */
 export function trendsJson({ trends, unread }: Trends): string {
   const file = {
     format: TRENDS_FORMAT,
