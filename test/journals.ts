@@ -4,7 +4,7 @@ import { inThisThread } from '../campaign/engine/workers.ts';
 import { Journal } from '../campaign/kinds/fuzz/journal.ts';
 import type { CampaignRequest } from '../campaign/kinds/fuzz/definition.ts';
 import { runFuzz, type FuzzOutcome, type FuzzState } from '../campaign/kinds/fuzz/fuzz.ts';
-import { fuzz } from '../campaign/kinds/fuzz/runs.ts';
+import { fuzzJobs } from '../campaign/kinds/fuzz/runs.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { RaftSimError } from '../lib/errors.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -36,7 +36,7 @@ export function campaign(
       interrupt: new AbortController().signal,
       onProgress: () => undefined,
     },
-    inThisThread(fuzz, spec),
+    inThisThread(fuzzJobs, spec),
   );
 }
 

@@ -96,7 +96,7 @@ export function gapsOf(
   const isMeasured = planted || peer === ownRaft;
   const expected = invariants.filter(
     (rule) =>
-      (thorough || rule.kind === 'end-to-end') && (isMeasured || !judgesOnlySnapshots(rule)),
+      (thorough || rule.kind === 'end-to-end') && (isMeasured || !checksOnlySnapshots(rule)),
   );
   return {
     faults: scenario.faults.filter((name) => tally.faults[name].applied === 0),
@@ -128,7 +128,7 @@ export function gapsOf(
   };
 }
 
-function judgesOnlySnapshots(rule: Invariant): boolean {
+function checksOnlySnapshots(rule: Invariant): boolean {
   return Object.keys(rule).every((name) => !name.startsWith('on') || name === 'onSnapshot');
 }
 

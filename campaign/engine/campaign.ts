@@ -4,7 +4,7 @@
  */
 import { RaftSimError } from '../../lib/errors.ts';
 import { FailureLog } from './failure-log.ts';
-import type { Divergence, LimitNote, Plan, Progress } from './kind.ts';
+import type { DivergentRun, LimitNote, Plan, Progress } from './kind.ts';
 import type { Workers } from './workers.ts';
 
 /** How many runs that hit a simulator limit are listed in the report. The totals count all. */
@@ -20,16 +20,16 @@ export interface CampaignOptions {
   /** Start no jobs after this time, which includes time before an interruption. Null: no limit. */
   readonly timeMs?: number | null;
   /** The engine state to resume from. */
-  readonly from?: Taken | undefined;
+  readonly from?: EngineState | undefined;
   /**
    * Called after each result, but not after an error or a divergence, so that a resumed campaign
    * meets those again. `isUrgent` means that a failure was found and its file written.
    */
-  readonly onTaken?: (taken: Taken, isUrgent: boolean) => void;
+  readonly onState?: (taken: EngineState, isUrgent: boolean) => void;
 }
 
 /** The engine's share of the state of a campaign. The plan holds the rest. */
-export interface Taken {
+export interface EngineState {
   /** The signatures of the triaged failures. */
   readonly signatures: readonly string[];
   /** The number of failures that were not triaged: duplicates, or beyond `maxFailures`. */
@@ -58,7 +58,7 @@ export interface Outcome<Report> {
   readonly furtherFailures: number;
   /** The first runs that were cut short. */
   readonly limits: readonly LimitNote[];
-  readonly divergences: readonly Divergence[];
+  readonly divergences: readonly DivergentRun[];
   /** The error that stopped the campaign, if any. */
   readonly error: RaftSimError | null;
   readonly endedBy: Ending;
@@ -69,7 +69,7 @@ export interface Outcome<Report> {
 export type Ending = 'done' | 'time' | 'failures' | 'divergence' | 'interrupt' | 'error';
 
 /** Whether a run that was cut short is listed after those in `before`, or only counted. */
-export function isKept({ isLost }: LimitNote, before: readonly LimitNote[]): boolean {
+export function isListed({ isLost }: LimitNote, before: readonly LimitNote[]): boolean {
   return isLost === true || before.length < MAX_LIMITS;
 }
 
@@ -95,10 +95,10 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   private readonly options: CampaignOptions;
   private readonly workers: Workers<J, R>;
   private readonly host: CampaignHost<Report>;
-  private readonly beganMs: number;
+  private readonly startMs: number;
   private readonly failures: FailureLog<Report>;
   private readonly limits: LimitNote[];
-  private readonly divergences: Divergence[] = [];
+  private readonly divergences: DivergentRun[] = [];
   private endedBy: Ending | null = null;
   private progress: Progress = {
     done: 0,
@@ -120,7 +120,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     this.options = options;
     this.workers = workers;
     this.host = host;
-    this.beganMs = host.nowMs() - (from?.elapsedMs ?? 0);
+    this.startMs = host.nowMs() - (from?.elapsedMs ?? 0);
     this.limits = [...(from?.limits ?? [])];
     this.failures = new FailureLog(maxFailures, (report) => host.onFailure?.(report), from);
     if (this.failures.isFull) this.endedBy = 'failures';
@@ -142,7 +142,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     return this.endedBy !== null;
   }
 
-  arrived(result: R): void {
+  onArrival(result: R): void {
     const { done, events, simulatedUs, faultsApplied, found } = this.progress;
     const more = this.plan.progressOf(result);
     this.progress = {
@@ -155,7 +155,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     this.host.onProgress(this.progress);
   }
 
-  async takeIn(result: R | RaftSimError): Promise<boolean> {
+  async process(result: R | RaftSimError): Promise<boolean> {
     if (result instanceof RaftSimError) this.failures.error ??= result;
     else await this.add(result);
     if (this.failures.error !== null) this.endedBy = 'error';
@@ -168,25 +168,25 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
     const before = failures.reports.length;
     const { failures: found = [], further = 0, limits = [], divergences = [] } = plan.add(result);
     failures.further += further;
-    for (const note of limits) if (isKept(note, this.limits)) this.limits.push(note);
+    for (const note of limits) if (isListed(note, this.limits)) this.limits.push(note);
     if (this.limits.filter(({ isLost }) => isLost).length >= MAX_LOST) this.endedBy ??= 'failures';
     if (divergences.length > 0) await this.addDivergences(divergences);
     for (const failure of found) {
-      await failures.add(plan.signatureOf(failure), () => plan.investigate(failure));
+      await failures.add(plan.signatureOf(failure), () => plan.triage(failure));
       if (failures.isFull) this.endedBy ??= 'failures';
     }
     const isSound = failures.error === null && this.divergences.length === 0;
-    if (isSound) this.options.onTaken?.(this.taken(), failures.reports.length > before);
+    if (isSound) this.options.onState?.(this.state(), failures.reports.length > before);
   }
 
   /** Investigates only the first, which is enough to find the cause. */
-  private async addDivergences([first, ...others]: readonly Divergence[]): Promise<void> {
+  private async addDivergences([first, ...others]: readonly DivergentRun[]): Promise<void> {
     this.endedBy = 'divergence';
-    const parting = (await this.plan.partingIn?.(first!)) ?? null;
+    const parting = (await this.plan.findDivergence?.(first!)) ?? null;
     this.divergences.push({ ...first!, parting }, ...others);
   }
 
-  private taken(): Taken {
+  private state(): EngineState {
     const { signatures, further } = this.failures;
     return {
       signatures: [...signatures],
@@ -198,7 +198,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
 
   outcome(): Outcome<Report> {
     const { failures, divergences } = this;
-    const { furtherFailures, limits, elapsedMs } = this.taken();
+    const { furtherFailures, limits, elapsedMs } = this.state();
     return {
       failures: failures.reports,
       furtherFailures,
@@ -211,7 +211,7 @@ class Campaign<J, R extends object, F, Report> implements OrderedWork<J, R> {
   }
 
   private elapsedMs(): number {
-    return this.host.nowMs() - this.beganMs;
+    return this.host.nowMs() - this.startMs;
   }
 }
 
@@ -231,25 +231,25 @@ export interface OrderedWork<T, R extends object> {
   /** Whether to stop starting tasks. Tasks in flight are still processed. */
   isOver(): boolean;
   /** Called for each result as it arrives, in any order. */
-  arrived(result: R): void;
+  onArrival(result: R): void;
   /** Processes the next result in task order. Returns false to discard all later results. */
-  takeIn(result: R | RaftSimError): Promise<boolean> | boolean;
+  process(result: R | RaftSimError): Promise<boolean> | boolean;
 }
 
 /** Resolves when every task that was started has been processed. */
 export async function workInOrder<T, R extends object>(work: OrderedWork<T, R>): Promise<void> {
-  const desk = new Desk(work);
-  await Promise.all(Array.from({ length: work.jobs * TASKS_PER_WORKER }, () => desk.serve()));
+  const dispatcher = new Dispatcher(work);
+  await Promise.all(Array.from({ length: work.jobs * TASKS_PER_WORKER }, () => dispatcher.serve()));
 }
 
-class Desk<T, R extends object> {
+class Dispatcher<T, R extends object> {
   private readonly work: OrderedWork<T, R>;
   private next = 0;
   /** Results that arrived before their turn. */
   private readonly waiting = new Map<number, R | RaftSimError>();
-  private taken = 0;
-  private isTakingIn = false;
-  private isSettled = false;
+  private processed = 0;
+  private isProcessing = false;
+  private isStopped = false;
 
   constructor(work: OrderedWork<T, R>) {
     this.work = work;
@@ -263,29 +263,29 @@ class Desk<T, R extends object> {
       const task = work.taskAt(index);
       if (task === undefined) return;
       this.next++;
-      const result = await outcomeOf(work.run(task));
+      const result = await catchUserError(work.run(task));
       this.waiting.set(index, result);
-      if (!(result instanceof RaftSimError)) work.arrived(result);
-      await this.takeIn();
+      if (!(result instanceof RaftSimError)) work.onArrival(result);
+      await this.processDue();
     }
   }
 
   /** Processes all results that are due. Only one caller at a time does so, on behalf of all. */
-  private async takeIn(): Promise<void> {
-    if (this.isTakingIn) return;
-    this.isTakingIn = true;
+  private async processDue(): Promise<void> {
+    if (this.isProcessing) return;
+    this.isProcessing = true;
     for (;;) {
-      const result = this.waiting.get(this.taken);
-      if (result === undefined || this.isSettled) break;
-      this.waiting.delete(this.taken);
-      this.taken++;
-      this.isSettled = !(await this.work.takeIn(result));
+      const result = this.waiting.get(this.processed);
+      if (result === undefined || this.isStopped) break;
+      this.waiting.delete(this.processed);
+      this.processed++;
+      this.isStopped = !(await this.work.process(result));
     }
-    this.isTakingIn = false;
+    this.isProcessing = false;
   }
 }
 
-async function outcomeOf<R>(running: Promise<R>): Promise<R | RaftSimError> {
+async function catchUserError<R>(running: Promise<R>): Promise<R | RaftSimError> {
   try {
     return await running;
   } catch (error) {

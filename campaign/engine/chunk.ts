@@ -4,13 +4,13 @@
  */
 import { beginRun } from '../watchdog/status.ts';
 import {
-  isSame,
-  type Divergence,
-  type Kind,
+  isSameRun,
+  type DivergentRun,
+  type JobKind,
   type LimitNote,
-  type News,
+  type JobFindings,
   type RunId,
-  type Without,
+  type LostRunRecovery,
 } from './kind.ts';
 import { isFrozen, isRepeated, type FirstSeed } from './seeds.ts';
 
@@ -49,7 +49,7 @@ export function endsChunk(runs: bigint, all: bigint): boolean {
 }
 
 /** What the engine needs to know about a run that did not pass or was repeated. */
-export interface Judged {
+export interface RunStatus {
   readonly hash: string;
   /** Whether the peer broke the peer contract. */
   readonly breaksContract: boolean;
@@ -61,13 +61,13 @@ export interface Judged {
  * A campaign kind whose jobs are chunks. `S` is the campaign's specification, `I` identifies a run,
  * `F` is a finished run, and `T` is the totals of several runs.
  */
-export interface RunsKind<S extends FirstSeed, I extends RunId, F extends RunId, T> {
+export interface ChunkedKind<S extends FirstSeed, I extends RunId, F extends RunId, T> {
   readonly name: string;
   /** Names a chunk in errors. */
   sourceOf(chunk: Chunk<I>): string;
   /** Called by a worker once per job. */
-  runnerOf(spec: S): Runner<I, F, T> | Promise<Runner<I, F, T>>;
-  judge(run: F): Judged;
+  createRunner(spec: S): Runner<I, F, T> | Promise<Runner<I, F, T>>;
+  inspect(run: F): RunStatus;
   /**
    * Corrects `totals` for the run at index `at`, which passed but broke the contract when frozen.
    */
@@ -82,23 +82,23 @@ export interface Runner<I, F, T> {
   /** Starts a new sum of runs. */
   sum(): RunSum<I, F, T>;
   /** Repeats a run. With `strict`, the peer's inputs and outputs are frozen. */
-  again(id: I, strict: boolean): F | Promise<F>;
+  repeat(id: I, strict: boolean): F | Promise<F>;
 }
 
 export interface RunSum<I, F, T> {
   /** Executes a run and adds it to the sum. */
-  run(id: I): Done<F> | Promise<Done<F>>;
+  run(id: I): FinishedRun<F> | Promise<FinishedRun<F>>;
   totals(): T;
 }
 
-export interface Done<F> {
+export interface FinishedRun<F> {
   readonly hash: string;
   /** Null if the run passed. */
   readonly run: F | null;
 }
 
 /** Plain data, sent back by the worker. */
-export interface ChunkResult<F, T> extends Required<Omit<News<F>, 'further'>> {
+export interface ChunkResult<F, T> extends Required<Omit<JobFindings<F>, 'further'>> {
   /** The hash of each run, in order. */
   readonly hashes: readonly string[];
   readonly totals: T;
@@ -107,9 +107,9 @@ export interface ChunkResult<F, T> extends Required<Omit<News<F>, 'further'>> {
 }
 
 /** Builds the worker side of a campaign kind whose jobs are chunks. */
-export function kindOfRuns<S extends FirstSeed, I extends RunId, F extends RunId, T>(
-  kind: RunsKind<S, I, F, T>,
-): Kind<S, Chunk<I>, ChunkResult<F, T>> {
+export function chunkedKind<S extends FirstSeed, I extends RunId, F extends RunId, T>(
+  kind: ChunkedKind<S, I, F, T>,
+): JobKind<S, Chunk<I>, ChunkResult<F, T>> {
   return {
     name: kind.name,
     sourceOf: (chunk) => kind.sourceOf(chunk),
@@ -117,13 +117,13 @@ export function kindOfRuns<S extends FirstSeed, I extends RunId, F extends RunId
     frozen: {
       isDue: (spec, { runs }) => runs.some(({ seed }) => isFrozen(spec, seed)),
       async run(spec, { runs }): Promise<F[]> {
-        const runner = await kind.runnerOf(spec);
+        const runner = await kind.createRunner(spec);
         const chosen = runs.filter(({ seed }) => isFrozen(spec, seed));
-        return runner.isPure ? runAgain(runner, runs, chosen, true) : [];
+        return runner.isPure ? repeatRuns(runner, runs, chosen, true) : [];
       },
       merge: (chunk, result, again) => withRepeats(kind, chunk, result, again as F[]),
     },
-    without: withoutRuns(kind),
+    recovery: chunkRecovery(kind),
   };
 }
 
@@ -132,11 +132,11 @@ export function kindOfRuns<S extends FirstSeed, I extends RunId, F extends RunId
  * runs.
  */
 async function runChunk<S extends FirstSeed, I extends RunId, F extends RunId, T>(
-  kind: RunsKind<S, I, F, T>,
+  kind: ChunkedKind<S, I, F, T>,
   spec: S,
   chunk: Chunk<I>,
 ): Promise<ChunkResult<F, T>> {
-  const runner = await kind.runnerOf(spec);
+  const runner = await kind.createRunner(spec);
   const sum = runner.sum();
   const hashes: string[] = [];
   const failures: F[] = [];
@@ -146,17 +146,17 @@ async function runChunk<S extends FirstSeed, I extends RunId, F extends RunId, T
     const { hash, run } = await sum.run(id);
     hashes.push(hash);
     if (run === null) continue;
-    const { limit } = kind.judge(run);
+    const { limit } = kind.inspect(run);
     if (limit === null) failures.push(run);
     else limits.push({ ...id, message: limit });
   }
   const totals = sum.totals();
   const first = { hashes, totals, repeats: 0, failures, limits, divergences: [] };
   const again = chunk.runs.filter(({ seed }) => isRepeated(spec, seed)).toReversed();
-  return withRepeats(kind, chunk, first, await runAgain(runner, chunk.runs, again, false));
+  return withRepeats(kind, chunk, first, await repeatRuns(runner, chunk.runs, again, false));
 }
 
-async function runAgain<I, F, T>(
+async function repeatRuns<I, F, T>(
   runner: Runner<I, F, T>,
   all: readonly I[],
   chosen: readonly I[],
@@ -165,28 +165,28 @@ async function runAgain<I, F, T>(
   const done: F[] = [];
   for (const id of chosen) {
     beginRun(all.indexOf(id));
-    done.push(await runner.again(id, strict));
+    done.push(await runner.repeat(id, strict));
   }
   return done;
 }
 
 /** Adds the findings of repeated runs to the result of a chunk. */
 function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
-  kind: RunsKind<S, I, F, T>,
+  kind: ChunkedKind<S, I, F, T>,
   { runs }: Chunk<I>,
   result: ChunkResult<F, T>,
   again: readonly F[],
 ): ChunkResult<F, T> {
   const failures = [...result.failures];
-  const divergences: Divergence[] = [...result.divergences];
+  const divergences: DivergentRun[] = [...result.divergences];
   let { totals } = result;
   for (const run of again) {
-    const at = runs.findIndex((id) => isSame(id, run));
+    const at = runs.findIndex((id) => isSameRun(id, run));
     const first = result.hashes[at]!;
-    const { hash, breaksContract } = kind.judge(run);
+    const { hash, breaksContract } = kind.inspect(run);
     // Freezing changes a run only if the peer mutates its inputs or outputs.
     if (breaksContract) {
-      if ([...failures, ...result.limits].some((other) => isSame(run, other))) continue;
+      if ([...failures, ...result.limits].some((other) => isSameRun(run, other))) continue;
       failures.push(run);
       totals = kind.correct(totals, run, at);
     } else if (hash !== first && first !== NO_HASH)
@@ -199,26 +199,26 @@ function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
 export const NO_HASH = 'dead'.repeat(4);
 
 /** Lets a chunk complete without the runs that were lost with a worker, and records those. */
-export function withoutRuns<I extends RunId, F extends RunId, T>({
+export function chunkRecovery<I extends RunId, F extends RunId, T>({
   lose,
-}: Pick<RunsKind<FirstSeed, I, F, T>, 'lose'>): Without<Chunk<I>, ChunkResult<F, T>> {
+}: Pick<ChunkedKind<FirstSeed, I, F, T>, 'lose'>): LostRunRecovery<Chunk<I>, ChunkResult<F, T>> {
   return {
     idAt: ({ runs }, place) => runs[place]!,
-    leaveOut: ({ runs }, place) => ({ runs: runs.toSpliced(place, 1) }),
+    omit: ({ runs }, place) => ({ runs: runs.toSpliced(place, 1) }),
     merge({ runs }, result, lost, isMissing) {
       const hashes = [...result.hashes];
       const limits = [...result.limits];
       let { totals } = result;
       runs.forEach((id, at) => {
-        const note = lost.find((each) => isSame(each, id));
+        const note = lost.find((each) => isSameRun(each, id));
         // A known failure or limit takes precedence over the loss.
-        const isKnown = [...result.failures, ...result.limits].some((each) => isSame(each, id));
+        const isKnown = [...result.failures, ...result.limits].some((each) => isSameRun(each, id));
         if (note === undefined || isKnown) return;
         if (isMissing) hashes.splice(at, 0, NO_HASH);
         totals = lose(totals, id, at, isMissing);
         limits.push(note);
       });
-      const placeOf = (note: RunId): number => runs.findIndex((id) => isSame(id, note));
+      const placeOf = (note: RunId): number => runs.findIndex((id) => isSameRun(id, note));
       limits.sort((a, b) => placeOf(a) - placeOf(b));
       return { ...result, hashes, totals, limits };
     },

@@ -7,7 +7,7 @@ import type { Violation } from '../../sim/check/violation.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 
 /** The failures found before an interruption. */
-export interface Known {
+export interface KnownFailures {
   readonly signatures: readonly string[];
   readonly furtherFailures: number;
 }
@@ -23,7 +23,7 @@ export class FailureLog<R> {
   private readonly max: number;
   private readonly onFailure: (report: R) => void;
 
-  constructor(max: number, onFailure: (report: R) => void, known?: Known) {
+  constructor(max: number, onFailure: (report: R) => void, known?: KnownFailures) {
     this.max = max;
     this.onFailure = onFailure;
     this.signatures = new Set(known?.signatures);
@@ -36,7 +36,7 @@ export class FailureLog<R> {
   }
 
   /** Triages a failure unless it is a duplicate or the log is full. Stores a RaftSimError. */
-  async add(signature: string, investigate: () => R | Promise<R>): Promise<void> {
+  async add(signature: string, triage: () => R | Promise<R>): Promise<void> {
     if (this.error !== null) return;
     if (this.signatures.has(signature) || this.isFull) {
       this.further++;
@@ -44,7 +44,7 @@ export class FailureLog<R> {
     }
     this.signatures.add(signature);
     try {
-      const report = await investigate();
+      const report = await triage();
       this.reports.push(report);
       this.onFailure(report);
     } catch (error) {

@@ -8,24 +8,24 @@ import type { Parting } from '../../record/parting.ts';
  * The worker side of a campaign kind. `S` is the campaign's specification, `J` a job and `R` its
  * result. All three cross threads and must be plain data.
  */
-export interface Kind<S, J, R extends object> {
+export interface JobKind<S, J, R extends object> {
   /** The key in kinds/index.ts. */
   readonly name: string;
   /** Names a job in errors. */
   sourceOf(job: J): string;
   run(spec: S, job: J): R | Promise<R>;
   /** Present if some jobs are repeated with frozen values. */
-  readonly frozen?: Frozen<S, J, R>;
+  readonly frozen?: FrozenRepeat<S, J, R>;
   /** Present if a job can complete without a run that was lost with its worker. */
-  readonly without?: Without<J, R>;
+  readonly recovery?: LostRunRecovery<J, R>;
 }
 
 /** How a job completes without the runs that hang or run out of memory. */
-export interface Without<J, R> {
+export interface LostRunRecovery<J, R> {
   /** Identifies the run at index `place` of the job. */
   idAt(job: J, place: number): RunId;
   /** The job without that run. */
-  leaveOut(job: J, place: number): J;
+  omit(job: J, place: number): J;
   /**
    * Adds lost runs to a result. `isMissing` means that they were omitted from it; otherwise only
    * their frozen repeats were lost.
@@ -38,7 +38,7 @@ export interface Without<J, R> {
  * separate thread, because code that has seen frozen objects stays slower on all objects: freezing
  * a tenth of the runs slowed all runs by a third.
  */
-export interface Frozen<S, J, R> {
+export interface FrozenRepeat<S, J, R> {
   isDue(spec: S, job: J): boolean;
   /** Returns plain data. */
   run(spec: S, job: J): Promise<object>;
@@ -53,7 +53,7 @@ export interface RunId {
   readonly test?: string | undefined;
 }
 
-export function isSame(a: RunId, b: RunId): boolean {
+export function isSameRun(a: RunId, b: RunId): boolean {
   return a.seed === b.seed && a.test === b.test;
 }
 
@@ -65,7 +65,7 @@ export interface LimitNote extends RunId {
 }
 
 /** A run whose repeat had a different hash. */
-export interface Divergence extends RunId {
+export interface DivergentRun extends RunId {
   /** The two hashes. */
   readonly first: string;
   readonly second: string;
@@ -74,13 +74,13 @@ export interface Divergence extends RunId {
 }
 
 /** The noteworthy runs of a job. `F` is a failure that awaits triage. */
-export interface News<F> {
+export interface JobFindings<F> {
   /** In run order. */
   readonly failures?: readonly F[];
   /** The number of further failures, which are only counted. */
   readonly further?: number;
   readonly limits?: readonly LimitNote[];
-  readonly divergences?: readonly Divergence[];
+  readonly divergences?: readonly DivergentRun[];
 }
 
 /** Counters for the progress display, updated as results arrive. Not part of the outcome. */
@@ -101,11 +101,11 @@ export interface Plan<J, R, F, Report> {
   /** The progress that a result represents. Called in arrival order. */
   progressOf(result: R): Partial<Progress>;
   /** Adds a result to the totals. Called in job order. */
-  add(result: R): News<F>;
+  add(result: R): JobFindings<F>;
   /** Failures with equal signatures are duplicates. */
   signatureOf(failure: F): string;
   /** Reruns a failure and builds its report. Rejects with RaftSimError if it does not reproduce. */
-  investigate(failure: F): Report | Promise<Report>;
+  triage(failure: F): Report | Promise<Report>;
   /** Finds the first output that differs between two runs. For kinds that repeat runs. */
-  partingIn?(run: RunId): Parting | null | Promise<Parting | null>;
+  findDivergence?(run: RunId): Parting | null | Promise<Parting | null>;
 }

@@ -21,25 +21,25 @@ export interface Range {
 
 /** The consecutive seeds of a shard. Shards differ in size by at most one seed. */
 export function seedsOfShard({ first, last }: Range, { index, count }: Shard): Range {
-  const [before, parts] = [BigInt(index - 1), BigInt(count)];
+  const [before, shards] = [BigInt(index - 1), BigInt(count)];
   if (last === MAX_SEED) {
     const start = first + before * STRIDE;
     return { first: start, last: start + STRIDE - 1n };
   }
-  return cut({ first, last }, before, parts);
+  return sliceRange({ first, last }, before, shards);
 }
 
 /** The zero-based indices of the jobs that belong to `shard`; all `count` without one. */
-export function partOf(count: bigint, shard?: Shard): Range {
+export function jobsOfShard(count: bigint, shard?: Shard): Range {
   const all = { first: 0n, last: count - 1n };
-  return shard === undefined ? all : cut(all, BigInt(shard.index - 1), BigInt(shard.count));
+  return shard === undefined ? all : sliceRange(all, BigInt(shard.index - 1), BigInt(shard.count));
 }
 
 export function sizeOf({ first, last }: Range): bigint {
   return last - first + 1n;
 }
 
-function cut(range: Range, before: bigint, parts: bigint): Range {
-  const startOf = (part: bigint): bigint => range.first + (sizeOf(range) * part) / parts;
+function sliceRange(range: Range, before: bigint, shards: bigint): Range {
+  const startOf = (part: bigint): bigint => range.first + (sizeOf(range) * part) / shards;
   return { first: startOf(before), last: startOf(before + 1n) - 1n };
 }

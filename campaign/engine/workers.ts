@@ -1,7 +1,7 @@
 /** Executes the jobs of a campaign, either on worker threads or in the current thread. */
 import { setImmediate as breathe } from 'node:timers/promises';
 import { currentSetup, type Setup } from '../../project/config/under-test.ts';
-import { isSame, type Kind, type LimitNote } from './kind.ts';
+import { isSameRun, type JobKind, type LimitNote } from './kind.ts';
 import { describeLoss, WorkerLost } from '../watchdog/watchdog.ts';
 import { createThreads, type Threads } from './threads.ts';
 
@@ -23,7 +23,7 @@ export interface Task {
 
 /** Starts `count` worker threads, plus one for frozen repeats if the kind has them. */
 export function startThreads<S, J, R extends object>(
-  kind: Kind<S, J, R>,
+  kind: JobKind<S, J, R>,
   spec: S,
   count: number,
 ): Workers<J, R> {
@@ -42,7 +42,7 @@ export function startThreads<S, J, R extends object>(
       const result = withLost(kind, job, first.result, first.lost, true);
       if (again === null) return result;
       const merged = frozen!.merge(job, result, again.result);
-      const others = again.lost.filter((each) => !first.lost.some((lost) => isSame(lost, each)));
+      const others = again.lost.filter((each) => !first.lost.some((lost) => isSameRun(lost, each)));
       return withLost(kind, job, merged, others, false);
     },
     async destroy(): Promise<void> {
@@ -60,7 +60,7 @@ interface Completed<T> {
 /** Runs a job. Whenever the worker is lost, retries without the run that was in progress. */
 async function complete<S, J, R extends object, T>(
   threads: Threads<Task, T>,
-  { without }: Kind<S, J, R>,
+  { recovery: without }: JobKind<S, J, R>,
   task: Omit<Task, 'job'>,
   job: J,
   source: string,
@@ -73,13 +73,13 @@ async function complete<S, J, R extends object, T>(
       if (!(error instanceof WorkerLost) || error.run < 0 || without === undefined) throw error;
       const { run, loss } = error;
       lost.push({ ...without.idAt(left, run), message: describeLoss(loss), isLost: true });
-      left = without.leaveOut(left, run);
+      left = without.omit(left, run);
     }
   }
 }
 
 function withLost<S, J, R extends object>(
-  { without }: Kind<S, J, R>,
+  { recovery: without }: JobKind<S, J, R>,
   job: J,
   result: R,
   lost: readonly LimitNote[],
@@ -89,7 +89,10 @@ function withLost<S, J, R extends object>(
 }
 
 /** Runs jobs in the current thread, for campaigns too small to be worth starting threads. */
-export function inThisThread<S, J, R extends object>(kind: Kind<S, J, R>, spec: S): Workers<J, R> {
+export function inThisThread<S, J, R extends object>(
+  kind: JobKind<S, J, R>,
+  spec: S,
+): Workers<J, R> {
   const { frozen } = kind;
   return {
     async run(job): Promise<R> {

@@ -26,7 +26,7 @@ import { partingIn, unrepeated } from './nondeterminism.ts';
 const LINES_KEPT = 12;
 
 /** The result of one seed's run. Plain data. */
-export interface Finding {
+export interface SeedResult {
   readonly seed: bigint;
   readonly peers: number;
   readonly result: RunResult;
@@ -65,11 +65,7 @@ export interface FailureReport {
 }
 
 /** Triages a seed's failure. Throws as {@link reportFailure} does. */
-export function investigate(
-  scenario: Scenario,
-  finding: Finding,
-  directory: string,
-): FailureReport {
+export function triage(scenario: Scenario, finding: SeedResult, directory: string): FailureReport {
   const { peers, result } = finding;
   const seed = toSeed(finding.seed);
   const schedule: Schedule = { scenario: scenario.name, seed, ...scenario.draw(seed, peers) };
@@ -102,8 +98,8 @@ export function reportFailure(
   if (recorded.result.hash !== result.hash) {
     throw unrepeated({
       source,
-      first: outcomeWords(result),
-      second: outcomeWords(recorded.result),
+      first: describeOutcome(result),
+      second: describeOutcome(recorded.result),
       parting: partingIn(scenario.peer, schedule),
     });
   }
@@ -117,13 +113,13 @@ export function reportFailure(
     conflict: conflictOfRun(scenario.peer, schedule, result),
     lines: trace.lines(),
     faultsInEffect: trace.faultsInEffect(),
-    conditions: conditionsOf(schedule.config),
+    conditions: describeConditions(schedule.config),
     endToEnd: violation.kind === 'local' ? endToEndView(scenario, schedule) : null,
     ...writeFailure(scenario, schedule, recorded, violation, directory),
   };
 }
 
-function outcomeWords({ hash, events }: RunResult): string {
+function describeOutcome({ hash, events }: RunResult): string {
   return `hash ${hash} after ${events} events`;
 }
 
@@ -157,7 +153,7 @@ export function failureFileName(property: string, hash: string, extension = 'jso
   return `${property.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')}-${hash}.${extension}`;
 }
 
-function conditionsOf(config: SimulationConfig): readonly string[] {
+function describeConditions(config: SimulationConfig): readonly string[] {
   const { network, disk, clocks, adversaries } = config;
   const words: string[] = [];
   if (network.lossPpm > 0) words.push(`${share(network.lossPpm)} of messages lost`);
@@ -177,7 +173,7 @@ function share(ppm: number): string {
 }
 
 /** A recording holds every state, and a report must not run out of memory for it. */
-const MOST_EVENTS = 200_000;
+const MAX_RECORDED_EVENTS = 200_000;
 
 /**
  * Records the run that ended in `result` and finds the conflicting events. Null if there are none,
@@ -186,6 +182,6 @@ const MOST_EVENTS = 200_000;
 export function conflictOfRun(peer: Peer, schedule: Schedule, result: RunResult): Conflict | null {
   const kind = result.violation?.kind;
   if (kind !== 'local' && kind !== 'end-to-end') return null;
-  if (result.events > MOST_EVENTS || peer.states === 'unrepeatable') return null;
+  if (result.events > MAX_RECORDED_EVENTS || peer.states === 'unrepeatable') return null;
   return conflictOf(new Recording(peer, schedule, { strict: false }));
 }

@@ -10,10 +10,10 @@ const HINT =
 
 /** Runs `schedule` twice more and returns where the runs diverge; null if they agree. */
 export function partingIn(peer: Peer, schedule: Schedule): Parting | null {
-  return partingOf(answersIn(peer, schedule), answersIn(peer, schedule));
+  return partingOf(recordOutputs(peer, schedule), recordOutputs(peer, schedule));
 }
 
-function answersIn(peer: Peer, schedule: Schedule): AnswerLog {
+function recordOutputs(peer: Peer, schedule: Schedule): AnswerLog {
   const log = new AnswerLog();
   const simulation = simulate({ peer, ...schedule, strict: true, observer: log });
   log.attach(simulation);
@@ -22,7 +22,7 @@ function answersIn(peer: Peer, schedule: Schedule): AnswerLog {
 }
 
 /** Two runs that differ. */
-export interface Unrepeated {
+export interface DifferingRuns {
   readonly source: string;
   /** The outcome of each run: its hash, and optionally its number of events. */
   readonly first: string;
@@ -38,7 +38,7 @@ export function unrepeated({
   second,
   parting,
   hint = HINT,
-}: Unrepeated): RaftSimError {
+}: DifferingRuns): RaftSimError {
   const [was, is] = parting === null ? [first, second] : [parting.first, parting.second];
   return new RaftSimError('E_NONDETERMINISM', {
     source,

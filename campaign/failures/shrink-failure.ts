@@ -23,13 +23,13 @@ import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 
 /** How often to yield to signal handlers and the progress bar. */
-const BREATH_MS = 50;
+const YIELD_MS = 50;
 /** How often the smallest schedule so far is written. */
 const WRITE_EVERY_MS = 2_000;
 /** The budget of runs for finding which steps of the result are necessary. */
 const NECESSITY_RUNS = 1_000;
 /** Longer counterexamples skip that analysis. */
-const MAX_STEPS_ASKED = 300;
+const MAX_ANALYSED_STEPS = 300;
 
 export interface ShrinkRequest {
   readonly scenario: Scenario;
@@ -78,7 +78,7 @@ export async function shrinkFailure(
   const earlier = keepsBest ? earlierResult(request) : null;
   let written: Schedule | null = null;
   let wroteMs = -Infinity;
-  let breathMs = host.nowMs();
+  let yieldedMs = host.nowMs();
   let last: ShrinkProgress | null = null;
   for (;;) {
     const step = steps.next();
@@ -94,14 +94,14 @@ export async function shrinkFailure(
       wroteMs = now;
       write(request, recordRun(scenario.peer, written), written);
     }
-    if (now - breathMs < BREATH_MS) continue;
+    if (now - yieldedMs < YIELD_MS) continue;
     host.onProgress(last);
     await new Promise((resolve) => {
       setImmediate(resolve);
     });
-    breathMs = host.nowMs();
+    yieldedMs = host.nowMs();
     const { aborted } = host.interrupt;
-    if (!aborted && breathMs - startMs < timeMs) continue;
+    if (!aborted && yieldedMs - startMs < timeMs) continue;
     const { runs, best, first, eventsGiven } = last;
     const result = { first, eventsGiven, best, runs, isMinimal: false };
     return finish(request, result, earlier, aborted, !aborted);
@@ -122,7 +122,7 @@ function resumed({ scenario, schedule, output, source }: ShrinkRequest): Schedul
   if (after !== null && signatureOf(after) === signatureOf(before)) return file.schedule;
   throw notResumable(
     output,
-    after === null ? 'a run without a violation' : `a violation of ${after.property}`,
+    after === null ? 'a run that breaks no property' : `a violation of ${after.property}`,
     `the result of an earlier shrink of ${source}: a violation of ${before.property} with the same signature`,
   );
 }
@@ -168,7 +168,7 @@ function finish(
   const { schedule, decisions } = result.best;
   const recorded = recordRun(peer, schedule);
   if (!isEarlier) write(request, recorded, schedule);
-  const asked = decisions.length <= MAX_STEPS_ASKED && !interrupted;
+  const asked = decisions.length <= MAX_ANALYSED_STEPS && !interrupted;
   const story = asked
     ? tellStory(peer, schedule, { necessity: findNecessity(peer, schedule, NECESSITY_RUNS) })
     : tellStory(peer, schedule);
@@ -183,8 +183,8 @@ function write({ scenario, output }: ShrinkRequest, run: RecordedRun, schedule: 
 function notFailing(source: string): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source,
-    found: 'a run without a violation',
-    expected: 'a failing run',
+    found: 'a run that breaks no property',
+    expected: 'one that does',
     hint: 'There is nothing to shrink.',
   });
 }

@@ -6,7 +6,7 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { thisEngine } from '../../project/files/version.ts';
-import { checkFuzz, fuzzPart } from '../kinds/fuzz/definition.ts';
+import { verifyFuzzJournal, fuzzPart } from '../kinds/fuzz/definition.ts';
 import { isCompatibleVersion } from '../journal/compatibility.ts';
 import { parseJournal } from '../journal/file.ts';
 import { testedPeer } from '../journal/writer.ts';
@@ -32,19 +32,20 @@ export function continuationOf(scenario: Scenario, spec: FuzzSpec, history: Hist
   const { results } = history;
   const unread = [...history.unread];
   const alike = results
-    .filter((result) => isAlike(result, scenario, spec) && nextOf(result) <= MAX_SEED)
-    .toSorted((a, b) => (nextOf(a) > nextOf(b) ? -1 : 1));
+    .filter((result) => isAlike(result, scenario, spec) && nextSeed(result) <= MAX_SEED)
+    .toSorted((a, b) => (nextSeed(a) > nextSeed(b) ? -1 : 1));
   // A source digest may be absent and does not cover configuration options, so rerun to be sure.
-  const behind = alike.find((result) => isSameCode(result, unread)) ?? null;
-  if (behind !== null && !behind.ended && isAlive(behind.owner)) throw running(behind);
-  const next = behind === null ? 0n : nextOf(behind);
+  const previous = alike.find((result) => isSameCode(result, unread)) ?? null;
+  if (previous !== null && !previous.ended && isAlive(previous.owner)) throw running(previous);
+  const next = previous === null ? 0n : nextSeed(previous);
   return {
     firstSeed: next > spec.firstSeed ? next : spec.firstSeed,
-    behind,
+    behind: previous,
     isOtherCode:
-      behind === null &&
+      previous === null &&
       results.some(
-        ({ path, runs }) => isAsked(runs, spec) && !unread.some(({ source }) => source === path),
+        ({ path, runs }) =>
+          hasSameOptions(runs, spec) && !unread.some(({ source }) => source === path),
       ),
     unread,
   };
@@ -58,11 +59,11 @@ function isAlike({ engine, peer, runs }: PastResult, scenario: Scenario, spec: F
     engine.semantics === semantics &&
     peer.name === tested.name &&
     peer.code === tested.code &&
-    isAsked(runs, spec)
+    hasSameOptions(runs, spec)
   );
 }
 
-function isAsked(runs: PastResult['runs'], spec: FuzzSpec): boolean {
+function hasSameOptions(runs: PastResult['runs'], spec: FuzzSpec): boolean {
   return (
     runs.scenario === spec.scenario &&
     runs.peersMin === spec.peersMin &&
@@ -75,7 +76,7 @@ function isAsked(runs: PastResult['runs'], spec: FuzzSpec): boolean {
  * The first seed of the campaign that follows `result`. The shards of an unbounded campaign are far
  * apart, so advancing the first seed by one shard's runs advances every shard, however many.
  */
-function nextOf({ request, lastSeed, totals }: PastResult): bigint {
+function nextSeed({ request, lastSeed, totals }: PastResult): bigint {
   const isEndless = request.lastSeed === MAX_SEED;
   return isEndless ? request.firstSeed + BigInt(totals.runs) : lastSeed + 1n;
 }
@@ -83,7 +84,10 @@ function nextOf({ request, lastSeed, totals }: PastResult): bigint {
 /** Whether the first and last run still have the same hashes. Adds to `unread` on other errors. */
 function isSameCode({ path }: PastResult, unread: RaftSimError[]): boolean {
   try {
-    checkFuzz(parseJournal(readTextFile(path, 'the result of a campaign'), path, fuzzPart), path);
+    verifyFuzzJournal(
+      parseJournal(readTextFile(path, 'the result of a campaign'), path, fuzzPart),
+      path,
+    );
     return true;
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;

@@ -73,7 +73,7 @@ type Raw = z.infer<typeof schema>;
 export interface PastResult extends Pick<Raw, 'engine' | 'peer' | 'owner' | 'ended' | 'commit'> {
   readonly path: string;
   readonly writtenMs: number;
-  readonly runs: RunsAsked;
+  readonly runs: RunOptions;
   /** The requested seeds, across all shards. */
   readonly request: { readonly firstSeed: bigint; readonly lastSeed: bigint };
   /** The consecutive seeds that this result covers. */
@@ -85,7 +85,7 @@ export interface PastResult extends Pick<Raw, 'engine' | 'peer' | 'owner' | 'end
 }
 
 /** The options that must be equal for a seed to mean the same run in two campaigns. */
-export interface RunsAsked {
+export interface RunOptions {
   readonly scenario: string;
   readonly peersMin: number;
   readonly peersMax: number;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { packageVersion } from '../../project/files/package-version.ts';
 import { JOURNAL_FORMAT } from '../journal/file.ts';
 
-export interface Made {
+export interface FakeResult {
   /** `2026-03-14` */
   readonly date: string;
   readonly first: number;
@@ -24,8 +24,8 @@ export interface Made {
 const SITUATIONS = ['leader-elected', 'split-vote', 'figure-8-window', 'tail-lost'];
 
 /** Writes the fields of a fuzz result that a history reads. Returns the path. */
-export function leaveResult(directory: string, made: Made): string {
-  const { date, first, runs, commit, code, failures = {}, missing = [] } = made;
+export function writeFakeResult(directory: string, fake: FakeResult): string {
+  const { date, first, runs, commit, code, failures = {}, missing = [] } = fake;
   const events = runs * 500;
   const situations = SITUATIONS.map((name) => [name, missing.includes(name) ? 0 : runs]);
   const file = {
@@ -38,7 +38,7 @@ export function leaveResult(directory: string, made: Made): string {
     written: `${date}T03:10:00.000Z`,
     commit,
     request: {
-      scenario: made.scenario ?? 'portfolio',
+      scenario: fake.scenario ?? 'portfolio',
       peersMin: 3,
       peersMax: 5,
       firstSeed: String(first),
@@ -47,12 +47,12 @@ export function leaveResult(directory: string, made: Made): string {
     ended: true,
     done: {
       lastSeed: String(first + runs - 1),
-      elapsedMs: Math.round((events / (made.eventsPerSecond ?? 50_000)) * 1_000),
+      elapsedMs: Math.round((events / (fake.eventsPerSecond ?? 50_000)) * 1_000),
       totals: {
         runs,
-        violations: made.violations ?? Object.keys(failures).length,
+        violations: fake.violations ?? Object.keys(failures).length,
         limits: 0,
-        excused: made.excused,
+        excused: fake.excused,
         events,
         tally: { situations: Object.fromEntries(situations) },
       },
@@ -66,7 +66,7 @@ export function leaveResult(directory: string, made: Made): string {
     },
   };
   mkdirSync(directory, { recursive: true });
-  const path = join(directory, `campaign-${date}-${made.scenario ?? ''}${first}.journal`);
+  const path = join(directory, `campaign-${date}-${fake.scenario ?? ''}${first}.journal`);
   writeFileSync(path, JSON.stringify(file));
   return path;
 }

@@ -4,8 +4,8 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { failureBound } from './bound.ts';
 import { readHistory } from './history.ts';
-import { leaveResult, type Made } from './testing.ts';
-import { trendsOf, type Trend } from './trends.ts';
+import { writeFakeResult, type FakeResult } from './testing.ts';
+import { computeTrends, type Trend } from './trends.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -13,11 +13,11 @@ beforeEach(() => {
 });
 
 /** One campaign a day, from the 1st on. */
-function trendOfDays(...days: readonly Omit<Made, 'date'>[]): Trend {
+function trendOfDays(...days: readonly Omit<FakeResult, 'date'>[]): Trend {
   days.forEach((made, i) => {
-    leaveResult(folder, { date: `2026-03-${String(i + 1).padStart(2, '0')}`, ...made });
+    writeFakeResult(folder, { date: `2026-03-${String(i + 1).padStart(2, '0')}`, ...made });
   });
-  const { trends } = trendsOf(readHistory(folder));
+  const { trends } = computeTrends(readHistory(folder));
   expect(trends).toHaveLength(1);
   return trends[0]!;
 }
@@ -26,10 +26,10 @@ const [OLD, NEW, NEWEST] = ['aaaaaaa1', 'bbbbbbb2', 'ccccccc3'];
 
 test('days add up, and what was reached on them', () => {
   const made = { date: '2026-03-01', runs: 100, missing: ['tail-lost'] };
-  leaveResult(folder, { ...made, first: 1 });
-  leaveResult(folder, { ...made, first: 101, missing: ['split-vote'] });
-  leaveResult(folder, { ...made, first: 201, date: '2026-03-03' });
-  const [trend] = trendsOf(readHistory(folder)).trends;
+  writeFakeResult(folder, { ...made, first: 1 });
+  writeFakeResult(folder, { ...made, first: 101, missing: ['split-vote'] });
+  writeFakeResult(folder, { ...made, first: 201, date: '2026-03-03' });
+  const [trend] = computeTrends(readHistory(folder)).trends;
   const days = trend!.days.map(({ date, runs, reached }) => [date, runs, reached.length]);
   expect(days).toEqual([
     ['2026-03-01', 200, 4],
@@ -122,14 +122,14 @@ describe('a failure', () => {
 });
 
 test('scenarios are told apart, the latest first', () => {
-  leaveResult(folder, { date: '2026-03-01', first: 1, runs: 1, scenario: 'chaos' });
-  leaveResult(folder, { date: '2026-03-02', first: 1, runs: 1 });
-  const { trends } = trendsOf(readHistory(folder));
+  writeFakeResult(folder, { date: '2026-03-01', first: 1, runs: 1, scenario: 'chaos' });
+  writeFakeResult(folder, { date: '2026-03-02', first: 1, runs: 1 });
+  const { trends } = computeTrends(readHistory(folder));
   expect(trends.map(({ asked }) => asked.scenario)).toEqual(['portfolio', 'chaos']);
 });
 
 test('what cannot be read is told, and journals of campaigns that are not kept are passed over', () => {
-  const path = leaveResult(folder, { date: '2026-03-01', first: 1, runs: 1 });
+  const path = writeFakeResult(folder, { date: '2026-03-01', first: 1, runs: 1 });
   writeFileSync(join(folder, 'a.journal'), '{"format":"raft-sim/campaign","kind":"fuzz"}');
   writeFileSync(
     join(folder, 'b.journal'),

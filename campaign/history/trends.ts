@@ -8,7 +8,7 @@ import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { failureFileName } from '../failures/failure.ts';
 import { campaignVersion } from '../journal/compatibility.ts';
 import { failureBound, ERROR } from './bound.ts';
-import type { History, PastResult, RunsAsked } from './history.ts';
+import type { History, PastResult, RunOptions } from './history.ts';
 
 export interface Trends {
   /** The most recently run first. */
@@ -18,7 +18,7 @@ export interface Trends {
 
 export interface Trend {
   readonly peer: string;
-  readonly asked: RunsAsked;
+  readonly asked: RunOptions;
   readonly results: number;
   readonly runs: number;
   readonly events: number;
@@ -42,8 +42,8 @@ export interface Day {
   readonly reached: readonly string[];
 }
 
-export function trendsOf({ results, unread }: History): Trends {
-  const groups = groupedBy(results, ({ peer, runs }) => JSON.stringify([peer.name, runs]));
+export function computeTrends({ results, unread }: History): Trends {
+  const groups = groupBy(results, ({ peer, runs }) => JSON.stringify([peer.name, runs]));
   const trends = groups.toSorted((a, b) => b.at(-1)!.writtenMs - a.at(-1)!.writtenMs);
   return { trends: trends.map((group) => trendOf(group)), unread };
 }
@@ -57,7 +57,7 @@ function trendOf(results: readonly PastResult[]): Trend {
     results: results.length,
     runs: sum(results, ({ totals }) => totals.runs),
     events: sum(results, ({ totals }) => totals.events),
-    days: groupedBy(results, dateOf).map((group) => dayOf(group)),
+    days: groupBy(results, dateOf).map((group) => dayOf(group)),
     versions: campaigns.map(({ version }) => version),
     failures: failuresOf(campaigns),
   };
@@ -99,14 +99,14 @@ export interface Version {
 }
 
 /** A version, and its results, the oldest first. */
-export interface Campaigns {
+export interface VersionResults {
   readonly version: Version;
   readonly results: readonly PastResult[];
 }
 
 /** Sorted by their latest result, because code may be reverted. `results` are oldest first. */
-export function versionsOf(results: readonly PastResult[]): readonly Campaigns[] {
-  return groupedBy(results, codeOf)
+export function versionsOf(results: readonly PastResult[]): readonly VersionResults[] {
+  return groupBy(results, codeOf)
     .map((group) => ({ version: versionOf(group), results: group }))
     .toSorted((a, b) => a.results.at(-1)!.writtenMs - b.results.at(-1)!.writtenMs);
 }
@@ -121,7 +121,7 @@ function versionOf(results: readonly PastResult[]): Version {
   const distinct = withoutRepeats(results);
   const runs = sum(distinct, ({ totals }) => totals.runs - totals.limits);
   const violations =
-    sum(distinct, ({ totals }) => totals.violations) + failuresBeside(distinct, results);
+    sum(distinct, ({ totals }) => totals.violations) + failuresOutside(distinct, results);
   const reached = reachedIn(results);
   return {
     raftSim: engine.version,
@@ -150,7 +150,7 @@ function withoutRepeats(results: readonly PastResult[]): readonly PastResult[] {
 }
 
 /** Counts the failures outside `distinct`. They must count even though their runs do not. */
-function failuresBeside(distinct: readonly PastResult[], all: readonly PastResult[]): number {
+function failuresOutside(distinct: readonly PastResult[], all: readonly PastResult[]): number {
   const seeds = new Set(all.flatMap(({ failures }) => failures.map(({ seed }) => seed)));
   const isIn = (seed: bigint): boolean =>
     distinct.some(({ firstSeed, lastSeed }) => seed >= firstSeed && seed <= lastSeed);
@@ -178,7 +178,7 @@ export interface FailureTrend {
   /** The mean number of runs needed to find it. */
   readonly took: number;
   /** Null if the newest version has the failure. */
-  readonly gone: Gone | null;
+  readonly gone: Absence | null;
 }
 
 export interface Sighting {
@@ -189,7 +189,7 @@ export interface Sighting {
   readonly file: string;
 }
 
-export interface Gone {
+export interface Absence {
   /** The first version without it. */
   readonly since: Version;
   /** The runs without it, of that version and all later ones. */
@@ -200,17 +200,17 @@ export interface Gone {
   readonly isMended: boolean;
 }
 
-interface Met extends Sighting {
+interface Occurrence extends Sighting {
   readonly signature: string;
   readonly property: string;
   readonly kind: string;
-  readonly campaigns: Campaigns;
+  readonly campaigns: VersionResults;
 }
 
 /** `versions` are oldest first. The failures of the newest come first, fixed ones last. */
-export function failuresOf(versions: readonly Campaigns[]): readonly FailureTrend[] {
-  const met = versions.flatMap((campaigns) => metIn(campaigns));
-  return groupedBy(withCurrentSignatures(met), ({ signature }) => signature)
+export function failuresOf(versions: readonly VersionResults[]): readonly FailureTrend[] {
+  const seen = versions.flatMap((campaigns) => occurrencesIn(campaigns));
+  return groupBy(withCurrentSignatures(seen), ({ signature }) => signature)
     .map((sightings) => failureOf(sightings, versions))
     .toSorted((a, b) => rank(a) - rank(b) || b.last.atMs - a.last.atMs);
 }
@@ -219,10 +219,10 @@ export function failuresOf(versions: readonly Campaigns[]): readonly FailureTren
  * Older engines computed other signatures, so a failure that persists would be reported as fixed.
  * An old signature that never recurs is matched to the latest failure of the same invariant.
  */
-function withCurrentSignatures(met: readonly Met[]): readonly Met[] {
-  return met.map((old) => {
+function withCurrentSignatures(seen: readonly Occurrence[]): readonly Occurrence[] {
+  return seen.map((old) => {
     if (semanticsOf(old) >= ENGINE_SEMANTICS) return old;
-    const newer = met.filter(
+    const newer = seen.filter(
       (each) => each.property === old.property && semanticsOf(each) > semanticsOf(old),
     );
     const match = newer.find(({ signature }) => signature === old.signature) ?? newer.at(-1) ?? old;
@@ -230,11 +230,11 @@ function withCurrentSignatures(met: readonly Met[]): readonly Met[] {
   });
 }
 
-function semanticsOf({ campaigns }: Met): number {
+function semanticsOf({ campaigns }: Occurrence): number {
   return campaigns.results[0]!.engine.semantics;
 }
 
-function metIn(campaigns: Campaigns): readonly Met[] {
+function occurrencesIn(campaigns: VersionResults): readonly Occurrence[] {
   const { version, results } = campaigns;
   return results.flatMap(({ failures, writtenMs: atMs, path }) =>
     failures.map((note) => {
@@ -249,17 +249,17 @@ function rank({ gone }: FailureTrend): number {
   return gone.isMended ? 2 : 1;
 }
 
-function failureOf(met: readonly Met[], versions: readonly Campaigns[]): FailureTrend {
-  const inOrder = met.toSorted((a, b) => a.atMs - b.atMs);
+function failureOf(seen: readonly Occurrence[], versions: readonly VersionResults[]): FailureTrend {
+  const inOrder = seen.toSorted((a, b) => a.atMs - b.atMs);
   const [first, last] = [inOrder[0]!, inOrder.at(-1)!];
   const { signature, property, kind } = last;
-  const having = versions.filter((each) => met.some(({ campaigns }) => campaigns === each));
+  const having = versions.filter((each) => seen.some(({ campaigns }) => campaigns === each));
   const runs = sum(
     having.flatMap(({ results }) => results),
     (result) => runsUntil(signature, result),
   );
   // A seed that was run twice counts as one sighting.
-  const times = groupedBy(met, ({ seed, campaigns }) => {
+  const times = groupBy(seen, ({ seed, campaigns }) => {
     return `${versions.indexOf(campaigns)} ${seed}`;
   }).length;
   const newer = versions.slice(versions.indexOf(having.at(-1)!) + 1);
@@ -270,11 +270,11 @@ function failureOf(met: readonly Met[], versions: readonly Campaigns[]): Failure
     first: sightingOf(first),
     last: sightingOf(last),
     took: Math.round(runs / times),
-    gone: newer.length === 0 ? null : goneIn(newer, runs, times),
+    gone: newer.length === 0 ? null : measureAbsence(newer, runs, times),
   };
 }
 
-function sightingOf({ atMs, seed, version, file }: Met): Sighting {
+function sightingOf({ atMs, seed, version, file }: Occurrence): Sighting {
   return { atMs, seed, version, file };
 }
 
@@ -289,14 +289,14 @@ function runsUntil(signature: string, { failures, firstSeed, totals }: PastResul
  * probability that all of them fall among the first `before`. A failure seen once in 1,000 runs
  * must be absent for 19,000 to count as fixed.
  */
-function goneIn(newer: readonly Campaigns[], before: number, times: number): Gone {
+function measureAbsence(newer: readonly VersionResults[], before: number, times: number): Absence {
   const runs = sum(newer, ({ version }) => version.runs);
   const luck = (before / (before + runs)) ** times;
   return { since: newer[0]!.version, runs, luck, isMended: luck <= ERROR };
 }
 
 /** Groups are in the order of their first element. */
-export function groupedBy<T>(
+export function groupBy<T>(
   all: readonly T[],
   keyOf: (one: T) => string,
 ): readonly (readonly T[])[] {

@@ -4,22 +4,22 @@
  * for all kinds, and is the rest of this folder.
  */
 import type { z } from 'zod';
-import { isKept, type Outcome } from '../engine/campaign.ts';
+import { isListed, type Outcome } from '../engine/campaign.ts';
 import type { LimitNote } from '../engine/kind.ts';
 import type { Shard } from '../engine/shard.ts';
 import type { ProcessId } from './ownership.ts';
 
 /** The kinds, named after the commands that run them. */
-export const PART_NAMES = ['fuzz', 'coverage', 'lab', 'bugs', 'crash-points'] as const;
+export const KIND_NAMES = ['fuzz', 'coverage', 'lab', 'bugs', 'crash-points'] as const;
 
-export type PartName = (typeof PART_NAMES)[number];
+export type KindName = (typeof KIND_NAMES)[number];
 
 /**
  * `Q` is the request and `S` the stored state, both plain data. `O` is the outcome that the command
  * reports, and `Report` a triaged failure.
  */
-export interface PartKind<Q, S, O = unknown, Report = unknown> {
-  readonly name: PartName;
+export interface CampaignKind<Q, S, O = unknown, Report = unknown> {
+  readonly name: KindName;
   /** The schemas of a journal's `request` and `done` fields. */
   readonly request: z.ZodType<Q>;
   readonly done: z.ZodType<S>;
@@ -36,7 +36,7 @@ export interface PartKind<Q, S, O = unknown, Report = unknown> {
   /** The number of runs, trials or crash points in the request's shard; null if unknown. */
   sizeOf(request: Q): bigint | null;
   /** The state before any work is done. */
-  readonly nothing: S;
+  readonly emptyState: S;
   /**
    * Combines two states; must be commutative and associative. `directory` holds the failure files
    * of `more`, unless a failure names its own.
@@ -115,7 +115,7 @@ export function mergedOutcome<Report>(
 }
 
 /** What the stored failures of all kinds have in common. */
-export interface Found {
+export interface StoredFailure {
   /** Failures with equal signatures are duplicates. */
   readonly signature: string;
   /** The directory of the failure's files. Set by merging. */
@@ -125,7 +125,7 @@ export interface Found {
 type Order<T> = (a: T, b: T) => number;
 
 /** The first failure of each signature, sorted: those that one machine would have reported. */
-export function firstOfEach<F extends Found>(
+export function firstOfEach<F extends StoredFailure>(
   known: readonly F[],
   more: readonly F[],
   directory: string,
@@ -148,7 +148,7 @@ export function firstLimits(
   order: Order<LimitNote>,
 ): readonly LimitNote[] {
   const kept: LimitNote[] = [];
-  for (const note of [...known, ...more].toSorted(order)) if (isKept(note, kept)) kept.push(note);
+  for (const note of [...known, ...more].toSorted(order)) if (isListed(note, kept)) kept.push(note);
   return kept;
 }
 

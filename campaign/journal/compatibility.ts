@@ -122,7 +122,11 @@ export function requireSame(
 }
 
 /** E_DIVERGED: work that a journal records no longer gives the same result. */
-export function changed(source: string, found: string, hash: string | null = null): RaftSimError {
+export function divergedError(
+  source: string,
+  found: string,
+  hash: string | null = null,
+): RaftSimError {
   return new RaftSimError('E_DIVERGED', {
     source,
     found,

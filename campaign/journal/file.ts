@@ -11,11 +11,11 @@ import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
 import { hex } from './fields.ts';
 import { isOldJournal, migrateJournal, addCheckFields } from './compatibility.ts';
 import {
-  PART_NAMES,
+  KIND_NAMES,
   type FieldCheck,
   type JournalFile,
-  type PartKind,
-  type PartName,
+  type CampaignKind,
+  type KindName,
 } from './campaign-kind.ts';
 
 export const JOURNAL_FORMAT = 'raft-sim/campaign';
@@ -24,7 +24,7 @@ export const JOURNAL_VERSION = 4;
 const envelope = {
   format: text(100),
   formatVersion: int(JOURNAL_VERSION, JOURNAL_VERSION),
-  kind: oneOf(PART_NAMES),
+  kind: oneOf(KIND_NAMES),
   engine: z.strictObject({ name: text(100), version: text(100), semantics: int(1, 1_000_000) }),
   peer: z.strictObject({ name: text(100), code: hex(16).optional() }),
   owner: z.strictObject({ pid: int(1, 2 ** 32), started: text(100) }),
@@ -35,7 +35,7 @@ const envelope = {
 };
 
 /** Serialises a journal. Its state must contain some completed work. */
-export function printJournal<Q, S>(kind: PartKind<Q, S>, file: JournalFile<Q, S>): string {
+export function printJournal<Q, S>(kind: CampaignKind<Q, S>, file: JournalFile<Q, S>): string {
   const { engine, peer, owner, written, commit, request, basis, ended, state } = file;
   const raw = {
     format: JOURNAL_FORMAT,
@@ -70,11 +70,11 @@ export function withoutBigints(value: unknown): unknown {
 export function parseJournal<Q, S>(
   input: string,
   source: string,
-  kind: PartKind<Q, S>,
+  kind: CampaignKind<Q, S>,
 ): JournalFile<Q, S> {
   const parsed = addCheckFields(parseCheckedJson(input, source, 'the journal of a campaign'));
   const name = kindIn(parsed, source);
-  if (name !== kind.name) throw otherKind(source, name, kind.name);
+  if (name !== kind.name) throw wrongKindError(source, name, kind.name);
   if (isOldJournal(parsed)) {
     throw new RaftSimError('E_OTHER_ENGINE', {
       source,
@@ -100,19 +100,23 @@ export function parseJournal<Q, S>(
 }
 
 /** Reads only the kind of a journal. Throws as {@link parseJournal} does. */
-export function kindOf(input: string, source: string): PartName {
+export function parseKind(input: string, source: string): KindName {
   return kindIn(parseCheckedJson(input, source, 'the result of a campaign'), source);
 }
 
-function kindIn(parsed: unknown, source: string): PartName {
+function kindIn(parsed: unknown, source: string): KindName {
   checkFormat(parsed, source);
   const found = fieldOf(migrateJournal(parsed), 'kind');
-  const name = PART_NAMES.find((each) => each === found);
+  const name = KIND_NAMES.find((each) => each === found);
   if (name !== undefined) return name;
-  throw otherKind(source, found, ...PART_NAMES);
+  throw wrongKindError(source, found, ...KIND_NAMES);
 }
 
-function otherKind(source: string, found: unknown, ...names: readonly PartName[]): RaftSimError {
+function wrongKindError(
+  source: string,
+  found: unknown,
+  ...names: readonly KindName[]
+): RaftSimError {
   const expected = names.map((name) => `"${name}"`).join(' or ');
   return new RaftSimError('E_SCHEMA', {
     source,

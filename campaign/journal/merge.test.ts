@@ -10,7 +10,7 @@ import { sized } from '../../test/tier.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { inThisThread } from '../engine/workers.ts';
 import { runFuzz, type FuzzOutcome, type FuzzState } from '../kinds/fuzz/fuzz.ts';
-import { fuzz } from '../kinds/fuzz/runs.ts';
+import { fuzzJobs } from '../kinds/fuzz/runs.ts';
 import type { Shard } from '../engine/shard.ts';
 import { fuzzPart, type CampaignRequest } from '../kinds/fuzz/definition.ts';
 import { parseJournal } from './file.ts';
@@ -69,7 +69,7 @@ async function run(
       journal: { note },
     },
     { nowMs: () => 0, interrupt: stop.signal, onProgress: () => undefined },
-    inThisThread(fuzz, spec),
+    inThisThread(fuzzJobs, spec),
   );
   if (outcome.endedBy === 'interrupt') return run(request, directory, Infinity, latest);
   journal.end();

@@ -11,8 +11,8 @@ import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { originOf } from '../../project/config/under-test.ts';
 import { campaignVersion, checkEngine, isCompatibleVersion } from './compatibility.ts';
-import { kindOf, parseJournal, withoutBigints } from './file.ts';
-import type { JournalFile, Merged, PartKind, PartName } from './campaign-kind.ts';
+import { parseKind, parseJournal, withoutBigints } from './file.ts';
+import type { JournalFile, Merged, CampaignKind, KindName } from './campaign-kind.ts';
 import { JOURNAL_ENDING } from './writer.ts';
 
 const RESULT = 'the result of a campaign, as --results leaves it';
@@ -41,8 +41,8 @@ export function resultsAt(path: string): readonly string[] {
 }
 
 /** The campaign kind of a result. Throws RaftSimError if the file cannot be read or parsed. */
-export function kindOfResult(path: string): PartName {
-  return kindOf(readTextFile(path, RESULT), path);
+export function readResultKind(path: string): KindName {
+  return parseKind(readTextFile(path, RESULT), path);
 }
 
 /**
@@ -51,7 +51,7 @@ export function kindOfResult(path: string): PartName {
  * belongs to another campaign or repeats a shard.
  */
 export function mergeResults<Q, S>(
-  kind: PartKind<Q, S>,
+  kind: CampaignKind<Q, S>,
   paths: readonly string[],
   onRead: (files: number) => void = () => undefined,
 ): Merged<Q, S> {
@@ -62,43 +62,53 @@ export function mergeResults<Q, S>(
   checkEngine(first, source);
   // The other files must match the first, so verifying that one is enough.
   kind.verify?.(first, source);
-  const head = headOf(kind, first);
+  const head = commonFields(kind, first);
   /** The file of each shard, by shard index. */
   const sources = new Map<number, string>();
   const ended = new Set<number>();
   const request = kind.withShard(first.request, undefined);
   const sum = new PairwiseSum<S>((a, b) => kind.add(a, b, { request, directory: '.' }));
   paths.forEach((path, i) => {
-    const file = i === 0 ? first : readLike(source, () => read(path));
+    const file = i === 0 ? first : readSameKind(source, () => read(path));
     // The first file has a compatible version, so any other compatible one counts as equal.
     const { version } = (isCompatibleVersion(file.engine.version) ? first : file).engine;
-    requireSame(path, headOf(kind, { ...file, engine: { ...file.engine, version } }), source, head);
-    const { index } = partOf(kind, file);
+    requireSame(
+      path,
+      commonFields(kind, { ...file, engine: { ...file.engine, version } }),
+      source,
+      head,
+    );
+    const { index } = shardOrWhole(kind, file);
     const before = sources.get(index);
     if (before !== undefined) {
-      throw other(path, PART, String(index), `a different shard than that of ${before}`);
+      throw mismatchError(
+        path,
+        SHARD_INDEX,
+        String(index),
+        `a different shard than that of ${before}`,
+      );
     }
     sources.set(index, path);
     if (file.ended) ended.add(index);
-    sum.add(kind.add(kind.nothing, file.state, { request, directory: dirname(path) }));
+    sum.add(kind.add(kind.emptyState, file.state, { request, directory: dirname(path) }));
     onRead(i + 1);
   });
-  const { count: parts } = partOf(kind, first);
+  const { count: shards } = shardOrWhole(kind, first);
   const missing: number[] = [];
-  for (let index = 1; index <= parts; index++) {
+  for (let index = 1; index <= shards; index++) {
     // With fewer seeds than shards, some shards are empty and need no result.
     const isEmpty = (): boolean =>
-      kind.sizeOf(kind.withShard(request, { index, count: parts })) === 0n;
+      kind.sizeOf(kind.withShard(request, { index, count: shards })) === 0n;
     if (!ended.has(index) && !isEmpty()) missing.push(index);
   }
-  return { request, basis: first.basis, state: sum.total(kind.nothing), parts, missing };
+  return { request, basis: first.basis, state: sum.total(kind.emptyState), parts: shards, missing };
 }
 
 /** The results that belong to one campaign. */
 export interface FoundCampaign {
   /** Eight hexadecimal digits, derived from what all shards have in common. */
   readonly id: string;
-  readonly kind: PartKind<unknown, unknown>;
+  readonly kind: CampaignKind<unknown, unknown>;
   readonly paths: string[];
   /** The journal at `paths[0]`. */
   readonly first: JournalFile<unknown, unknown>;
@@ -109,16 +119,16 @@ export interface FoundCampaign {
 /** Groups results by campaign, the newest last. Skips files that cannot be read. */
 export function groupByCampaign(
   paths: readonly string[],
-  kindNamed: (name: PartName) => PartKind<unknown, unknown>,
+  kindNamed: (name: KindName) => CampaignKind<unknown, unknown>,
 ): readonly FoundCampaign[] {
   const campaigns = new Map<string, FoundCampaign>();
   for (const path of paths) {
     try {
       const text = readTextFile(path, RESULT);
-      const kind = kindNamed(kindOf(text, path));
+      const kind = kindNamed(parseKind(text, path));
       const file = parseJournal(text, path, kind);
       const engine = { ...file.engine, version: campaignVersion(file.engine.version) };
-      const key = JSON.stringify([kind.name, headOf(kind, { ...file, engine })]);
+      const key = JSON.stringify([kind.name, commonFields(kind, { ...file, engine })]);
       const id = createHash('sha256').update(key).digest('hex').slice(0, 8);
       const campaign = campaigns.get(key) ?? { id, kind, paths: [], first: file, written: '' };
       campaigns.set(key, campaign);
@@ -174,55 +184,65 @@ class PairwiseSum<S> {
   }
 }
 
-const PART = 'request.shard.index';
+const SHARD_INDEX = 'request.shard.index';
 
-function partOf<Q, S>(
-  kind: PartKind<Q, S>,
+function shardOrWhole<Q, S>(
+  kind: CampaignKind<Q, S>,
   { request }: JournalFile<Q, S>,
 ): { readonly index: number; readonly count: number } {
   return kind.shardOf(request) ?? { index: 1, count: 1 };
 }
 
 /** The fields that all shards of a campaign have in common. */
-function headOf<Q, S>(kind: PartKind<Q, S>, file: JournalFile<Q, S>): unknown {
+function commonFields<Q, S>(kind: CampaignKind<Q, S>, file: JournalFile<Q, S>): unknown {
   const { engine, peer, request, basis } = file;
   const whole = kind.withShard(request, undefined);
-  const asked = { ...(kind.requestJson?.(whole) ?? whole), shard: partOf(kind, file).count };
+  const asked = { ...(kind.requestJson?.(whole) ?? whole), shard: shardOrWhole(kind, file).count };
   return withoutBigints({ engine, peer, request: asked, basis });
 }
 
 /** Throws E_SCHEMA at the first field that differs. */
 function requireSame(path: string, found: unknown, source: string, expected: unknown): void {
-  const place = differenceOf(found, expected);
+  const place = firstDifference(found, expected);
   if (place === null) return;
   const [value, wanted] = [found, expected].map((each) =>
     describeValue(place.reduce(fieldOf, each)),
   );
   const field = place.join('.').replace(/^request\.shard$/, 'request.shard.count');
-  throw other(path, field, value!, `${wanted}, as in ${source}`);
+  throw mismatchError(path, field, value!, `${wanted}, as in ${source}`);
 }
 
-function differenceOf(a: unknown, b: unknown): readonly string[] | null {
+function firstDifference(a: unknown, b: unknown): readonly string[] | null {
   if (JSON.stringify(a) === JSON.stringify(b)) return null;
   if (!isRecord(a) || !isRecord(b)) return [];
   for (const key of new Set([...Object.keys(a), ...Object.keys(b)])) {
-    const inside = differenceOf(a[key], b[key]);
+    const inside = firstDifference(a[key], b[key]);
     if (inside !== null) return [key, ...inside];
   }
   return null;
 }
 
 /** Calls `read`. If the file is of another kind, the error names the file that set the kind. */
-function readLike<F>(source: string, read: () => F): F {
+function readSameKind<F>(source: string, read: () => F): F {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof RaftSimError) || error.path !== 'kind') throw error;
-    throw other(error.source, error.path, error.found, `${error.expected}, as in ${source}`);
+    throw mismatchError(
+      error.source,
+      error.path,
+      error.found,
+      `${error.expected}, as in ${source}`,
+    );
   }
 }
 
-function other(source: string, path: string, found: string, expected: string): RaftSimError {
+function mismatchError(
+  source: string,
+  path: string,
+  found: string,
+  expected: string,
+): RaftSimError {
   const hint = 'Merge the results of one campaign, with each shard once.';
   return new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
 }

@@ -19,7 +19,7 @@ import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '../../lib/system-error.ts';
 
 /** The file in a claim that identifies its creator. */
-const MAKER = 'maker.json';
+const CREATOR_FILE = 'maker.json';
 
 /** The exclusive right to change a journal. */
 export interface Claim {
@@ -37,10 +37,10 @@ export function claimJournal(path: string, owner: ProcessId): Claim {
   const release = (): void => claims.forEach((claim) => remove(claim, own));
   // Renaming a directory is atomic and, unlike linking, works on every file system.
   mkdirSync(own, { recursive: true });
-  writeFileSync(join(own, MAKER), JSON.stringify(me));
+  writeFileSync(join(own, CREATOR_FILE), JSON.stringify(me));
   try {
     for (let dead = owner; ;) {
-      const claim = join(dirname(path), `.${basename(path)}.${nameOf(dead)}.claim`);
+      const claim = join(dirname(path), `.${basename(path)}.${claimId(dead)}.claim`);
       const rival = moveOrReadRival(own, claim);
       if (rival !== null && isAlive(rival)) return { rival, release: () => undefined };
       claims.push(claim);
@@ -89,7 +89,7 @@ function moveOrReadRival(own: string, claim: string): ProcessId | null {
       if (!isTaken) throw error;
     }
     try {
-      return JSON.parse(readFileSync(join(claim, MAKER), 'utf8')) as ProcessId;
+      return JSON.parse(readFileSync(join(claim, CREATOR_FILE), 'utf8')) as ProcessId;
     } catch (error) {
       // The claim was released in the meantime.
       if (systemErrorCode(error) !== 'ENOENT') throw error;
@@ -97,7 +97,7 @@ function moveOrReadRival(own: string, claim: string): ProcessId | null {
   }
 }
 
-function nameOf({ pid, started }: ProcessId): string {
+function claimId({ pid, started }: ProcessId): string {
   return createHash('sha256').update(`${pid} ${started}`).digest('hex').slice(0, 8);
 }
 
@@ -109,7 +109,7 @@ export interface ProcessId {
 }
 
 export function thisProcess(): ProcessId {
-  return { pid: process.pid, started: startOf(process.pid) };
+  return { pid: process.pid, started: readStartTime(process.pid) };
 }
 
 /** Whether the process is running on this machine. */
@@ -120,11 +120,11 @@ export function isAlive({ pid, started }: ProcessId): boolean {
     // EPERM means that the process exists and belongs to another user.
     if (!(error instanceof Error && 'code' in error && error.code === 'EPERM')) return false;
   }
-  const now = startOf(pid);
+  const now = readStartTime(pid);
   return started === '' || now === '' || now === started;
 }
 
-function startOf(pid: number): string {
+function readStartTime(pid: number): string {
   return process.platform === 'linux' ? startOnLinux(pid) : startByPs(pid);
 }
 

@@ -11,7 +11,7 @@ import { discardTemporaries, writeArtefact } from '../../project/files/artefact.
 import { commitUnderTest } from '../../project/files/commit.ts';
 import { thisEngine } from '../../project/files/version.ts';
 import type { Ending, Outcome } from '../engine/campaign.ts';
-import type { JournalFile, PartKind } from './campaign-kind.ts';
+import type { JournalFile, CampaignKind } from './campaign-kind.ts';
 import { campaignVersion } from './compatibility.ts';
 import { printJournal, withoutBigints } from './file.ts';
 import { thisProcess } from './ownership.ts';
@@ -23,7 +23,7 @@ export const JOURNAL_ENDING = '.journal';
 const WRITE_INTERVAL_MS = 2_000;
 
 export interface WriterOptions<Q, S> {
-  readonly kind: PartKind<Q, S>;
+  readonly kind: CampaignKind<Q, S>;
   readonly directory: string;
   /** The file to replace; null chooses an unused name. */
   readonly name: string | null;
@@ -144,7 +144,7 @@ export class JournalWriter<Q, S> {
  */
 export function writeResult<Q, S>(
   directory: string,
-  kind: PartKind<Q, S>,
+  kind: CampaignKind<Q, S>,
   { peer, request, state }: Pick<JournalFile<Q, S>, 'peer' | 'request' | 'state'>,
 ): void {
   // The configuration file may define strategies, invariants and peers.
@@ -182,7 +182,7 @@ export function testedPeer(peer: { readonly name: string }): JournalFile<unknown
  * or replaces its earlier result, and changed code starts a new one.
  */
 export function resultName<Q, S>(
-  kind: PartKind<Q, S>,
+  kind: CampaignKind<Q, S>,
   peer: { readonly name: string },
   request: Q,
   attempt = 0,

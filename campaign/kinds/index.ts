@@ -1,17 +1,17 @@
 /** Dispatches a worker's task to its campaign kind. */
-import type { Kind } from '../engine/kind.ts';
+import type { JobKind } from '../engine/kind.ts';
 import type { Task } from '../engine/workers.ts';
 import { useSetup } from '../../project/config/under-test.ts';
 
-type Doer = Pick<Kind<never, never, object>, 'run' | 'frozen'>;
+type Doer = Pick<JobKind<never, never, object>, 'run' | 'frozen'>;
 
 /** Loaded lazily, so that a worker loads only the kind that it runs. */
 const KINDS: Readonly<Record<string, () => Promise<Doer>>> = {
-  fuzz: async () => (await import('./fuzz/runs.ts')).fuzz,
-  lab: async () => (await import('./lab/runs.ts')).lab,
-  bugs: async () => (await import('./bugs/trial.ts')).hunts,
-  ask: async () => (await import('./ask/runs.ts')).ask,
-  'crash-points': async () => (await import('./crash-points/runs.ts')).crashPoints,
+  fuzz: async () => (await import('./fuzz/runs.ts')).fuzzJobs,
+  lab: async () => (await import('./lab/runs.ts')).labJobs,
+  bugs: async () => (await import('./bugs/trial.ts')).trialJobs,
+  ask: async () => (await import('./ask/runs.ts')).askJobs,
+  'crash-points': async () => (await import('./crash-points/runs.ts')).crashPointJobs,
 };
 
 /** In a worker: runs a job or its frozen repeat. */

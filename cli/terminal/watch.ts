@@ -5,7 +5,7 @@ import { createProgress, type ProgressOptions } from './progress.ts';
 import { catchSignals } from './signals.ts';
 import type { Terminal } from './terminal.ts';
 
-export interface Watch<P> {
+export interface ProgressHost<P> {
   /** A monotonic clock. */
   readonly nowMs: () => number;
   /** Aborted when a signal requests an early stop. */
@@ -22,7 +22,7 @@ export type Display<P> = Pick<ProgressOptions<P>, 'share' | 'describe' | 'quietM
 export async function underWatch<P>(
   terminal: Terminal,
   display: Display<P>,
-  work: (watch: Watch<P>) => Promise<ExitCode>,
+  work: (watch: ProgressHost<P>) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const progress = createProgress<P>({
     terminal,

@@ -4,7 +4,7 @@ import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campa
 import type { Plan } from '../../engine/kind.ts';
 import { startThreads } from '../../engine/workers.ts';
 import {
-  ask,
+  askJobs,
   recordSeed,
   type Population,
   type Question,
@@ -13,10 +13,10 @@ import {
   type Seeds,
 } from './runs.ts';
 
-const SEEDS_A_JOB = 20n;
+const SEEDS_PER_JOB = 20n;
 const MATCHES_KEPT = 10;
 
-export interface Tally {
+export interface QueryTally {
   runs: number;
   matching: number;
   /** The numbers of runs with {@link Reply.isCut} and with {@link Reply.isUntimed}. */
@@ -29,14 +29,14 @@ export interface Tally {
 }
 
 /** Validates `query` against these runs. Throws RaftSimError E_USAGE if it is invalid. */
-export function questionOf(
+export function parseQuestion(
   query: string,
   population: Population,
   { first, last }: Seeds,
 ): Question {
   const { peer, size } = recordSeed(population, first);
   // If the peer declares no message kinds, learn them from a few runs.
-  for (let seed = first + 1n; seed <= last && seed < first + SEEDS_A_JOB; seed++) {
+  for (let seed = first + 1n; seed <= last && seed < first + SEEDS_PER_JOB; seed++) {
     if (!peer.declaresKinds) recordSeed(population, seed);
   }
   const vocabulary = {
@@ -53,12 +53,12 @@ export async function askRuns(
   seeds: Seeds,
   jobs: number,
   host: CampaignHost,
-): Promise<Tally & Pick<Outcome<never>, 'error'>> {
-  const tally: Tally = { runs: 0, matching: 0, cut: 0, untimed: 0, first: [], nowhere: [] };
+): Promise<QueryTally & Pick<Outcome<never>, 'error'>> {
+  const tally: QueryTally = { runs: 0, matching: 0, cut: 0, untimed: 0, first: [], nowhere: [] };
   const plan: Plan<Seeds, Replies, never, never> = {
     jobAt(index) {
-      const first = seeds.first + BigInt(index) * SEEDS_A_JOB;
-      const last = first + SEEDS_A_JOB - 1n;
+      const first = seeds.first + BigInt(index) * SEEDS_PER_JOB;
+      const last = first + SEEDS_PER_JOB - 1n;
       return first > seeds.last
         ? undefined
         : { first, last: last < seeds.last ? last : seeds.last };
@@ -78,8 +78,8 @@ export async function askRuns(
       return {};
     },
     signatureOf: (failure) => failure,
-    investigate: (failure) => failure,
+    triage: (failure) => failure,
   };
-  const { error } = await runCampaign(plan, { jobs }, startThreads(ask, question, jobs), host);
+  const { error } = await runCampaign(plan, { jobs }, startThreads(askJobs, question, jobs), host);
   return { ...tally, error };
 }

@@ -6,7 +6,7 @@ import { Recording } from '../../../record/recording.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { watchedBy } from '../../../scenarios/recipes/watched.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
-import type { Kind } from '../../engine/kind.ts';
+import type { JobKind } from '../../engine/kind.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
 
 /** The parameters that generate a run from a seed. Plain data. */
@@ -54,7 +54,7 @@ export function recordSeed(population: Population, value: bigint): Recording {
   );
 }
 
-export const ask: Kind<Question, Seeds, Replies> = {
+export const askJobs: JobKind<Question, Seeds, Replies> = {
   name: 'ask',
   sourceOf: ({ first, last }) => `seeds ${first}..${last}`,
   run(question, { first, last }) {

@@ -12,19 +12,19 @@ import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campa
 import type { Plan } from '../../engine/kind.ts';
 import { sizeOf } from '../../engine/shard.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
-import type { PartKind } from '../../journal/campaign-kind.ts';
+import type { CampaignKind } from '../../journal/campaign-kind.ts';
 import { amount, count, seed, shard } from '../../journal/fields.ts';
 import {
-  huntAt,
-  huntCount,
-  huntsOf,
+  trialAt,
+  trialCount,
+  trialRange,
   MAX_REPEAT,
   MAX_SERIES,
-  hunts,
-  type HuntRequest,
-  type Hunt,
-  type HuntConditions,
-  type HuntId,
+  trialJobs,
+  type TrialRequest,
+  type Trial,
+  type TrialConditions,
+  type TrialId,
 } from './trial.ts';
 
 const names = z.array(text(100)).min(1);
@@ -51,9 +51,9 @@ const stateSchema = z.strictObject({
   elapsedMs: amount,
 });
 
-type HuntsState = z.infer<typeof stateSchema>;
+type TrialsState = z.infer<typeof stateSchema>;
 
-export const huntsPart: PartKind<HuntRequest, HuntsState, HuntsOutcome, never> = {
+export const bugsKind: CampaignKind<TrialRequest, TrialsState, TrialsOutcome, never> = {
   name: 'bugs',
   request: z.strictObject({
     bugs: z.array(oneOf([...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name))).min(1),
@@ -71,7 +71,7 @@ export const huntsPart: PartKind<HuntRequest, HuntsState, HuntsOutcome, never> =
   validate(request, { hunts }, check) {
     const unknown = request.strategies.find((name) => strategyNamed(name) === undefined);
     check(unknown === undefined, 'request.strategies', unknown, 'names of strategies');
-    const { first, last } = huntsOf(request);
+    const { first, last } = trialRange(request);
     hunts.forEach(({ number }, i) => {
       const min = i === 0 ? Number(first) : hunts[i - 1]!.number + 1;
       const ok = number >= min && number <= last;
@@ -79,9 +79,9 @@ export const huntsPart: PartKind<HuntRequest, HuntsState, HuntsOutcome, never> =
     });
   },
   shardOf: (request) => request.shard,
-  withShard: (request, part) => ({ ...request, shard: part }),
-  sizeOf: (request) => sizeOf(huntsOf(request)),
-  nothing: { hunts: [], elapsedMs: 0 },
+  withShard: (request, selected) => ({ ...request, shard: selected }),
+  sizeOf: (request) => sizeOf(trialRange(request)),
+  emptyState: { hunts: [], elapsedMs: 0 },
   add: (sum, more) => ({
     hunts: [...sum.hunts, ...more.hunts].toSorted((a, b) => a.number - b.number),
     elapsedMs: sum.elapsedMs + more.elapsedMs,
@@ -89,16 +89,16 @@ export const huntsPart: PartKind<HuntRequest, HuntsState, HuntsOutcome, never> =
   restore: ({ request, state: { hunts, elapsedMs } }) =>
     Promise.resolve({
       request,
-      hunts: hunts.map(({ number, ...result }) => ({ ...huntAt(request, number)!, ...result })),
-      isComplete: hunts.length === huntCount(request),
+      trials: hunts.map(({ number, ...result }) => ({ ...trialAt(request, number)!, ...result })),
+      isComplete: hunts.length === trialCount(request),
       error: null,
       elapsedMs,
     }),
 };
 
 /** The stored state of a completed campaign. */
-export function huntsState({ request, hunts, elapsedMs }: HuntsOutcome): HuntsState {
-  const first = Number(huntsOf(request).first);
+export function toTrialsState({ request, trials: hunts, elapsedMs }: TrialsOutcome): TrialsState {
+  const first = Number(trialRange(request).first);
   return {
     hunts: hunts.map(({ caught: found, events, runs, limited, seconds }, i) => {
       return { number: first + i, caught: found, events, runs, limited, seconds };
@@ -107,10 +107,10 @@ export function huntsState({ request, hunts, elapsedMs }: HuntsOutcome): HuntsSt
   };
 }
 
-export interface HuntsOutcome extends Pick<Outcome<never>, 'error' | 'elapsedMs'> {
-  readonly request: HuntRequest;
+export interface TrialsOutcome extends Pick<Outcome<never>, 'error' | 'elapsedMs'> {
+  readonly request: TrialRequest;
   /** In the order of the request, without gaps unless shards are missing. */
-  readonly hunts: readonly Hunt[];
+  readonly trials: readonly Trial[];
   /** Whether all requested trials are present. */
   readonly isComplete: boolean;
 }
@@ -119,18 +119,18 @@ export interface HuntsOutcome extends Pick<Outcome<never>, 'error' | 'elapsedMs'
  * Runs the trials on workers. Apart from timings, the outcome depends only on the request. Rejects
  * only on internal errors.
  */
-export async function runHunts(
-  request: HuntRequest,
+export async function runTrials(
+  request: TrialRequest,
   jobs: number,
   host: CampaignHost,
-  workers: Workers<HuntId, Hunt> = startThreads(hunts, conditionsOf(request), jobs),
-): Promise<HuntsOutcome> {
-  const done: Hunt[] = [];
-  const { first, last } = huntsOf(request);
-  const plan: Plan<HuntId, Hunt, never, never> = {
+  workers: Workers<TrialId, Trial> = startThreads(trialJobs, conditionsOf(request), jobs),
+): Promise<TrialsOutcome> {
+  const done: Trial[] = [];
+  const { first, last } = trialRange(request);
+  const plan: Plan<TrialId, Trial, never, never> = {
     jobAt(index) {
       const number = Number(first) + index;
-      return number > last ? undefined : huntAt(request, number);
+      return number > last ? undefined : trialAt(request, number);
     },
     progressOf: ({ caught, events }) => ({ done: 1, events, found: caught === null ? 0 : 1 }),
     add(result) {
@@ -138,13 +138,13 @@ export async function runHunts(
       return {};
     },
     signatureOf: (failure) => failure,
-    investigate: (failure) => failure,
+    triage: (failure) => failure,
   };
   const { error, elapsedMs } = await runCampaign(plan, { jobs }, workers, host);
   const isComplete = BigInt(done.length) === last - first + 1n;
-  return { request, hunts: done, isComplete, error, elapsedMs };
+  return { request, trials: done, isComplete, error, elapsedMs };
 }
 
-function conditionsOf({ cap, peersMin, peersMax, series, rules }: HuntRequest): HuntConditions {
+function conditionsOf({ cap, peersMin, peersMax, series, rules }: TrialRequest): TrialConditions {
   return { cap, peersMin, peersMax, series, rules };
 }

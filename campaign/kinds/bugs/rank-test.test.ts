@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { holm, mannWhitney, smallerShare } from './statistics.ts';
+import { holm, mannWhitney, varghaDelaney } from './statistics.ts';
 
 const few = fc.array(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 6 });
 
@@ -94,15 +94,15 @@ describe('the Mann-Whitney test', () => {
 
 describe('A12', () => {
   test('by hand', () => {
-    expect(smallerShare([1, 2], [3, 4])).toBe(1);
-    expect(smallerShare([3], [1, 2, 3, 4])).toBe(1.5 / 4);
-    expect(smallerShare([Infinity], [Infinity])).toBe(0.5);
+    expect(varghaDelaney([1, 2], [3, 4])).toBe(1);
+    expect(varghaDelaney([3], [1, 2, 3, 4])).toBe(1.5 / 4);
+    expect(varghaDelaney([Infinity], [Infinity])).toBe(0.5);
   });
 
   test('of one and the other make 1', () => {
     fc.assert(
       fc.property(few, few, (a, b) => {
-        expect(smallerShare(a, b) + smallerShare(b, a)).toBeCloseTo(1, 12);
+        expect(varghaDelaney(a, b) + varghaDelaney(b, a)).toBeCloseTo(1, 12);
       }),
     );
   });

@@ -5,7 +5,7 @@ import {
   geometricMeanInterval,
   mean,
   meanInterval,
-  medianOf,
+  censoredMedian,
   wilson,
 } from './statistics.ts';
 
@@ -28,18 +28,18 @@ describe('means', () => {
 
 describe('the median', () => {
   test('is the number of events by which half of the hunts had found it', () => {
-    expect(medianOf([50, 10, 30], 3)).toBe(30);
-    expect(medianOf([10, 20, 30, 40], 4)).toBe(20);
-    expect(medianOf([10, 20], 4)).toBe(20);
-    expect(medianOf([10, 20], 5)).toBeNull();
-    expect(medianOf([], 1)).toBeNull();
+    expect(censoredMedian([50, 10, 30], 3)).toBe(30);
+    expect(censoredMedian([10, 20, 30, 40], 4)).toBe(20);
+    expect(censoredMedian([10, 20], 4)).toBe(20);
+    expect(censoredMedian([10, 20], 5)).toBeNull();
+    expect(censoredMedian([], 1)).toBeNull();
   });
 
   test('splits the hunts', () => {
     fc.assert(
       fc.property(events, fc.nat(40), (found, lost) => {
         const hunts = found.length + lost;
-        const median = medianOf(found, hunts);
+        const median = censoredMedian(found, hunts);
         if (median === null) expect(2 * found.length).toBeLessThan(hunts);
         else {
           expect(2 * found.filter((each) => each <= median).length).toBeGreaterThanOrEqual(hunts);

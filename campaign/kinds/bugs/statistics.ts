@@ -33,20 +33,20 @@ export function geometricMean(values: readonly number[]): number {
  * did. With a common cap, this is the Kaplan-Meier median. `found` holds the events of the
  * successful trials.
  */
-export function medianOf(found: readonly number[], hunts: number): number | null {
-  const half = Math.ceil(hunts / 2);
+export function censoredMedian(found: readonly number[], trials: number): number | null {
+  const half = Math.ceil(trials / 2);
   return found.toSorted((a, b) => a - b)[half - 1] ?? null;
 }
 
 /** Wilson's 95 % interval for `found` successes in at least one trial. */
-export function wilson(found: number, hunts: number): Interval {
-  const share = found / hunts;
-  const z2 = (Z * Z) / hunts;
+export function wilson(found: number, trials: number): Interval {
+  const share = found / trials;
+  const z2 = (Z * Z) / trials;
   const centre = share + z2 / 2;
-  const reach = Z * Math.sqrt((share * (1 - share)) / hunts + z2 / (4 * hunts));
+  const reach = Z * Math.sqrt((share * (1 - share)) / trials + z2 / (4 * trials));
   // The formula gives 0 and 1 at the extremes only up to rounding.
   const low = found === 0 ? 0 : (centre - reach) / (1 + z2);
-  const high = found === hunts ? 1 : (centre + reach) / (1 + z2);
+  const high = found === trials ? 1 : (centre + reach) / (1 + z2);
   return { low, high };
 }
 
@@ -85,7 +85,7 @@ const EXACT_UP_TO = 60;
  * Vargha and Delaney's A12: the probability that a value of `a` is smaller than one of `b`, with
  * ties counting half. 0.5 means no difference. Neither list may be empty.
  */
-export function smallerShare(a: readonly number[], b: readonly number[]): number {
+export function varghaDelaney(a: readonly number[], b: readonly number[]): number {
   let halves = 0;
   for (const x of a) for (const y of b) halves += x < y ? 2 : x === y ? 1 : 0;
   return halves / (2 * a.length * b.length);
@@ -165,14 +165,14 @@ function approximate(ranks: readonly number[], size: number, distance: number): 
   const spread = total(ranks.map((rank) => (rank - mid) ** 2)) / (all - 1);
   const variance = (spread * size * (all - size)) / all;
   // The continuity correction is half a rank, doubled like the ranks.
-  return variance === 0 ? 1 : tails(Math.max(0, distance - 1) / Math.sqrt(variance));
+  return variance === 0 ? 1 : normalTails(Math.max(0, distance - 1) / Math.sqrt(variance));
 }
 
 /**
  * P(|Z| >= z) for a standard normal Z and z >= 0. Uses `erfcc` from Numerical Recipes, whose
  * relative error is below 1.2e-7 everywhere.
  */
-function tails(z: number): number {
+function normalTails(z: number): number {
   const x = z / Math.SQRT2;
   const t = 1 / (1 + x / 2);
   const sum = ERFC.reduceRight((rest, factor) => factor + t * rest, 0);

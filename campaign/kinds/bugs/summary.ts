@@ -8,15 +8,15 @@ import {
   geometricMean,
   mean,
   meanInterval,
-  medianOf,
+  censoredMedian,
   wilson,
   holm,
   mannWhitney,
-  smallerShare,
+  varghaDelaney,
   geometricMeanInterval,
   type Interval,
 } from './statistics.ts';
-import type { HuntRequest, OracleSet, Hunt } from './trial.ts';
+import type { TrialRequest, OracleSet, Trial } from './trial.ts';
 
 /** One bug with one strategy. */
 export interface Cell {
@@ -34,7 +34,7 @@ export interface Cell {
   /** How often each invariant was the first to be violated. */
   readonly properties: Readonly<Record<string, number>>;
   /** Null for the baseline itself, or if it was not measured. */
-  readonly comparison: Comparison | null;
+  readonly comparison: BaselineComparison | null;
 }
 
 /** One strategy over all bugs. */
@@ -83,26 +83,28 @@ export interface OracleSummary {
 }
 
 /** One summary for each oracle set. Deterministic except for seconds. */
-export function summarise(request: HuntRequest, hunts: readonly Hunt[]): OracleSummary[] {
+export function summariseTrials(request: TrialRequest, trials: readonly Trial[]): OracleSummary[] {
   return request.oracles.map((oracles) => {
-    const those = hunts.filter((each) => each.oracles === oracles);
+    const those = trials.filter((each) => each.oracles === oracles);
     return { oracles, ...summariseTable(request, those) };
   });
 }
 
 function summariseTable(
-  { bugs, strategies }: HuntRequest,
-  hunts: readonly Hunt[],
+  { bugs, strategies }: TrialRequest,
+  trials: readonly Trial[],
 ): Omit<OracleSummary, 'oracles'> {
   // By strategy and bug.
   const sorted = strategies.map((strategy) => {
-    const own = hunts.filter((each) => each.strategy === strategy);
+    const own = trials.filter((each) => each.strategy === strategy);
     return bugs.map((bug) => own.filter((each) => each.bug === bug));
   });
   const base = sorted[strategies.indexOf(BASELINE)];
   const columns = sorted.map((own) => {
     const comparisons = base === undefined || own === base ? [] : compareAll(own, base);
-    return own.map((each, i) => (each.length === 0 ? null : cellOf(each, comparisons[i] ?? null)));
+    return own.map((each, i) =>
+      each.length === 0 ? null : summariseCell(each, comparisons[i] ?? null),
+    );
   });
   const rows = bugs.map((bug, i) => ({
     bug,
@@ -126,21 +128,21 @@ function summariseTable(
   };
 }
 
-function cellOf(hunts: readonly Hunt[], comparison: Comparison | null): Cell {
-  const found = hunts.flatMap(({ caught, events }) => (caught === null ? [] : events));
+function summariseCell(trials: readonly Trial[], comparison: BaselineComparison | null): Cell {
+  const found = trials.flatMap(({ caught, events }) => (caught === null ? [] : events));
   const properties: Record<string, number> = {};
-  for (const { property } of hunts.flatMap(({ caught }) => caught ?? [])) {
+  for (const { property } of trials.flatMap(({ caught }) => caught ?? [])) {
     properties[property] = (properties[property] ?? 0) + 1;
   }
   return {
-    hunts: hunts.length,
+    hunts: trials.length,
     found: found.length,
-    foundInterval: wilson(found.length, hunts.length),
-    medianEvents: medianOf(found, hunts.length),
-    restrictedMean: restrictedMean(hunts),
-    restrictedMeanInterval: meanInterval(hunts.map(({ events }) => events)),
-    runs: mean(hunts.map(({ runs }) => runs)),
-    seconds: mean(hunts.map(({ seconds }) => seconds)),
+    foundInterval: wilson(found.length, trials.length),
+    medianEvents: censoredMedian(found, trials.length),
+    restrictedMean: restrictedMean(trials),
+    restrictedMeanInterval: meanInterval(trials.map(({ events }) => events)),
+    runs: mean(trials.map(({ runs }) => runs)),
+    seconds: mean(trials.map(({ seconds }) => seconds)),
     properties,
     comparison,
   };
@@ -151,7 +153,7 @@ function summariseStrategy(
   strategy: string,
   rows: readonly BugSummary[],
   at: number,
-  hunts: readonly Hunt[],
+  trials: readonly Trial[],
 ): StrategySummary {
   const cells = rows.flatMap(({ cells: each }) => each[at] ?? []);
   const compared = rows.flatMap((row) => {
@@ -159,15 +161,15 @@ function summariseStrategy(
     return comparison === null ? [] : { ...row, comparison };
   });
   const ratioOver = (those: typeof compared): Ratio | null =>
-    ratioOf(those.map(({ comparison }) => comparison));
+    overallRatio(those.map(({ comparison }) => comparison));
   const tending = (to: 'better' | 'worse'): string[] =>
     compared.filter(({ comparison }) => tendency(comparison) === to).map(({ bug }) => bug);
-  const sum = (of: (each: Hunt) => number): number =>
-    hunts.reduce((all, each) => all + of(each), 0);
+  const sum = (of: (each: Trial) => number): number =>
+    trials.reduce((all, each) => all + of(each), 0);
   return {
     strategy,
-    hunts: hunts.length,
-    found: hunts.filter(({ caught }) => caught !== null).length,
+    hunts: trials.length,
+    found: trials.filter(({ caught }) => caught !== null).length,
     bugsFound: cells.filter(({ found }) => found > 0).length,
     geometricMean: cells.length === 0 ? null : geometricMean(cells.map((c) => c.restrictedMean)),
     ratio: ratioOver(compared),
@@ -189,7 +191,7 @@ export const BASELINE = 'uniform';
 const SIGNIFICANT = 0.05;
 
 /** A strategy compared with the baseline on one bug. */
-export interface Comparison {
+export interface BaselineComparison {
   /** Restricted mean divided by the baseline's: below 1 is better. */
   readonly ratio: number;
   /** The probability that a trial needs fewer events than one of the baseline (A12). */
@@ -209,14 +211,14 @@ export interface Ratio {
   readonly interval: Interval;
 }
 
-type Spent = Pick<Hunt, 'caught' | 'events'>;
+type TrialCost = Pick<Trial, 'caught' | 'events'>;
 
 /** Compares a strategy's trials with the baseline's, per bug; null where either has none. */
 export function compareAll(
-  hunts: readonly (readonly Spent[])[],
-  base: readonly (readonly Spent[])[],
-): (Comparison | null)[] {
-  const pairs = hunts.map((own, i) => ({ own, other: base[i]! }));
+  trials: readonly (readonly TrialCost[])[],
+  base: readonly (readonly TrialCost[])[],
+): (BaselineComparison | null)[] {
+  const pairs = trials.map((own, i) => ({ own, other: base[i]! }));
   const isMeasured = ({ own, other }: (typeof pairs)[number]): boolean =>
     own.length > 0 && other.length > 0;
   const measured = pairs.filter(isMeasured);
@@ -228,7 +230,7 @@ export function compareAll(
     const { own, other } = pair;
     return {
       ratio: restrictedMean(own) / restrictedMean(other),
-      fewerEvents: smallerShare(ranked(own), ranked(other)),
+      fewerEvents: varghaDelaney(ranked(own), ranked(other)),
       p: values[at]!,
       pCorrected: corrected[at++]!,
     };
@@ -236,12 +238,12 @@ export function compareAll(
 }
 
 /** Mean events up to the bug or up to the cap, whichever came first. */
-export function restrictedMean(hunts: readonly Spent[]): number {
-  return mean(hunts.map(({ events }) => events));
+export function restrictedMean(trials: readonly TrialCost[]): number {
+  return mean(trials.map(({ events }) => events));
 }
 
 /** Aggregates the comparisons of several bugs; null if there are none. */
-export function ratioOf(comparisons: readonly Comparison[]): Ratio | null {
+export function overallRatio(comparisons: readonly BaselineComparison[]): Ratio | null {
   if (comparisons.length === 0) return null;
   const ratios = comparisons.map(({ ratio }) => ratio);
   return {
@@ -252,14 +254,17 @@ export function ratioOf(comparisons: readonly Comparison[]): Ratio | null {
 }
 
 /** Whether the strategy needs fewer or more events; null if the difference is not significant. */
-export function tendency({ pCorrected, fewerEvents }: Comparison): 'better' | 'worse' | null {
+export function tendency({
+  pCorrected,
+  fewerEvents,
+}: BaselineComparison): 'better' | 'worse' | null {
   if (pCorrected >= SIGNIFICANT) return null;
   return fewerEvents > 0.5 ? 'better' : 'worse';
 }
 
 /** A trial that gave up must rank after one that found the bug with its very last event. */
-function ranked(hunts: readonly Spent[]): number[] {
-  return hunts.map(({ caught, events }) => (caught === null ? Infinity : events));
+function ranked(trials: readonly TrialCost[]): number[] {
+  return trials.map(({ caught, events }) => (caught === null ? Infinity : events));
 }
 
 /**

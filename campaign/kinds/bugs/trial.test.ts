@@ -11,15 +11,15 @@ import { peersOf } from '../../engine/seeds.ts';
 import {
   hunt,
   registeredBug,
-  huntAt,
-  huntCount,
-  huntSeed,
+  trialAt,
+  trialCount,
+  trialSeed,
   MAX_REPEAT,
   MAX_SERIES,
-  type HuntConditions,
-  type HuntResult,
-  type Prey,
-  type HuntRequest,
+  type TrialConditions,
+  type TrialResult,
+  type TrialTarget,
+  type TrialRequest,
 } from './trial.ts';
 import { DIFFICULT, isHeldOut } from './summary.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
@@ -37,17 +37,17 @@ const brief: Strategy = {
   },
 };
 
-const conditions: HuntConditions = { cap: 100_000, peersMin: 3, peersMax: 5, series: 7 };
+const conditions: TrialConditions = { cap: 100_000, peersMin: 3, peersMax: 5, series: 7 };
 const doubleVote = registeredBug('double-vote');
 const first = { oracles: 'all', repetition: 0 } as const;
 
-function caughtOf({ caught }: HuntResult): NonNullable<HuntResult['caught']> {
+function caughtOf({ caught }: TrialResult): NonNullable<TrialResult['caught']> {
   if (caught === null) throw new Error('nothing was caught');
   return caught;
 }
 
 /** Repeats the run whose seed a report names. */
-function runOf(seed: bigint, peers: number, bug: Prey = doubleVote): RunResult {
+function runOf(seed: bigint, peers: number, bug: TrialTarget = doubleVote): RunResult {
   const value = parseSeed(seed.toString())!;
   const schedule = { scenario: `bug-${bug.name}`, seed: value, ...brief.draw(value, peers) };
   return runSchedule(bug.peer, schedule, { invariants: allInvariants });
@@ -60,7 +60,7 @@ describe('a hunt', () => {
       let events = 0;
       let runs = 0;
       for (;;) {
-        const seed = huntSeed(7, repetition, 'double-vote', runs++);
+        const seed = trialSeed(7, repetition, 'double-vote', runs++);
         const run = runOf(BigInt(formatSeed(seed)), peersOf({ peersMin: 3, peersMax: 5 }, seed));
         events += run.events;
         if (run.violation !== null) break;
@@ -174,7 +174,7 @@ describe('the seeds of hunts', () => {
     bug,
     run,
   }: typeof id extends fc.Arbitrary<infer T> ? T : never): string =>
-    formatSeed(huntSeed(series, repetition, bug, run));
+    formatSeed(trialSeed(series, repetition, bug, run));
 
   test('are ordinary ones, and no two hunts for a bug share any, in whatever series', () => {
     fc.assert(
@@ -195,34 +195,34 @@ describe('the seeds of hunts', () => {
   });
 
   test('hold the series and the repetition in certain bits', () => {
-    const seed = BigInt(formatSeed(huntSeed(1_000, 999, 'early-ack', 4_294_967_295)));
+    const seed = BigInt(formatSeed(trialSeed(1_000, 999, 'early-ack', 4_294_967_295)));
     expect(seed >> 54n).toBe(1_000n);
     expect((seed >> 44n) & 1023n).toBe(999n);
     expect(seed & 0xffffffffn).toBe(4_294_967_295n);
   });
 
   test('are others for most other bugs', () => {
-    const seeds = PLANTED_BUGS.map(({ name }) => formatSeed(huntSeed(1, 0, name, 0)));
+    const seeds = PLANTED_BUGS.map(({ name }) => formatSeed(trialSeed(1, 0, name, 0)));
     // Twelve bits of the name, which two bugs may share.
     expect(new Set(seeds).size).toBeGreaterThan(PLANTED_BUGS.length - 3);
   });
 });
 
 test('a request is every bug with every strategy and set of properties, one repetition after the other', () => {
-  const request: HuntRequest = {
+  const request: TrialRequest = {
     ...conditions,
     bugs: ['a', 'b', 'c'],
     strategies: ['s', 't'],
     oracles: ['all', 'end-to-end'],
     repeat: 3,
   };
-  expect(huntCount(request)).toBe(36);
-  const ids = Array.from({ length: 36 }, (_, i) => huntAt(request, i)!);
+  expect(trialCount(request)).toBe(36);
+  const ids = Array.from({ length: 36 }, (_, i) => trialAt(request, i)!);
   expect(new Set(ids.map((each) => JSON.stringify(each))).size).toBe(36);
   expect(ids.map(({ repetition }) => repetition)).toEqual(
     Array.from({ length: 36 }, (_, i) => Math.floor(i / 12)),
   );
-  expect(huntAt(request, 36)).toBeUndefined();
+  expect(trialAt(request, 36)).toBeUndefined();
 });
 
 /** The half that was held out when the catalogue was first divided. */

@@ -13,15 +13,15 @@ import { hashName } from '../../../sim/random/mix.ts';
 import { outcomeOf, runToEnd } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import { withRules } from '../../../sim/schedule/rule-choice.ts';
-import type { Kind } from '../../engine/kind.ts';
+import type { JobKind } from '../../engine/kind.ts';
 import { peersOf } from '../../engine/seeds.ts';
-import { partOf, type Range, type Shard } from '../../engine/shard.ts';
+import { jobsOfShard, type Range, type Shard } from '../../engine/shard.ts';
 
 /** Which invariants are checked: all, or only the end-to-end guarantees of the protocol. */
 export type OracleSet = 'all' | 'end-to-end';
 
 /** Plain data. */
-export interface HuntRequest {
+export interface TrialRequest {
   /** Every combination of bug, strategy and oracle set is measured. */
   readonly bugs: readonly string[];
   readonly strategies: readonly string[];
@@ -42,7 +42,7 @@ export interface HuntRequest {
 }
 
 /** Identifies a trial. Plain data, sent to the workers. */
-export interface HuntId {
+export interface TrialId {
   readonly bug: string;
   readonly strategy: string;
   readonly oracles: OracleSet;
@@ -54,21 +54,21 @@ export const MAX_REPEAT = 1_000;
 export const MAX_SERIES = 1_000;
 
 /** The number of trials across all shards. */
-export function huntCount({ bugs, strategies, oracles, repeat }: HuntRequest): number {
+export function trialCount({ bugs, strategies, oracles, repeat }: TrialRequest): number {
   return bugs.length * strategies.length * oracles.length * repeat;
 }
 
 /** The zero-based indices of the trials in the request's shard. */
-export function huntsOf(request: HuntRequest): Range {
-  return partOf(BigInt(huntCount(request)), request.shard);
+export function trialRange(request: TrialRequest): Range {
+  return jobsOfShard(BigInt(trialCount(request)), request.shard);
 }
 
 /**
  * The trial with this index; undefined after the last. Each repetition covers all combinations
  * before the next starts, so an interrupted campaign still compares like with like.
  */
-export function huntAt(request: HuntRequest, index: number): HuntId | undefined {
-  if (index >= huntCount(request)) return undefined;
+export function trialAt(request: TrialRequest, index: number): TrialId | undefined {
+  if (index >= trialCount(request)) return undefined;
   const { bugs, strategies, oracles } = request;
   const ofStrategy = Math.floor(index / oracles.length);
   const ofBug = Math.floor(ofStrategy / strategies.length);
@@ -85,13 +85,13 @@ export function huntAt(request: HuntRequest, index: number): HuntId | undefined 
  * (10), a hash of the bug's name (12) and the run (32). No two series or repetitions share a seed,
  * and bugs rarely do. All strategies get the same seeds.
  */
-export function huntSeed(series: number, repetition: number, bug: string, run: number): Seed {
+export function trialSeed(series: number, repetition: number, bug: string, run: number): Seed {
   const high = (series << 22) | (repetition << 12) | (hashName(bug) & 0xfff);
   return { high, low: run | 0 };
 }
 
 /** The run that exposed a bug. */
-export interface Catch {
+export interface Detection {
   readonly seed: bigint;
   readonly peers: number;
   readonly property: string;
@@ -101,9 +101,9 @@ export interface Catch {
 }
 
 /** Plain data, sent back by the worker. */
-export interface HuntResult {
+export interface TrialResult {
   /** Null if the cap was reached first. */
-  readonly caught: Catch | null;
+  readonly caught: Detection | null;
   /** Events up to the violation, including all earlier runs; the cap if there was none. */
   readonly events: number;
   /** Runs started. */
@@ -113,27 +113,27 @@ export interface HuntResult {
 }
 
 /** What a trial knows about a planted bug. It deliberately omits how to provoke the bug. */
-export type Prey = Pick<PlantedBug, 'name' | 'peer' | 'peers'>;
+export type TrialTarget = Pick<PlantedBug, 'name' | 'peer' | 'peers'>;
 
 /** What all hunts of a request have in common. */
-export type HuntConditions = Pick<
-  HuntRequest,
+export type TrialConditions = Pick<
+  TrialRequest,
   'cap' | 'peersMin' | 'peersMax' | 'series' | 'rules'
 >;
 
 /** Runs one trial. Deterministic. */
 export function hunt(
-  { name, peer, peers: size }: Prey,
+  { name, peer, peers: size }: TrialTarget,
   strategy: Strategy,
-  conditions: HuntConditions,
-  { oracles, repetition }: Pick<HuntId, 'oracles' | 'repetition'>,
-): HuntResult {
+  conditions: TrialConditions,
+  { oracles, repetition }: Pick<TrialId, 'oracles' | 'repetition'>,
+): TrialResult {
   const { cap, series, rules = {} } = conditions;
   const checks: RuleChoice = oracles === 'all' ? {} : { checks: 'end-to-end' };
   let spent = 0;
   let limited = 0;
   for (let run = 0; ; run++) {
-    const seed = huntSeed(series, repetition, name, run);
+    const seed = trialSeed(series, repetition, name, run);
     const peers = size ?? peersOf(conditions, seed);
     const drawn = suited(peer, seed, strategy.draw(seed, peers));
     const config = withRules(withRules(drawn.config, rules), checks);
@@ -153,12 +153,12 @@ export function hunt(
 }
 
 /** A completed trial. Plain data, sent back by the worker. */
-export interface Hunt extends HuntId, HuntResult {
+export interface Trial extends TrialId, TrialResult {
   /** Wall-clock time, which includes the effects of other load on the machine. */
   readonly seconds: number;
 }
 
-export const hunts: Kind<HuntConditions, HuntId, Hunt> = {
+export const trialJobs: JobKind<TrialConditions, TrialId, Trial> = {
   name: 'bugs',
   sourceOf: ({ bug, strategy, repetition }) =>
     `trial ${repetition + 1} for ${bug} with strategy ${strategy}`,

@@ -3,13 +3,13 @@ import { RaftSimError } from '../../../lib/errors.ts';
 import type { Progress } from '../../engine/kind.ts';
 import { backwards } from '../../engine/testing.ts';
 import type { Workers } from '../../engine/workers.ts';
-import { runHunts, type HuntsOutcome } from './definition.ts';
-import type { HuntId, HuntRequest, Hunt } from './trial.ts';
-import { summarise } from './summary.ts';
+import { runTrials, type TrialsOutcome } from './definition.ts';
+import type { TrialId, TrialRequest, Trial } from './trial.ts';
+import { summariseTrials } from './summary.ts';
 
 const CAP = 1_000;
 
-const request: HuntRequest = {
+const request: TrialRequest = {
   bugs: ['double-vote', 'votes-counted-not-collected', 'vote-of-any-term'],
   strategies: ['slow', 'uniform'],
   oracles: ['all', 'end-to-end'],
@@ -21,7 +21,7 @@ const request: HuntRequest = {
 };
 
 /** The result of a hunt that needs this many events. */
-function huntOf(id: HuntId, events: number, property = 'Vote Once'): Hunt {
+function huntOf(id: TrialId, events: number, property = 'Vote Once'): Trial {
   const caught = { seed: 1n, peers: 3, property, kind: 'local', position: 1 };
   const found = events <= CAP;
   return {
@@ -35,7 +35,7 @@ function huntOf(id: HuntId, events: number, property = 'Vote Once'): Hunt {
 }
 
 /** Finishes the newest pending hunt first. */
-function workersFor(events: (id: HuntId) => number): Workers<HuntId, Hunt> {
+function workersFor(events: (id: TrialId) => number): Workers<TrialId, Trial> {
   return backwards((id) => huntOf(id, events(id)));
 }
 
@@ -44,13 +44,13 @@ interface Host {
   readonly onProgress?: (progress: Progress) => void;
 }
 
-function hunts(events: (id: HuntId) => number, jobs = 1, host: Host = {}): Promise<HuntsOutcome> {
+function hunts(events: (id: TrialId) => number, jobs = 1, host: Host = {}): Promise<TrialsOutcome> {
   const { interrupt = new AbortController().signal, onProgress = (): void => undefined } = host;
-  return runHunts(request, jobs, { nowMs: () => 0, interrupt, onProgress }, workersFor(events));
+  return runTrials(request, jobs, { nowMs: () => 0, interrupt, onProgress }, workersFor(events));
 }
 
 /** 100, 200, ... events by repetition; half as many with uniform. End-to-end properties never find one of the bugs. */
-function eventsOf({ bug, strategy, oracles, repetition }: HuntId): number {
+function eventsOf({ bug, strategy, oracles, repetition }: TrialId): number {
   if (bug === 'vote-of-any-term' && oracles === 'end-to-end') return Infinity;
   if (bug === 'double-vote' && strategy === 'slow' && repetition > 0) return CAP + 1;
   return 100 * (repetition + 1) * (strategy === 'slow' ? 2 : 1);
@@ -59,7 +59,7 @@ function eventsOf({ bug, strategy, oracles, repetition }: HuntId): number {
 describe('hunts', () => {
   test('come to the same with any number of workers, in whatever order they answer', async () => {
     const outcomes = await Promise.all([1, 2, 7].map((jobs) => hunts(eventsOf, jobs)));
-    expect(outcomes[0]!.hunts).toHaveLength(48);
+    expect(outcomes[0]!.trials).toHaveLength(48);
     expect(outcomes[0]!.isComplete).toBe(true);
     expect(outcomes[1]).toEqual(outcomes[0]);
     expect(outcomes[2]).toEqual(outcomes[0]);
@@ -75,11 +75,11 @@ describe('hunts', () => {
       },
     });
     expect(some.isComplete).toBe(false);
-    expect(some.hunts.length).toBeGreaterThanOrEqual(10);
-    expect(some.hunts.length).toBeLessThan(16);
-    expect(some.hunts).toEqual(all.hunts.slice(0, some.hunts.length));
+    expect(some.trials.length).toBeGreaterThanOrEqual(10);
+    expect(some.trials.length).toBeLessThan(16);
+    expect(some.trials).toEqual(all.trials.slice(0, some.trials.length));
     // Hunts take turns: no bug or strategy is more than one repetition ahead.
-    const [table] = summarise(request, some.hunts);
+    const [table] = summariseTrials(request, some.trials);
     const counts = table!.bugs.flatMap(({ cells }) => cells.map((cell) => cell?.hunts ?? 0));
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
   });
@@ -91,13 +91,13 @@ describe('hunts', () => {
       return eventsOf(id);
     }, 3);
     expect(outcome.error).toBe(error);
-    expect(outcome.hunts).toHaveLength(12);
+    expect(outcome.trials).toHaveLength(12);
     expect(outcome.isComplete).toBe(false);
   });
 
   test('tell how far they are', async () => {
     const seen: Progress[] = [];
-    const { hunts: done } = await hunts(eventsOf, 2, { onProgress: (each) => seen.push(each) });
+    const { trials: done } = await hunts(eventsOf, 2, { onProgress: (each) => seen.push(each) });
     expect(seen).toHaveLength(48);
     expect(seen.at(-1)).toEqual({
       done: 48,
@@ -111,7 +111,7 @@ describe('hunts', () => {
 
 describe('the summary', () => {
   test('of each bug with each strategy, by hand', async () => {
-    const [all, endToEnd] = summarise(request, (await hunts(eventsOf)).hunts);
+    const [all, endToEnd] = summariseTrials(request, (await hunts(eventsOf)).trials);
     const [slow, uniform] = all!.bugs[0]!.cells;
     // Found once, with 200 events; given up three times.
     expect(slow).toMatchObject({ hunts: 4, found: 1, medianEvents: null, restrictedMean: 800 });
@@ -133,7 +133,7 @@ describe('the summary', () => {
   });
 
   test('of each strategy: a bug that neither finds counts with ratio 1', async () => {
-    const [all, endToEnd] = summarise(request, (await hunts(eventsOf)).hunts);
+    const [all, endToEnd] = summariseTrials(request, (await hunts(eventsOf)).trials);
     const [slow, uniform] = endToEnd!.strategies;
     // The ratios are 800/250, 500/250 and 1000/1000.
     expect(slow!.ratio!.mean).toBeCloseTo(Math.cbrt(3.2 * 2 * 1), 12);
@@ -150,16 +150,16 @@ describe('the summary', () => {
 
   test('tells better from worse only if chance does not explain it', async () => {
     const many = { ...request, oracles: ['all'] as const, repeat: 10 };
-    const measured = async (factor: (bug: string) => number): Promise<Hunt[]> => {
+    const measured = async (factor: (bug: string) => number): Promise<Trial[]> => {
       const workers = workersFor(({ bug, strategy, repetition }) =>
         Math.round((strategy === 'slow' ? factor(bug) : 1) * (10 + repetition)),
       );
       const interrupt = new AbortController().signal;
       const host = { nowMs: () => 0, interrupt, onProgress: (): void => undefined };
-      return [...(await runHunts(many, 1, host, workers)).hunts];
+      return [...(await runTrials(many, 1, host, workers)).trials];
     };
     const factors: Readonly<Record<string, number>> = { 'double-vote': 3, 'vote-of-any-term': 0.1 };
-    const [table] = summarise(many, await measured((bug) => factors[bug] ?? 1));
+    const [table] = summariseTrials(many, await measured((bug) => factors[bug] ?? 1));
     expect(table!.strategies[0]!.worse).toEqual(['double-vote']);
     expect(table!.strategies[0]!.better).toEqual(['vote-of-any-term']);
     // Two of 184,756 ways, times three bugs, and times two for the second.
@@ -169,13 +169,13 @@ describe('the summary', () => {
   });
 
   test('of nothing is empty, and without uniform nothing is compared', async () => {
-    const [empty] = summarise(request, []);
+    const [empty] = summariseTrials(request, []);
     expect(empty).toMatchObject({ bestPerBug: null, neverFound: [] });
     expect(empty!.strategies[0]).toMatchObject({ hunts: 0, geometricMean: null, ratio: null });
     expect(empty!.bugs[0]!.cells).toEqual([null, null]);
     const alone = { ...request, strategies: ['slow'] };
-    const { hunts: done } = await hunts(eventsOf);
+    const { trials: done } = await hunts(eventsOf);
     const own = done.filter(({ strategy }) => strategy === 'slow');
-    expect(summarise(alone, own)[0]!.strategies[0]!.ratio).toBeNull();
+    expect(summariseTrials(alone, own)[0]!.strategies[0]!.ratio).toBeNull();
   });
 });

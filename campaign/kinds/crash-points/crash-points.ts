@@ -12,11 +12,11 @@ import { runSchedule } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
-import type { News, Plan, Progress } from '../../engine/kind.ts';
-import { partOf, type Shard } from '../../engine/shard.ts';
+import type { JobFindings, Plan, Progress } from '../../engine/kind.ts';
+import { jobsOfShard, type Shard } from '../../engine/shard.ts';
 import { inThisThread, startThreads } from '../../engine/workers.ts';
 import { reportFailure, type FailureReport } from '../../failures/failure.ts';
-import { crashPoints, type CrashResult } from './runs.ts';
+import { crashPointJobs, type CrashResult } from './runs.ts';
 
 /** Enough to amortise replaying up to the first point, and few enough to balance the workers. */
 const POINTS_PER_TASK = 25;
@@ -72,7 +72,7 @@ export interface CrashTotals {
 }
 
 /** Deterministic. */
-export function crashPlacesOf({
+export function findCrashPlaces({
   scenario,
   schedule,
   maxDecisions,
@@ -91,17 +91,17 @@ export async function searchCrashPoints(
   },
 ): Promise<CrashSearch> {
   const { jobs, shard } = request;
-  const places = crashPlacesOf(request);
+  const places = findCrashPlaces(request);
   const { base, chosen } = places;
-  const { first, last } = partOf(BigInt(chosen.length), shard);
+  const { first, last } = jobsOfShard(BigInt(chosen.length), shard);
   const points = chosen.slice(Number(first), Number(last) + 1);
   const plan = new CrashPlan(request, points);
   const worth = Math.ceil(points.length / (POINTS_PER_TASK * TASKS_PER_WORKER));
   const threads = Math.min(jobs, worth);
   const workers =
     threads > 1
-      ? startThreads(crashPoints, base.schedule, threads)
-      : inThisThread(crashPoints, base.schedule);
+      ? startThreads(crashPointJobs, base.schedule, threads)
+      : inThisThread(crashPointJobs, base.schedule);
   // A violation that the run has without any inserted crash is not a finding.
   const signatures = base.violation === null ? [] : [signatureDigest(base.violation)];
   const outcome = await runCampaign(
@@ -136,7 +136,7 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
     return { done: points, events, found: findings.length + further };
   }
 
-  add({ points, runs, events, limits, findings, further }: CrashResult): News<CrashFinding> {
+  add({ points, runs, events, limits, findings, further }: CrashResult): JobFindings<CrashFinding> {
     const { totals } = this;
     this.totals = {
       tried: totals.tried + points,
@@ -151,13 +151,13 @@ class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding
     return signatureDigest(violation);
   }
 
-  investigate(finding: CrashFinding): CrashFailure {
-    return crashFailureOf(this.request, finding);
+  triage(finding: CrashFinding): CrashFailure {
+    return triageCrash(this.request, finding);
   }
 }
 
 /** Triages a finding. Throws as `reportFailure` does. */
-export function crashFailureOf(
+export function triageCrash(
   {
     scenario,
     source,

@@ -11,21 +11,21 @@ import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import {
-  crashFailureOf,
-  crashPlacesOf,
+  triageCrash,
+  findCrashPlaces,
   type CrashFailure,
   type CrashPlaces,
   type CrashSearch,
 } from './crash-points.ts';
-import { changed } from '../../journal/compatibility.ts';
+import { divergedError } from '../../journal/compatibility.ts';
 import { knownScenario, MOST_FAILURES } from '../fuzz/definition.ts';
 import { amount, count, hex, seed, shard } from '../../journal/fields.ts';
 import {
   firstOfEach,
   mergedOutcome,
   triageAll,
-  type Found,
-  type PartKind,
+  type StoredFailure,
+  type CampaignKind,
 } from '../../journal/campaign-kind.ts';
 
 const bound = int(1, 10_000_000);
@@ -54,11 +54,16 @@ const stateSchema = z.strictObject({
   elapsedMs: amount,
 });
 
-export type CrashPartRequest = z.infer<typeof requestSchema>;
-type CrashPartState = z.infer<typeof stateSchema>;
-type CrashNote = CrashPartState['found'][number] & Found;
+export type StoredCrashRequest = z.infer<typeof requestSchema>;
+type CrashState = z.infer<typeof stateSchema>;
+type CrashNote = CrashState['found'][number] & StoredFailure;
 
-export const crashPart: PartKind<CrashPartRequest, CrashPartState, CrashSearch, CrashFailure> = {
+export const crashPointsKind: CampaignKind<
+  StoredCrashRequest,
+  CrashState,
+  CrashSearch,
+  CrashFailure
+> = {
   name: 'crash-points',
   request: requestSchema,
   done: stateSchema,
@@ -70,10 +75,10 @@ export const crashPart: PartKind<CrashPartRequest, CrashPartState, CrashSearch, 
     );
   },
   shardOf: (request) => request.shard,
-  withShard: (request, part) => ({ ...request, shard: part }),
+  withShard: (request, selected) => ({ ...request, shard: selected }),
   // The number of points is known only after executing the run.
   sizeOf: () => null,
-  nothing: { tried: 0, runs: 0, events: 0, limited: 0, failed: 0, found: [], elapsedMs: 0 },
+  emptyState: { tried: 0, runs: 0, events: 0, limited: 0, failed: 0, found: [], elapsedMs: 0 },
   add: (sum, more, { directory }) => ({
     tried: sum.tried + more.tried,
     runs: sum.runs + more.runs,
@@ -85,10 +90,10 @@ export const crashPart: PartKind<CrashPartRequest, CrashPartState, CrashSearch, 
   }),
   async restore({ request, state: { found, failed, elapsedMs, ...totals } }, host) {
     const { source, maxDecisions, limit } = request;
-    const run = crashedRun(request);
-    const places = crashPlacesOf({ ...run, maxDecisions: maxDecisions ?? undefined, limit });
+    const run = resolveCrashRun(request);
+    const places = findCrashPlaces({ ...run, maxDecisions: maxDecisions ?? undefined, limit });
     const failures = await triageAll(found, host, (note) =>
-      crashFailureAt(places, { ...run, source }, note),
+      reproduceCrashFailure(places, { ...run, source }, note),
     );
     const furtherFailures = failed - failures.length;
     return {
@@ -100,7 +105,7 @@ export const crashPart: PartKind<CrashPartRequest, CrashPartState, CrashSearch, 
 };
 
 /** The requested run. Throws E_UNKNOWN_SCENARIO and the errors of `parseScheduleFile`. */
-export function crashedRun({ source, scenario: name, drawn, file }: CrashPartRequest): {
+export function resolveCrashRun({ source, scenario: name, drawn, file }: StoredCrashRequest): {
   readonly scenario: Scenario;
   readonly schedule: Schedule;
 } {
@@ -119,7 +124,7 @@ export function crashedRun({ source, scenario: name, drawn, file }: CrashPartReq
 }
 
 /** The stored state of a completed search. */
-export function crashPartState(search: CrashSearch): CrashPartState {
+export function toCrashState(search: CrashSearch): CrashState {
   const { tried, runs, events, limited, failures, furtherFailures, chosen, elapsedMs } = search;
   const points = chosen.map((point) => jsonText(point));
   return {
@@ -137,7 +142,7 @@ export function crashPartState(search: CrashSearch): CrashPartState {
 }
 
 /** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
-function crashFailureAt(
+function reproduceCrashFailure(
   { base, chosen }: CrashPlaces,
   { scenario, source }: { readonly scenario: Scenario; readonly source: string },
   { point: number, signature, directory = '.' }: CrashNote,
@@ -148,6 +153,7 @@ function crashFailureAt(
       ? { findings: [] }
       : new CrashTrials(scenario.peer, base.schedule).try(point);
   const finding = findings.find(({ violation }) => signatureDigest(violation) === signature);
-  if (finding === undefined) throw changed(source, `no failure ${signature} at point ${number}`);
-  return crashFailureOf({ scenario, source, failuresDirectory: directory }, finding);
+  if (finding === undefined)
+    throw divergedError(source, `no failure ${signature} at point ${number}`);
+  return triageCrash({ scenario, source, failuresDirectory: directory }, finding);
 }

@@ -3,7 +3,7 @@ import type { CrashPoint } from '../../../search/crash-points/crash-point.ts';
 import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
-import type { Kind } from '../../engine/kind.ts';
+import type { JobKind } from '../../engine/kind.ts';
 import { registeredScenario } from '../fuzz/runs.ts';
 
 /** Plain data, sent back by the worker. */
@@ -19,7 +19,7 @@ export interface CrashResult {
 }
 
 /** The specification is the run as applicable decisions. A job is points sorted by position. */
-export const crashPoints: Kind<Schedule, readonly CrashPoint[], CrashResult> = {
+export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResult> = {
   name: 'crash-points',
   sourceOf: (points) => `crash points from decision ${points[0]!.position} on`,
   run(base, points) {

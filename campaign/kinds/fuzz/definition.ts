@@ -17,7 +17,7 @@ import type { Regression } from '../../corpus/regressions.ts';
 import { CHUNK_SIZE, endsChunk, NO_HASH } from '../../engine/chunk.ts';
 import { addDigests } from '../../engine/run-digest.ts';
 import { MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
-import { investigate, type FailureReport } from '../../failures/failure.ts';
+import { triage, type FailureReport } from '../../failures/failure.ts';
 import {
   bySeed,
   firstLimits,
@@ -26,12 +26,12 @@ import {
   triageAll,
   type FieldCheck,
   type JournalFile,
-  type PartKind,
+  type CampaignKind,
 } from '../../journal/campaign-kind.ts';
-import { changed, checkEngine, requireSame } from '../../journal/compatibility.ts';
+import { divergedError, checkEngine, requireSame } from '../../journal/compatibility.ts';
 import { count, each, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
 import {
-  noteOf,
+  toFailureNote,
   NOTHING_DONE,
   type FailureNote,
   type FuzzOutcome,
@@ -63,9 +63,11 @@ const request = z
     maxFailures: int(1, MOST_FAILURES),
     strict: bool,
   })
-  .transform(({ timeMs, maxFailures, strict, rules, shard: part, ...spec }): CampaignRequest => {
-    return { spec: { ...spec, rules, shard: part }, timeMs, maxFailures, strict };
-  });
+  .transform(
+    ({ timeMs, maxFailures, strict, rules, shard: selected, ...spec }): CampaignRequest => {
+      return { spec: { ...spec, rules, shard: selected }, timeMs, maxFailures, strict };
+    },
+  );
 
 /**
  * Stored as pairs, because there can be more cells than an object in a file may have fields. The
@@ -130,7 +132,7 @@ const done = z
     return { ...rest, found: failures.map((note) => ({ ...note, artefact: null })) };
   });
 
-export const fuzzPart: PartKind<CampaignRequest, FuzzState, FuzzOutcome, FailureReport> = {
+export const fuzzPart: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, FailureReport> = {
   name: 'fuzz',
   request,
   done,
@@ -145,11 +147,11 @@ export const fuzzPart: PartKind<CampaignRequest, FuzzState, FuzzOutcome, Failure
     }),
   }),
   validate,
-  verify: checkFuzz,
+  verify: verifyFuzzJournal,
   shardOf: ({ spec }) => spec.shard,
-  withShard: ({ spec, ...rest }, part) => ({ ...rest, spec: { ...spec, shard: part } }),
+  withShard: ({ spec, ...rest }, selected) => ({ ...rest, spec: { ...spec, shard: selected } }),
   sizeOf: ({ spec }) => (spec.lastSeed === MAX_SEED ? null : runCount(spec)),
-  nothing: NOTHING_DONE,
+  emptyState: NOTHING_DONE,
   add(sum, more, { request: { spec }, directory }) {
     const found = firstOfEach(sum.found, more.found, directory, bySeed);
     const added = addTotals(sum.totals, more.totals);
@@ -178,14 +180,14 @@ export const fuzzPart: PartKind<CampaignRequest, FuzzState, FuzzOutcome, Failure
       lastSeed: missing.length === 0 ? state.lastSeed : null,
       totals: state.totals,
       hash: state.digest.slice(0, 16),
-      found: failures.map((report) => noteOf(report)),
+      found: failures.map((report) => toFailureNote(report)),
       parts: { done: parts - missing.length, count: parts },
     };
   },
 };
 
 /** `coverage` does the same runs as `fuzz` and only reports them differently. */
-export const coveragePart: typeof fuzzPart = { ...fuzzPart, name: 'coverage' };
+export const coverageKind: typeof fuzzPart = { ...fuzzPart, name: 'coverage' };
 
 /** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
 export function reproduceFailure(
@@ -199,9 +201,9 @@ export function reproduceFailure(
   const run = runSeed(scenario, spec, value, kind === 'contract');
   const { result } = run;
   if (result.verdict !== 'violation' || result.hash !== hash) {
-    throw changed(source, `hash ${result.hash} of seed ${value} (${result.verdict})`, hash);
+    throw divergedError(source, `hash ${result.hash} of seed ${value} (${result.verdict})`, hash);
   }
-  return investigate(scenario, { seed: value, ...run }, directory);
+  return triage(scenario, { seed: value, ...run }, directory);
 }
 
 function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck): void {
@@ -234,15 +236,18 @@ const DRAWS = 16n;
  * returns the scenario. Throws RaftSimError: E_UNKNOWN_SCENARIO, E_OTHER_ENGINE, or E_DIVERGED if
  * the scenario, peer or simulator changed without a new version number.
  */
-export function checkFuzz(file: JournalFile<CampaignRequest, FuzzState>, source: string): Scenario {
+export function verifyFuzzJournal(
+  file: JournalFile<CampaignRequest, FuzzState>,
+  source: string,
+): Scenario {
   const { peer, request, basis, state } = file;
   const { spec } = request;
   checkEngine(file, source);
   const scenario = watchedBy(knownScenario(spec.scenario, source), spec.rules ?? {});
   requireSame(source, 'peer.name', peer.name, scenario.peer.name);
   checkCells(state.totals.tally.cells, scenario, source);
-  if (drawsOf(scenario, spec) !== basis['draws']) {
-    throw changed(
+  if (schedulesDigest(scenario, spec) !== basis['draws']) {
+    throw divergedError(
       source,
       `scenario ${scenario.name} generates different schedules from the same seeds`,
     );
@@ -277,14 +282,14 @@ function checkCells(
   source: string,
 ): void {
   const names = new Set(catalogueOf(completePeer(peer)).cells.map(({ name }) => name));
-  const strange = Object.keys(cells).find((name) => !names.has(name));
-  if (strange === undefined) return;
+  const unknown = Object.keys(cells).find((name) => !names.has(name));
+  if (unknown === undefined) return;
   throw new RaftSimError('E_SCHEMA', {
     source,
     path: 'done.totals.tally.cells',
-    found: describeValue(strange),
+    found: describeValue(unknown),
     expected: 'names of cells of the catalogue',
-    hint: didYouMean(strange, [...names]),
+    hint: didYouMean(unknown, [...names]),
   });
 }
 
@@ -316,7 +321,7 @@ function checkInvariants(
 }
 
 /** A digest of the schedules that the scenario generates for the first seeds of a campaign. */
-export function drawsOf(scenario: Scenario, spec: FuzzSpec): string {
+export function schedulesDigest(scenario: Scenario, spec: FuzzSpec): string {
   const digest = createHash('sha256');
   for (let value = spec.firstSeed; value < spec.firstSeed + DRAWS && value <= MAX_SEED; value++) {
     const seed = toSeed(value);
@@ -347,5 +352,6 @@ function checkRun(
   // The run would hang again, this time in the main thread.
   if (hash === NO_HASH) return;
   const { result } = runSeed(scenario, spec, seed);
-  if (result.hash !== hash) throw changed(source, `hash ${result.hash} of seed ${seed}`, hash);
+  if (result.hash !== hash)
+    throw divergedError(source, `hash ${result.hash} of seed ${seed}`, hash);
 }

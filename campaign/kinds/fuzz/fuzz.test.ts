@@ -7,7 +7,7 @@ import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
-import { chunkAt, kindOfRuns, type Chunk } from '../../engine/chunk.ts';
+import { chunkAt, chunkedKind, type Chunk } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
 import { isRepeated, MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
 import { inThisThread } from '../../engine/workers.ts';
@@ -21,7 +21,7 @@ import {
   type FuzzWorkers,
 } from './fuzz.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { fuzzRuns, runCount, runnerOf, type FuzzSpec } from './runs.ts';
+import { fuzzRuns, runCount, createFuzzRunner, type FuzzSpec } from './runs.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 /** A scenario whose runs take three simulated seconds. */
@@ -48,7 +48,10 @@ function localWorkers(
   request: FuzzSpec,
   failing: (chunk: Chunk<RunId>) => void = () => undefined,
 ): FuzzWorkers {
-  const kind = kindOfRuns({ ...fuzzRuns, runnerOf: () => runnerOf(scenario, request) });
+  const kind = chunkedKind({
+    ...fuzzRuns,
+    createRunner: () => createFuzzRunner(scenario, request),
+  });
   const { run } = inThisThread(kind, request);
   return backwards((chunk) => {
     failing(chunk);

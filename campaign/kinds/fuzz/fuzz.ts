@@ -2,18 +2,23 @@
 import type { Parting } from '../../../record/parting.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
-import { runCampaign, type CampaignHost, type Outcome, type Taken } from '../../engine/campaign.ts';
+import {
+  runCampaign,
+  type CampaignHost,
+  type Outcome,
+  type EngineState,
+} from '../../engine/campaign.ts';
 import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
-import type { News, Plan, Progress, RunId, LimitNote } from '../../engine/kind.ts';
+import type { JobFindings, Plan, Progress, RunId, LimitNote } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
-import { investigate, type FailureReport, type Finding } from '../../failures/failure.ts';
+import { triage, type FailureReport, type SeedResult } from '../../failures/failure.ts';
 import { partingIn } from '../../failures/nondeterminism.ts';
-import { drawRun, fuzz, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
+import { drawRun, fuzzJobs, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
 import { addTotals, NO_RUNS, type Totals } from './totals.ts';
 
-export type FuzzResult = ChunkResult<Finding, Totals>;
+export type FuzzResult = ChunkResult<SeedResult, Totals>;
 export type FuzzWorkers = Workers<Chunk<RunId>, FuzzResult>;
 
 export interface FuzzRequest {
@@ -25,11 +30,11 @@ export interface FuzzRequest {
   readonly failuresDirectory: string;
   /** The state to resume from. */
   readonly from?: FuzzState | undefined;
-  readonly journal?: FuzzJournal | undefined;
+  readonly journal?: StateSink | undefined;
 }
 
 /** Receives the states from which a campaign can be resumed. */
-export interface FuzzJournal {
+export interface StateSink {
   /** `isUrgent` means that a failure was found and its file written. */
   note(state: FuzzState, isUrgent: boolean): void;
 }
@@ -49,14 +54,14 @@ export interface FuzzOutcome extends Outcome<FailureReport>, Pick<Sums, 'lastSee
 export async function runFuzz(
   request: FuzzRequest,
   host: CampaignHost<FailureReport>,
-  workers: FuzzWorkers = startThreads(fuzz, request.spec, request.jobs),
+  workers: FuzzWorkers = startThreads(fuzzJobs, request.spec, request.jobs),
 ): Promise<FuzzOutcome> {
   const { spec, jobs, timeMs, maxFailures, journal } = request;
   const plan = new FuzzPlan(request);
-  const from = takenOf(request.from ?? NOTHING_DONE);
-  const onTaken = (taken: Taken, isUrgent: boolean): void =>
-    journal?.note(plan.state(taken), isUrgent);
-  const options = { jobs, timeMs, maxFailures, from, onTaken };
+  const from = engineState(request.from ?? NOTHING_DONE);
+  const onState = (engine: EngineState, isUrgent: boolean): void =>
+    journal?.note(plan.state(engine), isUrgent);
+  const options = { jobs, timeMs, maxFailures, from, onTaken: onState };
   const outcome = await runCampaign(plan, options, workers, host);
   const { lastSeed, totals, digest } = plan.sums;
   const { found } = plan;
@@ -70,15 +75,15 @@ export function failureOf(
   seed: bigint,
   directory: string,
 ): FailureReport {
-  return investigate(scenario, { seed, ...runSeed(scenario, spec, seed) }, directory);
+  return triage(scenario, { seed, ...runSeed(scenario, spec, seed) }, directory);
 }
 
-function takenOf({ found, furtherFailures, limits, elapsedMs }: FuzzState): Taken {
+function engineState({ found, furtherFailures, limits, elapsedMs }: FuzzState): EngineState {
   const signatures = found.map(({ signature }) => signature);
   return { signatures, furtherFailures, limits, elapsedMs };
 }
 
-class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, Finding, FailureReport> {
+class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureReport> {
   sums: Sums;
   readonly found: FailureNote[];
   private readonly request: FuzzRequest;
@@ -107,7 +112,7 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, Finding, FailureReport>
     return { done: runs, events, simulatedUs, faultsApplied, found: violations };
   }
 
-  add(chunk: FuzzResult): News<Finding> {
+  add(chunk: FuzzResult): JobFindings<SeedResult> {
     const { hashes, totals, repeats } = chunk;
     const { firstHash, lastHash, digest } = this.sums;
     const before = this.sums.lastSeed ?? this.first - 1n;
@@ -122,23 +127,23 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, Finding, FailureReport>
     return chunk;
   }
 
-  signatureOf({ result }: Finding): string {
+  signatureOf({ result }: SeedResult): string {
     return signatureDigest(result.violation!);
   }
 
-  investigate(finding: Finding): FailureReport {
+  triage(finding: SeedResult): FailureReport {
     const { scenario, failuresDirectory } = this.request;
-    const report = investigate(scenario, finding, failuresDirectory);
-    this.found.push(noteOf(report));
+    const report = triage(scenario, finding, failuresDirectory);
+    this.found.push(toFailureNote(report));
     return report;
   }
 
-  partingIn({ seed }: RunId): Parting | null {
+  findDivergence({ seed }: RunId): Parting | null {
     const { scenario, spec } = this.request;
     return partingIn(scenario.peer, drawRun(scenario, spec, seed).schedule);
   }
 
-  state({ furtherFailures, limits, elapsedMs }: Taken): FuzzState {
+  state({ furtherFailures, limits, elapsedMs }: EngineState): FuzzState {
     return { ...this.sums, found: [...this.found], furtherFailures, limits, elapsedMs };
   }
 }
@@ -192,7 +197,7 @@ export const NOTHING_DONE: FuzzState = {
   elapsedMs: 0,
 };
 
-export function noteOf({ seed, violation, result, artefact }: FailureReport): FailureNote {
+export function toFailureNote({ seed, violation, result, artefact }: FailureReport): FailureNote {
   const { property, kind } = violation;
   const signature = signatureDigest(violation);
   return { seed, property, kind, hash: result.hash, signature, artefact };

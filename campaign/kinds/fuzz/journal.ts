@@ -23,8 +23,8 @@ import {
   type WriterOptions,
 } from '../../journal/writer.ts';
 import {
-  checkFuzz,
-  drawsOf,
+  verifyFuzzJournal,
+  schedulesDigest,
   fuzzPart,
   reproduceFailure,
   type CampaignRequest,
@@ -50,7 +50,7 @@ export interface JournalOptions extends Pick<
 export class Journal extends JournalWriter<CampaignRequest, FuzzState> {
   constructor(options: JournalOptions) {
     const { kind = fuzzPart, isResult = false, scenario, request, corpus, resumed } = options;
-    const basis = { draws: drawsOf(scenario, request.spec), corpus };
+    const basis = { draws: schedulesDigest(scenario, request.spec), corpus };
     const name = resumed?.journalName ?? null;
     super({ ...options, kind, isResult, peer: scenario.peer, basis, name });
     // Record this process as the owner at once, so that no other resumes the campaign.
@@ -114,8 +114,8 @@ export function findJournal(directory: string): string {
  */
 export function openJournal(path: string, kind = fuzzPart): ResumableCampaign {
   const file = parseJournal(readTextFile(path, JOURNAL), path, kind);
-  if (isUnderWay(file)) throw ownedError(path, file.owner);
-  const scenario = checkFuzz(file, path);
+  if (isRunning(file)) throw ownedError(path, file.owner);
+  const scenario = verifyFuzzJournal(file, path);
   const { owner, request, state, basis, written } = takeOver(path, kind, file.owner);
   const directory = dirname(path);
   discardTemporaries(directory, owner.pid);
@@ -151,7 +151,7 @@ function takeOver(path: string, kind: typeof fuzzPart, dead: ProcessId): FuzzFil
   try {
     // Another process may have taken over and released its claim since the first read.
     const file = parseJournal(readTextFile(path, JOURNAL), path, kind);
-    if (isUnderWay(file)) throw ownedError(path, file.owner);
+    if (isRunning(file)) throw ownedError(path, file.owner);
     const text = printJournal(kind, { ...file, owner: thisProcess() });
     writeArtefact(dirname(path), basename(path), text);
     discardClaims(path);
@@ -200,7 +200,7 @@ function namesIn(directory: string): readonly string[] {
   }
 }
 
-function isUnderWay({ ended, owner }: FuzzFile): boolean {
+function isRunning({ ended, owner }: FuzzFile): boolean {
   return !ended && isAlive(owner);
 }
 

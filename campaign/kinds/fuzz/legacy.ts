@@ -7,7 +7,7 @@ import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { count, hex, limits, seed, shard } from '../../journal/fields.ts';
-import { kindOf } from '../../journal/file.ts';
+import { parseKind } from '../../journal/file.ts';
 import { migrateJournal } from '../../journal/compatibility.ts';
 
 const JOURNAL = 'the journal of a campaign';
@@ -65,7 +65,7 @@ export type StoredCampaign = z.infer<typeof schema> & { readonly path: string };
 export function isStoredCampaign(path: string): boolean {
   try {
     const input = readTextFile(path, JOURNAL);
-    if (kindOf(input, path) !== 'fuzz') return false;
+    if (parseKind(input, path) !== 'fuzz') return false;
     const semantics = fieldOf(
       fieldOf(parseCheckedJson(input, path, JOURNAL), 'engine'),
       'semantics',
@@ -80,7 +80,7 @@ export function isStoredCampaign(path: string): boolean {
 /** Throws RaftSimError if reading fails, and E_OTHER_ENGINE unless {@link isStoredCampaign}. */
 export function readStoredCampaign(path: string): StoredCampaign {
   const input = readTextFile(path, JOURNAL);
-  const kind = kindOf(input, path);
+  const kind = parseKind(input, path);
   if (!isStoredCampaign(path)) {
     throw new RaftSimError('E_OTHER_ENGINE', {
       source: path,

@@ -5,10 +5,10 @@ import { watchedBy } from '../../../scenarios/recipes/watched.ts';
 import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { kindOfRuns, type Runner, type RunsKind } from '../../engine/chunk.ts';
+import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
-import type { Finding } from '../../failures/failure.ts';
+import type { SeedResult } from '../../failures/failure.ts';
 import { seedsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
 import { RunningTotals, type Totals } from './totals.ts';
 
@@ -33,12 +33,12 @@ export function runCount(spec: FuzzSpec): bigint {
   return sizeOf(seedsOf(spec));
 }
 
-export const fuzzRuns: RunsKind<FuzzSpec, RunId, Finding, Totals> = {
+export const fuzzRuns: ChunkedKind<FuzzSpec, RunId, SeedResult, Totals> = {
   name: 'fuzz',
   sourceOf: ({ runs }) => `seeds ${runs[0]!.seed}..${runs.at(-1)!.seed}`,
-  runnerOf: (spec) =>
-    runnerOf(watchedBy(registeredScenario(spec.scenario), spec.rules ?? {}), spec),
-  judge({ result: { verdict, hash, violation, limit } }) {
+  createRunner: (spec) =>
+    createFuzzRunner(watchedBy(registeredScenario(spec.scenario), spec.rules ?? {}), spec),
+  inspect({ result: { verdict, hash, violation, limit } }) {
     return {
       hash,
       breaksContract: violation?.kind === 'contract',
@@ -53,10 +53,13 @@ export const fuzzRuns: RunsKind<FuzzSpec, RunId, Finding, Totals> = {
   }),
 };
 
-export const fuzz = kindOfRuns(fuzzRuns);
+export const fuzzJobs = chunkedKind(fuzzRuns);
 
 /** Executes the runs of `scenario`. */
-export function runnerOf(scenario: Scenario, spec: PeerRange): Runner<RunId, Finding, Totals> {
+export function createFuzzRunner(
+  scenario: Scenario,
+  spec: PeerRange,
+): Runner<RunId, SeedResult, Totals> {
   return {
     isPure: true,
     sum() {
@@ -74,7 +77,7 @@ export function runnerOf(scenario: Scenario, spec: PeerRange): Runner<RunId, Fin
         totals: () => totals.totals(),
       };
     },
-    again: ({ seed }, strict) => ({ seed, ...runSeed(scenario, spec, seed, strict) }),
+    repeat: ({ seed }, strict) => ({ seed, ...runSeed(scenario, spec, seed, strict) }),
   };
 }
 

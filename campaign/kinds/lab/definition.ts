@@ -7,14 +7,14 @@ import type { LimitNote, RunId } from '../../engine/kind.ts';
 import { otherPeer } from '../../../project/files/read-schedule.ts';
 import {
   investigateLab,
-  labNoteOf,
+  toLabFailureNote,
   type LabFailureNote,
   type LabFailureReport,
 } from './failure.ts';
 import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
-import { labRunCount, labRunnerOf, verdictOf, type LabSpec } from './runs.ts';
+import { labRunCount, createLabRunner, verdictOf, type LabSpec } from './runs.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
-import { changed } from '../../journal/compatibility.ts';
+import { divergedError } from '../../journal/compatibility.ts';
 import { MOST_FAILURES } from '../fuzz/definition.ts';
 import { amount, count, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
 import {
@@ -23,14 +23,14 @@ import {
   firstOfEach,
   mergedOutcome,
   triageAll,
-  type PartKind,
+  type CampaignKind,
 } from '../../journal/campaign-kind.ts';
 
-export interface LabPartRequest extends LabSpec {
+export interface StoredLabRequest extends LabSpec {
   readonly maxFailures: number;
 }
 
-export interface LabPartState {
+export interface LabState {
   readonly sums: LabSums;
   readonly found: readonly LabFailureNote[];
   /** The first runs that were cut short. */
@@ -41,7 +41,7 @@ export interface LabPartState {
 const test = oneOf(ALL_LAB_TESTS.map(({ name }) => name));
 const amounts = z.array(amount);
 
-export const labPart: PartKind<LabPartRequest, LabPartState, LabOutcome, LabFailureReport> = {
+export const labPart: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFailureReport> = {
   name: 'lab',
   request: z.strictObject({
     tests: z.array(test).min(1),
@@ -93,8 +93,8 @@ export const labPart: PartKind<LabPartRequest, LabPartState, LabOutcome, LabFail
       }
     });
     const runs = sums.tests.reduce((all, each) => all + each.runs, 0);
-    const most = labRunCount(request);
-    check(BigInt(runs) <= most, 'done.sums.tests', runs, `${most} runs or less`);
+    const max = labRunCount(request);
+    check(BigInt(runs) <= max, 'done.sums.tests', runs, `${max} runs or less`);
     found.forEach(({ test: name, seed: value }, i) => {
       const ok = tests.includes(name) && value >= firstSeed && value <= lastSeed;
       check(ok, `done.found[${i}]`, `${name}, seed ${value}`, 'a run of the request');
@@ -106,9 +106,9 @@ export const labPart: PartKind<LabPartRequest, LabPartState, LabOutcome, LabFail
     throw otherPeer(peer, `${describeValue(name)}, the peer under test`, source);
   },
   shardOf: (request) => request.shard,
-  withShard: (request, part) => ({ ...request, shard: part }),
+  withShard: (request, selected) => ({ ...request, shard: selected }),
   sizeOf: labRunCount,
-  nothing: { sums: NO_LAB_RUNS, found: [], limits: [], elapsedMs: 0 },
+  emptyState: { sums: NO_LAB_RUNS, found: [], limits: [], elapsedMs: 0 },
   add(sum, more, { request: { tests }, directory }) {
     // All tests run with one seed before any runs with the next.
     const order = (a: RunId, b: RunId): number =>
@@ -123,27 +123,29 @@ export const labPart: PartKind<LabPartRequest, LabPartState, LabOutcome, LabFail
   async restore({ request: { maxFailures: _, ...spec }, state }, host) {
     const { sums, found } = state;
     const totals = labTotalsOf(spec, sums);
-    const failures = await triageAll(found, host, (note) => labFailureAt(note, spec.without));
+    const failures = await triageAll(found, host, (note) =>
+      reproduceLabFailure(note, spec.without),
+    );
     const furtherFailures = totals.failed - failures.length;
     return { ...totals, spec, sums, ...mergedOutcome(failures, { ...state, furtherFailures }) };
   },
 };
 
 /** The stored state of a completed campaign. */
-export function labPartState({ sums, failures, limits: cut, elapsedMs }: LabOutcome): LabPartState {
-  return { sums, found: failures.map((each) => labNoteOf(each)), limits: cut, elapsedMs };
+export function labPartState({ sums, failures, limits: cut, elapsedMs }: LabOutcome): LabState {
+  return { sums, found: failures.map((each) => toLabFailureNote(each)), limits: cut, elapsedMs };
 }
 
 /** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
-async function labFailureAt(
+async function reproduceLabFailure(
   { test: name, seed: value, hash, directory = '.' }: LabFailureNote,
   without?: readonly string[],
 ): Promise<LabFailureReport> {
   const subject = subjectUnderTest().without(without);
-  const finding = await labRunnerOf(subject).again({ test: name, seed: value }, false);
+  const finding = await createLabRunner(subject).repeat({ test: name, seed: value }, false);
   const source = `${name}, seed ${value}`;
-  if (verdictOf(finding.run) !== 'failed') throw changed(source, 'no failure', hash);
+  if (verdictOf(finding.run) !== 'failed') throw divergedError(source, 'no failure', hash);
   const report = await investigateLab(subject, finding, directory);
-  if (report.run.hash !== hash) throw changed(source, `hash ${report.run.hash}`, hash);
+  if (report.run.hash !== hash) throw divergedError(source, `hash ${report.run.hash}`, hash);
   return report;
 }

@@ -97,7 +97,11 @@ export interface LabFailureNote extends LabRunId {
   readonly directory?: string | undefined;
 }
 
-export function labNoteOf({ test: { name: test }, seed, run }: LabFailureReport): LabFailureNote {
+export function toLabFailureNote({
+  test: { name: test },
+  seed,
+  run,
+}: LabFailureReport): LabFailureNote {
   const signature = createHash('sha256').update(labSignatureOf({ test, seed, run })).digest('hex');
   return { test, seed, hash: run.hash, signature: signature.slice(0, 16) };
 }
@@ -186,8 +190,8 @@ export function labScheduleFile(
 ): string {
   const config = withRules(takingTime(labConfig(test.servers, LAB_RAFT)), { without });
   const world = { scenario: SCENARIO, seed: toSeed(seed), config, faults: [] };
-  const told = withDecisions(world, decisions, false);
-  const { violation, inapplicable } = runSchedule(peer, told);
+  const decided = withDecisions(world, decisions, false);
+  const { violation, inapplicable } = runSchedule(peer, decided);
   const isSame = violation?.property === run.violation?.property;
   if (
     !isSame ||
@@ -201,7 +205,7 @@ export function labScheduleFile(
     });
   }
   // This drops the decisions that did not apply.
-  const { schedule } = writeDown(peer, told);
+  const { schedule } = writeDown(peer, decided);
   return printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
 }
 

@@ -7,7 +7,7 @@ import { createRaftPeer, raft } from '../../../raft/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
-import { chunkAt, workersFor, kindOfRuns, type Chunk } from '../../engine/chunk.ts';
+import { chunkAt, workersFor, chunkedKind, type Chunk } from '../../engine/chunk.ts';
 import { MAX_SEED } from '../../engine/seeds.ts';
 import { backwards } from '../../engine/testing.ts';
 import { inThisThread } from '../../engine/workers.ts';
@@ -29,7 +29,7 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import {
   labRunAt,
   labRunCount,
-  labRunnerOf,
+  createLabRunner,
   labRuns,
   type LabRunId,
   type LabSpec,
@@ -51,7 +51,7 @@ function localWorkers(
   request: LabSpec,
   failing: (chunk: Chunk<LabRunId>) => void = () => undefined,
 ): LabWorkers {
-  const kind = kindOfRuns({ ...labRuns, runnerOf: () => labRunnerOf(subject) });
+  const kind = chunkedKind({ ...labRuns, createRunner: () => createLabRunner(subject) });
   const { run } = inThisThread(kind, request);
   return backwards((chunk) => {
     failing(chunk);

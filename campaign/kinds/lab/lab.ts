@@ -12,7 +12,7 @@ import { addRun, NO_RUN_DIGEST, addDigests, type RunDigest } from '../../engine/
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import { investigateLab, labSignatureOf, type LabFailureReport } from './failure.ts';
 import {
-  lab,
+  labJobs,
   labPartOf,
   labRunAt,
   type LabFinding,
@@ -20,7 +20,7 @@ import {
   type LabSpec,
   type LabTally,
 } from './runs.ts';
-import { labPartingIn } from './trace.ts';
+import { findLabDivergence } from './trace.ts';
 
 export type LabResult = ChunkResult<LabFinding, readonly LabTally[]>;
 export type LabWorkers = Workers<Chunk<LabRunId>, LabResult>;
@@ -62,7 +62,7 @@ export interface LabOutcome extends Outcome<LabFailureReport>, LabTotals {
 export async function runLabCampaign(
   request: LabRequest,
   host: CampaignHost<LabFailureReport>,
-  workers: LabWorkers = startThreads(lab, request.spec, request.jobs),
+  workers: LabWorkers = startThreads(labJobs, request.spec, request.jobs),
 ): Promise<LabOutcome> {
   const { spec, subject, failuresDirectory } = request;
   const counter = new LabCounter(spec);
@@ -80,8 +80,8 @@ export async function runLabCampaign(
       return result;
     },
     signatureOf: labSignatureOf,
-    investigate: (finding) => investigateLab(subject, finding, failuresDirectory),
-    partingIn: ({ test = '', seed }) => labPartingIn(subject, { test, seed }),
+    triage: (finding) => investigateLab(subject, finding, failuresDirectory),
+    findDivergence: ({ test = '', seed }) => findLabDivergence(subject, { test, seed }),
   };
   const outcome = await runCampaign(plan, request, workers, host);
   const sums = counter.sums();

@@ -2,10 +2,10 @@
 import type { LabTest } from '../../../lab/report/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { labTestNamed } from '../../../lab/suite/index.ts';
-import { kindOfRuns, type Runner, type RunsKind } from '../../engine/chunk.ts';
+import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
 import { toSeed } from '../../engine/seeds.ts';
-import { partOf, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
+import { jobsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
@@ -30,7 +30,7 @@ export interface LabRunId extends RunId {
 
 /** The zero-based indices of the runs in the specification's shard. */
 export function labPartOf({ tests, firstSeed, lastSeed, shard }: LabSpec): Range {
-  return partOf((lastSeed - firstSeed + 1n) * BigInt(tests.length), shard);
+  return jobsOfShard((lastSeed - firstSeed + 1n) * BigInt(tests.length), shard);
 }
 
 /** The number of runs in the specification's shard. */
@@ -65,12 +65,12 @@ export interface LabFinding extends LabRunId {
 
 const NO_FIGURES = { events: 0, seconds: 0, rpcs: 0, bytes: 0 };
 
-export const labRuns: RunsKind<LabSpec, LabRunId, LabFinding, readonly LabTally[]> = {
+export const labRuns: ChunkedKind<LabSpec, LabRunId, LabFinding, readonly LabTally[]> = {
   name: 'lab',
   sourceOf: ({ runs }) =>
     `the ${runs.length} runs from ${runs[0]!.test} with seed ${runs[0]!.seed} on`,
-  runnerOf: ({ without }) => labRunnerOf(subjectUnderTest().without(without)),
-  judge: ({ run }) => ({
+  createRunner: ({ without }) => createLabRunner(subjectUnderTest().without(without)),
+  inspect: ({ run }) => ({
     hash: run.hash,
     breaksContract: run.violation?.kind === 'contract',
     limit: verdictOf(run) === 'limit' ? (run.limit?.message ?? '') : null,
@@ -80,10 +80,10 @@ export const labRuns: RunsKind<LabSpec, LabRunId, LabFinding, readonly LabTally[
     tallies.toSpliced(at, isMissing ? 0 : 1, { test, seed, verdict: 'limit', ...NO_FIGURES }),
 };
 
-export const lab = kindOfRuns(labRuns);
+export const labJobs = chunkedKind(labRuns);
 
 /** Executes runs with the servers of `subject`. */
-export function labRunnerOf(
+export function createLabRunner(
   subject: LabSubject,
 ): Runner<LabRunId, LabFinding, readonly LabTally[]> {
   const again = async ({ test, seed }: LabRunId, strict: boolean): Promise<LabFinding> => {
@@ -104,7 +104,7 @@ export function labRunnerOf(
         totals: () => tallies,
       };
     },
-    again,
+    repeat: again,
   };
 }
 

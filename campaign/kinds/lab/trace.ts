@@ -73,17 +73,20 @@ export async function sameRun(
     source: `${id.test}, seed ${id.seed}`,
     first: `hash ${run.hash} after ${run.events} events`,
     second: `hash ${recorded.hash} after ${recorded.events} events`,
-    parting: await labPartingIn(subject, id),
+    parting: await findLabDivergence(subject, id),
     hint: HINT,
   });
 }
 
 /** Executes the run twice more and returns where the two diverge; null if they agree. */
-export async function labPartingIn(subject: LabSubject, id: LabRunId): Promise<Parting | null> {
-  return partingOf(await answersIn(subject, id), await answersIn(subject, id));
+export async function findLabDivergence(
+  subject: LabSubject,
+  id: LabRunId,
+): Promise<Parting | null> {
+  return partingOf(await recordOutputs(subject, id), await recordOutputs(subject, id));
 }
 
-async function answersIn(subject: LabSubject, { test, seed }: LabRunId): Promise<AnswerLog> {
+async function recordOutputs(subject: LabSubject, { test, seed }: LabRunId): Promise<AnswerLog> {
   const log = new AnswerLog();
   await subject.run(registeredTest(test), {
     seed: toSeed(seed),

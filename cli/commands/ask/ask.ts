@@ -1,7 +1,7 @@
 /** `raft-sim ask`: counts the runs that match a temporal query. */
 import type { Command } from 'commander';
 import type { Progress } from '../../../campaign/engine/kind.ts';
-import { askRuns, questionOf, type Tally } from '../../../campaign/kinds/ask/ask.ts';
+import { askRuns, parseQuestion, type QueryTally } from '../../../campaign/kinds/ask/ask.ts';
 import { recordSeed, type Question, type Seeds } from '../../../campaign/kinds/ask/runs.ts';
 import { printable } from '../../../lib/errors.ts';
 import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predicate.ts';
@@ -73,7 +73,7 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
     peersMax: peers.max,
     rules: choiceOf(flags),
   };
-  const question = questionOf(query, population, seeds);
+  const question = parseQuestion(query, population, seeds);
   const display: Display<Progress> = {
     share: ({ done }) => done / Number(seeds.last - seeds.first + 1n),
     describe: (progress, ms) => rateWords(progress, 'seeds', ms),
@@ -88,7 +88,7 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
   });
 }
 
-function report(terminal: Terminal, question: Question, tally: Tally): void {
+function report(terminal: Terminal, question: Question, tally: QueryTally): void {
   const { runs, matching, cut, untimed, first } = tally;
   const { query, scenario } = question;
   const row = (name: string, text: string): void =>

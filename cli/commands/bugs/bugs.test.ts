@@ -7,13 +7,13 @@ import { promisify } from 'node:util';
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import {
-  huntAt,
-  huntCount,
+  trialAt,
+  trialCount,
   registeredBug,
-  type HuntRequest,
-  type Hunt,
+  type TrialRequest,
+  type Trial,
 } from '../../../campaign/kinds/bugs/trial.ts';
-import { summarise, type Cell } from '../../../campaign/kinds/bugs/summary.ts';
+import { summariseTrials, type Cell } from '../../../campaign/kinds/bugs/summary.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { parseSeed } from '../../../sim/random/choose.ts';
 import { runSchedule } from '../../../sim/run.ts';
@@ -62,7 +62,7 @@ function timeless(report: string): string {
 }
 
 interface Written {
-  readonly request: HuntRequest;
+  readonly request: TrialRequest;
   readonly isComplete: boolean;
   readonly hunts: readonly {
     readonly bug: string;
@@ -214,7 +214,7 @@ describe('what is wrong on the command line is told (exit code 2)', () => {
 
 describe('the tables', () => {
   const strategies = ['uniform', 'one', 'two', 'three', 'four', 'five', 'six'];
-  const request: HuntRequest = {
+  const request: TrialRequest = {
     bugs: PLANTED_BUGS.map(({ name }) => name),
     strategies,
     oracles: ['all', 'end-to-end'],
@@ -224,16 +224,16 @@ describe('the tables', () => {
     peersMax: 5,
     series: 2,
   };
-  const hunts = Array.from({ length: huntCount(request) }, (_, i): Hunt => {
-    const id = huntAt(request, i)!;
+  const hunts = Array.from({ length: trialCount(request) }, (_, i): Trial => {
+    const id = trialAt(request, i)!;
     const events = Math.min(300_000, (i * 48_271) % 400_000);
     const caught = { seed: 1n, peers: 3, property: 'Vote Once', kind: 'local', position: 1 };
     const isFound = events < 300_000 && id.bug !== 'early-ack';
     return { ...id, caught: isFound ? caught : null, events, runs: 3, limited: 0, seconds: 0.1 };
   });
-  let tables: ReturnType<typeof summarise>;
+  let tables: ReturnType<typeof summariseTrials>;
   beforeAll(() => {
-    tables = summarise(request, hunts);
+    tables = summariseTrials(request, hunts);
   });
 
   ciTest('mark the least median, then the least mean, and nothing where there is no choice', () => {
@@ -253,7 +253,7 @@ describe('the tables', () => {
 
   ciTest('fit on a terminal: with many strategies there are several', () => {
     const lines: string[] = [];
-    const outcome = { request, hunts, isComplete: true, error: null, elapsedMs: 1_000 };
+    const outcome = { request, trials: hunts, isComplete: true, error: null, elapsedMs: 1_000 };
     const end = { work: '2 workers', missing: null };
     expect(printBugs(keeping(lines), outcome, tables, end)).toBe(6);
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80);

@@ -3,12 +3,12 @@ import { Option, type Command } from 'commander';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { sizeOf } from '../../../campaign/engine/shard.ts';
 import { writeResult } from '../../../campaign/journal/writer.ts';
-import { huntsPart, huntsState, runHunts } from '../../../campaign/kinds/bugs/definition.ts';
+import { bugsKind, toTrialsState, runTrials } from '../../../campaign/kinds/bugs/definition.ts';
 import {
-  huntsOf,
+  trialRange,
   MAX_REPEAT,
   MAX_SERIES,
-  type HuntRequest,
+  type TrialRequest,
   type OracleSet,
 } from '../../../campaign/kinds/bugs/trial.ts';
 import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
@@ -32,7 +32,7 @@ import { grouped, perSecond, plural, invocation } from '../../terminal/format.ts
 import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
 import { checkPage } from './page.ts';
-import { concludeHunts } from './report.ts';
+import { reportTrials } from './report.ts';
 
 const BUGS_HELP = filled(`
 A trial is a sequence of runs with one strategy. It ends when a run fails a check, or when the runs together exceed the cap
@@ -116,14 +116,14 @@ async function bugs(
   flags: BugsFlags,
 ): Promise<ExitCode> {
   const { json, update, jobs: wanted, shard } = flags;
-  const request = huntRequestOf(names, flags);
+  const request = toTrialRequest(names, flags);
   const results = resultsOf(flags);
   if (update === true) {
     if (names.length > 0) throw usage('--update', names.join(' '), 'all planted bugs');
     if (shard !== undefined) throw usage('--update', '--shard', 'all trials');
     checkPage();
   }
-  const all = Number(sizeOf(huntsOf(request)));
+  const all = Number(sizeOf(trialRange(request)));
   const jobs = Math.max(1, Math.min(wanted, all));
   const display: Display<Progress> = {
     share: ({ done }) => done / all,
@@ -137,14 +137,14 @@ async function bugs(
   return underWatch(terminal, display, async (watch) => {
     // Show the bar at once, because the first trial may take a while.
     watch.onProgress({ done: 0, events: 0, simulatedUs: 0, faultsApplied: 0, found: 0 });
-    const outcome = await runHunts(request, jobs, watch);
+    const outcome = await runTrials(request, jobs, watch);
     watch.pause();
     if (results !== null && outcome.isComplete) {
-      const state = huntsState(outcome);
-      writeResult(results, huntsPart, { peer: PLANTED, request, state });
+      const state = toTrialsState(outcome);
+      writeResult(results, bugsKind, { peer: PLANTED, request, state });
     }
     const end = { work: plural(jobs, 'worker'), missing: null };
-    return concludeHunts(terminal, outcome, { ...end, json, update: update === true });
+    return reportTrials(terminal, outcome, { ...end, json, update: update === true });
   });
 }
 
@@ -172,7 +172,7 @@ export interface BugsFlags extends RuleFlags, ShardFlags {
 }
 
 /** Throws RaftSimError E_USAGE if a bug is unknown. */
-export function huntRequestOf(words: readonly string[], flags: BugsFlags): HuntRequest {
+export function toTrialRequest(words: readonly string[], flags: BugsFlags): TrialRequest {
   const { strategy, oracles, repeat, cap, peers, series, shard } = flags;
   return {
     bugs: parseBugs(words),

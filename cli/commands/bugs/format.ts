@@ -1,16 +1,16 @@
 /** Formatting that the terminal report of `bugs` shares with the tables in the manual. */
 import { BASELINE, type Cell, type StrategySummary } from '../../../campaign/kinds/bugs/summary.ts';
-import type { HuntRequest, OracleSet } from '../../../campaign/kinds/bugs/trial.ts';
+import type { TrialRequest, OracleSet } from '../../../campaign/kinds/bugs/trial.ts';
 import type { Interval } from '../../../campaign/kinds/bugs/statistics.ts';
 import { grouped, plural } from '../../terminal/format.ts';
 
-export const ORACLE_WORDS: Readonly<Record<OracleSet, string>> = {
+export const ORACLE_NAMES: Readonly<Record<OracleSet, string>> = {
   all: 'all invariants',
   'end-to-end': 'end-to-end invariants',
 };
 
 /** `39 bugs, 10 trials each, up to 300,000 events per trial, 3..5 servers, series 1`. */
-export function describeRequest(request: HuntRequest): string {
+export function describeRequest(request: TrialRequest): string {
   const { bugs, repeat, cap, peersMin, peersMax, series } = request;
   const servers =
     peersMin === peersMax ? plural(peersMin, 'server') : `${peersMin}..${peersMax} servers`;

@@ -6,7 +6,7 @@ import {
   type Cell,
   type OracleSummary,
 } from '../../../campaign/kinds/bugs/summary.ts';
-import type { HuntRequest } from '../../../campaign/kinds/bugs/trial.ts';
+import type { TrialRequest } from '../../../campaign/kinds/bugs/trial.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import {
@@ -15,7 +15,7 @@ import {
   formatCell,
   formatInterval,
   formatRatio,
-  ORACLE_WORDS,
+  ORACLE_NAMES,
   rounded,
 } from './format.ts';
 import { grouped } from '../../terminal/format.ts';
@@ -31,7 +31,7 @@ export function checkPage(): void {
 }
 
 /** Writes the tables into the page and returns its path. Throws RaftSimError. */
-export function updatePage(request: HuntRequest, tables: readonly OracleSummary[]): string {
+export function updatePage(request: TrialRequest, tables: readonly OracleSummary[]): string {
   const { before, after } = cutPage();
   const text = `${before}${BEGIN}\n\n${printTables(request, tables)}\n\n${END}${after}`;
   return writeArtefactTo(PAGE, text, '--update');
@@ -53,7 +53,7 @@ function cutPage(): { readonly before: string; readonly after: string } {
 }
 
 /** The tables as Markdown. Deterministic except for seconds. */
-export function printTables(request: HuntRequest, tables: readonly OracleSummary[]): string {
+export function printTables(request: TrialRequest, tables: readonly OracleSummary[]): string {
   return [
     `Taken by \`${commandOf(request)}\`: ${describeRequest(request)}.`,
     ...tables.flatMap((table) => sectionsOf(request, table)),
@@ -69,13 +69,13 @@ function commandOf({
   peersMin,
   peersMax,
   series,
-}: HuntRequest): string {
+}: TrialRequest): string {
   const both = oracles.length > 1 ? 'both' : oracles[0];
   const peers = peersMin === peersMax ? `${peersMin}` : `${peersMin}..${peersMax}`;
   return `npm run -s raft-sim -- bugs --strategy ${strategies.join(',')} --oracles ${both} --repeat ${repeat} --cap ${cap} --peers ${peers} --series ${series} --update`;
 }
 
-function sectionsOf({ cap }: HuntRequest, table: OracleSummary): string[] {
+function sectionsOf({ cap }: TrialRequest, table: OracleSummary): string[] {
   const { bugs, strategies, neverFound, oracles, bestPerBug } = table;
   const names = strategies.map(({ strategy }) => strategy);
   const row = (bug: BugSummary): string[] => {
@@ -92,14 +92,14 @@ function sectionsOf({ cap }: HuntRequest, table: OracleSummary): string[] {
       ? ''
       : ` The best strategy for each bug would need ${rounded(bestPerBug)} events (geometric mean).`;
   return [
-    `### With ${ORACLE_WORDS[oracles]}`,
+    `### With ${ORACLE_NAMES[oracles]}`,
     markdownTable(STRATEGY_HEAD, strategyRows(table)),
     `Found by no strategy: ${none}.${best}`,
     'Known to be difficult:',
     markdownTable(['bug', ...names], bugs.filter(({ isDifficult }) => isDifficult).map(row)),
     'All bugs:',
     markdownTable(['bug', ...names], bugs.map(row)),
-    `<details>\n<summary>Means, intervals and tests, ${ORACLE_WORDS[oracles]}</summary>`,
+    `<details>\n<summary>Means, intervals and tests, ${ORACLE_NAMES[oracles]}</summary>`,
     markdownTable(
       DETAIL_HEAD,
       bugs.flatMap((bug) => detailRows(bug, names)),

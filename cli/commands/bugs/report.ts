@@ -1,13 +1,13 @@
 /** Prints how quickly strategies find planted bugs. Only the times depend on the machine. */
-import type { HuntsOutcome } from '../../../campaign/kinds/bugs/definition.ts';
+import type { TrialsOutcome } from '../../../campaign/kinds/bugs/definition.ts';
 import {
   BASELINE,
-  summarise,
+  summariseTrials,
   type BugSummary,
   type OracleSummary,
   type StrategySummary,
 } from '../../../campaign/kinds/bugs/summary.ts';
-import { registeredBug, type HuntRequest } from '../../../campaign/kinds/bugs/trial.ts';
+import { registeredBug, type TrialRequest } from '../../../campaign/kinds/bugs/trial.ts';
 import { printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { thisEngine } from '../../../project/files/version.ts';
@@ -26,7 +26,7 @@ import {
   formatCell,
   formatInterval,
   formatRatio,
-  ORACLE_WORDS,
+  ORACLE_NAMES,
   rounded,
 } from './format.ts';
 import { updatePage } from './page.ts';
@@ -36,7 +36,7 @@ const WIDTH = 80;
 /** Between columns. */
 const GAP = 2;
 
-export interface HuntsEnd {
+export interface TrialsSource {
   /** For example, `2 workers`. */
   readonly work: string;
   /** A description of the shards without a result; null if there are none. */
@@ -49,15 +49,15 @@ export interface HuntsEnd {
  */
 export function printBugs(
   terminal: Terminal,
-  outcome: HuntsOutcome,
+  outcome: TrialsOutcome,
   tables: readonly OracleSummary[],
-  { work, missing }: HuntsEnd,
+  { work, missing }: TrialsSource,
 ): ExitCode {
-  const { request, hunts, isComplete, error, elapsedMs } = outcome;
+  const { request, trials, isComplete, error, elapsedMs } = outcome;
   const out = (text: string): void => wrapping(terminal).out(text);
   for (const table of tables) {
     out('');
-    out(terminal.style('bold', `Planted bugs, ${ORACLE_WORDS[table.oracles]}`));
+    out(terminal.style('bold', `Planted bugs, ${ORACLE_NAMES[table.oracles]}`));
     out(describeRequest(request));
     for (const block of blocksOf(table, request.cap)) printBlock(terminal, block);
     if (table.neverFound.length > 0) printList(terminal, 'Not found', table.neverFound);
@@ -73,10 +73,10 @@ export function printBugs(
   out(`${label('Verdict')}${verdict(terminal, outcome, missed)}`);
   if (error !== null) printError(terminal, error);
   printUnwatched(wrapping(terminal), unwatchedIn(request));
-  const events = hunts.reduce((sum, each) => sum + each.events, 0);
+  const events = trials.reduce((sum, each) => sum + each.events, 0);
   const speed = `${perSecond(events, elapsedMs)} events/s`;
   out(
-    `${label('Speed')}${formatDuration(elapsedMs)} with ${work}: ${plural(hunts.length, 'trial')}, ${speed}`,
+    `${label('Speed')}${formatDuration(elapsedMs)} with ${work}: ${plural(trials.length, 'trial')}, ${speed}`,
   );
   for (const table of tables) printSeconds(terminal, table, tables.length > 1);
   const isEnough = missed.length === 0 || request.shard !== undefined;
@@ -89,7 +89,7 @@ function printSeconds(
   { oracles, strategies }: OracleSummary,
   namesOracles: boolean,
 ): void {
-  const which = namesOracles ? ` (${ORACLE_WORDS[oracles]})` : '';
+  const which = namesOracles ? ` (${ORACLE_NAMES[oracles]})` : '';
   for (const { strategy, seconds, hunts } of strategies) {
     if (hunts === 0) continue;
     terminal.out(`${label('')}${strategy}: ${(seconds / hunts).toFixed(2)} s per trial${which}`);
@@ -97,7 +97,7 @@ function printSeconds(
 }
 
 /** The checks that were disabled in all trials, apart from those that the oracle set omits. */
-export function unwatchedIn({ bugs, rules = {} }: HuntRequest): readonly Unwatched[] {
+export function unwatchedIn({ bugs, rules = {} }: TrialRequest): readonly Unwatched[] {
   return rulesFor(rules, completePeer(registeredBug(bugs[0]!).peer)).unwatched;
 }
 
@@ -108,14 +108,14 @@ function missedBy([first]: readonly OracleSummary[]): readonly string[] {
 
 function verdict(
   terminal: Terminal,
-  { request, hunts, isComplete }: HuntsOutcome,
+  { request, trials, isComplete }: TrialsOutcome,
   missed: readonly string[],
 ): string {
   const { bugs, strategies, shard } = request;
   const where = shard === undefined ? '' : `shard ${shard.index} of ${shard.count}: `;
   const found = `${where}${strategies[0]} found ${bugs.length - missed.length} of ${plural(bugs.length, 'bug')}`;
   if (!isComplete) {
-    return terminal.style('yellow', `INCOMPLETE after ${plural(hunts.length, 'trial')}: ${found}`);
+    return terminal.style('yellow', `INCOMPLETE after ${plural(trials.length, 'trial')}: ${found}`);
   }
   const isFine = missed.length === 0 || shard !== undefined;
   return terminal.style(isFine ? 'green' : 'yellow', found);
@@ -222,7 +222,7 @@ function printList(terminal: Terminal, title: string, names: readonly string[]):
   wrapping(terminal).out(`${label(title)}${names.join(', ')}`);
 }
 
-export interface HuntsConclusion extends HuntsEnd {
+export interface TrialsReportOptions extends TrialsSource {
   /** The path of the JSON file to write. */
   readonly json?: string | undefined;
   /** Whether to write the tables into the manual. */
@@ -233,13 +233,13 @@ export interface HuntsConclusion extends HuntsEnd {
  * Prints and writes the results of a campaign or a merge. Returns the exit code. Throws
  * RaftSimError if a file cannot be written.
  */
-export function concludeHunts(
+export function reportTrials(
   terminal: Terminal,
-  outcome: HuntsOutcome,
-  { json, update = false, ...end }: HuntsConclusion,
+  outcome: TrialsOutcome,
+  { json, update = false, ...end }: TrialsReportOptions,
 ): ExitCode {
-  const { request, hunts, error } = outcome;
-  const tables = summarise(request, hunts);
+  const { request, trials, error } = outcome;
+  const tables = summariseTrials(request, trials);
   const code = printBugs(terminal, outcome, tables, end);
   if (json !== undefined) {
     writeArtefactTo(json, jsonOf(outcome, tables), '--json');
@@ -253,11 +253,11 @@ export function concludeHunts(
 
 /** The request and all measurements. Seeds are decimal strings, as in schedule files. */
 function jsonOf(
-  { request, hunts, isComplete }: HuntsOutcome,
+  { request, trials, isComplete }: TrialsOutcome,
   tables: readonly OracleSummary[],
 ): string {
   const text = JSON.stringify(
-    { engine: thisEngine(), request, unwatched: unwatchedIn(request), isComplete, tables, hunts },
+    { engine: thisEngine(), request, unwatched: unwatchedIn(request), isComplete, tables, hunts: trials },
     (_, value: unknown) => (typeof value === 'bigint' ? value.toString() : value),
     2,
   );

@@ -4,7 +4,7 @@ import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import {
   NO_CORPUS,
-  coveragePart,
+  coverageKind,
   MOST_FAILURES,
   type CampaignRequest,
 } from '../../../campaign/kinds/fuzz/definition.ts';
@@ -114,7 +114,7 @@ async function coverage(
     maxFailures: MOST_FAILURES,
     strict: strict === true,
   };
-  const resumed = results === null ? null : openResult(results, coveragePart, scenario, request);
+  const resumed = results === null ? null : openResult(results, coverageKind, scenario, request);
   const all = Number(runCount(spec));
   const before = resumed?.state.totals.runs ?? 0;
   const display: Display<Progress> = {
@@ -128,7 +128,7 @@ async function coverage(
       results === null
         ? undefined
         : new Journal({
-            kind: coveragePart,
+            kind: coverageKind,
             directory,
             scenario,
             request,

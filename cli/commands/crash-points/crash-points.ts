@@ -5,9 +5,9 @@ import { jobsOption } from '../../options/common.ts';
 import { outputDirectory } from '../../options/output.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import {
-  crashPart,
-  crashPartState,
-  type CrashPartRequest,
+  crashPointsKind,
+  toCrashState,
+  type StoredCrashRequest,
 } from '../../../campaign/kinds/crash-points/definition.ts';
 import { isOver, writeResult } from '../../../campaign/journal/writer.ts';
 import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-points.ts';
@@ -124,7 +124,7 @@ export function addCrashPointsCommand(
 }
 
 /** The request in the form that results store. */
-function crashRequestOf(target: string, flags: CrashPointsFlags): CrashPartRequest {
+function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashRequest {
   const { decisions, limit, maxFailures, shard } = flags;
   const asked = { maxDecisions: decisions ?? null, limit, maxFailures, shard };
   const drawn = drawnBy('crash-points', target, flags);
@@ -142,7 +142,7 @@ function crashRequestOf(target: string, flags: CrashPointsFlags): CrashPartReque
 async function crashPoints(
   terminal: Terminal,
   { scenario, schedule, source }: TargetRun,
-  request: CrashPartRequest,
+  request: StoredCrashRequest,
   { jobs, failures }: CrashPointsFlags,
   results: string | null,
 ): Promise<ExitCode> {
@@ -181,8 +181,8 @@ async function crashPoints(
     );
     watch.pause();
     if (results !== null && isOver(search)) {
-      const state = crashPartState(search);
-      writeResult(results, crashPart, { peer: scenario.peer, request, state });
+      const state = toCrashState(search);
+      writeResult(results, crashPointsKind, { peer: scenario.peer, request, state });
     }
     const unwatched = unwatchedIn({ scenario, schedule });
     const elapsedMs = nowMs() - startMs;

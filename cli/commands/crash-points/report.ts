@@ -97,9 +97,9 @@ function printCrashSearch(
       `the run violates ${property} without an inserted crash: ${printable(message)}`,
     );
   }
-  line('Points', pointsOf(search));
+  line('Points', describePoints(search));
   line('Runs', `${grouped(runs)} with ${plural(events, 'event')}`);
-  line('Failures', failuresOf(search));
+  line('Failures', describeFailures(search));
   printUnwatched(terminal, unwatched);
   printMissing(terminal, missing);
   if (limited > 0) line('Limits', `${plural(limited, 'run')} cut short by a limit`);
@@ -111,7 +111,7 @@ function printCrashSearch(
   line('Speed', `${speeds.join(', ')} in ${formatDuration(elapsedMs)}`);
 }
 
-function pointsOf({
+function describePoints({
   ways,
   different,
   chosen: { length: chosen },
@@ -131,7 +131,7 @@ function pointsOf({
   return `${all}${cut}${done}${tried === chosen ? '' : (reasons[endedBy] ?? '')}`;
 }
 
-function failuresOf({ failures, furtherFailures }: CrashSearch): string {
+function describeFailures({ failures, furtherFailures }: CrashSearch): string {
   const more =
     furtherFailures === 0 ? '' : ` different, and ${plural(furtherFailures, 'more run')}`;
   return failures.length === 0 && furtherFailures === 0

@@ -4,21 +4,24 @@ import { replayRegressions } from '../../../campaign/corpus/round.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import type {
   Merged,
-  PartKind,
-  PartName,
+  CampaignKind,
+  KindName,
   RestoreHost,
 } from '../../../campaign/journal/campaign-kind.ts';
 import {
   findResults,
   groupByCampaign,
   isCurrentCode,
-  kindOfResult,
+  readResultKind,
   mergeResults,
   type FoundCampaign,
 } from '../../../campaign/journal/merge.ts';
-import { huntsPart } from '../../../campaign/kinds/bugs/definition.ts';
-import { crashedRun, crashPart } from '../../../campaign/kinds/crash-points/definition.ts';
-import { coveragePart, fuzzPart } from '../../../campaign/kinds/fuzz/definition.ts';
+import { bugsKind } from '../../../campaign/kinds/bugs/definition.ts';
+import {
+  resolveCrashRun,
+  crashPointsKind,
+} from '../../../campaign/kinds/crash-points/definition.ts';
+import { coverageKind, fuzzPart } from '../../../campaign/kinds/fuzz/definition.ts';
 import { isStoredCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
 import { labPart } from '../../../campaign/kinds/lab/definition.ts';
@@ -36,9 +39,9 @@ import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, invocation, plural, shellQuote } from '../../terminal/format.ts';
 import { printError } from '../../terminal/print-error.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display, type Watch } from '../../terminal/watch.ts';
+import { underWatch, type Display, type ProgressHost } from '../../terminal/watch.ts';
 import { checkPage } from '../bugs/page.ts';
-import { concludeHunts } from '../bugs/report.ts';
+import { reportTrials } from '../bugs/report.ts';
 import { checkFiles, reportCoverage } from '../coverage/report.ts';
 import { unwatchedIn } from '../crash-points/crash-points.ts';
 import { concludeCrashSearch, printCrashFailure } from '../crash-points/report.ts';
@@ -88,27 +91,27 @@ interface MergeRequest {
   /** Never empty. */
   readonly files: readonly string[];
   readonly flags: MergeFlags;
-  readonly watch: Watch<MergeProgress>;
+  readonly watch: ProgressHost<MergeProgress>;
 }
 
 interface Merger {
-  readonly kind: PartKind<unknown, unknown>;
+  readonly kind: CampaignKind<unknown, unknown>;
   /** Prints the merged report and returns the exit code. */
   readonly run: (request: MergeRequest) => Promise<ExitCode>;
   /** The options that apply to this kind. */
   readonly options: readonly (keyof MergeFlags)[];
 }
 
-const MERGERS: Readonly<Record<PartName, Merger>> = {
+const MERGERS: Readonly<Record<KindName, Merger>> = {
   fuzz: {
     kind: fuzzPart,
     run: mergeFuzz,
     options: ['report', 'regressions', 'strict', 'verbose', 'reporter'],
   },
-  coverage: { kind: coveragePart, run: mergeCoverage, options: ['strict', 'html', 'json'] },
+  coverage: { kind: coverageKind, run: mergeCoverage, options: ['strict', 'html', 'json'] },
   lab: { kind: labPart, run: mergeLab, options: ['reporter'] },
-  bugs: { kind: huntsPart, run: mergeBugs, options: ['json', 'update'] },
-  'crash-points': { kind: crashPart, run: mergeCrashPoints, options: [] },
+  bugs: { kind: bugsKind, run: mergeBugs, options: ['json', 'update'] },
+  'crash-points': { kind: crashPointsKind, run: mergeCrashPoints, options: [] },
 };
 
 const DISPLAY: Display<MergeProgress> = {
@@ -150,7 +153,7 @@ export function addMergeCommand(
       const all = findResults(results);
       try {
         const files = flags.campaign === undefined ? all : selectCampaign(all, flags.campaign);
-        const kind = kindOfResult(files[0]!);
+        const kind = readResultKind(files[0]!);
         rejectOtherOptions(command, kind);
         const { run } = MERGERS[kind];
         finish(
@@ -168,7 +171,7 @@ export function addMergeCommand(
 }
 
 /** Throws RaftSimError E_USAGE if an option was given that applies only to other kinds. */
-function rejectOtherOptions(command: Command, kind: PartName): void {
+function rejectOtherOptions(command: Command, kind: KindName): void {
   for (const option of Object.values(MERGERS).flatMap(({ options }) => options)) {
     if (command.getOptionValueSource(option) !== 'cli') continue;
     const kinds = Object.entries(MERGERS).flatMap(([name, { options }]) =>
@@ -225,7 +228,7 @@ function listCampaigns(
 }
 
 /** Reads and sums the results, with a progress bar. Throws as `mergeResults` does. */
-function readResults<Q, S>({ files, watch }: MergeRequest, kind: PartKind<Q, S>): Merged<Q, S> {
+function readResults<Q, S>({ files, watch }: MergeRequest, kind: CampaignKind<Q, S>): Merged<Q, S> {
   const all = files.length;
   return mergeResults(kind, files, (done) => watch.onProgress({ done, all, unit: 'results' }));
 }
@@ -233,7 +236,7 @@ function readResults<Q, S>({ files, watch }: MergeRequest, kind: PartKind<Q, S>)
 /** Builds the outcome with a progress bar, which it clears for `onFailure` and at the end. */
 async function restore<Q, S, O, Report>(
   { watch }: MergeRequest,
-  kind: PartKind<Q, S, O, Report>,
+  kind: CampaignKind<Q, S, O, Report>,
   merged: Merged<Q, S>,
   onFailure?: RestoreHost<Report>['onFailure'],
 ): Promise<O> {
@@ -292,9 +295,9 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
 async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
   const { terminal, flags } = request;
   checkFiles(flags);
-  const merged = readResults(request, coveragePart);
+  const merged = readResults(request, coverageKind);
   const { spec, strict } = merged.request;
-  return reportCoverage(terminal, await restore(request, coveragePart, merged), {
+  return reportCoverage(terminal, await restore(request, coverageKind, merged), {
     scenario: watchedBy(registeredScenario(spec.scenario), spec.rules ?? {}),
     strict: strict || flags.strict === true,
     missing: missingWords(merged),
@@ -315,12 +318,12 @@ async function mergeLab(request: MergeRequest): Promise<ExitCode> {
 async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
   const { json, update = false } = request.flags;
   if (update) checkPage();
-  const merged = readResults(request, huntsPart);
+  const merged = readResults(request, bugsKind);
   const { bugs } = merged.request;
   if (update && bugs.length < PLANTED_BUGS.length) {
     throw usage('--update', `results of ${bugs.join(' ')}`, 'those of all planted bugs');
   }
-  return concludeHunts(request.terminal, await restore(request, huntsPart, merged), {
+  return reportTrials(request.terminal, await restore(request, bugsKind, merged), {
     work: plural(merged.parts, 'shard'),
     missing: missingWords(merged),
     json,
@@ -330,14 +333,14 @@ async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
 
 async function mergeCrashPoints(request: MergeRequest): Promise<ExitCode> {
   const { terminal } = request;
-  const merged = readResults(request, crashPart);
+  const merged = readResults(request, crashPointsKind);
   const { source } = merged.request;
-  const search = await restore(request, crashPart, merged, (failure) =>
+  const search = await restore(request, crashPointsKind, merged, (failure) =>
     printCrashFailure(terminal, failure, source),
   );
   return concludeCrashSearch(terminal, search, {
     source,
-    unwatched: unwatchedIn(crashedRun(merged.request)),
+    unwatched: unwatchedIn(resolveCrashRun(merged.request)),
     elapsedMs: search.elapsedMs,
     missing: missingWords(merged),
   });

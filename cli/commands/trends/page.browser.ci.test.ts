@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser } from 'playwright-core';
-import { leaveResult } from '../../../campaign/history/testing.ts';
+import { writeFakeResult } from '../../../campaign/history/testing.ts';
 import { describeInBrowser, launchBrowser } from '../../../test/browser.ts';
 import { run } from '../../../test/command-line.ts';
 import { expectReadable, SCREENS } from '../../../test/readable-page.ts';
@@ -21,7 +21,7 @@ describeInBrowser('the page of trends', () => {
       const failures = [12, 13, 60, 99].includes(day)
         ? { 'Vote Once': first, [`Rule ${day}`]: first + 900_000 }
         : {};
-      leaveResult(folder, { date, first, runs, commit, failures, missing: ['tail-lost'] });
+      writeFakeResult(folder, { date, first, runs, commit, failures, missing: ['tail-lost'] });
     }
     page = join(folder, 'trends.html');
     await run('trends', folder, '--html', page);

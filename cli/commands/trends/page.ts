@@ -11,14 +11,14 @@ import { htmlPage, htmlText as text, wideHtml } from '../../report/html-page.ts'
 import { commandLine, fileTarget } from '../../terminal/commands.ts';
 import { capital, grouped, plural } from '../../terminal/format.ts';
 import {
-  boundWords,
+  describeBound,
   describeExcused,
   compact,
-  dateWords,
-  foundWords,
-  sightingWords,
-  stateOf,
-  subjectWords,
+  formatDate,
+  describeViolations,
+  describeSighting,
+  describeState,
+  describeSubject,
   versionName,
 } from './report.ts';
 
@@ -39,7 +39,7 @@ th, td { border-top: 1px solid var(--line); padding: .35rem clamp(.7rem, 3vw, 1.
 th { border: 0; color: var(--faint); font-weight: 400; } .number { text-align: right; } td:last-child, th:last-child { padding-right: 0; }
 `;
 
-const MOST_VERSIONS = 10;
+const MAX_VERSIONS = 10;
 
 export function trendsPage({ trends }: Trends): string {
   return htmlPage({
@@ -51,23 +51,23 @@ export function trendsPage({ trends }: Trends): string {
 
 function article(trend: Trend): string {
   const { days, versions, failures } = trend;
-  const [open, mended] = [false, true].map((isMended) =>
+  const [open, fixed] = [false, true].map((isMended) =>
     failures.filter(({ gone }) => (gone?.isMended === true) === isMended),
   );
   const newest = versions.at(-1)!;
-  const found = foundWords(newest);
-  const bound = boundWords(newest);
+  const found = describeViolations(newest);
+  const bound = describeBound(newest);
   return `<article>
-<h1>${text(subjectWords(trend))}</h1>
+<h1>${text(describeSubject(trend))}</h1>
 <p class="verdict ${newest.violations === 0 ? 'good' : 'bad'}">${text(capital(found))}</p>
 <p>${text(capital(bound))}, with 95 % confidence.</p>${newest.excused === 0 ? '' : `\n<p class="maybe">${text(describeExcused(newest))}.</p>`}
 ${open!.length === 0 ? '' : `<h2>Failures</h2>\n${list(open!)}`}
 <div class="charts">
 ${chartsOf(trend)
-  .map((chart) => chartOf(days, chart))
+  .map((chart) => renderChart(days, chart))
   .join('\n')}
 </div>
-${mended!.length === 0 ? '' : `<h2>Fixed</h2>\n${list(mended!)}`}
+${fixed!.length === 0 ? '' : `<h2>Fixed</h2>\n${list(fixed!)}`}
 <h2>Versions</h2>
 ${versionTable(versions)}
 </article>`;
@@ -79,18 +79,18 @@ function chartsOf({ days, versions }: Trend): readonly Chart[] {
     ...versions.flatMap(({ missing }) => missing),
   ]);
   return [
-    { title: 'Seeds per day', valueOf: ({ runs }) => runs, wordsOf: compact, tellsFailures: true },
-    { title: 'Events per day', valueOf: ({ events }) => events, wordsOf: compact },
+    { title: 'Seeds per day', valueOf: ({ runs }) => runs, format: compact, marksFailures: true },
+    { title: 'Events per day', valueOf: ({ events }) => events, format: compact },
     {
       title: 'Events per second',
       valueOf: ({ events, elapsedMs }) => events / (Math.max(elapsedMs, 1) / 1_000),
-      wordsOf: compact,
+      format: compact,
     },
     {
       title: 'Coverage points reached',
       valueOf: ({ reached }) => reached.length,
-      wordsOf: (value) => `${value} of ${names.size}`,
-      most: names.size,
+      format: (value) => `${value} of ${names.size}`,
+      max: names.size,
     },
   ];
 }
@@ -101,7 +101,7 @@ function list(failures: readonly FailureTrend[]): string {
 
 function failure(one: FailureTrend): string {
   const { property, kind, first, last, gone } = one;
-  const { name, reason } = stateOf(one);
+  const { name, reason } = describeState(one);
   // Fixed failures are already under a heading that says so.
   const state =
     gone?.isMended === true
@@ -110,28 +110,28 @@ function failure(one: FailureTrend): string {
   const command = gone === null ? commandLine(`replay ${fileTarget(last.file)}`) : null;
   return `<li><h3>${text(property)} <span class="faint">(${text(kind)})</span>${state}</h3>
 <p>${text(capital(reason))}.</p>
-<p class="faint">First ${text(sightingWords(first))}, last ${text(sightingWords(last))}</p>
+<p class="faint">First ${text(describeSighting(first))}, last ${text(describeSighting(last))}</p>
 ${command === null ? '' : `<p><code>${text(command)}</code></p>`}</li>`;
 }
 
 function versionTable(versions: readonly Version[]): string {
-  const rows = versions.slice(-MOST_VERSIONS).toReversed();
-  const tellsMissing = rows.some(({ missing }) => missing.length > 0);
+  const rows = versions.slice(-MAX_VERSIONS).toReversed();
+  const showsMissing = rows.some(({ missing }) => missing.length > 0);
   const others = versions.length - rows.length;
   const more = others === 0 ? '' : `\n<p class="faint">and ${plural(others, 'version')} before</p>`;
   const table = `<table>
-<thead><tr><th scope="col">version</th><th scope="col">since</th><th scope="col" class="number">runs</th><th scope="col" class="number">violations</th>${tellsMissing ? '<th scope="col">never reached</th>' : ''}</tr></thead>
+<thead><tr><th scope="col">version</th><th scope="col">since</th><th scope="col" class="number">runs</th><th scope="col" class="number">violations</th>${showsMissing ? '<th scope="col">never reached</th>' : ''}</tr></thead>
 <tbody>
-${rows.map((version) => row(version, tellsMissing)).join('\n')}
+${rows.map((version) => row(version, showsMissing)).join('\n')}
 </tbody></table>`;
   return `${wideHtml('Versions', table)}${more}`;
 }
 
-function row(version: Version, tellsMissing: boolean): string {
+function row(version: Version, showsMissing: boolean): string {
   const { firstMs, runs, violations, missing } = version;
   const bad = violations > 0 ? ' bad' : '';
   const never = missing.length > 3 ? plural(missing.length, 'coverage point') : missing.join(', ');
-  return `<tr><td>${text(versionName(version))}</td><td>${dateWords(firstMs)}</td><td class="number">${grouped(runs)}</td><td class="number${bad}">${grouped(violations)}</td>${tellsMissing ? `<td>${text(never)}</td>` : ''}</tr>`;
+  return `<tr><td>${text(versionName(version))}</td><td>${formatDate(firstMs)}</td><td class="number">${grouped(runs)}</td><td class="number${bad}">${grouped(violations)}</td>${showsMissing ? `<td>${text(never)}</td>` : ''}</tr>`;
 }
 
 /**
@@ -141,17 +141,17 @@ function row(version: Version, tellsMissing: boolean): string {
 export interface Chart {
   readonly title: string;
   readonly valueOf: (day: Day) => number;
-  readonly wordsOf: (value: number) => string;
+  readonly format: (value: number) => string;
   /** The top of the scale; by default the highest value. */
-  readonly most?: number;
+  readonly max?: number;
   /** Whether to highlight days with a violation. */
-  readonly tellsFailures?: true;
+  readonly marksFailures?: true;
 }
 
 /** As many bars as fit on a phone. */
-const MOST_DAYS = 90;
+const MAX_DAYS = 90;
 /** Keeps a single bar from filling the page. */
-const FEWEST_DAYS = 14;
+const MIN_DAYS = 14;
 const DAY_MS = 24 * 3_600_000;
 const HEIGHT = 40;
 
@@ -159,30 +159,30 @@ const HEIGHT = 40;
 export function spanOf(days: readonly Day[]): { readonly first: string; readonly count: number } {
   const [start, end] = [days[0]!, days.at(-1)!].map(({ date }) => Date.parse(date));
   const all = Math.round((end! - start!) / DAY_MS) + 1;
-  const count = Math.min(MOST_DAYS, Math.max(FEWEST_DAYS, all));
+  const count = Math.min(MAX_DAYS, Math.max(MIN_DAYS, all));
   return { first: new Date(end! - (count - 1) * DAY_MS).toISOString().slice(0, 10), count };
 }
 
 /** Renders a figure whose caption has the value of the last day. */
-export function chartOf(days: readonly Day[], chart: Chart): string {
-  const { title, valueOf, wordsOf, most } = chart;
+export function renderChart(days: readonly Day[], chart: Chart): string {
+  const { title, valueOf, format, max } = chart;
   const { first, count } = spanOf(days);
   const shown = days.filter(({ date }) => date >= first);
   const values = shown.map(valueOf);
   const highest = Math.max(...values);
-  const top = Math.max(most ?? highest, 1);
+  const top = Math.max(max ?? highest, 1);
   const bars = shown.map((day, i) => {
     const place = Math.round((Date.parse(day.date) - Date.parse(first)) / DAY_MS);
     const height = Math.max((values[i]! / top) * HEIGHT, 0.5);
-    const failed = chart.tellsFailures === true && day.violations > 0;
-    const words = `${day.date}: ${wordsOf(values[i]!)}${failed ? ', with violations' : ''}`;
+    const failed = chart.marksFailures === true && day.violations > 0;
+    const words = `${day.date}: ${format(values[i]!)}${failed ? ', with violations' : ''}`;
     const box = `x="${place + 0.1}" y="${round(HEIGHT - height)}" width="0.8" height="${round(height)}"`;
     return `<rect${failed ? ' class="failed"' : ''} ${box}><title>${escapeHtml(words)}</title></rect>`;
   });
-  const last = wordsOf(values.at(-1)!);
-  const range = `between ${wordsOf(Math.min(...values))} and ${wordsOf(highest)}`;
+  const last = format(values.at(-1)!);
+  const range = `between ${format(Math.min(...values))} and ${format(highest)}`;
   const failedDays = shown.filter(({ violations }) => violations > 0).length;
-  const isMarked = chart.tellsFailures === true && failedDays > 0;
+  const isMarked = chart.marksFailures === true && failedDays > 0;
   const legend = isMarked ? '<span class="bad">violations</span>' : '';
   const marked = isMarked ? `; violations on ${plural(failedDays, 'day')}` : '';
   const label = `${title}, ${first} to ${shown.at(-1)!.date}: ${last} on the last day, ${range}${marked}`;

@@ -14,7 +14,7 @@ import { grouped, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** How many days and failures are listed. The page has more, and the JSON file has all. */
-const MOST_ROWS = 14;
+const MAX_ROWS = 14;
 
 export function printTrends(terminal: Terminal, { trends }: Trends): void {
   trends.forEach((trend, i) => {
@@ -25,9 +25,9 @@ export function printTrends(terminal: Terminal, { trends }: Trends): void {
 
 function printTrend(terminal: Terminal, trend: Trend): void {
   const newest = trend.versions.at(-1)!;
-  terminal.out(terminal.style('bold', printable(subjectWords(trend))));
+  terminal.out(terminal.style('bold', printable(describeSubject(trend))));
   const style = newest.violations === 0 ? 'green' : 'red';
-  const words = `${foundWords(newest)}: ${boundWords(newest)}, with 95 % confidence`;
+  const words = `${describeViolations(newest)}: ${describeBound(newest)}, with 95 % confidence`;
   for (const line of wrap(words, 78)) terminal.out(`  ${terminal.style(style, line)}`);
   if (newest.excused > 0) terminal.out(`  ${terminal.style('yellow', describeExcused(newest))}`);
   terminal.out('');
@@ -40,14 +40,14 @@ const HEAD = ['day', 'seeds', 'events', 'events/s', 'coverage', 'violations'];
 function printDays(terminal: Terminal, { days, versions }: Trend): void {
   const all = days.flatMap(({ reached }) => reached);
   const situations = new Set([...all, ...versions.flatMap(({ missing }) => missing)]).size;
-  const rows = days.slice(-MOST_ROWS).map((day) => rowOf(day, situations));
+  const rows = days.slice(-MAX_ROWS).map((day) => rowOf(day, situations));
   const widths = HEAD.map((title, column) =>
     Math.max(title.length, ...rows.map((row) => row[column]!.length)),
   );
   for (const row of [HEAD, ...rows]) {
     terminal.out(`  ${row.map((cell, column) => cell.padStart(widths[column]!)).join('  ')}`);
   }
-  const before = days.length - MOST_ROWS;
+  const before = days.length - MAX_ROWS;
   if (before > 0) terminal.out(`  and ${grouped(before)} days before`);
 }
 
@@ -65,22 +65,22 @@ function rowOf(day: Day, situations: number): readonly string[] {
 }
 
 function printFailures(terminal: Terminal, { failures }: Trend): void {
-  for (const failure of failures.slice(0, MOST_ROWS)) {
+  for (const failure of failures.slice(0, MAX_ROWS)) {
     const { property, kind, first, last, gone } = failure;
-    const { name, reason } = stateOf(failure);
+    const { name, reason } = describeState(failure);
     const style = gone === null ? 'red' : gone.isMended ? 'green' : 'yellow';
     terminal.out('');
     terminal.out(`  ${printable(property)} (${printable(kind)}): ${terminal.style(style, name)}`);
-    terminal.out(`    first ${sightingWords(first)}, last ${sightingWords(last)}`);
+    terminal.out(`    first ${describeSighting(first)}, last ${describeSighting(last)}`);
     for (const line of wrap(reason, 76)) terminal.out(`    ${line}`);
     if (gone === null) terminal.out(`    ${commandLine(`replay ${fileTarget(last.file)}`)}`);
   }
-  const others = failures.length - MOST_ROWS;
+  const others = failures.length - MAX_ROWS;
   if (others > 0) terminal.out(`\n  and ${grouped(others)} other failures`);
 }
 
 /** `raft, scenario chaos, 3 to 5 servers` */
-export function subjectWords({ peer, asked }: Trend): string {
+export function describeSubject({ peer, asked }: Trend): string {
   const { scenario, peersMin: min, peersMax: max, rules } = asked;
   const servers = min === max ? plural(min, 'server') : `${min} to ${max} servers`;
   const choice = rules === '{}' ? '' : `, checks ${rules}`;
@@ -94,7 +94,7 @@ export function versionName({ commit, code, raftSim }: Version): string {
 }
 
 /** `no violation in 3,204,112 runs of 4f2a91c0` */
-export function foundWords(version: Version): string {
+export function describeViolations(version: Version): string {
   const { runs, violations } = version;
   const name = versionName(version);
   if (violations === 0) return `no violation in ${plural(runs, 'run')} of ${name}`;
@@ -106,7 +106,7 @@ export function describeExcused({ excused }: Version): string {
 }
 
 /** `fewer than 1 run in 1,000,000 fails`. Rounding only ever weakens the claim. */
-export function boundWords({ bound }: Version): string {
+export function describeBound({ bound }: Version): string {
   if (bound > 0.1) return `fewer than ${Math.ceil(bound * 100)} % of runs fail`;
   return `fewer than 1 run in ${plain(1 / bound)} fails`;
 }
@@ -118,11 +118,11 @@ function plain(value: number): string {
 }
 
 /** `2026-12-20 (4f2a91c0)` */
-export function sightingWords({ atMs, version }: Sighting): string {
-  return `${dateWords(atMs)} (${versionName(version)})`;
+export function describeSighting({ atMs, version }: Sighting): string {
+  return `${formatDate(atMs)} (${versionName(version)})`;
 }
 
-export function dateWords(atMs: number): string {
+export function formatDate(atMs: number): string {
   return new Date(atMs).toISOString().slice(0, 10);
 }
 
@@ -133,7 +133,7 @@ export interface State {
 }
 
 /** Describes whether a failure is gone, as far as the runs can show. */
-export function stateOf({ gone, took }: FailureTrend): State {
+export function describeState({ gone, took }: FailureTrend): State {
   const often = `seen once in ${plural(took, 'run')}`;
   if (gone === null) return { name: 'still there', reason: often };
   const { since, runs, luck, isMended } = gone;

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { leaveResult } from '../../../campaign/history/testing.ts';
+import { writeFakeResult } from '../../../campaign/history/testing.ts';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { boundWords, compact } from './report.ts';
+import { describeBound, compact } from './report.ts';
 
 let folder: string;
 let history: string;
@@ -16,8 +16,13 @@ beforeEach(() => {
 const COMMIT = '4f2a91c0'.repeat(5);
 
 test('nights without a violation', async () => {
-  leaveResult(history, { date: '2026-03-01', first: 1, runs: 1_200_000, commit: COMMIT });
-  leaveResult(history, { date: '2026-03-02', first: 1_200_001, runs: 2_000_000, commit: COMMIT });
+  writeFakeResult(history, { date: '2026-03-01', first: 1, runs: 1_200_000, commit: COMMIT });
+  writeFakeResult(history, {
+    date: '2026-03-02',
+    first: 1_200_001,
+    runs: 2_000_000,
+    commit: COMMIT,
+  });
   const { code, out } = await run('trends', history);
   expect(code).toBe(0);
   expect(out.split('\n')).toEqual([
@@ -32,7 +37,7 @@ test('nights without a violation', async () => {
 });
 
 test('excused violations are shown, and do not count as failures', async () => {
-  leaveResult(history, { date: '2026-03-01', first: 1, runs: 100, commit: COMMIT, excused: 2 });
+  writeFakeResult(history, { date: '2026-03-01', first: 1, runs: 100, commit: COMMIT, excused: 2 });
   const html = join(folder, 'a.html');
   const { out } = await run('trends', history, '--html', html);
   expect(out).toContain('no violation in 100 runs');
@@ -42,8 +47,8 @@ test('excused violations are shown, and do not count as failures', async () => {
 
 test('failures, as page and as data too', async () => {
   const failures = { '<b>Vote</b>': 40 };
-  leaveResult(history, { date: '2026-03-01', first: 1, runs: 100, commit: COMMIT, failures });
-  leaveResult(history, { date: '2026-03-02', first: 1, runs: 100, commit: 'bbbbbbb2' });
+  writeFakeResult(history, { date: '2026-03-01', first: 1, runs: 100, commit: COMMIT, failures });
+  writeFakeResult(history, { date: '2026-03-02', first: 1, runs: 100, commit: 'bbbbbbb2' });
   const [html, json] = [join(folder, 'a.html'), join(folder, 'a.json')];
   const { code, out } = await run('trends', history, '--html', html, '--json', json);
   expect(code).toBe(0);
@@ -84,7 +89,7 @@ test.each([
 });
 
 test('a bound is rounded conservatively', () => {
-  const words = (bound: number): string => boundWords({ bound } as never);
+  const words = (bound: number): string => describeBound({ bound } as never);
   expect(words(1 / 167_999)).toBe('fewer than 1 run in 160,000 fails');
   expect(words(0.0501)).toBe('fewer than 1 run in 19 fails');
   expect(words(0.423)).toBe('fewer than 43 % of runs fail');

@@ -1,7 +1,7 @@
 /** `raft-sim trends`: summarises a history of campaigns. */
 import type { Command } from 'commander';
 import { readHistory } from '../../../campaign/history/history.ts';
-import { trendsOf, type Trends } from '../../../campaign/history/trends.ts';
+import { computeTrends, type Trends } from '../../../campaign/history/trends.ts';
 import { printable, RaftSimError, jsonText } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { filled } from '../../options/filled.ts';
@@ -57,7 +57,7 @@ function trends(terminal: Terminal, directory: string, { html, json }: TrendsFla
   if (html !== undefined && json !== undefined) {
     requireOther('--json', json, [html], 'another file than that of --html');
   }
-  const all = trendsOf(readHistory(directory));
+  const all = computeTrends(readHistory(directory));
   printUnread(terminal, all.unread);
   if (all.trends.length === 0) {
     const expected = 'results of fuzz --since or fuzz --results';
