@@ -97,10 +97,10 @@ export const bugsKind: CampaignKind<TrialRequest, TrialsState, TrialsOutcome, ne
 };
 
 /** The stored state of a completed campaign. */
-export function toTrialsState({ request, trials: hunts, elapsedMs }: TrialsOutcome): TrialsState {
+export function toTrialsState({ request, trials, elapsedMs }: TrialsOutcome): TrialsState {
   const first = Number(trialRange(request).first);
   return {
-    hunts: hunts.map(({ caught: found, events, runs, limited, seconds }, i) => {
+    hunts: trials.map(({ caught: found, events, runs, limited, seconds }, i) => {
       return { number: first + i, caught: found, events, runs, limited, seconds };
     }),
     elapsedMs,

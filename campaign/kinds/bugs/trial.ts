@@ -115,7 +115,7 @@ export interface TrialResult {
 /** What a trial knows about a planted bug. It deliberately omits how to provoke the bug. */
 export type TrialTarget = Pick<PlantedBug, 'name' | 'peer' | 'peers'>;
 
-/** What all hunts of a request have in common. */
+/** What all trials of a request have in common. */
 export type TrialConditions = Pick<
   TrialRequest,
   'cap' | 'peersMin' | 'peersMax' | 'series' | 'rules'

@@ -23,7 +23,7 @@ import { commandLine, seedTarget } from '../../terminal/commands.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, label, plural, rateWords } from '../../terminal/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../terminal/watch.ts';
+import { underWatch, type Display } from '../../output/watch.ts';
 
 /** Its runs are timed, which `within` needs. */
 const DEFAULT_SCENARIO = 'chaos';

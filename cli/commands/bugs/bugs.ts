@@ -30,7 +30,7 @@ import {
 import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, perSecond, plural, invocation } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display } from '../../terminal/watch.ts';
+import { underWatch, type Display } from '../../output/watch.ts';
 import { checkPage } from './page.ts';
 import { reportTrials } from './report.ts';
 

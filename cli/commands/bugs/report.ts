@@ -257,7 +257,14 @@ function jsonOf(
   tables: readonly OracleSummary[],
 ): string {
   const text = JSON.stringify(
-    { engine: thisEngine(), request, unwatched: unwatchedIn(request), isComplete, tables, hunts: trials },
+    {
+      engine: thisEngine(),
+      request,
+      unwatched: unwatchedIn(request),
+      isComplete,
+      tables,
+      hunts: trials,
+    },
     (_, value: unknown) => (typeof value === 'bigint' ? value.toString() : value),
     2,
   );

@@ -37,7 +37,7 @@ import { printUnwritten } from '../../report/campaign.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, perSecond, invocation } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display } from '../../terminal/watch.ts';
+import { underWatch, type Display } from '../../output/watch.ts';
 import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
 import { filled } from '../../options/filled.ts';
 

@@ -39,7 +39,7 @@ import {
 } from '../../options/shard.ts';
 import { drawnBy, readWatched, runOf, type TargetRun } from '../../options/target.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display } from '../../terminal/watch.ts';
+import { underWatch, type Display } from '../../output/watch.ts';
 import { filled } from '../../options/filled.ts';
 
 const CRASH_POINTS_HELP = filled(`

@@ -2,6 +2,8 @@
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
+import { edit } from '../../../test/journals.ts';
+import { findResults } from '../../../campaign/journal/merge.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
 
@@ -38,4 +40,14 @@ test('a part that is done again says what it came to', async () => {
   expect(err).toContain('resuming campaign-');
   expect(out).toContain('seeds 11..20 (shard 2 of 3): 10 runs');
   expect(code).toBe(1);
+});
+
+test('a stored failure that does not reproduce is a divergence (exit code 4)', async () => {
+  const other = temporaryFolder();
+  await run(...'fuzz --scenario calm --seeds 1..1 --peers 3 --results'.split(' '), other);
+  const failure = { seed: '1', property: 'Vote Once', kind: 'local' };
+  const failures = [{ ...failure, hash: '0'.repeat(16), signature: '0'.repeat(16) }];
+  edit(findResults([other])[0]!, ['done', 'failures'], failures);
+  const { code, err } = await run('merge', other);
+  expect([code, err]).toEqual([4, expect.stringMatching(/E_DIVERGED.*seed 1 \(pass\)/)]);
 });

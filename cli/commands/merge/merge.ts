@@ -39,7 +39,7 @@ import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, invocation, plural, shellQuote } from '../../terminal/format.ts';
 import { printError } from '../../terminal/print-error.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display, type ProgressHost } from '../../terminal/watch.ts';
+import { underWatch, type Display, type ProgressHost } from '../../output/watch.ts';
 import { checkPage } from '../bugs/page.ts';
 import { reportTrials } from '../bugs/report.ts';
 import { checkFiles, reportCoverage } from '../coverage/report.ts';
@@ -71,6 +71,7 @@ interface MergeFlags {
   readonly campaign?: string;
   readonly report?: string;
   readonly code?: boolean;
+  readonly shrink?: boolean;
   readonly regressions?: string;
   readonly strict?: true;
   readonly verbose?: true;
@@ -137,6 +138,7 @@ export function addMergeCommand(
       outputDirectory('--report'),
     )
     .option('--no-code', "fuzz: omit the peer's code from these pages")
+    .option('--no-shrink', 'fuzz: print failures without shrinking them')
     .option('--regressions <directory>', 'fuzz: directory of schedules to replay first')
     .option('--strict', 'fuzz, coverage: fail if something that should have been tested was not')
     .option('--verbose', 'fuzz: also print the counts of faults, coverage points and invariants')
@@ -285,6 +287,7 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
     work: plural(merged.parts, 'shard'),
     strict: strict || flags.strict === true,
     verbose: flags.verbose === true,
+    shrink: flags.shrink !== false,
     journal: null,
     pages: pagesOf(flags),
     missing: missingWords(merged),

@@ -34,7 +34,9 @@ beforeAll(async () => {
 /** Copies of some parts, in a folder of their own. */
 function copiesOf(kind: string, parts: readonly number[] = [1, 2, 3]): readonly string[] {
   const folder = temporaryFolder();
-  const paths = readdirSync(join(results, kind)).map((name) => join(results, kind, name));
+  const paths = readdirSync(join(results, kind))
+    .filter((name) => name.endsWith('.journal'))
+    .map((name) => join(results, kind, name));
   return parts.map((part) => {
     const isPart = (path: string): boolean => {
       const { request } = JSON.parse(readFileSync(path, 'utf8')) as {
