@@ -263,7 +263,7 @@ describe('the contract', () => {
     const peer = { ...raft, claims: () => claims } as Peer;
     const { violation } = runSchedule(peer, calm());
     expect(violation).toMatchObject({ property: 'Peer Contract', code: 'claimed-nonsense' });
-    expect(violation!.message).toContain(`claims ${text}, not null`);
+    expect(violation!.message).toContain(`found ${text}, expected null`);
   });
 
   test('what draws or looks at the clock is caught outside of step as well', () => {
