@@ -1,81 +1,448 @@
-/** Records the run that a command, an editor or an agent names. */
-import { Command } from 'commander';
+/**
+ * Opens the run that a command, an editor or an agent names: a seed, a schedule file, a lab run
+ * file or a trace. {@link resolveRun} reads the target, {@link checkRun} compares a run with what
+ * its file recorded, and {@link openRun} does both and records the run for a debugger.
+ *
+ * A file is stale if its run no longer matches the recorded one. All commands apply one policy:
+ *
+ * - If the peer's code has changed, a difference is expected. The file opens with a note.
+ * - Otherwise a decision that does not apply is E_INAPPLICABLE, and a timed schedule or a trace
+ *   that takes other steps is E_DIVERGED. `--lenient` turns both into a note.
+ * - If every decision applies but the result differs, or another engine version wrote the file,
+ *   it opens with a note.
+ */
+import type { Option } from 'commander';
 import { z } from 'zod';
-import { configUnderTest, subjectUnderTest } from '../../project/config/under-test.ts';
+import { partingIn, unrepeated } from '../../campaign/failures/nondeterminism.ts';
+import { compare, requireApplicable, type Comparison } from '../../campaign/failures/replay.ts';
+import { isLabRunFile, openLabRun, type OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
+import { describeValue, didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
+import { configUnderTest, originOf, subjectUnderTest } from '../../project/config/under-test.ts';
+import { labRunIsNoSchedule } from '../../project/files/read-schedule.ts';
+import { readTextFile } from '../../project/files/read-text.ts';
+import { recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
+import { parseTrace } from '../../record/exports/trace/parse.ts';
+import { TRACE_FORMAT, type Trace } from '../../record/exports/trace/trace.ts';
+import { compareTrace, scheduleOfTrace } from '../../record/exports/trace/verify.ts';
+import { describeDecision } from '../../record/format/decisions.ts';
+import { describeReason } from '../../record/format/reasons.ts';
 import { Recording } from '../../record/recording.ts';
-import type { Expectation } from '../../sim/schedule/file/schedule-file.ts';
-import { plural } from '../terminal/format.ts';
-import { labRunOf } from './lab-run.ts';
-import { usage } from './parse.ts';
-import { runOf, withTarget, type TargetFlags } from './target.ts';
+import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import type { RunResult } from '../../sim/run.ts';
+import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { commandLine, fileTarget, ruleOptions, seedTarget } from '../terminal/commands.ts';
+import { grouped, invocation, label, plural, shellQuote } from '../terminal/format.ts';
+import { choiceOf, withOption, withoutOption } from './rules.ts';
+import { defaultScenario, peersOfSeed, scenarioOfSeed, strategyOption } from './scenario.ts';
+import {
+  applyRuleFlags,
+  drawnBy,
+  readWatched,
+  runOf,
+  usageError,
+  type TargetFlags,
+} from './target.ts';
+
+export interface RunOptions extends TargetFlags {
+  /** The name of the command, for error messages. */
+  readonly command: string;
+}
+
+/** A target that has been read and validated, but not run. */
+export type ResolvedRun = {
+  /** Names the run in messages: `seed 42`, or the path of the file. */
+  readonly source: string;
+  /** The shell-quoted arguments with which another command opens the same run. */
+  readonly args: string;
+  readonly options: RunOptions;
+} & (
+  | ({ readonly kind: 'seed'; readonly seed: bigint } & Runnable)
+  | ({
+      readonly kind: 'schedule';
+      readonly file: ScheduleFile;
+      /** Whether the options enable other invariants than the file was recorded with. */
+      readonly hasOtherRules: boolean;
+    } & Runnable)
+  | { readonly kind: 'trace'; readonly trace: Trace }
+  | { readonly kind: 'lab' }
+);
+
+/** A schedule, and the scenario whose peer runs it. */
+export interface Runnable {
+  readonly scenario: Scenario;
+  readonly schedule: Schedule;
+}
+
+/** How a run compares with the file that it came from. */
+export interface FileStatus {
+  /** Report rows that describe the comparison. Safe to print, and empty for a seed. */
+  readonly rows: readonly string[];
+  /** Whether the run differs from the file, so that every command should print the rows. */
+  readonly isStale: boolean;
+  /** The E_DIVERGED error, if the run differs although no change of code explains it. */
+  readonly divergence: RaftSimError | null;
+}
 
 export interface OpenedRun {
+  readonly resolved: ResolvedRun;
   readonly recording: Recording;
-  /** The outcome that its file recorded, if there is one. */
-  readonly expect: Expectation | null;
+  /** The rows of {@link FileStatus} if the file is stale, otherwise none. */
+  readonly notes: readonly string[];
 }
 
-/** The run of a seed, of a schedule file, or of the lab. Throws RaftSimError. */
-export async function openRun(
-  command: string,
-  target: string,
-  flags: TargetFlags,
-): Promise<OpenedRun> {
-  const labRun = await labRunOf(command, target, flags);
-  if (labRun !== null) return { recording: labRun.recording, expect: labRun.file.expect };
-  if (subjectUnderTest().peer === null) {
-    throw usage(command, target, 'a file that the lab has written, as the peer is in its style');
+/**
+ * Reads a target. Throws RaftSimError: E_USAGE for options that do not apply to this kind of
+ * target, and the errors of `readSchedule` and `parseTrace`.
+ */
+export function resolveRun(target: string, options: RunOptions): ResolvedRun {
+  const { command, lenient } = options;
+  const seed = drawnBy(command, target, options)?.seed;
+  if (seed === undefined && isLabRunFile(target)) {
+    rejectLabOptions(target, options);
+    return { kind: 'lab', source: target, args: fileTarget(target), options };
   }
-  const { scenario, schedule, expect } = runOf(command, target, flags);
-  return { recording: new Recording(scenario.peer, schedule), expect };
+  if (subjectUnderTest().peer === null) {
+    const message = `${command}: a lab-style peer can open only the files that 'lab' writes`;
+    throw usageError(command, target, 'a lab run file', message);
+  }
+  if (seed !== undefined) {
+    if (lenient) throw usageError('--lenient', target, 'a file', '--lenient applies to files only');
+    const { scenario, schedule, source } = runOf(command, target, options);
+    const args = seedTarget(seed, scenario.name, schedule.config);
+    return { kind: 'seed', seed, scenario, schedule, source, args, options };
+  }
+  const flags = `${ruleOptions(choiceOf(options))}${lenient ? ' --lenient' : ''}`;
+  const common = { source: target, args: fileTarget(target) + flags, options };
+  const text = readTextFile(target, 'a schedule file');
+  if (text.startsWith(`{"format":"${TRACE_FORMAT}"`)) {
+    return { ...common, kind: 'trace', trace: parseTrace(text, target) };
+  }
+  const { file, scenario, hasOtherRules } = readWatched(target, options);
+  return { ...common, kind: 'schedule', file, scenario, schedule: file.schedule, hasOtherRules };
 }
 
-/** Whoever looks for a failure should know if this is not the run in which it was seen. */
-export function warningsOf({ recording: { result }, expect }: OpenedRun): string[] {
-  const skipped = result.inapplicable.length;
-  const warnings =
-    skipped === 0 ? [] : [`${plural(skipped, 'decision')} no longer applied: see replay.`];
-  if (expect === null || expect.hash === result.hash) return warnings;
-  return [
-    ...warnings,
-    `This is not the run that the file recorded (${expect.property ?? expect.verdict}, hash ${expect.hash}): the peer, the checks or the simulator has changed since.`,
+function rejectLabOptions(target: string, options: RunOptions): void {
+  const config = configUnderTest();
+  const rejected = [
+    ['--lenient', options.lenient],
+    ['--end-to-end', options.endToEnd],
+    // Values from the configuration file are meant for other commands, so they are no error.
+    ['--without', options.without === config.without ? undefined : options.without],
+    ['--with', options.with === config.with ? undefined : options.with],
+  ].find(([, value]) => value !== undefined);
+  if (rejected === undefined) return;
+  const option = String(rejected[0]);
+  const message = `${option} does not apply to a lab run`;
+  throw usageError(option, target, 'a schedule file or a seed', message);
+}
+
+/**
+ * The schedule of a resolved run. Throws RaftSimError: E_USAGE for a lab run, which has none, and
+ * E_UNKNOWN_SCENARIO for a trace of an unknown scenario or of another peer.
+ */
+export function toRunnable(resolved: ResolvedRun): Runnable {
+  if (resolved.kind === 'lab') throw labRunIsNoSchedule(resolved.source);
+  if (resolved.kind !== 'trace') return resolved;
+  const { header } = resolved.trace;
+  const name = header.schedule.scenario;
+  const scenario = scenarioNamed(name);
+  if (scenario === undefined || scenario.peer.name !== header.peer.name) {
+    const names = scenarios.map((each) => each.name);
+    throw new RaftSimError('E_UNKNOWN_SCENARIO', {
+      source: resolved.source,
+      path: 'line 1.schedule.scenario',
+      found: describeValue(name),
+      expected: `the name of a scenario with the peer ${describeValue(header.peer.name)}, as shown by raft-sim list`,
+      hint:
+        scenario === undefined
+          ? didYouMean(name, names)
+          : 'Add --peer FILE, the module that exports this peer.',
+    });
+  }
+  const schedule = scheduleOfTrace(header, (seed, peers) => scenario.draw(seed, peers));
+  return { scenario, schedule: applyRuleFlags(schedule, resolved.options) };
+}
+
+/**
+ * Resolves a target, runs it and applies the policy for stale files. Throws RaftSimError as
+ * {@link resolveRun} and {@link recordResolved} do.
+ */
+export function openRun(target: string, options: RunOptions): Promise<OpenedRun> {
+  return recordResolved(resolveRun(target, options));
+}
+
+/**
+ * Records a resolved run. Throws RaftSimError: E_INAPPLICABLE or E_DIVERGED for a stale file,
+ * E_TOO_LARGE for more than `maxEvents` events, and E_NONDETERMINISM if two runs differ.
+ */
+export async function recordResolved(
+  resolved: ResolvedRun,
+  maxEvents = Infinity,
+): Promise<OpenedRun> {
+  const { source } = resolved;
+  if (resolved.kind === 'lab') {
+    const labRun = await openLabRun(source);
+    requireAtMost(maxEvents, labRun.recording.length, source);
+    const notes = acceptStatus(resolved, checkLabRun(labRun));
+    return { resolved, recording: labRun.recording, notes };
+  }
+  const { scenario, schedule } = toRunnable(resolved);
+  const { peer } = scenario;
+  if (resolved.kind === 'seed' && maxEvents === Infinity) {
+    return { resolved, recording: new Recording(peer, schedule), notes: [] };
+  }
+  // A plain run comes first: it yields the hash checkpoints, and it fits in memory at any length.
+  const run = recordRun(peer, schedule);
+  requireAtMost(maxEvents, run.result.events, source);
+  const recording = new Recording(peer, schedule);
+  if (recording.result.hash !== run.result.hash) {
+    const [first, second] = [`hash ${run.result.hash}`, `hash ${recording.result.hash}`];
+    throw unrepeated({ source, first, second, parting: partingIn(peer, schedule) });
+  }
+  return { resolved, recording, notes: acceptStatus(resolved, checkRun(resolved, run, recording)) };
+}
+
+function requireAtMost(maxEvents: number, events: number, source: string): void {
+  if (events <= maxEvents) return;
+  throw new RaftSimError('E_TOO_LARGE', {
+    source,
+    found: `a run of ${grouped(events)} events`,
+    expected: `at most ${grouped(maxEvents)}`,
+    hint: `${invocation()} replay with --from and --to prints part of it.`,
+  });
+}
+
+/** Returns the notes to print. Throws the divergence, unless the options are lenient. */
+export function acceptStatus({ options }: ResolvedRun, status: FileStatus): readonly string[] {
+  const { divergence, isStale, rows } = status;
+  if (divergence === null || options.lenient) return isStale ? rows : [];
+  const { source, path, found, expected, message } = divergence;
+  const hint = `${divergence.hint} --lenient opens the run as it is now.`;
+  throw new RaftSimError('E_DIVERGED', { source, path, found, expected, message, hint });
+}
+
+/**
+ * Compares a run of a resolved schedule with its file. A trace needs a recording, which is made
+ * unless one is passed. Throws RaftSimError E_INAPPLICABLE. A divergence is returned instead of
+ * thrown, so that `replay` can print the run first.
+ */
+export function checkRun(
+  resolved: ResolvedRun,
+  run: RecordedRun,
+  recording?: Recording,
+): FileStatus {
+  if (resolved.kind === 'trace') return checkTrace(resolved, recording);
+  if (resolved.kind !== 'schedule') return { rows: [], isStale: false, divergence: null };
+  const { file, source, options, hasOtherRules } = resolved;
+  const { result } = run;
+  let comparison: Comparison;
+  try {
+    comparison = compare(file, run, source);
+  } catch (error) {
+    if (error instanceof RaftSimError && error.code === 'E_DIVERGED') return diverged(error);
+    throw error;
+  }
+  // A run that matches its file exactly skipped the same decisions when it was recorded.
+  const isSame = comparison.kind === 'same';
+  if (!isSame && !options.lenient && !hasCodeChanged(file)) requireApplicable(result, source);
+  const { name } = resolved.scenario;
+  const scenario = name === defaultScenario().name ? '' : ` --scenario ${shellQuote(name)}`;
+  const lines = hasOtherRules ? [OTHER_RULES] : describeComparison(comparison, file, result);
+  return {
+    rows: [
+      ...labelled('File', lines),
+      ...describeSkipped(file.schedule, result, options.command === 'replay'),
+      ...suggestRetest(file, result, `fuzz${scenario}${ruleOptions(file.schedule.config)}`),
+    ],
+    isStale: !isSame && (comparison.kind !== 'unknown' || result.inapplicable.length > 0),
+    divergence: null,
+  };
+}
+
+/** The status of a lab run file. `openLabRun` has already thrown any divergence. */
+export function checkLabRun({ file, recording, comparison }: OpenedLabRun): FileStatus {
+  const { result } = recording;
+  const rows = [
+    ...labelled('File', describeComparison(comparison, file, result)),
+    ...suggestRetest(file, result, `lab ${file.test.name} --seeds 1..100${ruleOptions(file)}`),
   ];
+  return { rows, isStale: comparison.kind !== 'same', divergence: null };
 }
 
-/** Throws RaftSimError E_USAGE if an option asks for the cause or the violation of a run that has none. */
+/** Versions whose walks and verdicts differ from today's for some peers, with equal semantics. */
+const BEFORE_CORRECTIONS: readonly string[] = ['0.1.0', '0.2.0'];
+
+/** Whether the engine that wrote a trace may have run its schedule differently from this one. */
+export function isFromOtherEngine({ header: { engine } }: Trace): boolean {
+  return engine.semantics !== ENGINE_SEMANTICS || BEFORE_CORRECTIONS.includes(engine.version);
+}
+
+/** A trace has no digest of the peer's code, so only another engine excuses a difference. */
+function checkTrace(resolved: ResolvedRun & { kind: 'trace' }, given?: Recording): FileStatus {
+  const { trace, source, options } = resolved;
+  const status = (line: string, isStale: boolean): FileStatus => {
+    return { rows: labelled('File', [line]), isStale, divergence: null };
+  };
+  const stored = trace.header.schedule;
+  if (applyRuleFlags(stored, options) !== stored) return status(OTHER_RULES, true);
+  const { scenario, schedule } = toRunnable(resolved);
+  const difference = compareTrace(trace, given ?? new Recording(scenario.peer, schedule));
+  if (difference === null) return status('reproduced: the same events as in the trace', false);
+  const { event, recorded, found } = difference;
+  if (isFromOtherEngine(trace)) {
+    const version = printable(trace.header.engine.version);
+    const line = `NOT reproduced: the trace is from version ${version}, and this run differs from #${event} on`;
+    return status(line, true);
+  }
+  return diverged(
+    new RaftSimError('E_DIVERGED', {
+      source,
+      path: `event ${event}`,
+      found: found === null ? 'no such event' : `hash ${found}`,
+      expected: `hash ${recorded ?? 'none'} and the same steps, as the trace recorded`,
+      message: `${source}: the run differs from the trace at event #${event}`,
+      hint: 'The peer or the simulator has changed since, or the trace was edited.',
+    }),
+  );
+}
+
+function diverged(divergence: RaftSimError): FileStatus {
+  const lines = ['NOT reproduced: this is not the run that the file recorded', divergence.message];
+  return { rows: labelled('File', lines), isStale: true, divergence };
+}
+
+type Recorded = Pick<ScheduleFile, 'engine' | 'peer' | 'expect'>;
+
+/** False if either digest is unknown, as it is for the built-in peers. */
+function hasCodeChanged({ peer }: Recorded): boolean {
+  const { code } = originOf(peer);
+  return peer.code !== undefined && code !== undefined && code !== peer.code;
+}
+
+const OTHER_RULES = 'not compared: it was recorded with other invariants enabled';
+
+function describeComparison(comparison: Comparison, file: Recorded, result: RunResult): string[] {
+  const { engine, expect } = file;
+  const version = printable(`${engine.name} ${engine.version}`);
+  switch (comparison.kind) {
+    case 'unknown':
+      return ['records no outcome to compare with'];
+    case 'same':
+      return [`reproduced: the same events and verdict as recorded by ${version}`];
+    case 'other-semantics': {
+      const recorded = printable(expect?.property ?? expect?.verdict ?? '');
+      const words = comparison.reproduced ? 'reproduced' : 'NOT reproduced';
+      const why = `it comes from ${version} with engine semantics ${comparison.semantics}, this is ${ENGINE_SEMANTICS}, so the steps may differ`;
+      return [`${words}: it recorded ${recorded}; ${why}`];
+    }
+    case 'changed': {
+      const steps = comparison.sameSteps ? 'in the same steps' : 'in other steps';
+      const outcome = {
+        same: `reproduced, ${steps}`,
+        gone: 'the recorded violation is gone',
+        other: `NOT reproduced, ${steps}`,
+      }[comparison.outcome];
+      const { verdict, violation } = result;
+      const now = describeOutcome({ verdict, ...violation });
+      return [
+        `${outcome}: it recorded ${describeOutcome(expect!)}`,
+        ...(comparison.outcome === 'other' ? [`the run now ends in ${now}`] : []),
+        hasCodeChanged(file)
+          ? "the peer's code has changed since the file was written"
+          : `the peer, the checks or the file has changed since ${version} recorded it`,
+      ];
+    }
+  }
+}
+
+/** For example `a violation of Vote Once (local) by n1`. */
+function describeOutcome(outcome: {
+  readonly verdict: string;
+  readonly property?: string | null;
+  readonly kind?: string | null;
+  readonly peer?: number | null;
+}): string {
+  const { verdict, property, kind, peer } = outcome;
+  if (verdict !== 'violation') return verdict === 'limit' ? 'a limit' : 'a pass';
+  const by = peer ? ` by n${peer}` : '';
+  return `a violation of ${printable(property ?? '?')} (${kind ?? '?'})${by}`;
+}
+
+const MAX_SKIPPED_LISTED = 10;
+
+function describeSkipped(
+  { decisions = [] }: Schedule,
+  { inapplicable }: RunResult,
+  withList: boolean,
+): string[] {
+  if (inapplicable.length === 0) return [];
+  const count = `${grouped(inapplicable.length)} of ${plural(decisions.length, 'decision')}`;
+  const head = `${label('Skipped')}${count}, which no longer applied`;
+  if (!withList) return [head];
+  const list = inapplicable.slice(0, MAX_SKIPPED_LISTED).map(({ at, decision, reason }) => {
+    const text = `${describeDecision(decision)}: ${describeReason(reason)}`;
+    return `    decisions[${at}]: ${printable(text)}`;
+  });
+  const more = inapplicable.length - list.length;
+  return [`${head}:`, ...list, ...(more > 0 ? [`    and ${grouped(more)} more`] : [])];
+}
+
+/** Changed code may avoid the recorded run and still have the bug, so one pass proves little. */
+function suggestRetest({ expect }: Recorded, { verdict }: RunResult, command: string): string[] {
+  if (expect?.verdict !== 'violation' || verdict !== 'pass') return [];
+  const lines = ['one passing run does not prove a fix; test other seeds:', commandLine(command)];
+  return labelled('Next', lines);
+}
+
+function labelled(name: string, lines: readonly string[]): string[] {
+  return lines.map((line, i) => `${label(i === 0 ? name : '')}${line}`);
+}
+
+/** Throws RaftSimError E_USAGE if an option asks for the cause or violation of a passing run. */
 export function requireViolation(
-  { violation }: Recording,
-  {
-    atCause = false,
-    atViolation = false,
-  }: { readonly atCause?: boolean; readonly atViolation?: boolean },
+  { recording: { violation }, notes }: Pick<OpenedRun, 'recording' | 'notes'>,
+  { atCause, atViolation }: { readonly atCause?: boolean; readonly atViolation?: boolean },
 ): void {
-  if (violation !== null || !(atCause || atViolation)) return;
+  // The command that a failure report printed must still open the file after the fix.
+  if (violation !== null || notes.length > 0 || !(atCause || atViolation)) return;
   const option = atCause ? '--at-cause' : '--at-violation';
-  throw usage(option, 'a run that violates no property', 'one that does');
+  const message = `${option} needs a violation, but this run has none`;
+  throw usageError(option, 'a run without a violation', 'a failing run', message);
 }
 
-/** A run as JSON names it. */
+/** A target and its options, as DAP and MCP clients send them. */
 export const NamedRun = z.object({
   run: z
     .union([z.string().min(1), z.int().nonnegative()])
-    .describe('a seed, or the path of a schedule file'),
+    .describe('a seed, or the path of a schedule file or trace'),
   scenario: z.string().optional().describe('the scenario of a seed'),
-  strategy: z.string().optional().describe('the strategy that draws the run of a seed'),
+  strategy: z.string().optional().describe('the strategy that generates the run of a seed'),
   peers: z.int().optional().describe('the number of servers of a seed'),
-  endToEnd: z.boolean().optional().describe('check only the promises of Raft'),
-  without: z.array(z.string()).optional().describe('rules to leave out'),
-  with: z.array(z.string()).optional().describe('rules to check that are off by default'),
+  endToEnd: z.boolean().optional().describe('check only the end-to-end invariants'),
+  without: z.array(z.string()).optional().describe('invariants to disable'),
+  with: z.array(z.string()).optional().describe('opt-in invariants to enable'),
+  lenient: z.boolean().optional().describe('open a file even if its run no longer matches it'),
 });
 
-/** Like {@link openRun}; each field means what the option of its name means. */
+/** Like {@link openRun}. Each field is validated like the command-line option of its name. */
 export function openNamedRun(command: string, named: z.infer<typeof NamedRun>): Promise<OpenedRun> {
-  const args = (['scenario', 'strategy', 'peers', 'without', 'with'] as const).flatMap((name) =>
-    [named[name] ?? []].flat().map((value) => `--${name}=${value}`),
-  );
-  const parser = withTarget(new Command());
-  parser.parseOptions(named.endToEnd === true ? [...args, '--end-to-end'] : args);
-  const { without, with: asked } = configUnderTest();
-  const rules = { ...(without && { without }), ...(asked && { with: asked }) };
-  return openRun(command, String(named.run), { ...rules, ...parser.opts<TargetFlags>() });
+  const config = configUnderTest();
+  return openRun(String(named.run), {
+    command,
+    scenario: parseField(scenarioOfSeed(), named.scenario),
+    strategy: parseField(strategyOption(), named.strategy),
+    peers: parseField(peersOfSeed(), named.peers),
+    without: parseField(withoutOption(), named.without) ?? config.without,
+    with: parseField(withOption(), named.with) ?? config.with,
+    ...(named.endToEnd && { endToEnd: true }),
+    ...(named.lenient && { lenient: true }),
+  } as RunOptions);
+}
+
+function parseField(option: Option, value: string | number | string[] | undefined): unknown {
+  let parsed: unknown;
+  for (const each of [value ?? []].flat()) parsed = option.parseArg!(String(each), parsed);
+  return parsed;
 }

@@ -1,14 +1,14 @@
-/** The run that a command is about: what a seed draws, or what a schedule file holds. */
+/** The `<seed|file>` argument and its options. Commands open the run through open-run.ts. */
 import type { Command } from 'commander';
-import { readSchedule, type LoadedSchedule } from '../../project/files/read-schedule.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { readSchedule, type LoadedSchedule } from '../../project/files/read-schedule.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../scenarios/recipes/watched.ts';
+import type { Strategy } from '../../search/strategies/strategy.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
 import { choosesNothing, withRules } from '../../sim/schedule/rule-choice.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import type { Expectation } from '../../sim/schedule/file/schedule-file.ts';
-import type { Strategy } from '../../search/strategies/strategy.ts';
 import { parseSeedNumber, usage } from './parse.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption, type RuleFlags } from './rules.ts';
 import {
@@ -19,75 +19,76 @@ import {
   scenarioOfSeed,
   strategyOption,
 } from './scenario.ts';
-import { fileTarget, seedTarget } from '../terminal/commands.ts';
 
-/** What may stand beside a seed; rules also beside a file. */
+/** The invariant options apply to every target, `lenient` to files, and the others to seeds. */
 export interface TargetFlags extends RuleFlags {
   readonly scenario?: Scenario;
   readonly strategy?: Strategy;
   readonly peers?: number;
+  readonly lenient?: true;
 }
 
 export interface TargetRun {
   readonly scenario: Scenario;
   readonly schedule: Schedule;
-  /** For messages: `seed 42`, or the path of the file. */
+  /** Names the run in messages: `seed 42`, or the path of the file. */
   readonly source: string;
-  /** What the file says that the run came to; null if it says nothing, is none, or if other rules watch now. */
-  readonly expect: Expectation | null;
 }
 
-/** Gives `command` the argument and the options of a target. */
+/** Adds the target argument and its options to `command`. */
 export function withTarget(command: Command): Command {
   return command
-    .argument('<seed|file>', 'a decimal seed, or the path of a schedule file')
+    .argument('<seed|file>', 'a decimal seed, or the path of a schedule file or trace')
     .addOption(scenarioOfSeed())
     .addOption(strategyOption())
     .addOption(peersOfSeed())
     .addOption(endToEndOption())
     .addOption(withoutOption())
-    .addOption(withOption());
+    .addOption(withOption())
+    .option('--lenient', 'open a file even if its run no longer matches it');
 }
 
-/** The run that `target` names. Throws RaftSimError E_USAGE, and what reading a schedule file throws. */
+/** The schedule of a seed or schedule file. Throws E_USAGE, and the errors of `readSchedule`. */
 export function runOf(command: string, target: string, flags: TargetFlags): TargetRun {
   const drawn = drawnBy(command, target, flags);
   if (drawn === null) {
     const { file, scenario } = readWatched(target, flags);
-    return { scenario, schedule: file.schedule, source: target, expect: file.expect };
+    return { scenario, schedule: file.schedule, source: target };
   }
   const seed = toSeed(drawn.seed);
   const { scenario, peers } = drawn;
   const schedule = { scenario: scenario.name, seed, ...scenario.draw(seed, peers) };
-  return { scenario, schedule, source: `seed ${drawn.seed}`, expect: null };
+  return { scenario, schedule, source: `seed ${drawn.seed}` };
 }
 
 export interface WatchedFile extends LoadedSchedule {
-  readonly path: string;
-  /** Whether other rules watch than when it was recorded, so that its outcome says nothing: `file.expect` is null then. */
+  /** Whether the flags change which invariants are enabled. `file.expect` is null if they do. */
   readonly hasOtherRules: boolean;
 }
 
-/** The schedule file, watched by the rules that the flags choose. Throws what `readSchedule` throws. */
+/** Reads a schedule file and applies the invariant flags. Throws the errors of `readSchedule`. */
 export function readWatched(path: string, flags: RuleFlags): WatchedFile {
   const { file, scenario } = readSchedule(path);
+  const schedule = applyRuleFlags(file.schedule, flags);
+  if (schedule === file.schedule) return { file, scenario, hasOtherRules: false };
+  return { file: { ...file, schedule, expect: null }, scenario, hasOtherRules: true };
+}
+
+/** Returns `schedule` itself if the flags select the invariants that it already has. */
+export function applyRuleFlags(schedule: Schedule, flags: RuleFlags): Schedule {
   const choice = choiceOf(flags);
-  if (choosesNothing(choice)) return { path, file, scenario, hasOtherRules: false };
-  const config = withRules(file.schedule.config, choice);
-  // The configuration file leaves out the same rules each time.
-  if (rulesOf(config) === rulesOf(file.schedule.config)) {
-    return { path, file, scenario, hasOtherRules: false };
-  }
-  const watched = { ...file, schedule: { ...file.schedule, config }, expect: null };
-  return { path, file: watched, scenario, hasOtherRules: true };
+  if (choosesNothing(choice)) return schedule;
+  const config = withRules(schedule.config, choice);
+  // A configuration file passes the same flags on every run, including the recorded one.
+  return ruleKey(config) === ruleKey(schedule.config) ? schedule : { ...schedule, config };
 }
 
-/** For comparison; `withRules` keeps the order. */
-function rulesOf({ checks, without = [], with: asked = [] }: RuleChoice): string {
-  return JSON.stringify([checks, without, asked]);
+/** A string to compare choices by. `withRules` preserves the order of the names. */
+function ruleKey({ checks, without = [], with: enabled = [] }: RuleChoice): string {
+  return JSON.stringify([checks, without, enabled]);
 }
 
-/** The run that `target` names if it is a seed; null if it is a file. Throws RaftSimError E_USAGE. */
+/** The seed, scenario and size that `target` names, or null for a file. Throws E_USAGE. */
 export function drawnBy(
   command: string,
   target: string,
@@ -98,7 +99,7 @@ export function drawnBy(
     const seed = parseSeedNumber(target);
     if (seed === undefined) {
       const expected = 'a seed from 0 to 18446744073709551615, without leading zeros';
-      throw usage(command, target, expected, 'For a file of this name write ./ before it.');
+      throw usage(command, target, expected, 'To open a file of this name, write ./ before it.');
     }
     return {
       seed,
@@ -109,22 +110,24 @@ export function drawnBy(
   if (scenario !== undefined || strategy !== undefined || peers !== undefined) {
     const option =
       scenario !== undefined ? '--scenario' : strategy !== undefined ? '--strategy' : '--peers';
-    throw usage(
-      option,
-      target,
-      'a seed beside this option',
-      'A schedule file names its own scenario.',
-    );
+    const message = `${option} applies to seeds only: a file names its own scenario`;
+    throw usageError(option, target, 'a seed', message);
   }
   return null;
 }
 
-/** Whether `target` is meant as a seed, and not as a file. */
+/** Whether `target` names a seed rather than a file. */
 export function isSeed(target: string): boolean {
   return /^[0-9]+$/.test(target);
 }
 
-/** `target` as another command takes it, to run `schedule` again. */
-export function targetWords(target: string, { scenario, config }: Schedule): string {
-  return isSeed(target) ? seedTarget(BigInt(target), scenario, config) : fileTarget(target);
+/** An E_USAGE error whose message is a sentence rather than "found X, expected Y". */
+export function usageError(
+  source: string,
+  found: string,
+  expected: string,
+  message: string,
+  hint = '',
+): RaftSimError {
+  return new RaftSimError('E_USAGE', { source, found, expected, message, hint });
 }

@@ -54,8 +54,19 @@ let loaded: Readonly<Record<string, Loaded>>;
 beforeAll(async () => {
   const good = `import { createRaftPeer } from '${RAFT}';\nexport default createRaftPeer() as unknown;`;
   writeFileSync(join(directory, 'good.ts'), good);
+  const head = `import { raft } from '${RAFT}';\nexport const helper = () => 1;\n`;
+  writeFileSync(join(directory, 'one.ts'), `${head}export const mine = raft;`);
+  writeFileSync(join(directory, 'two.ts'), `${head}export const a = raft, b = { ...raft };`);
   for (const [name, text] of BAD) writeFileSync(join(directory, name), text);
-  const names = ['good.ts', 'none.ts', '.', ...BAD.map(([name]) => name)];
+  const names = [
+    'good.ts',
+    'one.ts',
+    'one.ts#min',
+    'two.ts',
+    'none.ts',
+    '.',
+    ...BAD.map(([name]) => name),
+  ];
   const script = `
     import { exportNamed, loadPeer } from '${LOADER}';
     const loaded = {};
@@ -81,7 +92,16 @@ test('a TypeScript file with a peer loads', () => {
   expect(loaded['good.ts']).toEqual({ name: 'raft' });
 });
 
-describe('a file that is no peer is refused:', () => {
+test('without a default export, the only exported peer is used, or the choices are listed', () => {
+  expect(loaded['one.ts']).toEqual({ name: 'raft' });
+  expect(loaded['one.ts#min']).toMatchObject({ hint: 'Choose one of: one.ts#mine' });
+  expect(loaded['two.ts']).toMatchObject({
+    code: 'E_SCHEMA',
+    hint: 'Choose one of: two.ts#a, two.ts#b',
+  });
+});
+
+describe('a file that is not a peer is rejected:', () => {
   test.each(BAD)('%s', (name, _text, code, message) => {
     expect(loaded[name]!.message).toContain(`${name}: `);
     expect(loaded[name]!.message).toContain(message);

@@ -29,10 +29,44 @@ export async function exportNamed(text: string): Promise<Export> {
 }
 
 /**
- * Loads a peer, in any thread. Throws RaftSimError: E_SYNTAX if its module does not load, E_SCHEMA if it exports something
- * else.
+ * Resolves a missing default export to the module's only exported peer. Throws RaftSimError:
+ * E_SYNTAX if the module does not load, and E_SCHEMA, with the choices, if the export is missing
+ * and the module exports other peers.
  */
-export async function loadPeer({ module, name }: Export): Promise<LabSubject> {
+export async function resolveExport(wanted: Export): Promise<Export> {
+  const { module, name } = wanted;
+  const exports = await loadModule(module);
+  if (exports[name] !== undefined) return wanted;
+  const names = Object.keys(exports).filter((each) => looksLikePeer(exports[each]));
+  if (names.length === 0) return wanted;
+  const isUnique = names.every((each) => exports[each] === exports[names[0]!]);
+  if (name === 'default' && isUnique) return { module, name: names[0]! };
+  const problem = name === 'default' ? 'several peers and no default export' : `no export ${name}`;
+  throw new RaftSimError('E_SCHEMA', {
+    source: module.path,
+    path: `export ${name}`,
+    found: 'nothing',
+    expected: A_PEER,
+    message: `${module.path} has ${problem}`,
+    hint: `Choose one of: ${names.map((each) => `${module.path}#${each}`).join(', ')}`,
+  });
+}
+
+/** Recognises pure peers and lab classes. A lab factory looks like any other function. */
+function looksLikePeer(value: unknown): boolean {
+  const hasMethods = (holder: unknown, ...names: string[]): boolean =>
+    names.every((name) => typeof Reflect.get(Object(holder), name) === 'function');
+  return typeof value === 'function'
+    ? hasMethods(value.prototype, 'start', 'getState')
+    : hasMethods(value, 'init', 'step');
+}
+
+/**
+ * Loads a peer, in any thread. Throws RaftSimError: E_SYNTAX if its module does not load, and
+ * E_SCHEMA if the export is not a peer.
+ */
+export async function loadPeer(wanted: Export): Promise<LabSubject> {
+  const { module, name } = await resolveExport(wanted);
   const exported = (await loadModule(module))[name];
   return subjectOf(exported, module.path, `export ${name}`);
 }

@@ -1,13 +1,13 @@
 /** What this thread tests: our own Raft, or what the user has named. The main thread tells its workers. */
 import type { Peer } from '../../contract/index.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 import { peerUnderTest, withClients } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import { checkConfig, registerAll, withDefaults, projectOf, type Config } from './config.ts';
 import { pureSubject, type LabSubject } from './lab-subject.ts';
-import { loadModule, loadPeer, subjectOf, type Export } from './load-peer.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { resolveExport, loadModule, loadPeer, subjectOf, type Export } from './load-peer.ts';
 import type { UserModule } from './transpile.ts';
-import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 
 /** What the user has named. Plain data: it crosses to the workers. */
 export interface Setup {
@@ -55,14 +55,15 @@ async function load(next: Setup): Promise<void> {
   const loaded = next.config === null ? {} : await loadConfig(next.config);
   // The module of --peer may look up what the configuration adds.
   useProject(projectOf(loaded, undefined));
+  const peer = next.peer && (await resolveExport(next.peer));
   const named =
-    next.peer !== null
-      ? await loadPeer(next.peer)
+    peer !== null
+      ? await loadPeer(peer)
       : loaded.peer === undefined
         ? null
         : subjectOf(loaded.peer, next.config!.path, 'peer');
   useProject(projectOf(loaded, named?.peer ?? undefined));
-  [current, config, subject] = [next, loaded, named];
+  [current, config, subject] = [{ ...next, peer }, loaded, named];
 }
 
 /** A second peer, set up as the one under test is. Throws RaftSimError as `loadPeer` does, and E_USAGE if it is not pure. */

@@ -35,7 +35,7 @@ export function readSchedule(path: string): LoadedSchedule {
 /** The same for whoever brings the peer that is to run it. */
 export function readForAnyPeer(path: string): LoadedSchedule {
   const text = readTextFile(path, 'a schedule file');
-  if (isLabRun(text)) throw notASchedule(path);
+  if (isLabRun(text)) throw labRunIsNoSchedule(path);
   const file = parseScheduleFile(text, path);
   const scenario = scenarioNamed(file.schedule.scenario);
   if (scenario !== undefined) return { file, scenario };
@@ -49,12 +49,14 @@ export function readForAnyPeer(path: string): LoadedSchedule {
   });
 }
 
-function notASchedule(source: string): RaftSimError {
+/** The error for a lab run file that was given where a schedule is needed. */
+export function labRunIsNoSchedule(source: string): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source,
     found: 'a run of the lab that only its seed can repeat',
     expected: 'a schedule file',
-    hint: 'No part of such a run can be left out or changed. replay, step, explore and export open it.',
+    message: `${source} is a run of the lab, not a schedule file`,
+    hint: 'A test script drives such a run, so it cannot be edited or shrunk. Open it with replay, step, explore or export.',
   });
 }
 

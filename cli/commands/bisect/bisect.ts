@@ -2,12 +2,14 @@
 import type { Command } from 'commander';
 import { replay } from '../../../campaign/failures/replay.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { readForAnyPeer, readSchedule } from '../../../project/files/read-schedule.ts';
+import { readForAnyPeer } from '../../../project/files/read-schedule.ts';
 import { completePeer, type CompletePeer } from '../../../sim/peer/complete-peer.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { Decision } from '../../../sim/schedule/decision.ts';
 import { filled } from '../../options/filled.ts';
-import { usage } from '../../options/parse.ts';
+import { resolveRun, toRunnable } from '../../options/open-run.ts';
+import { isSeed, usageError } from '../../options/target.ts';
+import { commandLine, fileTarget } from '../../terminal/commands.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation } from '../../terminal/format.ts';
 import { printError } from '../../terminal/print-error.ts';
@@ -55,10 +57,12 @@ function bisect(terminal: Terminal, path: string): ExitCode {
       error instanceof RaftSimError && ['E_UNKNOWN_SCENARIO', 'E_SCHEMA'].includes(error.code);
     return isOfCommit ? ExitCode.Skip : ExitCode.Abort;
   }
+  // Every commit has other code than the file, so the verdicts below replace the staleness check.
+  const resolved = resolveRun(isSeed(path) ? `./${path}` : path, { command: BISECT });
   const {
-    file: { schedule },
     scenario: { peer },
-  } = readSchedule(path);
+    schedule,
+  } = toRunnable(resolved);
   const { result } = replay(peer, schedule, path);
   const { commit, because } = verdictOf(property, schedule.decisions!, completePeer(peer), result);
   terminal.out(printable(`${commit}: ${because}`));
@@ -68,10 +72,18 @@ function bisect(terminal: Terminal, path: string): ExitCode {
 /** The property that the file saw broken. Throws RaftSimError if the file can say nothing about any commit. */
 function propertyIn(path: string): string {
   const { expect, schedule } = readForAnyPeer(path).file;
-  if (expect?.property == null) throw usage(BISECT, path, 'a file that records a violation');
+  if (expect?.property == null) {
+    throw usageError(
+      BISECT,
+      path,
+      'a file that records a violation',
+      `${path} records no violation`,
+    );
+  }
   if (schedule.decisions !== undefined) return expect.property;
-  const hint = `Other code makes another run of a timeline, which may pass by luck. Run ${invocation()} shrink on it first.`;
-  throw usage(BISECT, path, 'a schedule of decisions', hint);
+  const message = `${path} is a timed schedule, but bisect needs a schedule of decisions`;
+  const hint = `Other code turns a timed schedule into another run, which may pass by luck. Shrink it first: ${commandLine(`shrink ${fileTarget(path)}`)}`;
+  throw usageError(BISECT, path, 'a schedule of decisions', message, hint);
 }
 
 /** What a run of a failing schedule says about the commit that it ran on. */

@@ -1,30 +1,33 @@
-/** `raft-sim blame`: finds the decision that sealed a failure. */
+/** `raft-sim blame`: finds the event that made a failure likely. */
 import type { Command } from 'commander';
 import { wilson } from '../../../campaign/kinds/hunt/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
+import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { withLocalRules } from '../../../record/cause/conflict.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { blame, type BlameOptions, type Blame } from '../../../search/blame/blame.ts';
 import { filled } from '../../options/filled.ts';
-import { openRun, warningsOf } from '../../options/open-run.ts';
+import { openRun } from '../../options/open-run.ts';
+import { outputFile, requireOther } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
-import { targetWords, withTarget, type TargetFlags } from '../../options/target.ts';
+import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { commandLine } from '../../terminal/commands.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { label, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 const HELP = filled(`
-Random walks take over at points along the run. The share of them that break the same property says how likely the failure
-was there. The largest rise is narrowed down to one event.
+Starts random walks from points along the run. The share of walks that violate the same invariant estimates how likely the
+failure was at that point. The largest rise is narrowed down to one event.
 
-A longer --horizon finds earlier decisions, as the walks have more time to run into their consequences.
+A longer --horizon finds earlier causes, because the walks have more time to reach their consequences.
 
-The local rules watch unless you pass --end-to-end, whatever a file says: they notice sooner.`);
+Local invariants detect a bug sooner, so they are enabled whatever the file says, unless you pass --end-to-end.`);
 
 interface BlameFlags extends TargetFlags, BlameOptions {
   readonly json?: true;
+  readonly output?: string;
 }
 
 /** Adds the command to `program`. */
@@ -34,7 +37,7 @@ export function addBlameCommand(
   finish: (code: ExitCode) => void,
 ): void {
   withTarget(program.command('blame'))
-    .description('find the decision that sealed a failure')
+    .description('find the event that made a failure likely')
     .option('--positions <N>', 'points along the run (default 40)', (text) =>
       parseInteger('--positions', text, 2, 1_000),
     )
@@ -44,41 +47,54 @@ export function addBlameCommand(
     .option('--horizon <N>', 'events of each walk (default: 4 for each server)', (text) =>
       parseInteger('--horizon', text, 1, 100_000),
     )
-    .option('--json', 'print the curve as JSON')
+    .option('--json', 'print the curve as JSON instead of the report')
+    .option(
+      '-o, --output <file>',
+      'also write the curve to this file as JSON',
+      outputFile('--output'),
+    )
     .addHelpText('after', HELP)
     .action(async (target: string, flags: BlameFlags) => {
-      const opened = await openRun('blame', target, flags);
-      for (const warning of warningsOf(opened)) terminal.err(printable(warning));
+      const { output } = flags;
+      if (output !== undefined) {
+        requireOther('--output', output, [target], 'another file than the one that is read');
+      }
+      const opened = await openRun(target, { ...flags, command: 'blame' });
+      for (const note of opened.notes) terminal.err(note);
       const recording =
         flags.endToEnd === true ? opened.recording : withLocalRules(opened.recording);
       const curve = blame(recording, flags);
+      if (output !== undefined) writeArtefactTo(output, `${jsonText(curve, 2)}\n`, '--output');
       if (flags.json === true) terminal.data(jsonText(curve, 2));
       else {
-        for (const line of blameLines(recording, curve)) terminal.out(printable(line));
-        const step = `step ${targetWords(target, recording.schedule)} --at ${curve.jump?.event ?? 0}`;
-        terminal.out(`${label('Step')}${commandLine(step)}`);
+        const step = commandLine(`step ${opened.resolved.args} --at ${curve.jump?.event ?? 0}`);
+        for (const line of blameLines(recording, curve, step)) terminal.out(printable(line));
       }
       finish(ExitCode.Pass);
     });
 }
 
-/** A blame curve as text. */
-
-const BAR = 30;
+const BAR_WIDTH = 30;
 
 const percent = (share: number): string => String(Math.round(100 * share));
 
-/** The curve, with equal neighbours in one row, and the event to blame. Not yet safe to print. */
-export function blameLines(recording: Recording, curve: Blame): string[] {
+/** The event before a position. The table shows event numbers, as every other report does. */
+const eventBefore = (position: number): string => (position === 0 ? 'start' : `#${position - 1}`);
+
+/**
+ * The blamed event, the command that opens it, and the curve with equal neighbours merged into one
+ * row. The caller must make the lines printable.
+ */
+export function blameLines(recording: Recording, curve: Blame, stepCommand?: string): string[] {
   const { property, futures, horizon, points, jump } = curve;
   const starts = [...points.keys()].filter((i) => points[i]!.failing !== points[i - 1]?.failing);
   const rows = starts.map((start, i) => {
     const { position, failing } = points[start]!;
     const last = points[(starts[i + 1] ?? points.length) - 1]!.position;
     const { low, high } = wilson(failing, futures);
-    const bar = '#'.repeat(Math.round((BAR * failing) / futures));
+    const bar = '#'.repeat(Math.round((BAR_WIDTH * failing) / futures));
     const cells = [
-      (last === position ? `${position}` : `${position}..${last}`).padStart(14),
+      [...new Set([position, last])].map(eventBefore).join('..').padStart(14),
       `${percent(failing / futures)} %`.padStart(6),
       `${percent(low)}-${percent(high)}`.padStart(9),
       position - 1 === jump?.event ? `${bar} <- #${jump.event}` : bar,
@@ -87,18 +103,21 @@ export function blameLines(recording: Recording, curve: Blame): string[] {
   });
   const then = recording.violation?.kind === 'liveness' ? ', then the faults stop' : '';
   return [
-    `${property}: ${plural(futures, 'walk')} of ${plural(horizon, 'event')} from each of ${plural(points.length, 'position')}${then}`,
-    '      position    fail  95 % band',
+    `Cause of the violation of ${property}`,
+    ...describeJump(recording, curve),
+    ...(stepCommand === undefined ? [] : [`${label('Step')}${stepCommand}`]),
+    '',
+    `${plural(futures, 'walk')} of ${plural(horizon, 'event')} from each of ${plural(points.length, 'point')}${then}:`,
+    '   after event    fail  95 % band',
     ...rows,
-    ...verdictOf(recording, curve),
   ];
 }
 
-function verdictOf(recording: Recording, { futures, jump }: Blame): string[] {
+function describeJump(recording: Recording, { futures, jump }: Blame): string[] {
   if (jump === null) return [`${label('Blame')}no event: none makes the failure more likely`];
   const { event, before, after } = jump;
   const isClear = wilson(before, futures).high < wilson(after, futures).low;
-  const doubt = isClear ? '' : '; that may be chance, so try more --futures';
+  const doubt = isClear ? '' : '; that may be noise, so try more --futures';
   return [
     `${label('Blame')}${sentenceOf(recording, event)}`,
     `${label('Rise')}from ${percent(before / futures)} % to ${percent(after / futures)} %${doubt}`,

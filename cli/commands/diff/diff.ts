@@ -1,4 +1,4 @@
-/** `raft-sim diff`: where two runs part, be they two schedules or two versions of a peer. */
+/** `raft-sim diff`: finds the first difference between two runs, or two versions of a peer. */
 import type { Command } from 'commander';
 import { printable } from '../../../lib/errors.ts';
 import { exportNamed } from '../../../project/config/load-peer.ts';
@@ -9,8 +9,7 @@ import { Recording } from '../../../record/recording.ts';
 import { textOf } from '../../../sim/node/values.ts';
 import { filled } from '../../options/filled.ts';
 import { openRun } from '../../options/open-run.ts';
-import { usage } from '../../options/parse.ts';
-import { isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
+import { usageError, isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, label, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -39,7 +38,7 @@ export function addDiffCommand(
     .option('--against <file>', 'run the same schedule on this peer; FILE#NAME for a named export')
     .addHelpText('after', HELP)
     .action(async (target: string, other: string | undefined, flags: DiffFlags) => {
-      const [a, b] = await openBoth(target, other, flags);
+      const [a, b] = await openBoth(terminal, target, other, flags);
       const alignment = align(a, b);
       const names = [target, other ?? `the same on ${flags.against}`] as const;
       for (const line of diffLines([a, b], names, alignment)) terminal.out(printable(line));
@@ -48,21 +47,31 @@ export function addDiffCommand(
 }
 
 async function openBoth(
+  terminal: Terminal,
   target: string,
   other: string | undefined,
   flags: DiffFlags,
 ): Promise<[Recording, Recording]> {
-  const { against, scenario: _scenario, strategy: _strategy, peers: _peers, ...rules } = flags;
+  const { against, scenario: _scenario, strategy: _strategy, peers: _peers, ...fileFlags } = flags;
+  const { lenient: _lenient, ...seedFlags } = flags;
   if ((other === undefined) === (against === undefined)) {
-    throw usage('diff', other ?? target, 'either a second run or --against FILE');
+    const expected = 'either a second run or --against FILE';
+    throw usageError('diff', other ?? target, expected, `diff needs ${expected}`);
   }
-  // Beside a seed and a file, the options of a seed are the seed's.
-  const hasSeed = isSeed(target) || isSeed(other ?? '');
-  const open = async (name: string): Promise<Recording> =>
-    (await openRun('diff', name, hasSeed && !isSeed(name) ? rules : flags)).recording;
+  // When a seed is compared with a file, each takes only the options that apply to it.
+  const isMixed = other !== undefined && isSeed(target) !== isSeed(other);
+  const open = async (name: string): Promise<Recording> => {
+    const own = isMixed ? (isSeed(name) ? seedFlags : fileFlags) : flags;
+    const { recording, notes } = await openRun(name, { ...own, command: 'diff' });
+    if (notes.length > 0) for (const line of [printable(name), ...notes]) terminal.err(line);
+    return recording;
+  };
   const first = await open(target);
   if (against === undefined) return [first, await open(other!)];
-  if (!first.canResume) throw usage('--against', 'a run of the lab', 'a schedule file or a seed');
+  if (!first.canResume) {
+    const message = '--against does not apply to a lab run';
+    throw usageError('--against', 'a lab run', 'a schedule file or a seed', message);
+  }
   return [first, new Recording(await loadRival(await exportNamed(against)), first.schedule)];
 }
 
@@ -70,8 +79,8 @@ async function openBoth(
 
 type Pair<T> = readonly [a: T, b: T];
 
-/** The outcomes of both runs and their first difference. Not yet safe to print. */
-export function diffLines(
+/** Both verdicts and the first difference. The caller must make the lines printable. */
+function diffLines(
   runs: Pair<Recording>,
   names: Pair<string>,
   { rows, first }: Alignment,
@@ -96,13 +105,13 @@ export function diffLines(
   ];
 }
 
-const shown = (value: unknown): string => (value === undefined ? 'nothing' : textOf(value));
+const formatValue = (value: unknown): string => (value === undefined ? 'nothing' : textOf(value));
 
 function differenceLines([left, right]: Pair<Recording>, { a, b }: Row): string[] {
   if (b < 0) return [`${label('Only in A')}${sentenceOf(left, a)}`];
   if (a < 0) return [`${label('Only in B')}${sentenceOf(right, b)}`];
   const fields = differencesOf(left, a, right, b).map(
-    ({ path, before, after }) => `${path}: ${shown(before)} | ${shown(after)}`,
+    ({ path, before, after }) => `${path}: ${formatValue(before)} | ${formatValue(after)}`,
   );
   if (fields.length === 0) fields.push('the same outcome, but after another event at this server');
   return [

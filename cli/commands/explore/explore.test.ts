@@ -124,7 +124,7 @@ describe('raft-sim explore', () => {
     expect(err).toContain('E_INAPPLICABLE');
     expect(readdirSync(directory)).not.toContain('changed.html');
     const lenient = await run('explore', path, '--lenient', '-o', output);
-    expect(lenient.out).toMatch(/Skipped +\d+ decisions?, which could not be carried out/);
+    expect(lenient.out).toMatch(/Skipped +\d+ of \d+ decisions, which no longer applied/);
     expect(readdirSync(directory)).toContain('changed.html');
   });
 

@@ -1,4 +1,5 @@
 /** `raft-sim export`. */
+import { describeUnwatched } from '../../../record/format/rules.ts';
 import { copyFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -35,7 +36,7 @@ test('a trace is read back, compared with the run, and written in other formats'
   const other = join(directory, 'run.json');
   const { code, out } = await run('export', 'perfetto', path, '--time', 'virtual', '-o', other);
   expect(code).toBe(0);
-  expect(out).toMatch(/Written .*run\.json: perfetto, events 0 to 186 of 187, [\d,]+ bytes/);
+  expect(out).toMatch(/Written .*run\.json: perfetto, events #0 to #186 of 187, [\d,]+ bytes/);
   expect(readPerfetto(readFileSync(other, 'utf8')).slices).toBeGreaterThan(187);
   expect(readdirSync(directory).sort((a, b) => (a < b ? -1 : 1))).toEqual([
     'run.json',
@@ -61,7 +62,9 @@ test('rules that do not watch are named, in the metadata of formats that have so
   const rules = [...CANARY, '--without', 'Vote Once', '--to', '9'];
   const unwatched = [{ name: 'Vote Once', why: 'left-out' }];
   const trace = await run('export', 'trace', ...rules);
-  expect(trace.err).toBe('Unwatched: Vote Once (left out)');
+  expect(trace.err).toBe(
+    `Disabled: ${describeUnwatched([{ name: 'Vote Once', why: 'left-out' }])}`,
+  );
   expect(parseTrace(`${trace.out}\n`, 'stdout').header.unwatched).toEqual(unwatched);
   const itf = JSON.parse((await run('export', 'itf', ...rules)).out) as Record<string, unknown>;
   expect(itf['#meta']).toMatchObject({ unwatched });
@@ -71,9 +74,7 @@ test('rules that do not watch are named, in the metadata of formats that have so
 
 ciTest('what is left out of a long run is told, not on stdout', async () => {
   const { err, out } = await run('export', 'shiviz', '1', '--scenario', 'calm', '--peers', '3');
-  expect(err).toMatch(
-    /^Only events [\d,]+ to ([\d,]+) of ([\d,]+); --from and --to tell others\.$/,
-  );
+  expect(err).toMatch(/^Only events #\d+ to #\d+ of [\d,]+; --from and --to select others\.$/);
   expect(readShiviz(`${out}\n`).length).toBe(5_000);
 });
 
@@ -88,13 +89,13 @@ describe('is refused with a typed error', () => {
       2,
       /does not end/,
     ],
-    ['a window behind the end', ['export', 'trace', '1', '--from', '99999'], 2, /events 0 to/],
+    ['a window after the end', ['export', 'trace', '1', '--from', '99999'], 2, /events 0 to/],
     ['a file that is not there', ['export', 'trace', 'no.json'], 3, /ENOENT/],
     [
-      'a scenario beside a file',
+      'a seed option with a file',
       ['export', 'trace', 'no.json', '--peers', '3'],
       2,
-      /a seed beside/,
+      /--peers applies to seeds only/,
     ],
     ['a directory to write to', ['export', 'trace', '1', '-o', tmpdir()], 2, /the name of a file/],
   ];

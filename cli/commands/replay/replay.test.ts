@@ -32,13 +32,13 @@ describe('raft-sim replay says how the recovery went', () => {
   test('of a cluster that goes on without some', async () => {
     const { code, printed: out } = await run('replay', '15', '--scenario', 'chaos', '--peers', '3');
     expect(code).toBe(0);
-    expect(out).toMatch(/Recovery {3}recovered \(live: n\d, n\d; lost for good: n\d\)/);
+    expect(out).toMatch(/Recovery {3}recovered \(live: n\d, n\d; permanently failed: n\d\)/);
   });
 
   test('of one that gets stuck, which is the fault of its servers', async () => {
     const { code, printed: out } = await run('replay', '14', '--scenario', 'bug-vector-comparison');
     expect(code).toBe(1);
-    expect(out).toMatch(/Recovery {3}stuck \(live: n\d, n\d, n\d; lost for good: n\d, n\d\)/);
+    expect(out).toMatch(/Recovery {3}stuck \(live: n\d, n\d, n\d; permanently failed: n\d, n\d\)/);
     expect(out.match(/n\d lost for good[;)]/g)).toHaveLength(2);
   });
 
@@ -55,6 +55,6 @@ describe('raft-sim replay says how the recovery went', () => {
     expect(out).toContain(
       'legitimately stuck, as election timeouts from 150000 us on are too short',
     );
-    expect(out).toContain('(live: n1, n2, n3; lost for good: none)');
+    expect(out).toContain('(live: n1, n2, n3; permanently failed: none)');
   });
 });

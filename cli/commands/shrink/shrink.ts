@@ -1,27 +1,20 @@
-/** The command `raft-sim shrink` and its options. */
+/** `raft-sim shrink`: reduces a failing schedule and prints the resulting counterexample. */
 import type { Command } from 'commander';
-import { toSeed } from '../../../campaign/engine/seeds.ts';
 import { shrinkFailure, type ShrinkReport } from '../../../campaign/failures/shrink-failure.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { requireWritable, writeArtefactTo } from '../../../project/files/artefact.ts';
+import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown } from '../../../record/counterexample/print/markdown.ts';
 import { printStory } from '../../../record/counterexample/print/text.ts';
 import type { Story } from '../../../record/counterexample/story.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { ShrinkProgress } from '../../../search/shrink/shrink.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
-import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { filled } from '../../options/filled.ts';
+import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
-import {
-  drawnBy,
-  readWatched,
-  withTarget,
-  type TargetFlags,
-  type WatchedFile,
-} from '../../options/target.ts';
+import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { printUnwatched } from '../../report/unwatched.ts';
 import { nowMs } from '../../terminal/clock.ts';
 import { commandLine } from '../../terminal/commands.ts';
@@ -31,14 +24,14 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
 
 const SHRINK_HELP = filled(`
-Converts the run to decisions: what happens, in which order. Removes what it can: decisions, kinds of decisions, servers,
-delays of disks and services; then searches around the result for other orders that need fewer. Every candidate must break
-the same property in the same way. The best result so far is always in the file: Ctrl-C keeps it, --resume continues from
-it. Finally it tells the story of the result, and which steps are necessary.
+Converts the run to a list of decisions and removes what it can: decisions, kinds of decisions, servers, and disk and service
+delays. It then searches nearby orders for a shorter one. Every candidate must violate the same invariant in the same way. The
+output file always holds the best result so far: Ctrl-C keeps it, and --resume continues from it. At the end it prints the
+counterexample and marks the necessary steps.
 
 Examples
   ${invocation()} shrink failures/FILE.json
-  ${invocation()} shrink 2 --scenario canary --markdown story.md
+  ${invocation()} shrink 2 --scenario canary --markdown bug.md
   ${invocation()} shrink 2 --scenario canary --runs 10000 --resume`);
 
 const DEFAULT_SHRINK_RUNS = 2_500;
@@ -58,7 +51,7 @@ export function addShrinkCommand(
   finish: (code: ExitCode) => void,
 ): void {
   withTarget(program.command('shrink'))
-    .description('make a failing schedule small')
+    .description('reduce a failure to a short counterexample')
     .option(
       '--runs <N>',
       'at most this many runs',
@@ -67,13 +60,13 @@ export function addShrinkCommand(
     )
     .option('--time <duration>', 'start no new runs after this long', parseDuration)
     .option(
-      '--output <file>',
-      'file for the result (default: beside the input, or in failures/)',
+      '-o, --output <file>',
+      'file for the result (default: next to the input, or in failures/)',
       outputFile('--output'),
     )
     .option(
       '--markdown <file>',
-      'also write the story to this file, with a Mermaid diagram',
+      'also write the counterexample as Markdown, with a diagram',
       outputFile('--markdown'),
     )
     .option('--resume', 'continue from the result of an earlier shrink, if there is one')
@@ -83,74 +76,32 @@ export function addShrinkCommand(
     });
 }
 
-function shrinkTarget(terminal: Terminal, target: string, flags: ShrinkFlags): Promise<ExitCode> {
-  const { runs, time, output, markdown, resume } = flags;
-  const options = {
-    maxRuns: runs,
-    timeMs: time,
-    output,
-    markdown,
-    resume: resume === true,
-  };
-  const drawn = drawnBy('shrink', target, flags);
-  return drawn === null
-    ? shrinkFile(terminal, readWatched(target, flags), options)
-    : shrinkSeed(terminal, drawn.seed, drawn.scenario, drawn.peers, options);
-}
-
-/** `raft-sim shrink`: makes a failing schedule small and tells the story of what is left. */
-
-/** Longer stories are in the trace of a replay. */
+/** Of a longer counterexample, only this many last lines are printed. */
 const MAX_LINES = 500;
 
-export interface ShrinkOptions {
-  readonly maxRuns: number;
-  /** Wall-clock time after which no run begins; undefined: no limit. */
-  readonly timeMs: number | undefined;
-  /** Where the result goes; undefined: beside the file, or into `failures/`. */
-  readonly output: string | undefined;
-  /** Where the story goes as Markdown; undefined: nowhere. */
-  readonly markdown: string | undefined;
-  /** Whether to go on from what is in the output file, if it is there. */
-  readonly resume: boolean;
-}
-
-/** Shrinks the schedule in a file. Returns the exit code; throws RaftSimError. */
-export function shrinkFile(
+async function shrinkTarget(
   terminal: Terminal,
-  { path, file, scenario }: WatchedFile,
-  options: ShrinkOptions,
+  target: string,
+  flags: ShrinkFlags,
 ): Promise<ExitCode> {
-  const output = options.output ?? path.replace(/(?:\.shrunk)?(?:\.json)?$/, '.shrunk.json');
-  return run(terminal, scenario, file.schedule, path, { ...options, output });
-}
-
-/** Shrinks what `seed` draws. Returns the exit code; throws RaftSimError. */
-export function shrinkSeed(
-  terminal: Terminal,
-  seed: bigint,
-  scenario: Scenario,
-  peers: number,
-  options: ShrinkOptions,
-): Promise<ExitCode> {
-  const value = toSeed(seed);
-  const schedule = { scenario: scenario.name, seed: value, ...scenario.draw(value, peers) };
-  const output = options.output ?? `failures/${scenario.name}-${seed}.shrunk.json`;
-  return run(terminal, scenario, schedule, `seed ${seed}`, { ...options, output });
-}
-
-async function run(
-  terminal: Terminal,
-  scenario: Scenario,
-  schedule: Schedule,
-  source: string,
-  { maxRuns, timeMs, output, markdown, resume }: ShrinkOptions & { readonly output: string },
-): Promise<ExitCode> {
-  // Nobody chose the default, which nothing has looked at yet.
+  const { runs: maxRuns, time: timeMs, markdown, resume = false } = flags;
+  const resolved = resolveRun(target, { ...flags, command: 'shrink' });
+  const { source } = resolved;
+  const { scenario, schedule } = toRunnable(resolved);
+  const output =
+    flags.output ??
+    (resolved.kind === 'seed'
+      ? `failures/${scenario.name}-${resolved.seed}.shrunk.json`
+      : source.replace(/(?:\.shrunk)?(?:\.jsonl?)?$/, '.shrunk.json'));
+  // The option's parser has checked an explicit path, but not the default.
   requireWritable(output, '--output');
   if (markdown !== undefined) {
     const taken = [output, source];
     requireOther('--markdown', markdown, taken, 'another file than those of the schedules');
+  }
+  if (resolved.kind !== 'seed') {
+    const status = checkRun(resolved, recordRun(scenario.peer, schedule));
+    for (const note of acceptStatus(resolved, status)) terminal.out(note);
   }
   const display: Display<ShrinkProgress> = {
     share: ({ runs }) => runs / maxRuns,
@@ -164,7 +115,7 @@ async function run(
     watch.pause();
     print(terminal, report, source, output, nowMs() - startMs);
     if (markdown !== undefined) {
-      const text = markdownOf(report.story, commandLine(`replay ${shellQuote(output)}`));
+      const text = toMarkdown(report.story, commandLine(`replay ${shellQuote(output)}`));
       writeArtefactTo(markdown, text, '--markdown');
       terminal.out(`${label('Markdown')}${printable(markdown)}`);
     }
@@ -187,8 +138,8 @@ function print(
   out(
     `${terminal.style('red', `VIOLATION of ${violation?.property ?? '?'}`)}, shrunk from ${printable(source)}`,
   );
-  row('Before', `${plural(eventsGiven, 'event')}; as decisions: ${sizeOf(first)}`);
-  row('After', sizeOf(best));
+  row('Before', `${plural(eventsGiven, 'event')}; as decisions: ${describeSize(first)}`);
+  row('After', describeSize(best));
   if (isEarlier) {
     row('Kept', 'the result of an earlier shrink, which is smaller; --resume continues from it');
   }
@@ -198,13 +149,13 @@ function print(
   printUnwatched(terminal, recorded.result.unwatched);
   row('Search', `${plural(runs, 'run')} in ${formatDuration(elapsedMs)}; ${minimal}`);
   out('');
-  for (const line of storyLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
+  for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
   out('');
   out(`${label('Replay')}${terminal.style('cyan', commandLine(`replay ${shellQuote(output)}`))}`);
 }
 
-/** For a comment on a pull request: the story, and the same as a diagram. */
-function markdownOf(story: Story, replay: string): string {
+/** The counterexample as text and as a diagram, for a pull request comment. */
+function toMarkdown(story: Story, replay: string): string {
   return [
     `## ${story.header.violation?.property ?? 'Nothing'} is broken`,
     '',
@@ -215,8 +166,7 @@ function markdownOf(story: Story, replay: string): string {
   ].join('\n');
 }
 
-/** The story in the colours of the terminal; of a long one, the end. */
-function storyLines(terminal: Terminal, story: Story): string[] {
+function counterexampleLines(terminal: Terminal, story: Story): string[] {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
   const lines = printStory(story, (part, text) => terminal.style(colours[part], text));
   if (lines.length <= MAX_LINES) return lines;
@@ -224,7 +174,7 @@ function storyLines(terminal: Terminal, story: Story): string[] {
   return [`(${left} lines before; --markdown FILE writes all)`, ...lines.slice(-MAX_LINES)];
 }
 
-function sizeOf({ decisions, schedule }: Failing): string {
+function describeSize({ decisions, schedule }: Failing): string {
   const crashes = decisions.filter((each) => each.do === 'crash').length;
   return [
     plural(decisions.length, 'decision'),

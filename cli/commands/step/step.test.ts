@@ -1,15 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { expectationOf, recordRun } from '../../../project/files/recorded-run.ts';
-import { drawn } from '../../../record/testing.ts';
-import { raft } from '../../../raft/index.ts';
-import type { StepOptions } from './step.ts';
 import { run } from '../../../test/command-line.ts';
 import { stepSession, stepThrough } from '../../../test/stepping.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
+import type { StepOptions } from './step.ts';
 
 /** Executes these stepper commands on a run and returns the output. */
 function stepped(
@@ -279,13 +276,9 @@ describe('mistakes', () => {
     expect(code).toBe(ExitCode.Usage);
   });
 
-  ciTest('a run that is not the recorded one is told', async () => {
-    const { schedule } = drawn('calm', 1, 3);
-    const recorded = { ...expectationOf(recordRun(raft, schedule)), hash: '0123456789abcdef' };
-    const lines = await stepped([], { expect: recorded }, ['calm', 1, 3]);
-    expect(lines[0]).toContain('not the run that the file recorded (pass, hash 0123456789abcdef)');
-    const same = expectationOf(recordRun(raft, schedule));
-    expect((await stepped([], { expect: same }, ['calm', 1, 3]))[0]).toMatch(/^calm: 3 servers/);
+  test('notes about a stale file come first', async () => {
+    const lines = await stepped([], { notes: ['a note'] }, ['calm', 1, 3]);
+    expect(lines.slice(0, 2)).toEqual(['a note', expect.stringMatching(/^calm: 3 servers/)]);
   });
 
   test('positions outside the run, and violations that there are not', async () => {
@@ -293,7 +286,7 @@ describe('mistakes', () => {
       '--at: found "1495", expected a position from 0 to 1494',
     );
     await expect(stepped([], { atViolation: true }, ['calm', 1, 3])).rejects.toThrow(
-      'a run that violates no property',
+      '--at-violation needs a violation',
     );
   });
 });

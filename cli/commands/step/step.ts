@@ -1,4 +1,4 @@
-/** `raft-sim step`: walks over a run at the terminal, or by commands from a pipe. */
+/** `raft-sim step`: the interactive stepper. It reads commands from a terminal or a pipe. */
 import { createInterface, type Interface } from 'node:readline';
 import { Option, type Command } from 'commander';
 import type { Peer, PeerMessage } from '../../../contract/peer.ts';
@@ -9,10 +9,9 @@ import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { wrapBelow } from '../../../lib/wrap.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
-import type { Expectation } from '../../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { filled } from '../../options/filled.ts';
-import { openRun, requireViolation, warningsOf } from '../../options/open-run.ts';
+import { openRun, requireViolation } from '../../options/open-run.ts';
 import { parseInteger, usage } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
@@ -23,12 +22,11 @@ import { historyFile, keepHistory, MOST_LINES, readHistory } from './history.ts'
 import { stepperFiles } from './io.ts';
 
 const STEP_HELP = filled(`
-Records the run, then reads commands: 'help' lists them. Position k means that events 0 to k-1 have been executed and event
-k comes next. Going back is as cheap as going forwards. What-if commands (drop, pick, crash, ...) make branches: the run
-itself never changes, and 'save' writes a branch as a schedule file.
+Records the run, then reads commands; 'help' lists them. At position K, event #K comes next. Going back is as cheap as going
+forwards. What-if commands (drop, pick, crash, ...) create branches: the run itself never changes, and 'save' writes a branch as a schedule file.
 
-A terminal has completion (Tab) and a history, also of earlier sessions, and an empty line repeats the last command. From a
-pipe, commands are executed line by line; mistakes are told on stderr, and the exit code is that of the first one.
+In a terminal, Tab completes, the history includes earlier sessions, and an empty line repeats the last command. From a
+pipe, commands run line by line. Errors go to stderr, and the first one sets the exit code.
 
 Examples
   ${invocation()} step failures/FILE.json --at-cause
@@ -48,7 +46,7 @@ export function addStepCommand(
 ): void {
   withTarget(program.command('step'))
     .description('step through a run: forwards, backwards, and what-if')
-    .option('--at <K>', 'start at this position', (text) =>
+    .option('--at <K>', 'start just before event #K', (text) =>
       parseInteger('--at', text, 0, 10_000_000),
     )
     .addOption(
@@ -57,14 +55,14 @@ export function addStepCommand(
         'atViolation',
       ]),
     )
-    .option('--at-violation', 'start just before the event that violates a property')
+    .option('--at-violation', 'start just before the event that violates an invariant')
     .addHelpText('after', STEP_HELP)
     .action(async (target: string, flags: StepFlags) => {
-      const known = await openRun('step', target, flags);
-      const { peer, schedule } = known.recording;
+      const { recording, notes } = await openRun(target, { ...flags, command: 'step' });
+      const { peer, schedule } = recording;
       const width = columnsOf(process.stdout);
       const { at, atCause = false, atViolation = false } = flags;
-      const options = { at, atCause, atViolation, width, ...known };
+      const options = { at, atCause, atViolation, width, recording, notes };
       const input = process.stdin.isTTY
         ? { screen: process.stdout, history: historyFile(process.env) }
         : { screen: null };
@@ -81,8 +79,8 @@ export interface StepOptions {
   readonly atCause?: boolean;
   /** How many characters fit into a line; left out: any number. */
   readonly width?: number | undefined;
-  /** What the run came to when it was recorded, if that is known. */
-  readonly expect?: Expectation | null;
+  /** Rows to print first, which say that the file is stale. */
+  readonly notes?: readonly string[];
   /** The run, if it has been recorded already. */
   readonly recording?: Recording;
 }
@@ -98,20 +96,22 @@ export async function step(
   const session = new Session(peer, schedule, options.recording);
   goTo(session, options);
   const stepper = new Stepper(session, ioOf(terminal, options.width ?? Infinity));
-  const warnings = warningsOf({ recording: session.recording, expect: options.expect ?? null });
-  for (const warning of warnings) terminal.out(terminal.style('yellow', printable(warning)));
+  for (const note of options.notes ?? []) terminal.out(terminal.style('yellow', note));
   stepper.begin();
   return converse(terminal, stepper, input);
 }
 
-function goTo(session: Session, { at, atCause = false, atViolation }: StepOptions): void {
-  const { length } = session.recording;
+function goTo(session: Session, options: StepOptions): void {
+  const { at, atCause = false, atViolation, notes = [] } = options;
+  const { recording } = session;
+  const { length } = recording;
   if (at !== undefined) {
     if (at > length) throw usage('--at', String(at), `a position from 0 to ${length}`);
     session.seek(at);
   }
-  requireViolation(session.recording, { atCause, atViolation });
-  if (atCause) session.seek(conflictOf(session.recording)!.cause);
+  requireViolation({ recording, notes }, { atCause, atViolation });
+  if (recording.violation === null) return;
+  if (atCause) session.seek(conflictOf(recording)!.cause);
   if (atViolation) session.toViolation();
 }
 
@@ -227,6 +227,8 @@ async function obey(
 
 /** The same error, which says in which line of the input it is. */
 function inLine(error: RaftSimError, line: number): RaftSimError {
-  const { code, source, path, found, expected, hint } = error;
-  return new RaftSimError(code, { source: `line ${line}: ${source}`, path, found, expected, hint });
+  const { code, path, found, expected, hint } = error;
+  const source = `line ${line}: ${error.source}`;
+  const message = `line ${line}: ${error.message}`;
+  return new RaftSimError(code, { source, path, found, expected, message, hint });
 }

@@ -1,9 +1,42 @@
 /** Talks to the inspector of this very thread, which answers at once. */
-import type { Debugger, Runtime, Session } from 'node:inspector';
+import { Session, type Debugger, type Runtime } from 'node:inspector';
+import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-guard.ts';
+import { Scripts } from './scripts.ts';
 
 /** Values cross between the program and its inspector through this global. */
 const HOLDER = '__raftSimHeld';
 const holder = globalThis as { [HOLDER]?: unknown };
+
+/** The scripts of this thread. It is filled once {@link inspectorSession} has been called. */
+export const scripts = new Scripts();
+
+let connected: Session | undefined;
+
+/** The shared session. Enabling the debugger lists every loaded script, so it is done once. */
+export function inspectorSession(): Session {
+  if (connected !== undefined) return connected;
+  connected = new Session();
+  connected.connect();
+  connected.on('Debugger.scriptParsed', ({ params }) => scripts.add(params));
+  request(connected, 'Debugger.enable');
+  return connected;
+}
+
+/** How to continue after a pause. */
+export type Resumption = 'stepInto' | 'stepOut' | 'resume';
+
+/** Calls `handle` at each pause of the shared session. Returns a function that stops this. */
+export function onPause(handle: (frames: readonly Debugger.CallFrame[]) => Resumption): () => void {
+  const session = inspectorSession();
+  session.on('Debugger.paused', ({ params }) => {
+    // The purity guard is meant for the peer, not for the handler.
+    const step = stepUnderWay();
+    leaveStep();
+    session.post(`Debugger.${handle(params.callFrames)}`);
+    if (step !== null) enterStep(step.peer, step.input);
+  });
+  return () => void session.removeAllListeners('Debugger.paused');
+}
 
 /** The answer to a request of the DevTools protocol. Throws its error. */
 export function request(session: Session, method: string, params: object = {}): unknown {

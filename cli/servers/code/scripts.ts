@@ -1,11 +1,11 @@
-/** From places in the scripts that run to places in the files that people edit. */
-import { existsSync, readFileSync } from 'node:fs';
+/** Maps between locations in the running scripts and lines in the files that the user edits. */
+import { readFileSync, realpathSync } from 'node:fs';
 import type { Debugger } from 'node:inspector';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { isAbsolute, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-/** An absolute path, and a line from 1. */
+/** An absolute path and a 1-based line. */
 export interface Place {
   readonly file: string;
   readonly line: number;
@@ -18,55 +18,113 @@ export interface MappedPlace {
 }
 
 interface Script {
+  readonly scriptId: string;
+  /** The URL as the inspector reports it, which may be a plain path. */
+  readonly name: string;
   readonly url: URL;
   readonly mapUrl: string;
+  /** The source map, as read and as decoded. Undefined until needed, and null if there is none. */
+  payload?: SourceMapPayload | null;
   map?: SourceMap | null;
 }
 
+/** The scripts that the inspector has reported. */
 export class Scripts {
   private readonly known = new Map<string, Script>();
   private readonly opaque = new Set<string>();
 
   add({ scriptId, url, sourceMapURL: mapUrl = '' }: Debugger.ScriptParsedEventDataType): void {
-    if (url.startsWith('file:')) this.known.set(scriptId, { url: new URL(url), mapUrl });
-    else if (isAbsolute(url)) this.known.set(scriptId, { url: pathToFileURL(url), mapUrl });
+    const script = { scriptId, name: url, mapUrl };
+    if (url.startsWith('file:')) this.known.set(scriptId, { ...script, url: new URL(url) });
+    else if (isAbsolute(url)) this.known.set(scriptId, { ...script, url: pathToFileURL(url) });
     else if (/^(?:wasm:|node:(?!vm$|events$))/.test(url)) this.opaque.add(scriptId);
   }
 
-  /** Whether it is WebAssembly, or a part of Node that does not call a peer's code. */
+  /** Whether a location is in WebAssembly, or in a Node module that never calls a peer. */
   isOpaque({ scriptId }: Debugger.Location): boolean {
     return this.opaque.has(scriptId);
   }
 
-  /** The source of a place, or the script itself where a package ships no sources. Null for what a bundler has added. */
-  placeOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): MappedPlace | null {
+  /**
+   * The source line of a location, or the line of the script itself if its package ships no
+   * sources. Null for code that a bundler added.
+   */
+  locate({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): MappedPlace | null {
     const script = this.known.get(scriptId);
     if (script === undefined) return null;
-    const itself = { file: fileURLToPath(script.url), line: lineNumber + 1 };
-    if (script.map === undefined) script.map = mapOf(script);
-    if (script.map === null) return { place: itself, source: itself.file };
-    const entry = script.map.findEntry(lineNumber, columnNumber);
+    const path = fileURLToPath(script.url);
+    const itself = { file: canonicalPath(path) ?? path, line: lineNumber + 1 };
+    const map = decodeMap(script);
+    if (map === null) return { place: itself, source: itself.file };
+    const entry = map.findEntry(lineNumber, columnNumber);
     if (!('originalSource' in entry) || entry.generatedLine !== lineNumber) return null;
     const source = new URL(entry.originalSource, script.url);
     if (source.protocol !== 'file:') return null;
-    // The map of a hosted guest is relative to the working directory.
-    const file = [fileURLToPath(source), resolve(entry.originalSource)].find((path) =>
-      existsSync(path),
-    );
-    if (file === undefined) return { place: itself, source: fileURLToPath(source) };
+    const file = findSource(script, entry.originalSource);
+    if (file === null) return { place: itself, source: fileURLToPath(source) };
     return { place: { file, line: entry.originalLine + 1 }, source: file };
+  }
+
+  /**
+   * The scripts that contain code from `file`, a canonical path. A hosted peer's script is compiled
+   * once for each realm, and only the newest copy is listed.
+   */
+  containing(file: string): { readonly scriptId: string; readonly name: string }[] {
+    const newest = new Map([...this.known.values()].map((script) => [script.name, script]));
+    return [...newest.values()].filter(
+      (script) =>
+        canonicalPath(fileURLToPath(script.url)) === file ||
+        readMap(script)?.sources?.some((source) => findSource(script, source) === file),
+    );
   }
 }
 
-function mapOf({ url, mapUrl }: Script): SourceMap | null {
+const canonicalPaths = new Map<string, string | null>();
+
+/** Resolves links, because an editor and a source map may spell one path differently. */
+export function canonicalPath(path: string): string | null {
+  if (!canonicalPaths.has(path)) {
+    try {
+      canonicalPaths.set(path, realpathSync.native(path));
+    } catch {
+      canonicalPaths.set(path, null);
+    }
+  }
+  return canonicalPaths.get(path)!;
+}
+
+/** The file behind an entry of a map's `sources`, or null if it does not exist. */
+function findSource({ url }: Script, source: string): string | null {
+  const sourceUrl = new URL(source, url);
+  if (sourceUrl.protocol !== 'file:') return null;
+  // The map of a hosted peer is relative to the working directory.
+  return canonicalPath(fileURLToPath(sourceUrl)) ?? canonicalPath(resolve(source));
+}
+
+function readMap(script: Script): SourceMapPayload | null {
+  if (script.payload !== undefined) return script.payload;
+  const { url, mapUrl } = script;
+  script.payload = null;
   if (mapUrl === '') return null;
   try {
     const bytes = mapUrl.startsWith('data:')
       ? Buffer.from(mapUrl.slice(mapUrl.indexOf(',') + 1), 'base64')
       : readFileSync(new URL(mapUrl, url));
-    return new SourceMap(JSON.parse(bytes.toString()) as SourceMapPayload);
+    script.payload = JSON.parse(bytes.toString()) as SourceMapPayload;
   } catch {
     // Many packages name a map that they do not ship.
-    return null;
   }
+  return script.payload;
+}
+
+function decodeMap(script: Script): SourceMap | null {
+  if (script.map !== undefined) return script.map;
+  const payload = readMap(script);
+  try {
+    script.map = payload && new SourceMap(payload);
+  } catch {
+    // A malformed map is treated as a missing one.
+    script.map = null;
+  }
+  return script.map;
 }

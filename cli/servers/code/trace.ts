@@ -4,15 +4,22 @@
  *
  * Only JavaScript and what compiles to it can be followed: not WebAssembly, QuickJS or another process.
  */
-import { Session, type Debugger } from 'node:inspector';
+import type { Session, Debugger } from 'node:inspector';
 import { relative, resolve } from 'node:path';
 import { NONE, type Input } from '../../../contract/peer.ts';
 import { valueAt } from '../../../record/paths.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { childrenOf, isLog, partText } from '../../../sim/node/values.ts';
-import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-guard.ts';
-import { breakOnCall, request, variablesOf } from './own-inspector.ts';
-import { Scripts, type Place } from './scripts.ts';
+import {
+  inspectorSession,
+  onPause,
+  scripts,
+  type Resumption,
+  breakOnCall,
+  request,
+  variablesOf,
+} from './own-inspector.ts';
+import type { Place } from './scripts.ts';
 
 /** A call of one of the peer's functions; its place is where the function begins. */
 export interface Call extends Place {
@@ -46,18 +53,6 @@ const COPIED_LEVELS = 4;
 /** The rooms that stand between the simulator and a peer. */
 const PLUMBING = /^(?:sim|lib|host|record|campaign|deprecated)[/\\]/;
 
-const scripts = new Scripts();
-let connected: Session | undefined;
-
-/** Enabling lists every script of the process, so it is done once. */
-function connect(): Session {
-  const session = new Session();
-  session.connect();
-  session.on('Debugger.scriptParsed', ({ params }) => scripts.add(params));
-  request(session, 'Debugger.enable');
-  return session;
-}
-
 /** Follows event `number` through the code of its peer. It takes a few milliseconds a line. */
 export function traceCode(
   recording: Recording,
@@ -70,22 +65,15 @@ export function traceCode(
   const previous = recording.touchesOf(node).numbers.findLast((event) => event < number) ?? 0;
   const world = recording.worldAt(Math.max(0, previous));
   world.runTo(number);
-  const session = (connected ??= connect());
+  const session = inspectorSession();
   const tracer = new Tracer(session, locals);
   const entry = recording.events[number]!.name === 'restart' ? 'init' : 'step';
   const breakpointId = breakOnCall(session, recording.peer[entry]);
-  session.on('Debugger.paused', ({ params }) => {
-    // The tripwires are for the peer.
-    const step = stepUnderWay();
-    leaveStep();
-    const next = tracer.pausedAt(params.callFrames);
-    session.post(`Debugger.${next}`);
-    if (step !== null) enterStep(step.peer, step.input);
-  });
+  const stopListening = onPause((frames) => tracer.pausedAt(frames));
   try {
     world.runTo(number + 1);
   } finally {
-    session.removeAllListeners('Debugger.paused');
+    stopListening();
     request(session, 'Debugger.removeBreakpoint', { breakpointId });
   }
   return { lines: tracer.lines, isCut: tracer.pauses > MOST_PAUSES };
@@ -112,9 +100,9 @@ class Tracer {
   }
 
   /** Takes note of a pause, and says how to go on. */
-  pausedAt(frames: readonly Debugger.CallFrame[]): 'stepInto' | 'stepOut' | 'resume' {
+  pausedAt(frames: readonly Debugger.CallFrame[]): Resumption {
     const [frame, height] = [frames[0]!, frames.length];
-    const mapped = scripts.placeOf(frame.location);
+    const mapped = scripts.locate(frame.location);
     // The breakpoint is in sim/peer/.
     this.door ??= {
       height,
@@ -135,7 +123,7 @@ class Tracer {
     const { open, lines } = this;
     const before = open.at(-1)?.height === height ? open.pop()!.line : null;
     const call: Call = before?.call ?? {
-      ...(scripts.placeOf(frame.functionLocation ?? frame.location)?.place ?? place),
+      ...(scripts.locate(frame.functionLocation ?? frame.location)?.place ?? place),
       name: frame.functionName || '(anonymous)',
       caller: open.at(-1)?.line ?? null,
       depth: open.length,

@@ -7,7 +7,7 @@ import { sentenceOf } from '../../../record/format/events.ts';
 import { endOfInput, errorText, keepStdoutClean } from '../../terminal/protocol.ts';
 import { NO_CODE } from '../code/trace.ts';
 import {
-  atLine,
+  atScheduleLine,
   exceptionFilters,
   whenChanged,
   whenFiltered,
@@ -117,15 +117,22 @@ export const REQUESTS: Readonly<Record<string, Handler>> = {
   disconnect: () => undefined,
 
   setBreakpoints(controller, { source, breakpoints = [] }: Dap.SetBreakpointsArguments) {
-    const wanted = breakpoints.map((each) => ({ ...each, make: atLine(source, each.line) }));
+    const { sourceReference, path: file = '' } = source;
+    const offset = controller.editor.linesStartAt1 === false ? 1 : 0;
+    const wanted = breakpoints.map((each) => ({
+      ...each,
+      at: sourceReference
+        ? atScheduleLine(sourceReference, each.line)
+        : { file, line: each.line + offset },
+    }));
     return set(controller, 'breakpoint', wanted, `${source.sourceReference || source.path}`);
   },
   setFunctionBreakpoints(controller, { breakpoints }: Dap.SetFunctionBreakpointsArguments) {
-    const wanted = breakpoints.map((each) => ({ ...each, make: whenTrue(each.name) }));
+    const wanted = breakpoints.map((each) => ({ ...each, at: whenTrue(each.name) }));
     return set(controller, 'function breakpoint', wanted);
   },
   setDataBreakpoints(controller, { breakpoints }: Dap.SetDataBreakpointsArguments) {
-    const wanted = breakpoints.map((each) => ({ ...each, make: whenChanged(each.dataId) }));
+    const wanted = breakpoints.map((each) => ({ ...each, at: whenChanged(each.dataId) }));
     return set(controller, 'data breakpoint', wanted);
   },
   setExceptionBreakpoints(controller, args: Dap.SetExceptionBreakpointsArguments) {
@@ -133,7 +140,7 @@ export const REQUESTS: Readonly<Record<string, Handler>> = {
       ...args.filters.map((filterId) => ({ filterId })),
       ...(args.filterOptions ?? []),
     ];
-    const wanted = options.map((each) => ({ ...each, make: whenFiltered(each.filterId) }));
+    const wanted = options.map((each) => ({ ...each, at: whenFiltered(each.filterId) }));
     return set(controller, 'exception', wanted);
   },
   dataBreakpointInfo({ debuggee }, { variablesReference, name }: Dap.DataBreakpointInfoArguments) {

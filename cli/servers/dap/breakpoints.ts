@@ -1,8 +1,9 @@
 /** The breakpoints that an editor has set, with their conditions. They may come before the run is open. */
+import { basename } from 'node:path';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import type { PeerMessage } from '../../../contract/peer.ts';
 import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
-import type { Line, Session } from '../../../debugger/session.ts';
+import type { Direction, Line, Session } from '../../../debugger/session.ts';
 import { refuse, fieldIn } from '../../../debugger/stepper/command.ts';
 import { changesRole } from '../../../debugger/turning-points.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
@@ -10,16 +11,22 @@ import { conflictOf } from '../../../record/cause/conflict.ts';
 import { align } from '../../../record/compare/align.ts';
 import { SURROUNDINGS } from '../../../record/paths.ts';
 import { parsePredicate } from '../../../record/predicates/predicate.ts';
+import type { Recording } from '../../../record/recording.ts';
 import { placeAt } from '../../../record/server.ts';
 import { allRules } from '../../../sim/check/invariants/rules.ts';
 import { textOf } from '../../../sim/node/values.ts';
+import { usageError } from '../../options/target.ts';
 import { errorText } from '../../terminal/protocol.ts';
-import type { Debuggee } from './debuggee.ts';
+import type { Place } from '../code/scripts.ts';
+import { eventsExecuting, findSourceLine, type SourceLine } from '../code/source-line.ts';
+import { traceCode, type Line as CodeLine } from '../code/trace.ts';
+import type { Frame, Debuggee } from './debuggee.ts';
 import { valueOf } from './variables.ts';
 
 export interface Wanted {
   readonly reason: 'breakpoint' | 'function breakpoint' | 'data breakpoint' | 'exception';
-  readonly make: MakeTrigger;
+  /** Where to stop: before the events that a trigger selects, or at a 1-based source line. */
+  readonly at: MakeTrigger | Place;
   /** A predicate. */
   readonly condition?: string;
   /** Stop from this hit on. */
@@ -30,8 +37,10 @@ export interface Wanted {
 
 export interface Breakpoint extends Wanted {
   readonly id: number;
-  /** All must hold. Null: it is not verified. */
+  /** All must hold for a hit. Null if the breakpoint is not verified. */
   triggers: readonly Trigger[] | null;
+  /** The line of a breakpoint in a source file. Null for one that stops before an event. */
+  sourceLine: SourceLine | null;
   hits: number;
 }
 
@@ -42,7 +51,13 @@ export class Breakpoints {
 
   /** Replaces the breakpoints of a group, as each request of the protocol does. */
   set(group: string, wanted: readonly Wanted[], debuggee: Debuggee | null): Dap.Breakpoint[] {
-    const made = wanted.map((each) => ({ ...each, id: ++this.made, triggers: null, hits: 0 }));
+    const made = wanted.map((each) => ({
+      ...each,
+      id: ++this.made,
+      triggers: null,
+      sourceLine: null,
+      hits: 0,
+    }));
     this.all = [...this.groups.set(group, made).values()].flat();
     return made.map((each) => verify(each, debuggee));
   }
@@ -52,40 +67,129 @@ export class Breakpoints {
     return this.all.map((each) => verify(each, debuggee));
   }
 
-  /** Those that stop at the debuggee's position. Those with a message `log` it instead. */
-  hit(debuggee: Debuggee, log: (text: string) => void): Breakpoint[] {
+  /** The breakpoints that stop before the next event. Logpoints call `log` instead. */
+  hitBeforeEvent(debuggee: Debuggee, log: (text: string) => void): Breakpoint[] {
     const { position } = debuggee.session;
-    return this.all.filter((each) => {
-      if (each.triggers?.every((holds) => holds(position)) !== true) return false;
-      if (++each.hits < Number(each.hitCondition ?? 0)) return false;
-      if (each.logMessage) log(filledIn(debuggee, each.logMessage, position));
-      return !each.logMessage;
-    });
+    return this.all.filter(
+      (each) => each.sourceLine === null && holds(each, position) && countHit(each, debuggee, log),
+    );
+  }
+
+  /**
+   * Moves to the nearest source breakpoint within the next event. The search starts at the current
+   * line, or at the event's first or last line. Without a hit, the debuggee leaves the code.
+   */
+  hitInCode(debuggee: Debuggee, direction: Direction, log: (text: string) => void): Breakpoint[] {
+    const { code, session } = debuggee;
+    const { recording, position } = session;
+    debuggee.code = null;
+    const candidates = this.all.filter(
+      (each) =>
+        each.sourceLine !== null &&
+        recording.canResume &&
+        eventsExecuting(recording, each.sourceLine).has(position) &&
+        holds(each, position),
+    );
+    if (candidates.length === 0) return [];
+    const lines = [...(code?.lines ?? traceCode(recording, position, { locals: true }).lines)];
+    for (const { sourceLine } of candidates) {
+      if (!lines.some((line) => isAt(line, sourceLine!))) lines.push(untracedLine(sourceLine!));
+    }
+    const start = code?.at ?? (direction === 1 ? -1 : lines.length);
+    for (let at = start + direction; lines[at] !== undefined; at += direction) {
+      const line = lines[at]!;
+      const hits = candidates.filter(
+        (each) => isAt(line, each.sourceLine!) && countHit(each, debuggee, log, line),
+      );
+      if (hits.length === 0) continue;
+      debuggee.code = { lines, at };
+      return hits;
+    }
+    return [];
   }
 }
 
+function isAt(a: Place, b: Place): boolean {
+  return a.line === b.line && a.file === b.file;
+}
+
+/**
+ * Stands for a line that an event executes but its trace lacks: in `view`, in a custom invariant,
+ * or after the trace was cut. The debugger stops there without locals.
+ */
+function untracedLine({ file, line }: Place): CodeLine {
+  const call = {
+    file,
+    line,
+    name: '(outside the traced step)',
+    caller: null,
+    depth: 0,
+    gets: null,
+  };
+  return { file, line, call, locals: {} };
+}
+
+function holds({ triggers }: Breakpoint, position: number): boolean {
+  return triggers?.every((trigger) => trigger(position)) === true;
+}
+
+/** Counts a hit and prints the message of a logpoint. Returns whether to stop. */
+function countHit(
+  breakpoint: Breakpoint,
+  { session }: Debuggee,
+  log: (text: string) => void,
+  line?: CodeLine,
+): boolean {
+  const { hitCondition, logMessage } = breakpoint;
+  if (++breakpoint.hits < Number(hitCondition ?? 0)) return false;
+  if (!logMessage) return true;
+  log(
+    interpolate(logMessage, session.recording, {
+      position: session.position,
+      ...(line && { line }),
+    }),
+  );
+  return false;
+}
+
 function verify(breakpoint: Breakpoint, debuggee: Debuggee | null): Dap.Breakpoint {
-  const { id, make, condition, hitCondition, logMessage } = breakpoint;
+  const { id, at, condition, hitCondition, logMessage } = breakpoint;
   if (debuggee === null) return { id, verified: false, reason: 'pending' };
   try {
     if (!/^[0-9]*$/.test(hitCondition ?? '')) refuse('hit count', `'${hitCondition}'`, 'a number');
-    if (logMessage) filledIn(debuggee, logMessage, 0);
-    breakpoint.triggers = [make(debuggee), ...(condition ? [whenTrue(condition)(debuggee)] : [])];
+    const conditions = condition ? [whenTrue(condition)(debuggee)] : [];
     breakpoint.hits = 0;
-    return { id, verified: true };
+    if (typeof at === 'function') {
+      if (logMessage) interpolate(logMessage, debuggee.session.recording, { position: 0 });
+      breakpoint.triggers = [at(debuggee), ...conditions];
+      return { id, verified: true };
+    }
+    // The message of a source logpoint may name locals, so it cannot be checked before a hit.
+    breakpoint.sourceLine = requireSourceLine(debuggee, at);
+    breakpoint.triggers = conditions;
+    return { id, verified: true, line: breakpoint.sourceLine.line - 1 + debuggee.firstLine };
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
     return { id, verified: false, reason: 'failed', message: errorText(error) };
   }
 }
 
-function filledIn({ session }: Debuggee, template: string, position: number): string {
-  return template.replaceAll(/\{([^{}]*)\}/g, (_, text: string) =>
-    textOf(valueOf(session.recording, { position }, text.trim())),
-  );
+function requireSourceLine({ session }: Debuggee, { file, line }: Place): SourceLine {
+  const { canResume } = session.recording;
+  const found = canResume ? findSourceLine(file, line) : null;
+  if (found !== null) return found;
+  const message = canResume
+    ? `the peer has no JavaScript or TypeScript code at or after ${basename(file)}:${line}`
+    : 'breakpoints in source files do not work in a lab run';
+  throw usageError('breakpoint', `${file}:${line}`, "a line of the peer's code", message);
 }
 
-/** What each kind of breakpoint means in a run. All stop just before the event. */
+/** Replaces each `{expression}` in the message of a logpoint with its value. */
+function interpolate(template: string, recording: Recording, frame: Omit<Frame, 'node'>): string {
+  return template.replaceAll(/\{([^{}]*)\}/g, (_, text: string) =>
+    textOf(valueOf(recording, frame, text.trim())),
+  );
+}
 
 /** Whether to stop at this position of the current run or branch. */
 export type Trigger = (position: number) => boolean;
@@ -93,12 +197,11 @@ export type Trigger = (position: number) => boolean;
 /** Makes a trigger once the run is open. Throws RaftSimError E_USAGE if it can mean nothing there. */
 export type MakeTrigger = (debuggee: Debuggee) => Trigger;
 
-export function atLine({ sourceReference = 0 }: Dap.Source, line: number): MakeTrigger {
+/** A breakpoint on a line of a schedule document, which shows one event on each line. */
+export function atScheduleLine(sourceReference: number, line: number): MakeTrigger {
   return ({ session, firstLine }) => {
-    const hint = "To get into the peer's code, stop at an event and step into it.";
     const run =
-      session.lines[sourceReference - 1] ??
-      refuse('breakpoint', 'a file', 'a line of the schedule', hint);
+      session.lines[sourceReference - 1] ?? refuse('source', String(sourceReference), 'a schedule');
     if (line - firstLine > run.recording.length) refuse('breakpoint', `line ${line}`, 'an event');
     return (position) => session.line === run && position === line - firstLine;
   };

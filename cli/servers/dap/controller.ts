@@ -5,12 +5,13 @@ import type { Direction } from '../../../debugger/session.ts';
 import { refuse } from '../../../debugger/stepper/command.ts';
 import { printable } from '../../../lib/errors.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
+import { nowMs } from '../../terminal/clock.ts';
 import { errorText } from '../../terminal/protocol.ts';
-import { Breakpoints } from './breakpoints.ts';
+import { type Breakpoint, Breakpoints } from './breakpoints.ts';
 import { SCHEDULE_THREAD, launch, type Debuggee } from './debuggee.ts';
 
-/** A run that continues looks for a request to pause after so many events. */
-const SLICE = 500;
+/** While it continues, the adapter yields at this interval so that it can see a pause request. */
+const YIELD_EVERY_MS = 20;
 
 /** The way to the editor. */
 export interface Client {
@@ -89,11 +90,10 @@ export class Controller {
   /** Runs to the next breakpoint, or to the end in that direction. The session never ends there. */
   run(threadId: number, direction: Direction): void {
     const running = { threadId };
-    this.debuggee.code = null;
     this.running = running;
     this.client.afterwards(() => {
       this.client.notify('continued', { threadId, allThreadsContinued: true });
-      this.runOn(running, direction).catch((error: unknown) => {
+      this.runToStop(running, direction).catch((error: unknown) => {
         this.print(errorText(error).split('\n'));
         this.stopped({ reason: 'pause', threadId }, false);
       });
@@ -110,21 +110,46 @@ export class Controller {
     this.client.afterwards(() => this.client.notify('terminated'));
   }
 
-  private async runOn(running: { readonly threadId: number }, direction: Direction): Promise<void> {
+  private async runToStop(
+    running: { readonly threadId: number },
+    direction: Direction,
+  ): Promise<void> {
+    const { debuggee } = this;
+    let yieldedMs = nowMs();
+    while (this.running === running) {
+      const hits = this.advance(direction);
+      if (hits === null || hits.length > 0) {
+        // Only the schedule's thread and that of the event's server show source frames.
+        const isHidden =
+          debuggee.code !== null &&
+          running.threadId !== SCHEDULE_THREAD + debuggee.session.next!.node;
+        const threadId = isHidden ? SCHEDULE_THREAD : running.threadId;
+        const hitBreakpointIds = (hits ?? []).map(({ id }) => id);
+        this.stopped(
+          { threadId, reason: hits?.[0]?.reason ?? 'step', hitBreakpointIds },
+          direction === -1,
+        );
+      } else if (nowMs() - yieldedMs >= YIELD_EVERY_MS) {
+        await breathe();
+        yieldedMs = nowMs();
+      }
+    }
+  }
+
+  /**
+   * Moves by one event at most, and returns the breakpoints hit, or null at the end of the run. The
+   * stops are ordered: before event k, the source lines of event k, before event k + 1.
+   */
+  private advance(direction: Direction): Breakpoint[] | null {
     const { debuggee, breakpoints } = this;
     const { session } = debuggee;
     const log = (text: string): void => this.print([text]);
-    for (let count = 1; this.running === running; count++) {
-      const isAtEnd = session.position === session.step(direction);
-      const hits = isAtEnd ? [] : breakpoints.hit(debuggee, log);
-      if (isAtEnd || hits.length > 0) {
-        const hitBreakpointIds = hits.map(({ id }) => id);
-        this.stopped(
-          { ...running, reason: hits[0]?.reason ?? 'step', hitBreakpointIds },
-          direction === -1,
-        );
-      } else if (count % SLICE === 0) await breathe();
-    }
+    const move = (): boolean => session.position !== session.step(direction);
+    if (direction === -1 && debuggee.code === null && !move()) return null;
+    const hits = breakpoints.hitInCode(debuggee, direction, log);
+    if (hits.length > 0) return hits;
+    if (direction === 1 && !move()) return null;
+    return breakpoints.hitBeforeEvent(debuggee, log);
   }
 
   private stopped(body: Dap.StoppedEvent['body'], isBack: boolean): void {
@@ -133,7 +158,8 @@ export class Controller {
     frames.reset();
     values.reset();
     // Short, because it shares a row with the name of the thread.
-    const description = `${isBack ? 'back at' : 'at'} #${session.position}`;
+    const where = session.position < session.recording.length ? `#${session.position}` : 'the end';
+    const description = `${isBack ? 'back at' : 'at'} ${where}`;
     this.client.notify('stopped', { ...body, description, allThreadsStopped: true });
   }
 }

@@ -202,7 +202,68 @@ export default createRaftPeer({ mayVoteFor });`,
   expect(transcript()).not.toContain('loading');
 });
 
-test('steps into a hosted class', async () => {
+/** The file, line and event of the stop after a move. */
+async function stopAfter(command: string, args: object = {}): Promise<string> {
+  await editor.go(command, args);
+  const frames = await editor.frames(30);
+  const event = frames.find(({ name }) => name.startsWith('#'))!.name.split(' ')[0];
+  return `${frames[0]!.source!.name}:${frames[0]!.line} ${event}`;
+}
+
+test('breakpoints in the files of a TypeScript peer stop in both directions', async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(
+    join(cwd, 'vote.ts'),
+    `export function mayVoteFor(votedFor: number, candidate: number): boolean {
+  const isFree: boolean = votedFor === 0 || votedFor === candidate;
+  if (!isFree) {
+    // The bug.
+    return true;
+  }
+  return isFree;
+}`,
+  );
+  writeFileSync(
+    join(cwd, 'mine.ts'),
+    `import { createRaftPeer } from 'raft-sim/raft';
+import { mayVoteFor } from './vote.ts';
+export const mine = createRaftPeer({
+  mayVoteFor(votedFor: number, candidate: number) {
+    return mayVoteFor(votedFor, candidate);
+  },
+});`,
+  );
+  writeFileSync(join(cwd, 'unused.ts'), 'export const unused = 1;');
+  const set = async (name: string, ...breakpoints: { line: number }[]) =>
+    (await editor.setBreakpointsRequest({ source: { path: join(cwd, name) }, breakpoints })).body
+      .breakpoints;
+  await editor.open({ run: 2, scenario: 'chaos', peer: 'mine.ts', cwd, at: 0 });
+  expect(await set('unused.ts', { line: 1 })).toMatchObject([{ verified: false }]);
+  expect(await set('vote.ts', { line: 4 })).toMatchObject([{ verified: true, line: 5 }]);
+
+  // The only second vote of the run is that of n4 in #184.
+  expect(await stopAfter('continue', { threadId: 2 })).toBe('vote.ts:5 #184');
+  expect(await editor.values(await editor.scope('Locals'))).toMatchObject({
+    votedFor: '4',
+    candidate: '1',
+    isFree: 'false',
+  });
+  expect(await at('continue')).toBe(187);
+  expect(await stopAfter('reverseContinue')).toBe('vote.ts:5 #184');
+
+  await set('mine.ts', { line: 5 });
+  expect(await stopAfter('reverseContinue')).toBe('mine.ts:5 #184');
+  expect(await stopAfter('reverseContinue')).toMatch(/^mine\.ts:5 #1[0-7]\d$|#18[0-3]$/);
+  expect(await stopAfter('continue')).toBe('mine.ts:5 #184');
+  expect(await stopAfter('continue')).toBe('vote.ts:5 #184');
+
+  await set('mine.ts', { line: 5, condition: 'crash' } as { line: number });
+  await set('vote.ts', { line: 3, logMessage: '{votedFor} then {candidate}' } as { line: number });
+  expect(await at('reverseContinue')).toBe(0);
+  expect(transcript()).toContain('"4 then 1\\n"');
+});
+
+test('steps into a hosted class, and stops at a breakpoint in it', async () => {
   const peer = join(temporaryFolder(), 'peer.ts');
   const entry = JSON.stringify(resolve('test/guests/glue.ts'));
   writeFileSync(
@@ -214,6 +275,12 @@ test('steps into a hosted class', async () => {
   await editor.go('stepIn');
   expect((await editor.frames())[0]!.source!.name).toBe('timed-raft.ts');
   expect(await editor.values(await editor.scope('Locals'))).toHaveProperty('this');
+  const { source: file, line } = (await editor.frames())[0]!;
+  const first = await stopAfter('next');
+  await editor.setBreakpointsRequest({ source: file!, breakpoints: [{ line }] });
+  const event = first.split(' ')[1]!;
+  expect(await stopAfter('reverseContinue')).toBe(`timed-raft.ts:${line} ${event}`);
+  expect(await stopAfter('continue')).toMatch(new RegExp(`^timed-raft.ts:${line} (?!${event}$)`));
 });
 
 test('a run of the lab can be read, and offers no choices', async () => {

@@ -9,7 +9,7 @@ import { refuse } from '../../../debugger/stepper/command.ts';
 import { describeSystemError } from '../../../lib/system-error.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
-import { NamedRun, openNamedRun, warningsOf } from '../../options/open-run.ts';
+import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import { usage } from '../../options/parse.ts';
 import { loadSetup } from '../../options/setup.ts';
 import type { Call, Line } from '../code/trace.ts';
@@ -109,7 +109,7 @@ export async function launch(given: unknown, firstLine: number): Promise<[Debugg
   const debuggee = new Debuggee(session, String(named.run), firstLine);
   const hint =
     "Step Into follows the next event through the peer's code. Type 'help' here for more.";
-  return [debuggee, [...warningsOf(opened), ...debuggee.stepper.summary(), hint]];
+  return [debuggee, [...opened.notes, ...debuggee.stepper.summary(), hint]];
 }
 
 function enter(directory: string): void {

@@ -18,7 +18,7 @@ import { blame } from '../../../search/blame/blame.ts';
 import { partText } from '../../../sim/node/values.ts';
 import { blameLines } from '../../commands/blame/blame.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
-import { NamedRun, openNamedRun, warningsOf } from '../../options/open-run.ts';
+import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import type { Place } from '../code/scripts.ts';
 import { callsOf, handlerOf, NO_CODE, traceCode } from '../code/trace.ts';
 
@@ -67,7 +67,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       const stepper = new QuietStepper(new Session(recording.peer, recording.schedule, recording));
       desk.stepper = stepper;
       stepper.session.seek(conflictOf(recording)?.cause ?? 0);
-      return [...warningsOf(opened), ...stepper.summary(), ...stepper.answer('next 0')];
+      return [...opened.notes, ...stepper.summary(), ...stepper.answer('next 0')];
     },
   },
   goto: tool(
