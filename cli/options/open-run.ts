@@ -34,16 +34,10 @@ import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/sch
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { commandLine, fileTarget, ruleOptions, seedTarget } from '../terminal/commands.ts';
 import { grouped, invocation, label, plural, shellQuote } from '../terminal/format.ts';
+import { usageError } from './parse.ts';
 import { choiceOf, withOption, withoutOption } from './rules.ts';
 import { defaultScenario, peersOfSeed, scenarioOfSeed, strategyOption } from './scenario.ts';
-import {
-  applyRuleFlags,
-  drawnBy,
-  readWatched,
-  runOf,
-  usageError,
-  type TargetFlags,
-} from './target.ts';
+import { applyRuleFlags, drawnBy, readWatched, runOf, type TargetFlags } from './target.ts';
 
 export interface RunOptions extends TargetFlags {
   /** The name of the command, for error messages. */
@@ -105,10 +99,10 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
   }
   if (subjectUnderTest().peer === null) {
     const message = `${command}: a lab-style peer can open only the files that 'lab' writes`;
-    throw usageError(command, target, 'a lab run file', message);
+    throw usageError(message, { source: command, found: target, expected: 'a lab run file' });
   }
   if (seed !== undefined) {
-    if (lenient) throw usageError('--lenient', target, 'a file', '--lenient applies to files only');
+    if (lenient) throw usageError('--lenient applies to files only', { source: '--lenient', found: target, expected: 'a file' });
     const { scenario, schedule, source } = runOf(command, target, options);
     const args = seedTarget(seed, scenario.name, schedule.config);
     return { kind: 'seed', seed, scenario, schedule, source, args, options };
@@ -135,7 +129,7 @@ function rejectLabOptions(target: string, options: RunOptions): void {
   if (rejected === undefined) return;
   const option = String(rejected[0]);
   const message = `${option} does not apply to a lab run`;
-  throw usageError(option, target, 'a schedule file or a seed', message);
+  throw usageError(message, { source: option, found: target, expected: 'a schedule file or a seed' });
 }
 
 /**
@@ -409,7 +403,7 @@ export function requireViolation(
   if (violation !== null || notes.length > 0 || !(atCause || atViolation)) return;
   const option = atCause ? '--at-cause' : '--at-violation';
   const message = `${option} needs a violation, but this run has none`;
-  throw usageError(option, 'a run without a violation', 'a failing run', message);
+  throw usageError(message, { source: option, found: 'a run without a violation', expected: 'a failing run' });
 }
 
 /** A target and its options, as DAP and MCP clients send them. */

@@ -1,7 +1,6 @@
 /** The `<seed|file>` argument and its options. Commands open the run through open-run.ts. */
 import type { Command } from 'commander';
 import { toSeed } from '../../campaign/engine/seeds.ts';
-import { RaftSimError } from '../../lib/errors.ts';
 import { readSchedule, type LoadedSchedule } from '../../project/files/read-schedule.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { watchedBy } from '../../scenarios/recipes/watched.ts';
@@ -9,16 +8,9 @@ import type { Strategy } from '../../search/strategies/strategy.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
 import { choosesNothing, withRules } from '../../sim/schedule/rule-choice.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { parseSeedNumber, usage } from './parse.ts';
+import { usageError, parseSeedNumber, usage } from './parse.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption, type RuleFlags } from './rules.ts';
-import {
-  chosen,
-  DEFAULT_PEERS,
-  defaultScenario,
-  peersOfSeed,
-  scenarioOfSeed,
-  strategyOption,
-} from './scenario.ts';
+import { chosen, DEFAULT_PEERS, defaultScenario, peersOfSeed, scenarioOfSeed, strategyOption } from './scenario.ts';
 
 /** The invariant options apply to every target, `lenient` to files, and the others to seeds. */
 export interface TargetFlags extends RuleFlags {
@@ -111,7 +103,7 @@ export function drawnBy(
     const option =
       scenario !== undefined ? '--scenario' : strategy !== undefined ? '--strategy' : '--peers';
     const message = `${option} applies to seeds only: a file names its own scenario`;
-    throw usageError(option, target, 'a seed', message);
+    throw usageError(message, { source: option, found: target, expected: 'a seed' });
   }
   return null;
 }
@@ -121,13 +113,3 @@ export function isSeed(target: string): boolean {
   return /^[0-9]+$/.test(target);
 }
 
-/** An E_USAGE error whose message is a sentence rather than "found X, expected Y". */
-export function usageError(
-  source: string,
-  found: string,
-  expected: string,
-  message: string,
-  hint = '',
-): RaftSimError {
-  return new RaftSimError('E_USAGE', { source, found, expected, message, hint });
-}

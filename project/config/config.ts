@@ -1,6 +1,6 @@
 /**
- * The configuration file, `raft-sim.config.ts`: what a project tests, and how it wants to be tested. Each thread loads it, so
- * it may hold functions.
+ * The configuration file, `raft-sim.config.ts`, which names the peer to test and sets defaults for
+ * the commands. Each thread loads the file itself, so it may contain functions.
  */
 import type { Reporter } from './reporter.ts';
 import type { LabRaft, MakeRaft } from '../../lab/api/api.ts';
@@ -17,36 +17,42 @@ import { withMembers } from '../../lib/with-members.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import type { Project } from '../../scenarios/project.ts';
 
-/** A class whose objects are servers in the style of the lab. */
+/** A class whose instances are lab-style servers. */
 export type LabClass = (new (...args: Parameters<MakeRaft>) => LabRaft) &
   Pick<MakeRaft, 'decodeState' | 'keyValue'>;
 
 export interface Config {
-  /** The peer that every command runs; `--peer` takes its place. Servers in the style of the lab run in `lab` only. Default: our Raft. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- a peer of whatever states, messages and inputs
+  /**
+   * The peer that every command runs, unless `--peer` overrides it. Lab-style servers run only in
+   * `lab`. Default: the built-in Raft.
+   */
+  // oxlint-disable-next-line typescript/no-explicit-any -- any state, message and input types
   readonly peer?: Peer<any, any, any> | MakeRaft | LabClass;
-  /** Values for the peer's own options (`Peer.options`), in place of their defaults. */
+  /** Overrides for the defaults of the peer's own options (`Peer.options`). */
   readonly options?: OptionValues;
-  /** Further rules, which watch every run. */
+  /** Custom invariants, which are checked in every run. */
   readonly invariants?: readonly Invariant[];
-  /** Further strategies, for `--strategy`. */
+  /** Custom strategies, for `--strategy`. */
   readonly strategies?: readonly Strategy[];
-  /** Further scenarios, for `--scenario`. */
+  /** Custom scenarios, for `--scenario`. */
   readonly scenarios?: readonly Scenario[];
-  /** Rules that do not watch, as by `--without`. */
+  /** Invariants to disable, like `--without`. */
   readonly without?: readonly string[];
-  /** Rules that watch although by default they would not, as by `--with`. */
+  /** Opt-in invariants to enable, like `--with`. */
   readonly with?: readonly string[];
-  /** Where failures are written, as by `--failures`. Default: `failures`. */
+  /** The directory for failure files, like `--failures`. Default: `failures`. */
   readonly failures?: string;
-  /** Where the corpus of past failures is, as by `--regressions`. Default: `scenarios/regressions`. */
+  /** The regression corpus, like `--regressions`. Default: `scenarios/regressions`. */
   readonly regressions?: string;
-  /** Who is told of a campaign, as by `--reporter`: names, or reporters of your own. Default: `console`, and `github` in its actions. */
+  /**
+   * Reporter names, like `--reporter`, or custom reporters. Default: `console`, and also `github`
+   * in GitHub Actions.
+   */
   readonly reporters?: readonly (string | Reporter)[];
 }
 
 /**
- * Gives a configuration its type.
+ * Returns `config` unchanged, so that a configuration file is type-checked.
  *
  * @example
  * // raft-sim.config.ts
@@ -75,7 +81,10 @@ const FIELDS: Readonly<Record<keyof Config, Kind>> = {
   reporters: 'a list',
 };
 
-/** What `exported` says. Throws RaftSimError E_SCHEMA at the first field that is unknown or of another kind. */
+/**
+ * Validates the default export of a configuration file. Throws RaftSimError E_SCHEMA for the first
+ * field that is unknown or has the wrong type.
+ */
 export function checkConfig(exported: unknown, source: string): Config {
   const fail = (path: string, found: string, expected: string, hint = ''): never => {
     throw new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
@@ -99,20 +108,26 @@ function isOf(kind: Kind, value: unknown): boolean {
   return typeof value === 'object' || (kind === 'a peer' && typeof value === 'function');
 }
 
-/** The project of a configuration that tests `peer`. Throws as {@link withDefaults} does. */
+/** The project that tests `peer` with a configuration. Throws as {@link withDefaults} does. */
 export function projectOf(config: Config, peer: Peer | undefined): Project {
   const { invariants = [], scenarios = [], strategies = [], options } = config;
   return { peer: peer && withDefaults(peer, options), invariants, scenarios, strategies };
 }
 
-/** Registers what a configuration adds, for the rest of the process. Throws RaftSimError E_USAGE if a name is taken. */
+/**
+ * Registers a configuration's invariants, strategies and scenarios for the rest of the process.
+ * Throws RaftSimError E_USAGE if a name is taken.
+ */
 export function registerAll({ invariants = [], strategies = [], scenarios = [] }: Config): void {
   invariants.forEach(registerInvariant);
   strategies.forEach(registerStrategy);
   scenarios.forEach(registerScenario);
 }
 
-/** The peer with other defaults. Throws RaftSimError E_SCHEMA if it has no such option, or one of another type. */
+/**
+ * Returns the peer with new defaults for its options. Throws RaftSimError E_SCHEMA for an unknown
+ * option or a value of the wrong type.
+ */
 export function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
   if (Object.keys(values).length === 0) return peer;
   const { name, options = {} } = peer;

@@ -1,4 +1,4 @@
-/** What the lab is run on. Whatever a peer is made of, the campaign knows no more of it than this. */
+/** One interface to the two kinds of peer that the lab can test: pure peers and lab classes. */
 import type { MakeRaft } from '../../lab/api/api.ts';
 import type { ActListener } from '../../lab/acts/act.ts';
 import type { LabTest } from '../../lab/report/lab-test.ts';
@@ -20,34 +20,34 @@ import { withClients } from '../../scenarios/subject.ts';
 
 export interface LabRunRequest extends Watched {
   readonly seed: Seed;
-  /** Freezes all that crosses the seam between peer and world, as far as there is such a seam. */
+  /** Freezes every value that passes between a pure peer and the simulator. */
   readonly strict?: boolean | undefined;
   readonly observer?: Observer | undefined;
-  /** Hears what servers in the lab's own style do; pure peers have their steps observed. */
+  /** Receives the events of lab-style servers. The steps of pure peers go to `observer`. */
   readonly onAct?: ActListener | undefined;
 }
 
 export interface LabSubject {
-  /** For reports. */
+  /** The name to print in reports. */
   readonly name: string;
-  /** The pure peer that its servers are, which can be frozen; null: they are objects in the lab's own style. */
+  /** The pure peer that the servers run, or null for lab-style servers. */
   readonly peer: Peer | null;
-  /** The kinds of its messages, and a message in words, for traces. */
+  /** The message kinds. Traces use them together with `describe`. */
   readonly messageKinds: readonly string[];
   describe(message: PeerMessage): string;
   /** The names of the checks that are disabled in its runs. */
   readonly disabled: readonly string[];
   /** The same servers, with exactly these checks disabled. */
   without(names?: readonly string[]): LabSubject;
-  /** What became of every check in runs with these counts. */
+  /** The result of every check, given its evaluation counts. */
   checkResults(counts: CheckCounts): readonly CheckResult[];
   /** Runs one test. Deterministic. */
   run(test: LabTest, request: LabRunRequest): Promise<LabRun>;
-  /** The same, and keeps all of it. */
+  /** Runs one test and records it for a debugger. */
   record(test: LabTest, seed: Seed): Promise<RecordedLab>;
 }
 
-/** Servers that are pure peers. */
+/** Wraps a pure peer. */
 export function pureSubject(peer: Peer, without: readonly string[] = []): LabSubject {
   const { messageKinds } = completePeer(peer);
   return {
@@ -58,7 +58,7 @@ export function pureSubject(peer: Peer, without: readonly string[] = []): LabSub
     disabled: without,
     without: (names) => pureSubject(peer, names),
     checkResults(counts) {
-      // The lab is the service, whether the peer brings one or not.
+      // The lab supplies the service, whether or not the peer has one.
       const served = completePeer(withClients(peer));
       return checkResults(served, counts, rulesFor({ without }, served).unwatched, without);
     },
@@ -67,13 +67,12 @@ export function pureSubject(peer: Peer, without: readonly string[] = []): LabSub
   };
 }
 
-/** Servers that are objects in the lab's own style. They cannot be frozen: to change is what they are for. */
+/** Wraps lab-style servers. They are mutable objects, so they cannot be frozen. */
 export function classSubject(make: MakeRaft, without: readonly string[] = []): LabSubject {
   return {
     name: make.name,
     peer: null,
     messageKinds: Object.keys(rpcKinds),
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- such servers send nothing else
     describe: (message) => describeRpc(message as RpcMessage),
     disabled: without,
     without: (names) => classSubject(make, names),

@@ -37,8 +37,8 @@ const BAD: readonly (readonly [name: string, text: string, code: string, message
     'E_SCHEMA',
     'at export default, name: found 7, expected a short name',
   ],
-  ['syntax.ts', 'export default {', 'E_SYNTAX', 'expected an ES module that loads'],
-  ['throws.ts', 'throw new Error("boom\\nboom");', 'E_SYNTAX', 'found Error: boom boom,'],
+  ['syntax.ts', 'export default {', 'E_SYNTAX', 'cannot transpile syntax.ts:1:'],
+  ['throws.ts', 'throw new Error("boom\\nboom");', 'E_SYNTAX', 'threw while loading: Error: boom boom'],
   ['lost.ts', 'import "./nowhere.ts";', 'E_SYNTAX', 'Could not resolve "./nowhere.ts"'],
 ];
 
@@ -111,7 +111,7 @@ describe('a file that is not a peer is rejected:', () => {
   test('one that does not exist, and a directory', () => {
     expect(loaded['none.ts']).toMatchObject({ code: 'E_FILE' });
     expect(loaded['none.ts']!.message).toContain('no such file or directory');
-    expect(loaded['.']!.message).toContain('found a directory or device');
+    expect(loaded['.']!.message).toContain('it is a directory or device');
   });
 
   test('with the place where it threw', () => {

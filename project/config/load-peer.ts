@@ -1,4 +1,4 @@
-/** Loads the peer that a user brings along: a pure peer, or for the lab also a class or a function that makes a server. */
+/** Loads the user's peer: a pure peer, or a class or factory function for the lab. */
 import type { MakeRaft } from '../../lab/api/api.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
 import type { Peer } from '../../contract/peer.ts';
@@ -10,17 +10,17 @@ import { classSubject, pureSubject, type LabSubject } from './lab-subject.ts';
 import { translate, type UserModule } from './transpile.ts';
 
 const A_PEER =
-  'a Peer as contract/peer.ts describes it, or a function or class that makes a LabRaft (lab/api/api.ts)';
+  'a Peer (see docs/reference/peer.md), or a class or factory of LabRaft servers (see docs/lab.md)';
 
-/** An export of a module, as `peer.ts` or `peer.ts#mine`. Plain data: it crosses to the workers. */
+/** An export of a module, such as `peer.ts#mine`. It is plain data, so workers can receive it. */
 export interface Export {
   readonly module: UserModule;
   readonly name: string;
 }
 
 /**
- * Translates the module that `text` names, with the export behind a `#`. Throws RaftSimError: E_FILE if the file cannot be
- * read, E_SYNTAX if it cannot be translated.
+ * Transpiles the module of `FILE` or `FILE#NAME`. Throws RaftSimError: E_FILE if the file cannot be
+ * read, and E_SYNTAX if it cannot be transpiled.
  */
 export async function exportNamed(text: string): Promise<Export> {
   const at = text.lastIndexOf('#');
@@ -71,7 +71,10 @@ export async function loadPeer(wanted: Export): Promise<LabSubject> {
   return subjectOf(exported, module.path, `export ${name}`);
 }
 
-/** What a user's value fills servers with. Throws RaftSimError E_SCHEMA if that is nothing; it stands at `at` in `source`. */
+/**
+ * Wraps a user's peer. Throws RaftSimError E_SCHEMA, located by `source` and `at`, if the value is
+ * not a peer.
+ */
 export function subjectOf(value: unknown, source: string, at: string): LabSubject {
   const subject =
     typeof value === 'function'
@@ -85,7 +88,7 @@ export async function loadModule({
   path,
   url,
 }: UserModule): Promise<Readonly<Record<string, unknown>>> {
-  // Places are told in the user's own lines.
+  // Stack traces should show the user's source lines.
   process.setSourceMapsEnabled(true);
   try {
     return (await import(url)) as Readonly<Record<string, unknown>>;
@@ -94,17 +97,17 @@ export async function loadModule({
       source: path,
       found: describeThrown(error),
       expected: 'an ES module that loads',
+      message: `${path}: the module threw while loading: ${describeThrown(error)}`,
       hint: whereThrown(error),
     });
   }
 }
 
-/** A class makes its servers with `new`, a function as it is. */
+/** Turns a class into a factory function. A factory is returned unchanged. */
 function asMake(exported: LabClass | MakeRaft): MakeRaft {
-  // oxlint-disable typescript/no-unsafe-type-assertion -- the language tells them apart by their source only
+  // Only its source text distinguishes a class from a function.
   if (!/^class\b/.test(Function.prototype.toString.call(exported))) return exported as MakeRaft;
   const constructor = exported as LabClass;
-  // oxlint-enable typescript/no-unsafe-type-assertion
   const { decodeState, keyValue } = constructor;
   const make: MakeRaft = Object.assign(
     (...args: Parameters<MakeRaft>) => new constructor(...args),
@@ -126,7 +129,10 @@ function asPeer(source: string, path: string, exported: unknown): Peer {
   });
 }
 
-/** Blames the file for what is thrown where no peer takes a step: a view without a log, for example. */
+/**
+ * Attributes to the user's file any error thrown outside a step, such as one caused by a view
+ * without a log.
+ */
 function guarded(path: string, subject: LabSubject): LabSubject {
   const blaming = async <T>({ name }: LabTest, work: () => Promise<T>): Promise<T> => {
     try {
@@ -136,6 +142,7 @@ function guarded(path: string, subject: LabSubject): LabSubject {
       throw new RaftSimError('E_SCHEMA', {
         source: path,
         found: `${describeThrown(error)} in ${name}`,
+        message: `${path}: the peer caused an error outside a step in ${name}: ${describeThrown(error)}`,
         expected: A_PEER,
         hint: whereThrown(error),
       });

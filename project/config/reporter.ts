@@ -1,4 +1,7 @@
-/** What a campaign came to, as plain data: what reporters get, and what `--reporter json` prints. See docs/file-formats.md. */
+/**
+ * The result of a campaign as plain data. Reporters receive it, and `--reporter json` prints it.
+ * See docs/reference/formats.md.
+ */
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
@@ -10,11 +13,11 @@ export interface CampaignReport {
   readonly formatVersion: typeof REPORT_VERSION;
   readonly engine: { readonly name: string; readonly version: string; readonly semantics: number };
   readonly peer: PeerOrigin;
-  /** What was run: `portfolio`, or `lab`. */
+  /** The name of the scenario, or `lab`. */
   readonly scenario: string;
-  /** In a sentence: `Scenario portfolio, 5 servers, seeds 1..2000: 2,000 runs`. */
+  /** For example `Scenario portfolio, 5 servers, seeds 1..2000: 2,000 runs`. */
   readonly title: string;
-  /** Decimal, as JSON cannot hold them; null if no run was finished. */
+  /** Decimal strings, because JSON numbers cannot hold 64 bits. Null if no run finished. */
   readonly seeds: { readonly first: string; readonly last: string } | null;
   readonly verdict:
     | 'diverged'
@@ -28,27 +31,33 @@ export interface CampaignReport {
   readonly exitCode: number;
   /** A digest of all runs. */
   readonly hash: string;
-  /** How often what happened: `runs`, `violations`, `events`, ... */
+  /** Totals, such as `runs`, `violations` and `events`. */
   readonly counts: Readonly<Record<string, number>>;
-  /** The rules that watched, or the tests of the lab, and how often each had its turn. */
+  /** The enabled invariants, or the lab tests, and how often each was evaluated. */
   readonly checks: readonly {
     readonly name: string;
     readonly kind: ReportedFailure['kind'];
     readonly times: number;
   }[];
-  /** Rules that did not watch, and why. */
+  /** The disabled invariants, each with the reason. */
   readonly unwatched: readonly { readonly name: string; readonly why: string }[];
   /** Every check, and whether it was evaluated. Always present from format version 2 on. */
   readonly catalogue?: readonly CheckResult[];
   /** Null if no violation was excused. Always present from format version 2 on. */
   readonly excused?: ExcusedViolations | null;
-  /** One of each kind, in the order in which they were found. */
+  /** One failure of each kind, in the order found. */
   readonly failures: readonly ReportedFailure[];
-  /** Runs that failed beside these. */
+  /** The number of failing runs that are not in `failures`. */
   readonly furtherFailures: number;
-  /** Runs that were cut short or did not repeat, errors, and parts that are missing; a sentence each. */
+  /**
+   * One sentence for each run that was cut short or was not repeatable, each error and each missing
+   * shard.
+   */
   readonly problems: readonly string[];
-  /** What should have been tested and was not. `--strict` fails on these; a sentence each. */
+  /**
+   * One sentence for each thing that should have been tested and was not. `--strict` fails on
+   * these.
+   */
   readonly gaps: readonly string[];
   readonly elapsedMs: number;
 }
@@ -68,30 +77,30 @@ export function describeExcused({ count, seed }: ExcusedViolations): string {
 }
 
 export interface ReportedFailure {
-  /** `Vote Once`, or the name of a test of the lab. */
+  /** The name of the invariant, such as `Vote Once`, or of the lab test. */
   readonly property: string;
   readonly kind: 'end-to-end' | 'local' | 'liveness' | 'contract' | 'lab';
   /** The check whose violation failed this lab test, if one did. */
   readonly brokenCheck?: string;
-  /** What it asks for in a sentence, and where that comes from. */
+  /** What the invariant requires, in one sentence. `source` cites its origin. */
   readonly statement: string;
   readonly source: string;
-  /** How it was broken. */
+  /** How it was violated. */
   readonly message: string;
   /** Decimal. */
   readonly seed: string;
-  /** The schedule of the corpus that it was; null: the seed drew it. */
+  /** The regression schedule that failed, or null if the run was generated from the seed. */
   readonly regression: string | null;
   readonly servers: number;
-  /** Events up to the violation, and virtual microseconds. */
+  /** The number of events up to the violation. `timeUs` is its time in virtual microseconds. */
   readonly events: number;
   readonly timeUs: number;
   readonly hash: string;
   /** The schedule file; null if it could not be written. */
   readonly file: string | null;
-  /** Command lines, by what they do: `replay`, `shrink`, `step`, `explore`. */
+  /** Command lines, keyed by `replay`, `shrink`, `step` and `explore`. */
   readonly commands: Readonly<Record<string, string>>;
-  /** The same failure, made small; null if nobody asked for it, or if it was not possible. */
+  /** The shrunk failure, or null if shrinking was not requested or not possible. */
   readonly shrunk: ShrunkFailure | null;
 }
 
@@ -99,22 +108,25 @@ export interface ShrunkFailure {
   readonly file: string;
   readonly decisions: number;
   readonly servers: number;
-  /** What happens, in lines of text. */
+  /** The counterexample, as lines of text. */
   readonly story: readonly string[];
   /** The same as a Mermaid sequence diagram. */
   readonly diagram: string;
 }
 
-/** Tells the world of a campaign: prints, writes files, sends messages. */
+/** Publishes the result of a campaign, for example by printing it or writing a file. */
 export interface Reporter {
-  /** Whether failures should be made small before `onEnd`, which takes some seconds each. Default: no. */
+  /** Whether to shrink failures before `onEnd`, which takes a few seconds each. Default: false. */
   readonly wantsStories?: boolean;
   /**
-   * The campaign is over. What it throws is told, and changes no verdict.
+   * Called when the campaign ends. An error that it throws is printed and does not change the
+   * verdict.
    *
    * @example
    * // raft-sim.config.ts
-   * const chat = { onEnd: ({ title, verdict }) => void fetch(URL, { method: 'POST', body: `${title}: ${verdict}` }) };
+   * const chat = {
+   *   onEnd: ({ verdict }) => void fetch(URL, { method: 'POST', body: verdict }),
+   * };
    * export default defineConfig({ reporters: ['console', chat] });
    */
   onEnd(report: CampaignReport): void | Promise<void>;

@@ -1,19 +1,13 @@
 /**
- * Translates a module of the user's, JavaScript or TypeScript, into one file that any Node runs, in any thread. esbuild does
- * it: Node 20 knows no TypeScript, later versions not all of it.
+ * Bundles a user's JavaScript or TypeScript module into one file that every supported Node version
+ * can load in any thread. This needs esbuild, because Node 20 cannot run TypeScript and later
+ * versions support only a subset.
  *
- * This library stays outside, so that the user's code and ours share one copy of it; so do packages from node_modules.
+ * This library stays external, so that the user's code shares the running copy of it. Packages from
+ * node_modules stay external too.
  */
 import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -21,19 +15,20 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
 import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
+import { unreadable } from '../files/read-text.ts';
 import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
 
-/** Plain data: it crosses to the workers. */
+/** A transpiled module. It is plain data, so workers can receive it. */
 export interface UserModule {
   /** As the user wrote it. */
   readonly path: string;
-  /** What to import. */
+  /** The URL of the bundle. */
   readonly url: string;
-  /** Digest of all the user's sources in it, the same on every machine. */
+  /** A digest of the user's sources in the bundle, identical on every machine. */
   readonly code: string;
 }
 
-/** Throws RaftSimError: E_FILE if the file cannot be read, E_SYNTAX if it cannot be translated. */
+/** Throws RaftSimError: E_FILE if the file cannot be read, E_SYNTAX if it does not transpile. */
 export async function translate(path: string): Promise<UserModule> {
   checkFile(path);
   const file = resolve(path);
@@ -76,13 +71,13 @@ function checkFile(path: string): void {
     found = describeSystemError(error);
   }
   const expected = 'a JavaScript or TypeScript module that exports a peer';
-  throw new RaftSimError('E_FILE', { source: path, found, expected });
+  throw unreadable(path, found, expected);
 }
 
 let folder: string | null = null;
 let files = 0;
 
-/** A folder for one file, which goes when the process ends. */
+/** A new folder that is removed when the process exits. */
 function temporaryFolder(): string {
   if (folder === null) {
     const made = mkdtempSync(join(tmpdir(), 'raft-sim-'));
@@ -104,7 +99,7 @@ function digestOf(directory: string, sources: readonly string[]): string {
 
 const SHARED = 'raft-sim-module';
 
-/** Leaves everything outside that is not the user's own code. */
+/** Marks every import that is not the user's own code as external. */
 const outside: Plugin = {
   name: 'outside',
   setup(build) {
@@ -126,7 +121,10 @@ function external(file: string): OnResolveResult {
   return { path: pathToFileURL(file).href, external: true };
 }
 
-/** Gives each module besides `entry` its own `import.meta.url`, so it finds the files next to it. */
+/**
+ * Gives each module other than `entry` its own `import.meta.url`, so that it can find the files
+ * next to it.
+ */
 function ownUrls(entry: string): Plugin {
   return {
     name: 'own-urls',
@@ -149,7 +147,7 @@ function ownUrls(entry: string): Plugin {
   };
 }
 
-/** The file that an import means; null: esbuild finds it. */
+/** The file that an import refers to, or null to let esbuild resolve it. */
 function locate({ path, importer, resolveDir }: OnResolveArgs): string | null {
   if (path.startsWith('file:')) return fileURLToPath(path);
   if (/^[./]/.test(path)) {
@@ -160,22 +158,19 @@ function locate({ path, importer, resolveDir }: OnResolveArgs): string | null {
   try {
     return createRequire(importer).resolve(path);
   } catch {
-    // A package for ES modules only.
+    // `require` cannot resolve a package that exports only ES modules.
     return null;
   }
 }
 
 function asError(source: string, error: unknown): unknown {
   if (typeof error !== 'object' || error === null || !('errors' in error)) return error;
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else throws these
   const [first] = (error as BuildFailure).errors;
   if (first === undefined) return error;
   const { text, location } = first;
   const path = location === null ? '' : `${location.file}:${location.line}:${location.column + 1}`;
-  return new RaftSimError('E_SYNTAX', {
-    source,
-    path,
-    found: text.replaceAll(/\s*\n\s*/g, ' '),
-    expected: 'an ES module that loads',
-  });
+  const found = text.replaceAll(/\s*\n\s*/g, ' ');
+  const message = `${source}: cannot transpile${path === '' ? '' : ` ${path}`}: ${found}`;
+  const expected = 'an ES module that loads';
+  return new RaftSimError('E_SYNTAX', { source, path, found, expected, message });
 }

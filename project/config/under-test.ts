@@ -1,4 +1,7 @@
-/** What this thread tests: our own Raft, or what the user has named. The main thread tells its workers. */
+/**
+ * The peer and configuration under test in this thread: the built-in Raft, or the user's. The main
+ * thread sends its {@link Setup} to the workers.
+ */
 import type { Peer } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
@@ -9,13 +12,13 @@ import { pureSubject, type LabSubject } from './lab-subject.ts';
 import { resolveExport, loadModule, loadPeer, subjectOf, type Export } from './load-peer.ts';
 import type { UserModule } from './transpile.ts';
 
-/** What the user has named. Plain data: it crosses to the workers. */
+/** The modules that the user selected. It is plain data, so workers can receive it. */
 export interface Setup {
   /** The configuration file, or null. */
   readonly config: UserModule | null;
-  /** Whether the command line names that file. Otherwise it is found without. */
+  /** Whether `--config` named that file. Otherwise it was found by searching. */
   readonly isConfigNamed: boolean;
-  /** The peer of the command line, or null. */
+  /** The export that `--peer` selected, or null. */
   readonly peer: Export | null;
 }
 
@@ -29,14 +32,14 @@ export function currentSetup(): Setup {
   return current;
 }
 
-/** What the configuration file says; empty if there is none. */
+/** The loaded configuration, which is empty if there is no file. */
 export function configUnderTest(): Config {
   return config;
 }
 
 /**
- * Puts under test what the user has named. Throws RaftSimError: E_SYNTAX if a module does not load, E_SCHEMA if it exports
- * something else, E_USAGE if it takes a name that is taken.
+ * Loads a setup and makes it current. Throws RaftSimError: E_SYNTAX if a module does not load,
+ * E_SCHEMA if an export is invalid, and E_USAGE if it registers a name that is taken.
  */
 export async function useSetup(next: Setup = NOTHING): Promise<void> {
   if (keyOf(next) === keyOf(current)) return;
@@ -66,7 +69,10 @@ async function load(next: Setup): Promise<void> {
   [current, config, subject] = [{ ...next, peer }, loaded, named];
 }
 
-/** A second peer, set up as the one under test is. Throws RaftSimError as `loadPeer` does, and E_USAGE if it is not pure. */
+/**
+ * Loads a second peer with the options of the one under test. Throws RaftSimError as `loadPeer`
+ * does, and E_USAGE if it is not a pure peer.
+ */
 export async function loadRival(exported: Export): Promise<Peer> {
   const { peer, name: found } = await loadPeer(exported);
   if (peer !== null) return withClients(withDefaults(peer, config.options));
@@ -74,11 +80,14 @@ export async function loadRival(exported: Export): Promise<Peer> {
   throw new RaftSimError('E_USAGE', { source, found, expected: A_PURE_PEER });
 }
 
-const A_PURE_PEER = 'a pure peer: servers in the style of the lab run in the lab only';
+const A_PURE_PEER = 'a pure peer: lab-style servers run only in the lab';
 
 const known = new WeakSet<Config>();
 
-/** The pure peer that `given` puts under test, for code that imports a configuration. Makes known what it adds. Throws RaftSimError. */
+/**
+ * The pure peer of a configuration that the caller imported itself. Also registers the
+ * configuration's invariants, strategies and scenarios. Throws RaftSimError.
+ */
 export function peerOfConfig(given: Config): Peer {
   if (!known.has(given)) registerAll(given);
   known.add(given);
@@ -93,7 +102,7 @@ export function peerOfConfig(given: Config): Peer {
   });
 }
 
-/** The user's export with the peer under test, or with the configuration; null: nothing is the user's. */
+/** The user's export of the peer or of the configuration, or null if there is neither. */
 export function exportUnderTest(): Export | null {
   const { config: module, peer } = current;
   return peer ?? (module === null ? null : { module, name: 'default' });
@@ -107,21 +116,21 @@ async function loadConfig(module: UserModule): Promise<Config> {
   return checkConfig((await loadModule(module))['default'], module.path);
 }
 
-/** The peer as the command line names it, `peer.ts#mine`; null: it does not. */
+/** The value of `--peer`, such as `peer.ts#mine`, or null. */
 export function nameUnderTest(): string | null {
   if (current.peer === null) return null;
   const { module, name } = current.peer;
   return name === 'default' ? module.path : `${module.path}#${name}`;
 }
 
-/** What files say of `peer`. */
+/** How stored files identify a peer: by name, and by file and code digest if it is the user's. */
 export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
   const module = current.peer?.module ?? current.config;
   if (module === null || subject === null || subject.name !== name) return { name };
   return { name, file: nameUnderTest() ?? module.path, code: module.code };
 }
 
-/** What the lab runs on. */
+/** The peer under test, wrapped for the lab. */
 export function subjectUnderTest(): LabSubject {
   return subject ?? pureSubject(peerUnderTest());
 }

@@ -1,7 +1,7 @@
 /**
- * Writes all files that raft-sim leaves, so that a crash at any moment leaves either no file or a whole one: the text goes
- * to a temporary file beside its destination, is forced to the disk, and takes its name by a rename. What is no file, such
- * as a device or a FIFO, is written to.
+ * Writes every file that raft-sim produces. A crash never leaves a partial file, because the text
+ * goes to a temporary file in the same directory, which is synced and then renamed. Devices, FIFOs
+ * and open descriptors cannot be replaced, so they are written directly.
  */
 import {
   closeSync,
@@ -29,9 +29,11 @@ import { RaftSimError, printableLines } from '../../lib/errors.ts';
 import { describeSystemError, systemErrorCode } from '../../lib/system-error.ts';
 
 /**
- * Writes `text` to `directory/name`, making the directory if need be, and returns the path. `name` must come from our own
- * data; `option` is what the user chooses the directory with. Nobody has named this file, so neither it nor the directory
- * may be a link: whoever placed it would decide where we write. Throws RaftSimError E_WRITE if that is not possible.
+ * Writes `text` to `directory/name`, creating the directory if needed, and returns the path. `name`
+ * must not come from user input. `option` is the flag that selects the directory.
+ *
+ * The user did not name this file, so neither it nor the directory may be a symbolic link: a
+ * planted link would redirect the write. Throws RaftSimError E_WRITE.
  */
 export function writeArtefact(
   directory: string,
@@ -50,8 +52,9 @@ export function writeArtefact(
 }
 
 /**
- * Writes `text` where the user said, making the directory if need be, and returns the path. Links are followed; a device, a
- * FIFO or an open descriptor gets the text. Throws RaftSimError E_WRITE.
+ * Writes `text` to a path that the user named, creating the directory if needed, and returns the
+ * path. Follows links, and accepts a device, a FIFO or an open descriptor. Throws RaftSimError
+ * E_WRITE.
  */
 export function writeArtefactTo(path: string, text: string, option: string): string {
   return writing(path, option, () => {
@@ -65,17 +68,20 @@ export function writeArtefactTo(path: string, text: string, option: string): str
   });
 }
 
-/** Whether what is written to `path` takes the place of what was there: a stream would get each version behind the last. */
+/** Whether a write to `path` replaces the previous one. A stream would receive every version. */
 export function isReplaceable(path: string): boolean {
   return destinationOf(path).kind === 'file';
 }
 
-/** Before long work: throws RaftSimError E_WRITE if `path` could not be written afterwards. Leaves nothing there. */
+/**
+ * Throws RaftSimError E_WRITE if `path` is not writable, so that long work can fail early. Leaves
+ * no file behind.
+ */
 export function requireWritable(path: string, option: string): void {
   writing(path, option, () => tryDestination(path));
 }
 
-/** The same for a directory of artefacts, which need not be there yet. */
+/** Like {@link requireWritable}, for a directory that need not exist yet. */
 export function requireWritableDirectory(directory: string, option: string): void {
   writing(directory, option, () => {
     if (existsSync(directory)) requireNoLink(directory, option);
@@ -83,7 +89,7 @@ export function requireWritableDirectory(directory: string, option: string): voi
   });
 }
 
-/** Does `work` and returns `path`. Throws RaftSimError E_WRITE for what the system says against it. */
+/** Runs `work` and returns `path`. Converts system errors to RaftSimError E_WRITE. */
 function writing(path: string, option: string, work: () => void): string {
   try {
     work();
@@ -94,6 +100,7 @@ function writing(path: string, option: string, work: () => void): string {
       source: path,
       found: describeSystemError(error),
       expected: 'to be able to write there',
+      message: `${path}: cannot write there: ${describeSystemError(error)}`,
       hint: `Choose another place with ${option}.`,
     });
   }
@@ -102,9 +109,9 @@ function writing(path: string, option: string, work: () => void): string {
 function inTheWay(source: string, isLink: boolean): RaftSimError {
   return new RaftSimError('E_WRITE', {
     source,
-    found: isLink ? 'a symbolic link' : 'something that is no file',
+    found: isLink ? 'a symbolic link' : 'a directory or device',
     expected: 'a file to replace, or none',
-    hint: 'Move it away.',
+    hint: 'Move or remove it.',
   });
 }
 
@@ -125,9 +132,9 @@ function replaceFile(path: string, text: string, mode = 0o644): void {
 const written = new Set<string>();
 
 /**
- * Removes what killed processes left half written of this very file. Not again while ours is there: a journal is written
- * every two seconds, and where a hundred thousand parts leave theirs, each look at the directory takes longer than the
- * writing.
+ * Removes the temporary files that killed processes left for `path`. This is skipped once this
+ * process has written the file: a journal is written every two seconds, and listing a directory of
+ * 100,000 shards takes longer than the write.
  */
 function discardAbandoned(path: string): void {
   if (written.has(path) && existsSync(path)) return;
@@ -150,13 +157,16 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Temporary files of failures and journals, and the processes that write them. */
+/** Matches the temporary files of failures and journals, and captures the writer's pid. */
 const TEMPORARY =
   /^\.(?:[a-z0-9-]+-[0-9a-f]{16}\.json|campaign-[0-9a-f]{16}\.journal)\.([0-9]+)\.tmp$/;
-/** Writing takes milliseconds: whoever has not come back after so long has ended. */
+/** A write takes milliseconds, so a temporary file of this age has been abandoned. */
 const ABANDONED_MS = 3_600_000;
 
-/** Removes what killed campaigns left half written in `directory`: all that is old, and all of process `pid`, which must have ended. */
+/**
+ * Removes the temporary files of killed campaigns from `directory`: all old ones, and those of
+ * process `pid`, which must have exited.
+ */
 export function discardTemporaries(directory: string, pid: number | null): void {
   try {
     for (const name of readdirSync(directory)) {
@@ -168,12 +178,12 @@ export function discardTemporaries(directory: string, pid: number | null): void 
       }
     }
   } catch {
-    // Gone, or not ours to read: nobody takes temporary files for anything else.
+    // The directory is gone or unreadable. Leftover temporary files are harmless.
   }
 }
 
 function requireNoLink(directory: string, option: string): void {
-  // Resolved: with a slash behind it the system would look at where it leads.
+  // Resolving strips a trailing slash, which would make lstat follow the link.
   if (lstatSync(resolve(directory)).isSymbolicLink()) {
     throw new RaftSimError('E_WRITE', {
       source: directory,
@@ -184,14 +194,17 @@ function requireNoLink(directory: string, option: string): void {
   }
 }
 
-/** One by one: with `recursive` Node tries for ever where the system says that a directory's parent is not there (/proc). */
+/**
+ * Creates one level at a time. With `recursive`, Node retries forever where the system reports an
+ * existing parent as missing, as in /proc.
+ */
 function makeDirectories(path: string): void {
   if (existsSync(path)) return;
   makeDirectories(dirname(path));
   try {
     mkdirSync(path);
   } catch (error) {
-    // Somebody else may have been faster.
+    // Another process may have created it first.
     if (!existsSync(path)) throw error;
   }
 }
@@ -206,7 +219,7 @@ function writeDurably(path: string, text: string, mode: number): void {
   }
 }
 
-/** Makes the rename itself durable. Some systems cannot open directories; there the rename is as durable as it gets. */
+/** Makes a rename durable, on systems that can open and sync a directory. */
 function syncDirectory(directory: string): void {
   let handle: number;
   try {
@@ -227,30 +240,27 @@ function discard(path: string): void {
   try {
     rmSync(path, { recursive: true, force: true });
   } catch {
-    // It is a leftover in a place where we cannot write: nothing more to be done.
+    // The directory is not writable, so the leftover has to stay.
   }
 }
 
-/**
- * Where a path leads that somebody named for output, as a shell's `>` would take it: behind all links, to a file, or to
- * something that takes bytes as they come. Only a file can be replaced as a whole.
- */
+/** What an output path refers to after following links, as with a shell's `>`. */
 
-export type Destination =
-  /** A regular file, or none yet. `mode`: its permissions; undefined if there is none. */
+type Destination =
+  /** A regular file with its permissions, or a missing one, whose `mode` is undefined. */
   | { readonly kind: 'file'; readonly path: string; readonly mode: number | undefined }
   /** A device, a FIFO, a socket. */
   | { readonly kind: 'stream'; readonly path: string }
-  /** An open descriptor of this process, such as /dev/stdout: opening it anew would lose its place. */
+  /** An open descriptor, such as /dev/stdout. Reopening it would lose its offset. */
   | { readonly kind: 'descriptor'; readonly descriptor: number };
 
-/** As many links in a row as Linux follows. */
+/** The longest chain of symbolic links that Linux follows. */
 const MOST_LINKS = 40;
 
 const DESCRIPTOR = /^\/(?:dev\/fd|proc\/(?:self|[0-9]+)\/fd)\/([0-9]+)$/;
 
-/** Throws an error of the system if no file can be there. */
-export function destinationOf(path: string): Destination {
+/** Throws a system error if the path is a directory or a loop of links. */
+function destinationOf(path: string): Destination {
   let place = resolve(path);
   for (let links = 0; links <= MOST_LINKS; links++) {
     const descriptor = DESCRIPTOR.exec(place)?.[1];
@@ -265,8 +275,8 @@ export function destinationOf(path: string): Destination {
   throw systemError('ELOOP');
 }
 
-/** Whether a file can be written there, as far as that can be known without doing it; leaves nothing. Throws the system's error if not. */
-export function tryDestination(path: string): void {
+/** Throws the system error that a write to `path` would probably cause. Leaves no file behind. */
+function tryDestination(path: string): void {
   const destination = destinationOf(path);
   if (destination.kind === 'descriptor') {
     fstatSync(destination.descriptor);
@@ -284,15 +294,15 @@ export function tryDestination(path: string): void {
   rmSync(temporary);
 }
 
-/** The same for files in a directory, which need not be there yet. */
-export function tryDirectory(directory: string): void {
+/** Like {@link tryDestination}, for files in a directory that need not exist yet. */
+function tryDirectory(directory: string): void {
   let existing = resolve(directory);
   while (!existsSync(existing)) existing = dirname(existing);
   rmdirSync(mkdtempSync(join(existing, '.raft-sim-')));
 }
 
-/** Beside the file, so that a rename is all that is left to do. */
-export function temporaryName(path: string): string {
+/** The temporary file is in the same directory, so that the rename is atomic. */
+function temporaryName(path: string): string {
   return join(dirname(path), `.${basename(path)}.${process.pid}.tmp`);
 }
 
@@ -304,20 +314,19 @@ function systemError(code: string): Error {
   return Object.assign(new Error(code), { code });
 }
 
-/** Writes to what is no regular file: it takes bytes as they come, and may be slow, gone, or a terminal. */
 
-/** How long a full pipe is left alone. */
+/** How long to wait before retrying a write to a full pipe. */
 const PAUSE_MS = 5;
 
-/** Throws an error of the system. A reader that has gone has seen enough. */
-export function writeThrough(
+/** Writes to a stream or descriptor. Throws system errors, except that of a closed pipe. */
+function writeThrough(
   destination: Exclude<Destination, { readonly kind: 'file' }>,
   text: string,
 ): void {
   const isOpen = destination.kind === 'descriptor';
   const file = isOpen ? destination.descriptor : openSync(destination.path, 'w');
   try {
-    // A terminal would obey what a file may hold.
+    // A terminal would execute any escape sequences in the text.
     writeAll(file, isatty(file) ? printableLines(text) : text);
   } catch (error) {
     if (systemErrorCode(error) !== 'EPIPE') throw error;
@@ -326,8 +335,8 @@ export function writeThrough(
   }
 }
 
-/** Writes all of `text`, however little the system takes at a time. */
-export function writeAll(file: number, text: string): void {
+/** Writes all of `text`, retrying after partial writes. */
+function writeAll(file: number, text: string): void {
   const bytes = Buffer.from(text, 'utf8');
   let written = 0;
   while (written < bytes.length) {

@@ -1,4 +1,7 @@
-/** A run with its hash taken on the way, so that two runs which differ can be told apart to within a thousand events. */
+/**
+ * Runs a schedule and samples its hash, so that the first difference between two runs can be
+ * located to within 1,000 events. This module does not use Node, because the explorer runs it too.
+ */
 import type { Peer } from '../../contract/peer.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import { summarise, type RunResult } from '../../sim/run.ts';
@@ -19,7 +22,10 @@ export interface RecordingOptions {
   readonly invariants?: readonly Invariant[];
 }
 
-/** Runs `schedule` to its end, with everything frozen that crosses the seam. Deterministic; throws only on errors of the simulator itself. */
+/**
+ * Runs `schedule` to its end in strict mode, which freezes the values that a peer receives and
+ * returns. Deterministic. Throws only on errors of the simulator itself.
+ */
 export function recordRun(
   peer: Peer,
   schedule: Schedule,
@@ -42,7 +48,7 @@ export function recordRun(
   return { result: summarise(simulation), checkpoints };
 }
 
-/** What a file says about the outcome of this run. */
+/** The outcome of a run, as a schedule file stores it. */
 export function expectationOf({ result, checkpoints }: RecordedRun): Expectation {
   const { verdict, violation, hash, events, simulatedUs } = result;
   return {

@@ -1,12 +1,12 @@
-/** Which state of the user's code runs: the commit, as a CI service or git says. */
+/** Identifies the commit under test, from a CI service or from git. */
 import { spawnSync } from 'node:child_process';
 
-/** Where a CI service says which commit it has checked out. */
+/** The environment variables in which CI services name the commit. */
 const COMMITS = ['GITHUB_SHA', 'CI_COMMIT_SHA', 'CIRCLE_SHA1', 'BUILDKITE_COMMIT'];
 const DESCRIBE = ['describe', '--always', '--dirty', '--exclude=*', '--abbrev=40'];
 const GIT_MS = 5_000;
 
-/** Its full name, with `-dirty` behind it if files were changed since; undefined if nobody knows one. */
+/** The full commit hash, with `-dirty` appended if files have changed. Undefined if unknown. */
 export function commitUnderTest(
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): string | undefined {
@@ -17,7 +17,7 @@ export function commitUnderTest(
   return isCommit(text) ? text : undefined;
 }
 
-/** Whether a text, from wherever it comes, can be the name of one. */
+/** Whether an untrusted value has the form of a commit hash. */
 export function isCommit(text: unknown): text is string {
   return typeof text === 'string' && /^[0-9a-f]{7,64}(?:-dirty)?$/.test(text);
 }

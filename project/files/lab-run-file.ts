@@ -1,6 +1,7 @@
 /**
- * Files that name a run of the 6.824 lab: its test, its seed, whose servers ran, and what came of it. A script decided the
- * rest, so the run is not in the file but done again. Like a schedule file it is data and nothing else.
+ * Lab run files. One stores the test, seed, peer and outcome of a run of the 6.824 lab. The test
+ * script decides everything else, so opening the file repeats the run. Like a schedule file, it
+ * contains only data.
  */
 import { z } from 'zod';
 import { formatSeed, parseSeed, type Seed } from '../../sim/random/choose.ts';
@@ -22,7 +23,7 @@ export interface LabRunFile extends Pick<ScheduleFile, 'engine' | 'peer'> {
   readonly seed: Seed;
   /** The names of the disabled checks. Version 1 has none. */
   readonly without?: readonly string[] | undefined;
-  /** Without checkpoints. If only the test was dissatisfied, its name is the property that broke. */
+  /** Has no checkpoints. If only the test's own assertion failed, `property` is the test's name. */
   readonly expect: Expectation;
 }
 
@@ -39,12 +40,12 @@ const schema = z.strictObject({
   expect: shape.expect.unwrap().omit({ checkpoints: true }),
 });
 
-/** Whether `start`, the beginning of a file, is that of such a file. */
+/** Whether a file that begins with `start` is a lab run file. */
 export function isLabRun(start: string): boolean {
   return /^\s*\{\s*"format"\s*:\s*"raft-sim\/lab-run"/.test(start);
 }
 
-/** Reads such a file; `source` names it in errors. Throws RaftSimError as `parseScheduleFile` does, and nothing else. */
+/** `source` names the file in errors. Throws only RaftSimError, as `parseScheduleFile` does. */
 export function parseLabRunFile(input: string, source: string): LabRunFile {
   const parsed = parseCheckedJson(input, source, 'a run of the lab');
   checkFormat(parsed, source, LAB_RUN_FORMAT, LAB_RUN_VERSION);

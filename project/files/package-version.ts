@@ -1,9 +1,9 @@
-/** The version of this package, as its package.json says. */
+/** The version of this package, from its package.json. */
 import { readFileSync } from 'node:fs';
 
 let known: string | undefined;
 
-/** Looks beside the sources and beside the built files, whichever is running. */
+/** Tries two depths, because the built files are one folder deeper than the sources. */
 export function packageVersion(): string {
   known ??= read('../../package.json') ?? read('../../../package.json') ?? 'unknown';
   return known;

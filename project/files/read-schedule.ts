@@ -6,15 +6,11 @@ import { describeSystemError } from '../../lib/system-error.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import {
-  parseScheduleFile,
-  type PeerOrigin,
-  type ScheduleFile,
-} from '../../sim/schedule/file/schedule-file.ts';
+import { parseScheduleFile, type PeerOrigin, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { isLabRun } from './lab-run-file.ts';
-import { readTextFile } from './read-text.ts';
+import { unreadable, readTextFile } from './read-text.ts';
 
-/** Such a module names its peer among other things. */
+/** A module of this name is loaded with `--config` rather than `--peer`. */
 const CONFIG_FILE = /(?:^|[/\\])raft-sim\.config\.[cm]?[jt]s$/;
 
 export interface LoadedSchedule {
@@ -23,8 +19,9 @@ export interface LoadedSchedule {
 }
 
 /**
- * Throws RaftSimError: E_FILE if it cannot be read, E_USAGE if it names a run of the lab, E_UNKNOWN_SCENARIO if this version
- * does not know its scenario, E_SCHEMA if the scenario runs another peer, and all that parseScheduleFile throws.
+ * Throws RaftSimError: E_FILE if the file cannot be read, E_USAGE for a lab run file,
+ * E_UNKNOWN_SCENARIO, E_SCHEMA if the scenario runs another peer, and the errors of
+ * `parseScheduleFile`.
  */
 export function readSchedule(path: string): LoadedSchedule {
   const loaded = readForAnyPeer(path);
@@ -32,7 +29,7 @@ export function readSchedule(path: string): LoadedSchedule {
   return loaded;
 }
 
-/** The same for whoever brings the peer that is to run it. */
+/** Like {@link readSchedule}, for callers that supply the peer themselves. */
 export function readForAnyPeer(path: string): LoadedSchedule {
   const text = readTextFile(path, 'a schedule file');
   if (isLabRun(text)) throw labRunIsNoSchedule(path);
@@ -67,7 +64,10 @@ function checkPeer({ file, scenario }: LoadedSchedule, source: string): void {
   throw otherPeer(file.peer, expected, source, scenario.planted);
 }
 
-/** The error for a file of a peer that does not run. `isPlanted`: it is none that anybody could bring. */
+/**
+ * The error for a file that was recorded with another peer. The hint is omitted for the built-in
+ * Raft and its planted bugs, which the user cannot supply.
+ */
 export function otherPeer(
   { name, file }: PeerOrigin,
   expected: string,
@@ -87,11 +87,10 @@ export function otherPeer(
   });
 }
 
-/** Which schedule files a directory holds. */
 
 /**
- * The paths of the `.json` files in `directory` (not below it) in order of their names, hidden ones apart. `expected` says
- * in errors what it should be. Throws RaftSimError E_FILE if it cannot be listed.
+ * The sorted paths of the `.json` files directly in `directory`, except hidden ones. `expected`
+ * describes the directory in errors. Throws RaftSimError E_FILE if it cannot be listed.
  */
 export function scheduleFilesIn(directory: string, expected: string): readonly string[] {
   try {
@@ -101,6 +100,6 @@ export function scheduleFilesIn(directory: string, expected: string): readonly s
       .map((name) => join(directory, name));
   } catch (error) {
     const found = describeSystemError(error);
-    throw new RaftSimError('E_FILE', { source: directory, found, expected });
+    throw unreadable(directory, found, expected);
   }
 }

@@ -5,39 +5,43 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
 
 /**
- * The text in the file. `expected` says in errors what it should be, such as `a schedule file`; `mostBytes` is how large it may
- * be.
- *
- * Throws RaftSimError: E_FILE if it cannot be read, E_TOO_LARGE, E_ENCODING.
+ * Reads a UTF-8 file of at most `maxBytes`. `expected` describes it in errors, for example `a
+ * schedule file`. Throws RaftSimError: E_FILE, E_TOO_LARGE or E_ENCODING.
  */
-export function readTextFile(path: string, expected: string, mostBytes = MAX_FILE_SIZE): string {
-  return decode(readBytes(path, expected, mostBytes), path);
+export function readTextFile(path: string, expected: string, maxBytes = MAX_FILE_SIZE): string {
+  return decode(readBytes(path, expected, maxBytes), path);
 }
 
-/** The bytes of a regular file of acceptable size. The file is opened once, so that it cannot change its nature between. */
-function readBytes(path: string, expected: string, mostBytes: number): Buffer {
-  const refuse = (found: string): RaftSimError =>
-    new RaftSimError('E_FILE', { source: path, found, expected });
+/** Opens the file only once, so that it cannot be swapped between the checks and the read. */
+function readBytes(path: string, expected: string, maxBytes: number): Buffer {
+  const reject = (found: string): RaftSimError => unreadable(path, found, expected);
   let handle: number | undefined;
   try {
-    // Not blocking: a named pipe would keep us waiting for its writer.
+    // Without O_NONBLOCK, opening a named pipe would wait for a writer.
     handle = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const status = fstatSync(handle);
-    if (!status.isFile()) throw refuse(status.isDirectory() ? 'a directory' : 'a device or pipe');
-    if (status.size > mostBytes) {
+    if (!status.isFile()) throw reject(status.isDirectory() ? 'a directory' : 'a device or pipe');
+    if (status.size > maxBytes) {
       throw new RaftSimError('E_TOO_LARGE', {
         source: path,
         found: `${status.size} bytes`,
-        expected: `at most ${mostBytes}`,
+        expected: `at most ${maxBytes}`,
       });
     }
     return readFileSync(handle);
   } catch (error) {
     if (error instanceof RaftSimError) throw error;
-    throw refuse(describeSystemError(error));
+    throw reject(describeSystemError(error));
   } finally {
     if (handle !== undefined) closeSync(handle);
   }
+}
+
+/** The E_FILE error. `found` is a system error, or what is at the path instead of a file. */
+export function unreadable(source: string, found: string, expected: string): RaftSimError {
+  const problem = found.startsWith('a ') ? `it is ${found}` : found;
+  const message = `${source}: cannot read ${expected}: ${problem}`;
+  return new RaftSimError('E_FILE', { source, found, expected, message });
 }
 
 function decode(bytes: Buffer, source: string): string {

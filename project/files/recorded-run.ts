@@ -1,4 +1,4 @@
-/** A recorded run and its file. Running it is a module of its own, which needs nothing of Node: pages do that too. */
+/** Turns a run into a schedule file. */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Violation } from '../../sim/check/violation.ts';
@@ -18,7 +18,7 @@ import { packageVersion } from './package-version.ts';
 
 export * from './checkpointed-run.ts';
 
-/** The file of a run: its schedule, with what came of it. */
+/** The file for a run: its schedule and its outcome. */
 export function fileOfRun(
   peer: Pick<Peer, 'name'>,
   schedule: Schedule,
@@ -33,8 +33,8 @@ export function fileOfRun(
 }
 
 /**
- * Where two recordings of one schedule part: between which positions, as far as their checkpoints tell. `after` is the
- * last position known to be equal.
+ * Locates the first difference between two runs from their checkpoints. `after` is the last
+ * position known to be equal, and `before` the first known to differ, or null.
  */
 export function firstDifference(
   a: readonly HashCheckpoint[],
@@ -52,14 +52,13 @@ export function firstDifference(
   return { after, before: null };
 }
 
-/** The name, version and semantics of this engine, as stored files record them. */
 
-/** What files say of who wrote them. */
+/** The name, version and semantics of this engine, as stored files record them. */
 export function thisEngine(): ScheduleFile['engine'] {
   return { name: 'raft-sim', version: packageVersion(), semantics: ENGINE_SEMANTICS };
 }
 
-/** A run as a schedule file can hold it. */
+/** A run in a form that a schedule file can store. */
 
 export interface DecidedRun {
   readonly schedule: Schedule;
@@ -67,8 +66,9 @@ export interface DecidedRun {
 }
 
 /**
- * A walk is written down as the decisions that it came to, which mean the same when the strategies have changed; any other
- * run stays as it is. Throws RaftSimError E_TIMING if the decisions do not come to the same verdict.
+ * Converts a walk to the decisions that it took, which keep their meaning when the strategies
+ * change. Other runs are returned unchanged. Throws RaftSimError E_TIMING if the decisions give
+ * another verdict.
  */
 export function decidedRun(peer: Peer, schedule: Schedule, recorded: RecordedRun): DecidedRun {
   if (schedule.walk === undefined) return { schedule, recorded };
@@ -80,7 +80,7 @@ export function decidedRun(peer: Peer, schedule: Schedule, recorded: RecordedRun
   throw new RaftSimError('E_TIMING', {
     source: `seed ${formatSeed(schedule.seed)}`,
     found: wordsOf(other),
-    expected: `${wordsOf(violation)} when the walk is written down as decisions`,
+    expected: `${wordsOf(violation)} when the walk is converted to decisions`,
     hint: 'This failure depends on how long things take after the faults stop; replay it by its seed.',
   });
 }
@@ -89,11 +89,10 @@ function wordsOf(violation: Violation | null): string {
   return violation === null ? 'no violation' : `a violation of ${violation.property}`;
 }
 
-/** Writes any run to a schedule file. */
 
 /**
- * Runs `schedule`, writes it to `path` with what came of it, and returns the path. Throws RaftSimError E_WRITE if that is
- * not possible, E_TIMING if it is a walk whose decisions do not come to the same.
+ * Runs `schedule`, writes it with its outcome to `path`, and returns the path. Throws RaftSimError
+ * E_WRITE, or E_TIMING as {@link decidedRun} does.
  */
 export function saveRun(peer: Peer, schedule: Schedule, path: string): string {
   const run = decidedRun(peer, schedule, recordRun(peer, schedule));

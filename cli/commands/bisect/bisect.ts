@@ -1,4 +1,4 @@
-/** `raft-sim bisect`: tells `git bisect run` whether the checked-out code has the bug of a schedule file. */
+/** `raft-sim bisect`: reports to `git bisect run` whether a commit has a schedule file's bug. */
 import type { Command } from 'commander';
 import { replay } from '../../../campaign/failures/replay.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
@@ -8,7 +8,8 @@ import type { RunResult } from '../../../sim/run.ts';
 import type { Decision } from '../../../sim/schedule/decision.ts';
 import { filled } from '../../options/filled.ts';
 import { resolveRun, toRunnable } from '../../options/open-run.ts';
-import { isSeed, usageError } from '../../options/target.ts';
+import { usageError } from '../../options/parse.ts';
+import { isSeed } from '../../options/target.ts';
 import { commandLine, fileTarget } from '../../terminal/commands.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation } from '../../terminal/format.ts';
@@ -25,9 +26,9 @@ Examples
   git bisect run ${invocation()} bisect small.json
 
 Exit codes
-  0    good: the property holds
-  1    bad: the property of the file is violated
-  125  skip: the peer does not load, hangs or breaks something else, or the schedule does not apply
+  0    good: the invariant holds
+  1    bad: the file's invariant is violated
+  125  skip: the peer does not load, hangs or violates another invariant, or the schedule does not apply
   128  abort: the file or the command line is wrong, whatever the commit`);
 
 const CODES = { good: ExitCode.Pass, bad: ExitCode.Violation, skip: ExitCode.Skip } as const;
@@ -52,7 +53,7 @@ function bisect(terminal: Terminal, path: string): ExitCode {
     property = propertyIn(path);
   } catch (error) {
     printError(terminal, error);
-    // Scenarios and rules may come from the commit's configuration file.
+    // Scenarios and invariants may come from this commit's configuration file.
     const isOfCommit =
       error instanceof RaftSimError && ['E_UNKNOWN_SCENARIO', 'E_SCHEMA'].includes(error.code);
     return isOfCommit ? ExitCode.Skip : ExitCode.Abort;
@@ -69,34 +70,31 @@ function bisect(terminal: Terminal, path: string): ExitCode {
   return CODES[commit];
 }
 
-/** The property that the file saw broken. Throws RaftSimError if the file can say nothing about any commit. */
+/** The invariant whose violation the file recorded. Throws RaftSimError if the file is unusable. */
 function propertyIn(path: string): string {
   const { expect, schedule } = readForAnyPeer(path).file;
   if (expect?.property == null) {
-    throw usageError(
-      BISECT,
-      path,
-      'a file that records a violation',
-      `${path} records no violation`,
-    );
+    throw usageError(`${path} records no violation`, { source: BISECT, found: path, expected: 'a file that records a violation' });
   }
   if (schedule.decisions !== undefined) return expect.property;
   const message = `${path} is a timed schedule, but bisect needs a schedule of decisions`;
   const hint = `Other code turns a timed schedule into another run, which may pass by luck. Shrink it first: ${commandLine(`shrink ${fileTarget(path)}`)}`;
-  throw usageError(BISECT, path, 'a schedule of decisions', message, hint);
+  throw usageError(message, { source: BISECT, found: path, expected: 'a schedule of decisions', hint });
 }
 
-/** What a run of a failing schedule says about the commit that it ran on. */
 
 export interface Verdict {
-  /** In the words of git. */
+  /** In git's terms. */
   readonly commit: 'good' | 'bad' | 'skip';
   readonly because: string;
 }
 
 /**
- * `property` is what the schedule broke. Correct code often leaves the end of a schedule without effect: no second leader, so
- * none of its messages. So a pass counts, unless the schedule does not even get going or names messages that the peer lacks.
+ * Classifies a commit by the run of a schedule that once violated `property`.
+ *
+ * With correct code, the end of the schedule often does not apply: without a second leader, for
+ * example, its messages do not exist. So a pass counts as good, unless most decisions are skipped
+ * or they name a message kind that the peer lacks.
  */
 export function verdictOf(
   property: string,

@@ -3,7 +3,7 @@ import { ExitCode } from '../../terminal/exit-codes.ts';
 
 export const BISECT = 'bisect';
 
-/** The exit code of an error, for git, which takes every code from 1 to 124 for a bad commit. */
+/** Maps the exit code of an error for git, which treats every code from 1 to 124 as "bad". */
 export function forGit(code: ExitCode): ExitCode {
   if (code === ExitCode.Pass) return code;
   return code === ExitCode.Usage ? ExitCode.Abort : ExitCode.Skip;

@@ -9,7 +9,8 @@ import { Recording } from '../../../record/recording.ts';
 import { textOf } from '../../../sim/node/values.ts';
 import { filled } from '../../options/filled.ts';
 import { openRun } from '../../options/open-run.ts';
-import { usageError, isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
+import { usageError } from '../../options/parse.ts';
+import { isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { grouped, label, plural } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -56,7 +57,7 @@ async function openBoth(
   const { lenient: _lenient, ...seedFlags } = flags;
   if ((other === undefined) === (against === undefined)) {
     const expected = 'either a second run or --against FILE';
-    throw usageError('diff', other ?? target, expected, `diff needs ${expected}`);
+    throw usageError(`diff needs ${expected}`, { source: 'diff', found: other ?? target, expected });
   }
   // When a seed is compared with a file, each takes only the options that apply to it.
   const isMixed = other !== undefined && isSeed(target) !== isSeed(other);
@@ -70,7 +71,7 @@ async function openBoth(
   if (against === undefined) return [first, await open(other!)];
   if (!first.canResume) {
     const message = '--against does not apply to a lab run';
-    throw usageError('--against', 'a lab run', 'a schedule file or a seed', message);
+    throw usageError(message, { source: '--against', found: 'a lab run', expected: 'a schedule file or a seed' });
   }
   return [first, new Recording(await loadRival(await exportNamed(against)), first.schedule)];
 }

@@ -1,4 +1,4 @@
-/** Exports by their names, for `export` and whoever else offers them. */
+/** Looks up and prints export formats, for the `export` command and for the stepper. */
 import { packageVersion } from '../../../project/files/package-version.ts';
 import {
   allExports,
@@ -10,7 +10,7 @@ import {
 import { didYouMean } from '../../../lib/errors.ts';
 import { usage } from '../../options/parse.ts';
 
-/** The format that somebody asked for by name. Throws RaftSimError E_USAGE. */
+/** The format of this name. Throws RaftSimError E_USAGE. */
 export function parseFormat(name: string): ExportFormat {
   const format = exportNamed(name);
   if (format !== undefined) return format;

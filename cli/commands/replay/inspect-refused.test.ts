@@ -5,22 +5,22 @@ import { leading } from '../../../test/tier.ts';
 
 const CANARY = ['2', '--scenario', 'canary'];
 
-describe('what cannot be done is told before the inspector is opened (exit code 2)', () => {
+describe('an invalid stop is rejected before the inspector opens (exit code 2)', () => {
   test.each(
     leading(
       [
         [
           [...CANARY, '--inspect-at', '187'],
-          'found "187", expected an event of this run, 0 to 186',
+          'found "187", expected an event from #0 to #186',
         ],
         [[...CANARY, '--inspect-at', '-1'], 'expected an integer from 0'],
-        [['3', '--scenario', 'calm', '--break-at-violation'], 'a run that violates a property'],
+        [['3', '--scenario', 'calm', '--break-at-violation'], 'needs a violation'],
         [[...CANARY, '--break-on', 'delver'], "at column 1: found 'delver'"],
         [[...CANARY, '--break-on', 'n9'], 'a server, n1 to n5'],
-        [[...CANARY, '--break-on', 'term > 99'], 'a predicate that some event matches'],
+        [[...CANARY, '--break-on', 'term > 99'], 'no event matches'],
         [
           ['14', '--scenario', 'bug-vector-comparison', '--break-at-violation'],
-          'a property that an event can violate',
+          'no single event violates',
         ],
       ],
       1,

@@ -1,9 +1,8 @@
-/** `raft-sim replay` with a debugger of JavaScript: the run once more, stopped before the events that were asked for. */
-import inspector from 'node:inspector';
+/** `raft-sim replay` under a JavaScript debugger: repeats a run and stops before chosen events. */
 import type { TraceSink } from '../../../campaign/failures/replay.ts';
 import { NONE, type Peer, type PeerId } from '../../../contract/peer.ts';
 import { lookAt, factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
-import { RaftSimError, printable } from '../../../lib/errors.ts';
+import { RaftSimError } from '../../../lib/errors.ts';
 import type { RecordedRun } from '../../../project/files/recorded-run.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { wordsOf } from '../../../record/format/events.ts';
@@ -11,23 +10,18 @@ import { formatMicros } from '../../../record/format/format.ts';
 import { TraceLines } from '../../../record/lines/trace-lines.ts';
 import { parsePredicate, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { Recording } from '../../../record/recording.ts';
-import {
-  beforeWorldEvent,
-  HALTS,
-  inspectable,
-  type Gate,
-  type Stop,
-} from '../../../sim/peer/inspectable.ts';
+import { beforeWorldEvent, HALTS, inspectable, type Gate, type Stop } from '../../../sim/peer/inspectable.ts';
 import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { simulate } from '../../../sim/simulate.ts';
-import { usage } from '../../options/parse.ts';
+import { usageError, usage } from '../../options/parse.ts';
 import { breakOnCall } from '../../servers/code/own-inspector.ts';
-import { label, plural, grouped, invocation } from '../../terminal/format.ts';
+import { label, plural, grouped } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import inspector from 'node:inspector';
 
 /** A schedule that has been replayed without stops. */
-export interface InspectedRun {
+interface InspectedRun {
   readonly peer: Peer;
   readonly schedule: Schedule;
   readonly source: string;
@@ -35,8 +29,8 @@ export interface InspectedRun {
 }
 
 /**
- * Runs it once more under a debugger, for which it waits. Throws RaftSimError: E_USAGE, before anything is opened, if
- * there is no event to stop before; E_NONDETERMINISM if the run comes out differently.
+ * Waits for a debugger and repeats the run under it. Throws RaftSimError: E_USAGE, before the
+ * inspector opens, if no event is selected, and E_NONDETERMINISM if the run differs.
  */
 export function inspect(
   terminal: Terminal,
@@ -64,7 +58,7 @@ export function inspect(
   }
 }
 
-/** The events in which a peer is called; before all others there is nothing to step into. */
+/** The events that call the peer. The others have no code to step into. */
 function eventsWithSteps(peer: Peer, schedule: Schedule): ReadonlySet<number> {
   const numbers = new Set<number>();
   let isCalled = false;
@@ -82,14 +76,14 @@ function eventsWithSteps(peer: Peer, schedule: Schedule): ReadonlySet<number> {
     strict: true,
     observer: { onEvent: ({ number }) => note(number) },
   });
-  // The starts at position 0 belong to no event.
+  // Starting the servers belongs to no event.
   isCalled = false;
   simulation.run();
   return numbers;
 }
 
 interface Course {
-  /** As the user wrote it: people step into its code. */
+  /** The unwrapped peer, so that "step into" reaches the user's code. */
   readonly peer: Peer;
   readonly recording: Recording;
   readonly stops: Stops;
@@ -129,7 +123,7 @@ function runWithStops({ peer, recording, stops, withSteps, sink }: Course): stri
   return simulation.hash.digest();
 }
 
-/** What is shown before event `number`, of which `server` takes a step; NONE: none does. */
+/** The locals to show before event `number`. `server` takes its step, or is NONE. */
 function stopAt(recording: Recording, number: number, stops: Stops, server: PeerId): Stop {
   const stoppedBy = stops.get(number)!;
   const recorded = recording.events[number];
@@ -160,16 +154,16 @@ function stopAt(recording: Recording, number: number, stops: Stops, server: Peer
 
 const KIND_WORDS = {
   deliver: 'a message arrives',
-  timer: 'a timer runs out',
+  timer: 'a timer fires',
   persisted: 'a write is durable',
-  refused: 'the disk refuses a write',
+  refused: 'the disk fails a write',
   applied: 'the service has applied entries',
   snapshot: 'the service takes a snapshot',
-  ask: 'something is asked of a server',
+  ask: 'a server receives a request',
   propose: 'a client proposes a command',
   client: 'a client finds no server',
   crash: 'a server crashes',
-  restart: 'a server starts again',
+  restart: 'a server restarts',
   disconnect: 'a connection breaks',
   sendFailed: 'a server learns that a message may not have arrived',
   fault: 'a fault begins or ends',
@@ -177,7 +171,7 @@ const KIND_WORDS = {
   note: 'something else',
 } as const;
 
-/** `#812 12.153200s n2 <- n1 AppendEntries t3 ...`, without what comes of it. */
+/** An event without its outcome: `#812 12.153200s n2 <- n1 AppendEntries t3 ...`. */
 function headOf(recording: Recording, number: number): string {
   const event = recording.events[number];
   if (event === undefined) return `#${number} in which a peer throws`;
@@ -207,14 +201,13 @@ function announce(
   }
   const { port } = new URL(url);
   err('', `Chrome: chrome://inspect, with localhost:${port} among the targets to discover`);
-  err('', `VS Code: attach to port ${port}; docs/inspector.md has a launch.json`);
-  err('Then', 'step into leads into the code of the peer, continue to the next stop or the report');
-  err('Waiting', 'for a debugger; Ctrl-C gives up');
+  err('', `VS Code: attach to port ${port}; docs/debugging.md has a launch.json`);
+  err('Then', '"step into" enters the peer; "continue" goes to the next stop');
+  err('Waiting', 'for a debugger; Ctrl-C cancels');
 }
 
-/** Where `replay` is to stop for a debugger: the options, and the events of a run that they mean. */
 
-/** The options; all that are given hold. */
+/** The options that select stops. They can be combined. */
 export interface InspectOptions {
   readonly inspectAt?: number;
   readonly breakAtCause?: true;
@@ -222,16 +215,16 @@ export interface InspectOptions {
   readonly breakOn?: string;
 }
 
-/** By event, ascending: the options for which the run stops before it. */
-export type Stops = ReadonlyMap<number, readonly string[]>;
+/** For each event to stop before, in ascending order, the options that selected it. */
+type Stops = ReadonlyMap<number, readonly string[]>;
 
 export function wantsInspector(options: InspectOptions): boolean {
   const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
   return (inspectAt ?? breakAtCause ?? breakAtViolation ?? breakOn) !== undefined;
 }
 
-/** Throws RaftSimError E_USAGE if an option means no event of this run, or the predicate nothing at all. */
-export function stopsOf(recording: Recording, options: InspectOptions): Stops {
+/** Throws RaftSimError E_USAGE if an option selects no event or the predicate is invalid. */
+function stopsOf(recording: Recording, options: InspectOptions): Stops {
   const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
   const stops = new Map<number, string[]>();
   const add = (number: number, reason: string): void => {
@@ -252,7 +245,7 @@ export function stopsOf(recording: Recording, options: InspectOptions): Stops {
 function checkNumber(recording: Recording, number: number): number {
   const last = recording.length - 1;
   if (number <= last) return number;
-  throw usage('--inspect-at', String(number), `an event of this run, 0 to ${last}`);
+  throw usage('--inspect-at', String(number), `an event from #0 to #${last}`);
 }
 
 function causeIn(recording: Recording): number {
@@ -264,15 +257,15 @@ function violationIn(recording: Recording, option: string): number {
   const { violation, violationAt } = recording;
   if (violation === null) {
     const hint = 'To stop elsewhere: --inspect-at K, or --break-on PREDICATE.';
-    throw usage(option, recording.result.verdict, 'a run that violates a property', hint);
+    throw usageError(`${option} needs a violation, but this run has none`, { source: option, found: recording.result.verdict, expected: 'a failing run', hint });
   }
   const { property, kind } = violation;
   if (kind === 'liveness') {
-    const hint = `A liveness violation is no single event: try --break-on heal, or --inspect-at ${recording.length - 1} for the last event.`;
-    throw usage(option, `${property} (liveness)`, 'a property that an event can violate', hint);
+    const hint = `Try --break-on heal, or --inspect-at ${recording.length - 1} for the last event.`;
+    throw usageError(`${option}: no single event violates ${property} (liveness)`, { source: option, found: `${property} (liveness)`, expected: 'a safety violation', hint });
   }
   if (violationAt >= 0) return violationAt;
-  throw usage(option, property, 'a property that an event violates', 'Nothing had happened yet.');
+  throw usageError(`${option}: ${property} was violated before the first event`, { source: option, found: property, expected: 'a violation in an event' });
 }
 
 function matchesOf(recording: Recording, text: string): readonly number[] {
@@ -282,32 +275,32 @@ function matchesOf(recording: Recording, text: string): readonly number[] {
   const matches = numbers.filter((number) => predicate.matches(factsOf(recording, number)));
   if (matches.length > 0) return matches;
   requirePlaces(predicate, '--break-on');
-  const hint = `'${invocation()} replay ... --trace' shows all ${grouped(events.length)} of this run.`;
-  throw usage('--break-on', printable(text), 'a predicate that some event matches', hint);
+  const hint = `--trace prints all ${grouped(events.length)} events of this run.`;
+  throw usageError(`--break-on: no event matches '${text}'`, { source: '--break-on', found: text, expected: 'a predicate that some event matches', hint });
 }
 
-/** Node's own inspector, opened from inside: no flag is needed, and any debugger of JavaScript can attach. */
+/** Node's inspector. It is opened from inside the process, so no `--inspect` flag is needed. */
 
 const HOST = '127.0.0.1';
 
-export interface OpenInspector {
+interface OpenInspector {
   readonly url: string;
-  /** Whether it was open already, so that a debugger may be there. */
+  /** Whether it was already open, in which case a debugger may be attached. */
   readonly wasOpen: boolean;
-  /** Returns when a debugger has attached; at once if the inspector was open already. A signal still ends the process. */
+  /** Blocks until a debugger attaches, unless `wasOpen`. A signal still ends the process. */
   waitForDebugger(): void;
   close(): void;
 }
 
 /**
- * Opens the inspector at its usual port if that is free, else at any, and has it stop at the first statement of each of
- * `functions`, just before that is executed. While it stops, the tripwires of the simulator do not bite.
+ * Opens the inspector on its usual port, or on any free one, and sets a breakpoint at the first
+ * statement of each of `functions`. The purity guard is suspended during a pause.
  */
-export function openInspector(functions: readonly unknown[]): OpenInspector {
+function openInspector(functions: readonly unknown[]): OpenInspector {
   const wasOpen = inspector.url() !== undefined;
   if (!wasOpen) {
     inspector.open(process.debugPort, HOST, false);
-    // Somebody else is there, as Node has told.
+    // The port is in use, and Node has printed a warning.
     if (inspector.url() === undefined) inspector.open(0, HOST, false);
   }
   const session = new inspector.Session();
@@ -327,8 +320,8 @@ export function openInspector(functions: readonly unknown[]): OpenInspector {
 }
 
 /**
- * A session of this very thread cannot resume it, but it can set breakpoints at which all sessions stop. Without another
- * session nothing stops.
+ * A session in this thread cannot resume the thread, but it can set breakpoints that stop every
+ * session. Without another session, nothing stops.
  */
 function breakAt(session: inspector.Session, functions: readonly unknown[]): void {
   suspendTripwires(session);
@@ -337,8 +330,8 @@ function breakAt(session: inspector.Session, functions: readonly unknown[]): voi
 }
 
 /**
- * Whoever types `Date.now()` or `console.log(...)` where a step is under way means no harm. The calls are answered at once,
- * on this thread, as it stops and before it goes on.
+ * Lets the user evaluate `Date.now()` or `console.log(...)` while paused inside a step. The
+ * listeners run synchronously in this thread, when it pauses and before it resumes.
  */
 function suspendTripwires(session: inspector.Session): void {
   let step: ReturnType<typeof stepUnderWay> = null;

@@ -16,8 +16,8 @@ import type { RunResult } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { filled } from '../../options/filled.ts';
 import { checkLabRun, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
-import { parseInteger } from '../../options/parse.ts';
-import { usageError, withTarget, type TargetFlags } from '../../options/target.ts';
+import { usageError, parseInteger } from '../../options/parse.ts';
+import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { printCheckSummary } from '../../report/checks.ts';
 import { printConflict } from '../../report/conflict.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
@@ -115,7 +115,7 @@ async function replayLabRun(
   if (wantsInspector(stops)) {
     const message = 'replay cannot stop a lab run under a debugger';
     const hint = 'Put a debugger statement into the peer: see docs/lab.md.';
-    throw usageError('replay', 'a lab run', 'a schedule file or a seed', message, hint);
+    throw usageError(message, { source: 'replay', found: 'a lab run', expected: 'a schedule file or a seed', hint });
   }
   const labRun = await openLabRun(path);
   const { file, run, recording } = labRun;

@@ -1,22 +1,22 @@
-/** What the stepper needs from outside, wherever it is typed at. */
+/** The stepper's input and output, shared by the terminal, DAP and MCP. */
+import type { PeerMessage } from '../../../contract/peer.ts';
+import type { Session } from '../../../debugger/session.ts';
+import type { StepperIo } from '../../../debugger/stepper/command.ts';
+import { printConflict } from '../../../debugger/stepper/printing.ts';
+import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { saveRun } from '../../../project/files/recorded-run.ts';
 import { allExports } from '../../../record/exports/index.ts';
-import { exportText, parseFormat } from '../export/format.ts';
-import type { Session } from '../../../debugger/session.ts';
-import type { StepperIo } from '../../../debugger/stepper/command.ts';
-import { Stepper } from '../../../debugger/stepper/stepper.ts';
-import type { PeerMessage } from '../../../contract/peer.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { usage } from '../../options/parse.ts';
-import { printConflict } from '../../../debugger/stepper/printing.ts';
+import { usageError } from '../../options/parse.ts';
+import { exportText, parseFormat } from '../export/format.ts';
 
-/** How its commands write files. */
+/** The file operations behind the stepper's `save` and `export` commands. */
 export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
   return {
     save(recording: Recording, path): string {
       if (recording.canResume) return saveRun(recording.peer, recording.schedule, path);
-      throw usage('save', 'a run that a script drove', 'the run of a schedule');
+      throw usageError('a lab run cannot be saved as a schedule', { source: 'save', found: 'a lab run', expected: 'the run of a schedule' });
     },
     export: (recording: Recording, name, path) => {
       const format = parseFormat(name);
@@ -28,7 +28,7 @@ export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
   };
 }
 
-/** A stepper for programs: it returns what a command prints. The lines are not yet safe for a terminal. */
+/** A stepper that returns each command's output. The caller must make the lines printable. */
 export class QuietStepper extends Stepper<unknown, PeerMessage> {
   private readonly lines: string[];
 

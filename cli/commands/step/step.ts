@@ -22,7 +22,7 @@ import { historyFile, keepHistory, MOST_LINES, readHistory } from './history.ts'
 import { stepperFiles } from './io.ts';
 
 const STEP_HELP = filled(`
-Records the run, then reads commands; 'help' lists them. At position K, event #K comes next. Going back is as cheap as going
+Records the run, then reads commands; 'help' lists them. The prompt names the next event. Going back is as cheap as going
 forwards. What-if commands (drop, pick, crash, ...) create branches: the run itself never changes, and 'save' writes a branch as a schedule file.
 
 In a terminal, Tab completes, the history includes earlier sessions, and an empty line repeats the last command. From a
@@ -71,13 +71,13 @@ export function addStepCommand(
 }
 
 export interface StepOptions {
-  /** The position to begin at. */
+  /** The event to start before. */
   readonly at?: number | undefined;
-  /** Whether to begin just before the event that breaks the property. */
+  /** Whether to start just before the event that violates an invariant. */
   readonly atViolation: boolean;
-  /** Whether to begin just before the cause of that. */
+  /** Whether to start just before the cause of the violation. */
   readonly atCause?: boolean;
-  /** How many characters fit into a line; left out: any number. */
+  /** The line width in columns. Default: unlimited. */
   readonly width?: number | undefined;
   /** Rows to print first, which say that the file is stale. */
   readonly notes?: readonly string[];
@@ -85,7 +85,10 @@ export interface StepOptions {
   readonly recording?: Recording;
 }
 
-/** Steps through the run of `schedule` until `input` ends or says so. Throws RaftSimError E_USAGE on a position outside the run. */
+/**
+ * Steps through a run until `input` ends or quits. Throws RaftSimError E_USAGE if the start is
+ * outside the run.
+ */
 export async function step(
   terminal: Terminal,
   peer: Peer,
@@ -106,7 +109,7 @@ function goTo(session: Session, options: StepOptions): void {
   const { recording } = session;
   const { length } = recording;
   if (at !== undefined) {
-    if (at > length) throw usage('--at', String(at), `a position from 0 to ${length}`);
+    if (at > length) throw usage('--at', String(at), `an event from #0 to #${length - 1}, or ${length} for the end`);
     session.seek(at);
   }
   requireViolation({ recording, notes }, { atCause, atViolation });
@@ -119,7 +122,7 @@ function ioOf(terminal: Terminal, width: number): StepperIo {
   return {
     out(line, style): void {
       const safe = printable(line);
-      // What goes on below a line is set in further than it.
+      // Continuation lines are indented further than the first line.
       const indent = safe.search(/\S|$/) + 4;
       for (const each of wrapBelow(safe, indent, width)) {
         terminal.out(style === undefined ? each : terminal.style(style, each));
@@ -130,18 +133,17 @@ function ioOf(terminal: Terminal, width: number): StepperIo {
   };
 }
 
-/** Reads commands for the stepper, line by line, from a person or from a pipe. */
 
 /** Where commands come from. */
 export interface StepInput {
   readonly stream: NodeJS.ReadableStream;
-  /** Where a person sees the prompt, and what they type; null: commands come from a pipe. */
+  /** The terminal that shows the prompt, or null if commands come from a pipe. */
   readonly screen: NodeJS.WritableStream | null;
-  /** The file that keeps what a person typed for the next session; null: none. */
+  /** The history file, or null for none. */
   readonly history?: string | null;
 }
 
-/** Carries out commands until `input` ends or says so. Returns the exit code: that of the first mistake from a pipe. */
+/** Runs commands until `input` ends or quits. For a pipe, the first error sets the exit code. */
 export async function converse(
   terminal: Terminal,
   stepper: Stepper<unknown, PeerMessage>,
@@ -171,7 +173,7 @@ export async function converse(
   }
 }
 
-/** A person's commands: an empty line repeats the last move. */
+/** Runs commands from a terminal. An empty line repeats the last command. */
 async function answer(
   terminal: Terminal,
   stepper: Stepper<unknown, PeerMessage>,
@@ -186,7 +188,7 @@ async function answer(
   ask();
   for await (const line of reader) {
     const text = line.trim() === '' ? last : line;
-    // At once: most sessions end with their window.
+    // Save it now, because most sessions end by closing the window.
     if (history !== null && line.trim() !== '') keepHistory(history, line.trim());
     try {
       stepper.execute(text);
@@ -201,7 +203,7 @@ async function answer(
   }
 }
 
-/** A script's commands. One that is wrong is told, and the others are carried out: they may have taken long to get there. */
+/** Runs commands from a pipe. An error does not stop it, because getting there may be slow. */
 async function obey(
   terminal: Terminal,
   stepper: Stepper<unknown, PeerMessage>,
@@ -225,7 +227,7 @@ async function obey(
   return code;
 }
 
-/** The same error, which says in which line of the input it is. */
+/** Prefixes an error with its line number in the input. */
 function inLine(error: RaftSimError, line: number): RaftSimError {
   const { code, path, found, expected, hint } = error;
   const source = `line ${line}: ${error.source}`;

@@ -1,9 +1,9 @@
-/** Talks to the inspector of this very thread, which answers at once. */
+/** A client of this thread's own V8 inspector, whose requests complete synchronously. */
 import { Session, type Debugger, type Runtime } from 'node:inspector';
 import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-guard.ts';
 import { Scripts } from './scripts.ts';
 
-/** Values cross between the program and its inspector through this global. */
+/** The global through which values pass between the program and the inspector. */
 const HOLDER = '__raftSimHeld';
 const holder = globalThis as { [HOLDER]?: unknown };
 
@@ -38,7 +38,7 @@ export function onPause(handle: (frames: readonly Debugger.CallFrame[]) => Resum
   return () => void session.removeAllListeners('Debugger.paused');
 }
 
-/** The answer to a request of the DevTools protocol. Throws its error. */
+/** Sends a DevTools protocol request. Returns its result or throws its error. */
 export function request(session: Session, method: string, params: object = {}): unknown {
   let outcome: [Error | null, unknown] = [null, undefined];
   session.post(method, params, (error, answer) => (outcome = [error, answer]));
@@ -59,7 +59,7 @@ export function breakOnCall(session: Session, called: unknown): string {
   return (set as { readonly breakpointId: string }).breakpointId;
 }
 
-/** The variables of a paused function, `this` among them. */
+/** The variables of a paused function, including `this`. */
 export function variablesOf(
   session: Session,
   { scopeChain, this: self }: Debugger.CallFrame,
@@ -70,7 +70,10 @@ export function variablesOf(
   return self.type === 'object' ? { ...variables, this: valueBehind(session, self) } : variables;
 }
 
-/** The value behind a handle. Another realm has globals of its own, so its objects are copied, two levels deep. */
+/**
+ * The value of a remote object. Another realm does not share the holder, so its objects are copied,
+ * two levels deep.
+ */
 function valueBehind(session: Session, remote: Runtime.RemoteObject): unknown {
   const { objectId, value } = remote;
   if (objectId === undefined) return value;

@@ -1,8 +1,10 @@
 /**
- * The lines of a peer's code that one event executes. Runs repeat exactly, so the event is simply executed again while this
- * thread's own inspector single-steps through it. The result is a list, which a debugger walks in both directions.
+ * Traces the lines of a peer's code that one event executes. Runs are deterministic, so the event
+ * is executed again while this thread's inspector single-steps through it. The result is a list,
+ * which a debugger can walk in both directions.
  *
- * Only JavaScript and what compiles to it can be followed: not WebAssembly, QuickJS or another process.
+ * Only JavaScript, and what compiles to it, can be traced. WebAssembly, QuickJS and other processes
+ * cannot.
  */
 import type { Session, Debugger } from 'node:inspector';
 import { relative, resolve } from 'node:path';
@@ -21,39 +23,39 @@ import {
 } from './own-inspector.ts';
 import type { Place } from './scripts.ts';
 
-/** A call of one of the peer's functions; its place is where the function begins. */
+/** A call of one of the peer's functions. Its place is the start of the function. */
 export interface Call extends Place {
   readonly name: string;
-  /** The line that made the call; null: the simulator did. */
+  /** The calling line, or null if the simulator made the call. */
   readonly caller: Line | null;
   readonly depth: number;
-  /** What it was handed: the input of the step, the message in that, or neither. */
+  /** Whether it received the step's input, the message in that input, or neither. */
   readonly gets: 'input' | 'message' | null;
-  /** The result in words, unless it is an object or nothing. */
+  /** The return value as text, if it is a primitive other than undefined. */
   returned?: string;
 }
 
 /** A line that is about to be executed. */
 export interface Line extends Place {
   readonly call: Call;
-  /** A copy of the variables there, if they were asked for. */
+  /** A copy of the variables at this line, if the `locals` option was set. */
   readonly locals: Readonly<Record<string, unknown>>;
 }
 
 export interface CodeTrace {
-  /** Empty if no code ran that can be followed. */
+  /** Empty if no traceable code ran. */
   readonly lines: readonly Line[];
-  /** Whether the step went on after the last line. */
+  /** Whether the trace was cut off before the end of the step. */
   readonly isCut: boolean;
 }
 
 const MOST_PAUSES = 3_000;
-/** Below this depth, variables are not copied: they show what the end of the step left there. */
+/** Variables are copied to this depth. Deeper values show their state at the end of the step. */
 const COPIED_LEVELS = 4;
-/** The rooms that stand between the simulator and a peer. */
+/** The simulator's own folders, whose frames are omitted. */
 const PLUMBING = /^(?:sim|lib|host|record|campaign|deprecated)[/\\]/;
 
-/** Follows event `number` through the code of its peer. It takes a few milliseconds a line. */
+/** Traces event `number` through its peer's code. This takes a few milliseconds for each line. */
 export function traceCode(
   recording: Recording,
   number: number,
@@ -61,7 +63,8 @@ export function traceCode(
 ): CodeTrace {
   const node = recording.events[number]?.node ?? NONE;
   if (node === NONE || !recording.canResume) return { lines: [], isCut: false };
-  // A peer that changes its state in place is brought back by its earlier inputs. That must be over by then.
+  // A mutable peer is restored by repeating earlier inputs. Going through the server's previous
+  // event does that before the trace starts.
   const previous = recording.touchesOf(node).numbers.findLast((event) => event < number) ?? 0;
   const world = recording.worldAt(Math.max(0, previous));
   world.runTo(number);
@@ -84,14 +87,14 @@ class Tracer {
   pauses = 0;
   private readonly session: Session;
   private readonly keepsLocals: boolean;
-  /** The height of the stack where the simulator calls the peer, the folder of the simulator, and what it hands over. */
-  private door: {
+  /** Where the simulator calls the peer: the stack height, the library's root and the input. */
+  private entry: {
     readonly height: number;
     readonly root: string;
     readonly input: Input | undefined;
   } | null = null;
   private hasEntered = false;
-  /** The newest line of each call under way, with the height of its frame. */
+  /** The latest line of each active call, with the height of its frame. */
   private open: { readonly height: number; readonly line: Line }[] = [];
 
   constructor(session: Session, keepsLocals: boolean) {
@@ -99,22 +102,22 @@ class Tracer {
     this.keepsLocals = keepsLocals;
   }
 
-  /** Takes note of a pause, and says how to go on. */
+  /** Records a pause and returns how to continue. */
   pausedAt(frames: readonly Debugger.CallFrame[]): Resumption {
     const [frame, height] = [frames[0]!, frames.length];
     const mapped = scripts.locate(frame.location);
-    // The breakpoint is in sim/peer/.
-    this.door ??= {
+    // The breakpoint is in a file of sim/peer/, which locates the library's root.
+    this.entry ??= {
       height,
       root: resolve(mapped!.source, '../../..'),
       input: variablesOf(this.session, frame)['input'] as Input | undefined,
     };
-    if (++this.pauses > MOST_PAUSES || (this.hasEntered && height <= this.door.height))
+    if (++this.pauses > MOST_PAUSES || (this.hasEntered && height <= this.entry.height))
       return 'resume';
-    this.hasEntered = height > this.door.height;
+    this.hasEntered = height > this.entry.height;
     if (scripts.isOpaque(frame.location)) return 'stepOut';
     this.open = this.open.filter((each) => each.height <= height);
-    if (mapped !== null && !PLUMBING.test(relative(this.door.root, mapped.source)))
+    if (mapped !== null && !PLUMBING.test(relative(this.entry.root, mapped.source)))
       this.note(frame, height, mapped.place);
     return 'stepInto';
   }
@@ -139,8 +142,8 @@ class Tracer {
 
   private handedTo(frame: Debugger.CallFrame): Call['gets'] {
     const values = Object.values(variablesOf(this.session, frame));
-    const { input } = this.door!;
-    // Wrappers may hand on a copy.
+    const { input } = this.entry!;
+    // Compare types, because a wrapper may pass on a copy.
     const has = (like: { readonly type: string }): boolean =>
       values.some((each) => valueAt(each, ['type']) === like.type);
     if (input?.type === 'message' && has(input.message)) return 'message';
@@ -153,7 +156,7 @@ class Tracer {
   }
 }
 
-/** The step goes on changing what is not frozen. */
+/** Copies what is not frozen, because the rest of the step may mutate it. */
 function copyOf(value: unknown, levels: number): unknown {
   if (typeof value !== 'object' || value === null || levels === 0) return value;
   if (Object.isFrozen(value) || isLog(value) || ArrayBuffer.isView(value)) return value;
@@ -163,12 +166,11 @@ function copyOf(value: unknown, levels: number): unknown {
   );
 }
 
-/** What a trace through a peer's code says about its functions. */
 
-/** Why a trace may be empty. */
-export const NO_CODE = 'no JavaScript of a peer runs in this event, or the run is one of the lab';
+/** Explains an empty trace. */
+export const NO_CODE = 'no JavaScript of a peer runs in this event, or this is a lab run';
 
-/** A line and the lines that led to it, innermost first. */
+/** A line and its callers, innermost first. */
 export function stackOf(line: Line): Line[] {
   const { caller } = line.call;
   return caller === null ? [line] : [line, ...stackOf(caller)];
@@ -180,8 +182,9 @@ export function callsOf({ lines }: CodeTrace): Call[] {
 }
 
 /**
- * The function that handles the input; null if none ran. Dispatchers hand the input on, so it is followed inwards, always into
- * the call that does most. A function that returns a plain value only answers a question about the input.
+ * The function that handles the input, or null if none ran. Dispatchers pass the input on, so the
+ * search follows it inwards, always into the call that executes the most lines. A function that
+ * returns a primitive is only a query about the input, and is skipped.
  */
 export function handlerOf(trace: CodeTrace): Call | null {
   const work = new Map<Call, number>();
@@ -196,7 +199,7 @@ export function handlerOf(trace: CodeTrace): Call | null {
     );
     const next = called.find(({ gets }) => gets !== null);
     if (next !== undefined) return within(next);
-    // The handler of a message is handed that message. A timer or a write leaves nothing to hand on.
+    // A message handler receives the message. The handler of a timer or write may receive nothing.
     return call.gets === 'message' ? call : (called[0] ?? call);
   };
   return busiest[0] === undefined ? null : within(busiest[0]);

@@ -1,4 +1,7 @@
-/** The wire of the Debug Adapter Protocol: requests are answered in turn, each before the events that follow from it. */
+/**
+ * The Debug Adapter Protocol server and its request handlers. Requests are answered in order, and
+ * each response precedes the events that it causes.
+ */
 import { DebugSession, Event, Response } from '@vscode/debugadapter';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { refuse } from '../../../debugger/stepper/command.ts';
@@ -21,7 +24,7 @@ import { scheduleText, stackTraceOf, threadsOf, titleOf } from './frames.ts';
 import { stepIn, stepOut, stepOver } from './moves.ts';
 import { FIELD, pathOf, scopesOf, variablesOf } from './variables.ts';
 
-/** Serves one editor on stdin and stdout. Resolves when it has gone. */
+/** Serves one editor on stdin and stdout. Resolves when it disconnects. */
 export async function serve(): Promise<void> {
   keepStdoutClean();
   const adapter = new Adapter();
@@ -44,7 +47,7 @@ class Adapter extends DebugSession implements Client {
     this.later.push(act);
   }
 
-  /** The library would end the process, which is for the command line to do. */
+  /** Overrides the library's `process.exit`, because the command line sets the exit code. */
   override shutdown(): void {
     process.stdin.destroy();
   }
@@ -70,11 +73,11 @@ class Adapter extends DebugSession implements Client {
   }
 }
 
-/** The requests of the Debug Adapter Protocol, each with the body of its response. */
 
 /**
- * Left out on purpose: setting variables, which would break replay; single threads, as the focus already says whose step it
- * is; and restart, so that the editor's button starts a new adapter, which loads the code that the user has just changed.
+ * Three capabilities are omitted on purpose. Setting variables would break replay. Single-thread
+ * execution is unnecessary, because the focused thread selects the server. Without restart, the
+ * editor's button starts a new adapter, which loads the code that the user has just changed.
  */
 const CAPABILITIES: Dap.Capabilities = {
   supportsBreakpointLocationsRequest: true,
@@ -97,10 +100,10 @@ const CAPABILITIES: Dap.Capabilities = {
   supportsTerminateRequest: true,
 };
 
-/** Throws RaftSimError or ZodError to refuse. */
+/** Returns the body of the response. Throws RaftSimError or ZodError to reject the request. */
 type Handler = (controller: Controller, args: never) => unknown;
 
-export const REQUESTS: Readonly<Record<string, Handler>> = {
+const REQUESTS: Readonly<Record<string, Handler>> = {
   initialize(controller, args: Dap.InitializeRequestArguments) {
     controller.editor = args;
     controller.client.afterwards(() => controller.client.notify('initialized'));
@@ -182,7 +185,7 @@ export const REQUESTS: Readonly<Record<string, Handler>> = {
   reverseContinue: (controller, { threadId }: Dap.ContinueArguments) =>
     controller.run(threadId, -1),
   pause: (controller) => controller.pause(),
-  // Requests are answered in turn, so whichever one is meant has its response already.
+  // Requests are answered in order, so the one to cancel has already been answered.
   cancel: () => undefined,
   next: (controller, { threadId }: Dap.NextArguments) =>
     controller.move('step', threadId, (it) => stepOver(it, it.serverOf(threadId), 1)),
@@ -234,7 +237,7 @@ function jump(debuggee: Debuggee, line: number, position: number): void {
   debuggee.session.seek(position);
 }
 
-/** What the editor shows below the line of the next event. */
+/** The exception that the editor shows below the line of the next event. */
 function exceptionAt({ session }: Debuggee): { exceptionId: string; description: string } {
   const { recording, position, next } = session;
   const { violation, violationAt } = recording;

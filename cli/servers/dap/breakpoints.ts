@@ -1,4 +1,7 @@
-/** The breakpoints that an editor has set, with their conditions. They may come before the run is open. */
+/**
+ * The editor's breakpoints and their conditions. They may be set before the run is open. A
+ * breakpoint in a source file stops at its line, and every other kind stops just before an event.
+ */
 import { basename } from 'node:path';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import type { PeerMessage } from '../../../contract/peer.ts';
@@ -15,7 +18,7 @@ import type { Recording } from '../../../record/recording.ts';
 import { placeAt } from '../../../record/server.ts';
 import { allRules } from '../../../sim/check/invariants/rules.ts';
 import { textOf } from '../../../sim/node/values.ts';
-import { usageError } from '../../options/target.ts';
+import { usageError } from '../../options/parse.ts';
 import { errorText } from '../../terminal/protocol.ts';
 import type { Place } from '../code/scripts.ts';
 import { eventsExecuting, findSourceLine, type SourceLine } from '../code/source-line.ts';
@@ -27,11 +30,11 @@ export interface Wanted {
   readonly reason: 'breakpoint' | 'function breakpoint' | 'data breakpoint' | 'exception';
   /** Where to stop: before the events that a trigger selects, or at a 1-based source line. */
   readonly at: MakeTrigger | Place;
-  /** A predicate. */
+  /** An event predicate. */
   readonly condition?: string;
   /** Stop from this hit on. */
   readonly hitCondition?: string;
-  /** Print this instead of stopping; `{n2.term}` stands for its value. */
+  /** Makes it a logpoint, which prints this instead of stopping. `{n2.term}` is interpolated. */
   readonly logMessage?: string;
 }
 
@@ -49,7 +52,7 @@ export class Breakpoints {
   private all: readonly Breakpoint[] = [];
   private made = 0;
 
-  /** Replaces the breakpoints of a group, as each request of the protocol does. */
+  /** Replaces all breakpoints of a group, as the protocol's requests do. */
   set(group: string, wanted: readonly Wanted[], debuggee: Debuggee | null): Dap.Breakpoint[] {
     const made = wanted.map((each) => ({
       ...each,
@@ -62,7 +65,7 @@ export class Breakpoints {
     return made.map((each) => verify(each, debuggee));
   }
 
-  /** The run is open, or starts again. */
+  /** Verifies all breakpoints and resets their hit counts, after a launch or a restart. */
   verifyAll(debuggee: Debuggee): Dap.Breakpoint[] {
     return this.all.map((each) => verify(each, debuggee));
   }
@@ -181,7 +184,7 @@ function requireSourceLine({ session }: Debuggee, { file, line }: Place): Source
   const message = canResume
     ? `the peer has no JavaScript or TypeScript code at or after ${basename(file)}:${line}`
     : 'breakpoints in source files do not work in a lab run';
-  throw usageError('breakpoint', `${file}:${line}`, "a line of the peer's code", message);
+  throw usageError(message, { source: 'breakpoint', found: `${file}:${line}`, expected: "a line of the peer's code" });
 }
 
 /** Replaces each `{expression}` in the message of a logpoint with its value. */
@@ -192,10 +195,10 @@ function interpolate(template: string, recording: Recording, frame: Omit<Frame, 
 }
 
 /** Whether to stop at this position of the current run or branch. */
-export type Trigger = (position: number) => boolean;
+type Trigger = (position: number) => boolean;
 
-/** Makes a trigger once the run is open. Throws RaftSimError E_USAGE if it can mean nothing there. */
-export type MakeTrigger = (debuggee: Debuggee) => Trigger;
+/** Creates a trigger once the run is open. Throws E_USAGE if it is invalid for that run. */
+type MakeTrigger = (debuggee: Debuggee) => Trigger;
 
 /** A breakpoint on a line of a schedule document, which shows one event on each line. */
 export function atScheduleLine(sourceReference: number, line: number): MakeTrigger {
@@ -222,7 +225,7 @@ export function whenChanged(field: string): MakeTrigger {
     const isOfPeer = path.length > 0 && !SURROUNDINGS.includes(path[0]!);
     const read = (position: number): string =>
       textOf(placeAt(session.recording, node, position, path), 100_000);
-    // Throws if the run does not have it.
+    // This throws if the field does not exist.
     read(session.position);
     return (position) => {
       const touches = session.recording.events[position]?.touches;
@@ -233,7 +236,7 @@ export function whenChanged(field: string): MakeTrigger {
   };
 }
 
-/** The filters besides those of single properties. */
+/** The exception filters, in addition to one for each invariant. */
 const FILTERS: Readonly<
   Record<
     string,
@@ -266,7 +269,7 @@ const FILTERS: Readonly<
       position < recording.length && changesRole(recording, position),
   },
   divergence: {
-    label: 'A branch parts from its parent',
+    label: 'A branch diverges from its parent',
     at: (session, position) => partingOf(session) === position,
   },
 };
@@ -291,7 +294,7 @@ export function whenFiltered(filter: string): MakeTrigger {
   return ({ session }) => {
     if (Object.hasOwn(FILTERS, filter)) return (position) => FILTERS[filter]!.at(session, position);
     if (!allRules().some(({ name }) => name === filter))
-      refuse('filter', `'${filter}'`, 'the name of a property');
+      refuse('filter', `'${filter}'`, 'the name of an invariant');
     return (position) =>
       session.recording.violationAt === position &&
       session.recording.violation!.property === filter;
@@ -300,7 +303,7 @@ export function whenFiltered(filter: string): MakeTrigger {
 
 const partings = new WeakMap<Line<unknown, PeerMessage>, number>();
 
-/** The first position of a branch that its parent does not share; -1: there is none. */
+/** The first position at which a branch differs from its parent, or -1. */
 function partingOf({ line, lines }: Session): number {
   if (line.origin === null) return -1;
   if (!partings.has(line)) {

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { filled } from '../../options/filled.ts';
 
 const HELP = filled(`
-An editor starts this command and talks to it on stdin and stdout. Its launch configuration names the run. docs/editors.md
+An editor starts this command and talks to it on stdin and stdout. Its launch configuration names the run. docs/debugging.md
 has the set-up for VS Code and Neovim.`);
 
 /** Adds the command to `program`. */
@@ -12,6 +12,6 @@ export function addDapCommand(program: Command): void {
     .command('dap')
     .description('serve the debugger to an editor (Debug Adapter Protocol)')
     .addHelpText('after', HELP)
-    // Other commands need not wait for the protocol's library to load.
+    // Imported on demand, so that `--help` does not load the protocol library.
     .action(async () => (await import('./adapter.ts')).serve());
 }

@@ -1,4 +1,4 @@
-/** The debug console, watches and choices. The console speaks the language of the stepper. */
+/** The debug console, watches and step-in targets. The console accepts stepper commands. */
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { ALL_COMMANDS } from '../../../debugger/stepper/help.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
@@ -18,7 +18,7 @@ export function evaluate(
   const text = args.expression.trim();
   const frame = frameId === undefined ? undefined : debuggee.frameOf(frameId);
   const isCommand = ALL_COMMANDS.some(({ names }) => names.includes(text.split(/\s/)[0]!));
-  // `term` and `log` are commands, and likely variables as well.
+  // `term` and `log` are commands, but also common variable names. The variable wins.
   if (context === 'repl' && isCommand && !Object.hasOwn(frame?.line?.locals ?? {}, text)) {
     const lines = execute(controller, text, SCHEDULE_THREAD + (frame?.node ?? 0));
     return { result: lines.map((line) => printable(line)).join('\n'), variablesReference: 0 };
@@ -30,7 +30,7 @@ export function evaluate(
   return { result, ...handle };
 }
 
-/** Runs a command of the stepper and returns its lines. The editor follows if it moves or branches. */
+/** Runs a stepper command and returns its output. Notifies the editor if it moved or branched. */
 export function execute(controller: Controller, command: string, threadId: number): string[] {
   const { debuggee, client, editor } = controller;
   const { session, stepper } = debuggee;
@@ -49,7 +49,7 @@ export function completions({ stepper }: Debuggee, typed: string): Dap.Completio
   return labels.map((label) => ({ label, length: begun.length }));
 }
 
-/** What could happen next instead, each with the command that branches off for it. */
+/** The alternatives to the next event, each with the command that branches to it. */
 export function choicesOf({ session }: Debuggee): { label: string; command: string }[] {
   const pending = session.recording.canResume ? session.enabled().slice(0, MOST_CHOICES) : [];
   return pending.flatMap(({ text, message, happensIn }, place) => [

@@ -1,4 +1,4 @@
-/** The life of a debug session: it opens a run, moves, and tells the editor where it has stopped. */
+/** Controls a debug session: opens a run, moves through it, and notifies the editor of stops. */
 import { setImmediate as breathe } from 'node:timers/promises';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import type { Direction } from '../../../debugger/session.ts';
@@ -13,11 +13,11 @@ import { SCHEDULE_THREAD, launch, type Debuggee } from './debuggee.ts';
 /** While it continues, the adapter yields at this interval so that it can see a pause request. */
 const YIELD_EVERY_MS = 20;
 
-/** The way to the editor. */
+/** The connection to the editor. */
 export interface Client {
   /** Sends an event at once. */
   notify(event: string, body?: object): void;
-  /** Does something after the response to the request under way. */
+  /** Defers an action until the current request has been answered. */
   afterwards(act: () => void): void;
 }
 
@@ -28,7 +28,7 @@ export class Controller {
   /** Null before the launch. */
   opened: Debuggee | null = null;
   private isConfigured = false;
-  /** Stands for the `continue` under way, which ends when it is replaced. */
+  /** Identifies the active `continue`, which ends when this field changes. */
   private running: { readonly threadId: number } | null = null;
 
   constructor(client: Client) {
@@ -64,7 +64,7 @@ export class Controller {
     this.begin();
   }
 
-  /** Editors differ in which of the two they send first. */
+  /** Stops at the entry after both `launch` and `configurationDone`, which come in either order. */
   private begin(): void {
     if (this.isConfigured && this.opened !== null) this.move('entry', SCHEDULE_THREAD, () => {});
   }
@@ -74,7 +74,7 @@ export class Controller {
     this.client.notify('output', { category: 'console', output, ...place });
   }
 
-  /** Makes a move and stops there. The focus stays with the thread that asked. */
+  /** Applies a move and reports the stop. The requesting thread keeps the focus. */
   move(reason: string, threadId: number, move: (debuggee: Debuggee) => void): void {
     const { debuggee } = this;
     const { session, source, firstLine } = debuggee;
@@ -87,7 +87,7 @@ export class Controller {
     this.client.afterwards(() => this.stopped({ reason, threadId }, session.position < from));
   }
 
-  /** Runs to the next breakpoint, or to the end in that direction. The session never ends there. */
+  /** Runs to the next breakpoint or to that end of the run. The session stays open at the end. */
   run(threadId: number, direction: Direction): void {
     const running = { threadId };
     this.running = running;

@@ -295,14 +295,14 @@ test('a run of the lab can be read, and offers no choices', async () => {
   await expect(value('crash n1', 'repl')).rejects.toThrow('can be read but not resumed');
 });
 
-test('mistakes are told, and the session goes on', async () => {
+test('errors are reported, and the session continues', async () => {
   await expect(editor.nextRequest({ threadId: 1 })).rejects.toThrow('a launch request first');
   await expect(editor.send('launch', {})).rejects.toThrow('E_USAGE: run:');
   await expect(editor.send('launch', { run: 'nowhere.json' })).rejects.toThrow('E_FILE');
   await expect(editor.send('launch', { run: 2, scenario: 'canry' })).rejects.toThrow(
     "Did you mean 'canary'?",
   );
-  await expect(editor.send('launch', { ...CANARY, at: 999 })).rejects.toThrow('from 0 to 187');
+  await expect(editor.send('launch', { ...CANARY, at: 999 })).rejects.toThrow('from #0 to #186');
   await editor.open(CANARY);
   await expect(editor.send('setVariable', {})).rejects.toThrow('that this adapter supports');
   await expect(editor.nextRequest({ threadId: 9 })).rejects.toThrow('the id of a thread');

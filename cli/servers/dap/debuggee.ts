@@ -1,4 +1,4 @@
-/** What an editor debugs: a session, and maybe a line of the peer's code within its next event. */
+/** The state of a debug session, and the launch request that creates it. */
 import { basename } from 'node:path';
 import { Handles } from '@vscode/debugadapter';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
@@ -14,17 +14,17 @@ import { usage } from '../../options/parse.ts';
 import { loadSetup } from '../../options/setup.ts';
 import type { Call, Line } from '../code/trace.ts';
 
-/** The thread of the whole cluster. Server k is thread k + 1, so that this one is that of NONE. */
+/** The thread of the whole cluster. Server k is thread k + 1, so this corresponds to NONE. */
 export const SCHEDULE_THREAD = 1;
 
-/** What a stack frame shows: the cluster at a position as a server sees it, or a line of code. */
+/** A stack frame: one server's view of the cluster at a position, or a line of code. */
 export interface Frame {
   readonly position: number;
   readonly node: PeerId;
   readonly line?: Line;
 }
 
-/** What the editor can unfold. `path`: its name in predicates, if it has one: `n2.log`. */
+/** An expandable variable. `path` is its name in predicates, such as `n2.log`, if it has one. */
 export interface Unfoldable {
   readonly read: () => unknown;
   readonly path?: string | undefined;
@@ -34,14 +34,14 @@ export class Debuggee {
   readonly session: Session;
   readonly stepper: QuietStepper;
   readonly name: string;
-  /** The number that the editor gives to the first line of a file. */
+  /** The editor's number for the first line of a file: 0 or 1. */
   readonly firstLine: number;
-  /** The lines of the next event and the one that comes next, once the user has stepped into it. */
+  /** Inside the next event's code, its traced lines and the index of the current one. */
   code: { readonly lines: readonly Line[]; readonly at: number } | null = null;
-  /** Handles hold until the next stop. */
+  /** Handles are valid until the next stop. */
   readonly frames = new Handles<Frame>();
   readonly values = new Handles<Unfoldable>();
-  /** By kind of input and role, as finding one takes a trace. */
+  /** Caches handlers by input kind and role, because finding one needs a trace. */
   readonly handlers = new Map<string, Call | null>();
 
   constructor(session: Session, name: string, firstLine: number) {
@@ -51,7 +51,7 @@ export class Debuggee {
     this.firstLine = firstLine;
   }
 
-  /** The current run or branch as a document, with one event a line. */
+  /** The current run or branch as a document, with one event on each line. */
   get source(): Dap.Source {
     const { number } = this.session.line;
     const name = `${this.name}${number === 0 ? '' : ` branch ${number}`}.raft-schedule`;
@@ -65,15 +65,14 @@ export class Debuggee {
     return refuse('threadId', String(threadId), 'the id of a thread');
   }
 
-  /** Throws RaftSimError E_USAGE if the frame is of an earlier stop. */
+  /** Throws RaftSimError E_USAGE if the frame belongs to an earlier stop. */
   frameOf(id: number): Frame {
     return this.frames.get(id) ?? refuse('frameId', String(id), 'a frame of this stop');
   }
 }
 
-/** Opens the run that a launch configuration names. */
 
-/** Editors add fields of their own, so unknown ones are no mistake. */
+/** The launch configuration. Unknown fields are allowed, because editors add their own. */
 export const Launch = NamedRun.extend({
   at: z
     .union([z.int().nonnegative(), z.enum(['cause', 'violation'])])
@@ -90,7 +89,10 @@ export const Launch = NamedRun.extend({
   cwd: z.string().optional().describe('the directory that paths are relative to'),
 });
 
-/** The run at its first stop, and what to tell the user about it. Throws RaftSimError or ZodError. */
+/**
+ * Opens the run at its first stop. Also returns the lines to print. Throws RaftSimError or
+ * ZodError.
+ */
 export async function launch(given: unknown, firstLine: number): Promise<[Debuggee, string[]]> {
   const { at = 'cause', peer, config, cwd, ...named } = Launch.parse(given);
   if (cwd !== undefined) enter(cwd);
@@ -101,7 +103,7 @@ export async function launch(given: unknown, firstLine: number): Promise<[Debugg
   const opened = await openNamedRun('launch', named);
   const { recording } = opened;
   if (typeof at === 'number' && at > recording.length) {
-    throw usage('at', String(at), `a position from 0 to ${recording.length}`);
+    throw usage('at', String(at), `an event from #0 to #${recording.length - 1}, or ${recording.length} for the end`);
   }
   const session = new Session(recording.peer, recording.schedule, recording);
   if (at === 'violation') session.toViolation();

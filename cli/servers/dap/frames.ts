@@ -1,4 +1,7 @@
-/** Threads, stacks and sources. A stack is the past: below the next event are the events before it, each with the states of then. */
+/**
+ * Threads, stacks and sources. A stack shows history: below the next event are the earlier events,
+ * each with the state at its time.
+ */
 import { basename } from 'node:path';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { NONE, type PeerId } from '../../../contract/peer.ts';
@@ -51,7 +54,10 @@ export function stackTraceOf(
   return { stackFrames, totalFrames };
 }
 
-/** The next event: below the calls that the user has stepped into, or in a server's thread above its handler. */
+/**
+ * The frame of the next event. Inside its code, the calls are above it. Otherwise a server's thread
+ * shows the event's handler below it.
+ */
 function topFrames(debuggee: Debuggee, node: PeerId): Dap.StackFrame[] {
   const { code, session } = debuggee;
   const frame = { position: session.position, node };

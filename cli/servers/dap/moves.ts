@@ -1,4 +1,4 @@
-/** What the step buttons of an editor do: between events in the schedule, between lines within an event. */
+/** The editor's step buttons. They move between events, or between lines inside an event. */
 import { NONE, type PeerId } from '../../../contract/peer.ts';
 import type { Direction } from '../../../debugger/session.ts';
 import { countBelow } from '../../../lib/ascending.ts';
@@ -6,7 +6,10 @@ import { decidedIn } from '../../../record/cause/references.ts';
 import { handlerOf, stackOf, traceCode, type Line } from '../code/trace.ts';
 import type { Debuggee } from './debuggee.ts';
 
-/** To the next or previous event of server `node`, or of any for NONE. In code: over a line and what it calls. */
+/**
+ * Moves to the next or previous event of server `node`, or of any server for NONE. In code, steps
+ * over a line and its calls.
+ */
 export function stepOver(debuggee: Debuggee, node: PeerId, direction: Direction): void {
   const { session, code } = debuggee;
   if (code !== null) return inCode(debuggee, direction, stackOf(code.lines[code.at]!));
@@ -19,7 +22,10 @@ export function stepOver(debuggee: Debuggee, node: PeerId, direction: Direction)
   session.seek(history[place] ?? direction * Infinity);
 }
 
-/** Into the handler of the next event; in code, into a call. Returns false if there is no code, and steps over then. */
+/**
+ * Enters the handler of the next event, or a call if already in code. If the event has no code,
+ * steps over it and returns false.
+ */
 export function stepIn(debuggee: Debuggee, node: PeerId): boolean {
   const { session, code } = debuggee;
   if (code !== null) {
@@ -38,7 +44,7 @@ export function stepIn(debuggee: Debuggee, node: PeerId): boolean {
   return handler !== null;
 }
 
-/** To where the first message of the next event arrives, if one does. In code: to the caller. */
+/** Moves to the first delivery of a message that the next event sends. In code, steps out. */
 export function stepOut(debuggee: Debuggee, node: PeerId): void {
   const { session, code } = debuggee;
   if (code !== null) return inCode(debuggee, 1, stackOf(code.lines[code.at]!).slice(1));
@@ -56,10 +62,13 @@ export function stepOut(debuggee: Debuggee, node: PeerId): void {
   else session.seek(Math.min(...arrivals));
 }
 
-/** To the nearest line in one of the calls of `stack`, or in any for null. Past either end is the schedule. */
+/**
+ * Moves to the nearest line in a call of `stack`, or in any call for null. Leaves the code at
+ * either end of the trace.
+ */
 function inCode(debuggee: Debuggee, direction: Direction, stack: readonly Line[] | null): void {
   const { lines, at: from } = debuggee.code!;
-  // A step may consist of several calls from outside, as when a hosted class awaits.
+  // A step may have several top-level calls, for example when a hosted class awaits.
   const isStop = ({ call }: Line): boolean =>
     stack === null ||
     stack.some((each) => each.call === call) ||

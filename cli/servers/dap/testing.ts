@@ -1,4 +1,4 @@
-/** An editor for tests and benchmarks: the protocol's own test client, on an adapter in another process. */
+/** A DAP client for tests and benchmarks. It runs the adapter in a child process. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { DebugClient } from '@vscode/debugadapter-testsupport';
@@ -19,7 +19,7 @@ export class Editor extends DebugClient {
     this.connect(adapter.stdout, adapter.stdin);
   }
 
-  /** All that the adapter has sent, in its order. Throws if anything else was printed. */
+  /** Every message from the adapter, in order. Throws if it printed anything else. */
   get messages(): (Dap.Response & Dap.Event)[] {
     const texts = Buffer.concat(this.received)
       .toString()
@@ -53,7 +53,7 @@ export class Editor extends DebugClient {
     return (await this.stackTraceRequest({ threadId, levels })).body.stackFrames;
   }
 
-  /** The handle of the scope whose name begins so, in the frame at `depth`. */
+  /** The handle of the scope whose name starts with `name`, in the frame at `depth`. */
   async scope(name: string, depth = 0): Promise<number> {
     const frameId = (await this.frames(depth + 1))[depth]!.id;
     const { scopes } = (await this.scopesRequest({ frameId })).body;

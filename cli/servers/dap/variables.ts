@@ -1,4 +1,7 @@
-/** Scopes and variables: the cluster at the position of a frame. Nothing is computed before the editor unfolds it. */
+/**
+ * Scopes, variables and expressions at the position of a frame. Values are computed only when the
+ * editor expands them.
+ */
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { NONE, type PeerId } from '../../../contract/peer.ts';
 import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
@@ -15,7 +18,7 @@ import { allRules } from '../../../sim/check/invariants/rules.ts';
 import { childrenOf, isLog, LOG_FIELDS, textOf, DEPTH_LIMIT } from '../../../sim/node/values.ts';
 import type { Debuggee, Frame, Unfoldable } from './debuggee.ts';
 
-/** Lost messages are kept among those in flight until so many others have been sent. */
+/** A lost message is listed as in flight until this many later messages have been sent. */
 const RECENT = 40;
 
 export function scopesOf({ session: { recording }, values }: Debuggee, frame: Frame): Dap.Scope[] {
@@ -64,14 +67,14 @@ function changed(recording: Recording, event: number): unknown {
   );
 }
 
-/** From and to server `node`; NONE: all. */
+/** The messages in flight from or to server `node`, or all of them for NONE. */
 function inFlight(recording: Recording, position: number, node: PeerId): unknown {
   const sent = sentBefore(recording, position);
   const found = new Map<string, unknown>();
   for (const { number, from, to, arrivals, message } of recording.messages.slice(0, sent)) {
-    const isOnItsWay =
+    const isInFlight =
       arrivals.length === 0 ? number >= sent - RECENT : arrivals.at(-1)! >= position;
-    if (!isOnItsWay || ![NONE, from, to].includes(node)) continue;
+    if (!isInFlight || ![NONE, from, to].includes(node)) continue;
     const next = arrivals.find((event) => event >= position);
     found.set(
       `m${number} n${from} -> n${to} (${next === undefined ? 'never arrives' : `arrives in #${next}`})`,
@@ -93,8 +96,8 @@ function invariants(recording: Recording, position: number): unknown {
     states.set(violation.property, { verdict, ...Object.fromEntries(facts) });
   }
   for (const { name } of allRules()) {
-    const isWatched = !result.unwatched.some((rule) => rule.name === name);
-    if (!states.has(name)) states.set(name, isWatched ? 'holds' : 'not watched');
+    const isEnabled = !result.unwatched.some((rule) => rule.name === name);
+    if (!states.has(name)) states.set(name, isEnabled ? 'holds' : 'disabled');
   }
   return states;
 }
@@ -131,13 +134,13 @@ export function variablesOf(debuggee: Debuggee, args: Dap.VariablesArguments): D
   });
 }
 
-/** What predicates call the child of this name, if they know it. */
+/** The name of a child in predicates, or undefined if predicates cannot refer to it. */
 export function pathOf({ path }: Unfoldable, name: string): string | undefined {
   if (path === undefined) return undefined;
   return path === '' ? name : `${path}.${name}`;
 }
 
-/** A value in one line, with a handle if it has parts. */
+/** A value as one line, with a handle if it can be expanded. */
 export function shown(
   { values }: Debuggee,
   value: unknown,
@@ -155,12 +158,14 @@ function lengthOf(value: object): number {
   return Array.isArray(value) ? value.length : 0;
 }
 
-/** What watches, hovers and log messages may name. */
 
-/** A server or a field of it. */
+/** Matches a server or one of its fields. */
 export const FIELD = /^n[0-9]+(?:\.\w+)*$/;
 
-/** The value of a variable of the code, a field of a server, a message or a predicate. Throws RaftSimError E_USAGE. */
+/**
+ * Evaluates a watch, hover or logpoint expression: a local, a server's field, a message or a
+ * predicate. Throws RaftSimError E_USAGE.
+ */
 export function valueOf(
   recording: Recording,
   { position, line }: Omit<Frame, 'node'>,
@@ -179,7 +184,7 @@ export function valueOf(
   return predicate.matches(factsOf(recording, position));
 }
 
-/** A value of any make as JSON can hold it, for the clipboard. */
+/** Converts any value to one that JSON can represent, for the clipboard. */
 export function plainOf(value: unknown, within: readonly unknown[] = []): unknown {
   if (typeof value !== 'object' || value === null)
     return typeof value === 'bigint' ? String(value) : (value ?? null);

@@ -3,8 +3,8 @@ import type { Command } from 'commander';
 import { filled } from '../../options/filled.ts';
 
 const HELP = filled(`
-An agent starts this command and talks to it on stdin and stdout. Its tools open runs and look into them. They write no file,
-and load no code but what --peer and the configuration file name. See docs/agents.md.`);
+An agent starts this command and talks to it on stdin and stdout. Its tools open and inspect runs. They write no files,
+and load only the code that --peer and the configuration file name. See docs/debugging.md.`);
 
 /** Adds the command to `program`. */
 export function addMcpCommand(program: Command): void {
@@ -12,6 +12,6 @@ export function addMcpCommand(program: Command): void {
     .command('mcp')
     .description('serve the debugger to an agent (Model Context Protocol)')
     .addHelpText('after', HELP)
-    // Other commands need not wait for the SDK to load.
+    // Imported on demand, so that `--help` does not load the SDK.
     .action(async () => (await import('./server.ts')).serve());
 }

@@ -1,16 +1,16 @@
-/** Serves the tools on stdin and stdout, and keeps their answers short. */
+/** The Model Context Protocol server. It serves the tools on stdio and bounds their output. */
 import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { printable } from '../../../lib/errors.ts';
 import { packageVersion } from '../../../project/files/package-version.ts';
 import { endOfInput, errorText, keepStdoutClean } from '../../terminal/protocol.ts';
-import { TOOLS, type Desk } from './tools.ts';
+import { TOOLS, type ToolState } from './tools.ts';
 
 const INSTRUCTIONS = `Debugs a run of a Raft cluster that raft-sim simulates. Start with open, which goes to the likely cause of the failure, then ask for code.
-Position k means that events #0 to #k-1 have happened. Servers are n1, n2, ...; messages m0, m1, ...
-In lines of events, /5 is the leader of term 5, ?5 a candidate, \\5 a follower, x down. 4/2 is the entry at index 4 of term 2; c3 is commit index 3; w7 is a write to disk.`;
+Events are #0, #1, ...; the debugger stands just before one of them. Servers are n1, n2, ...; messages m0, m1, ...
+In lines of events, L5 is the leader of term 5, C5 a candidate, F5 a follower. 4/2 is the entry at index 4 of term 2; c3 is commit index 3; w7 is a write to disk.`;
 
-/** Resolves when the client has gone. */
+/** Resolves when the client disconnects. */
 export async function serve(): Promise<void> {
   keepStdoutClean();
   const served = serveStdio(createServer);
@@ -23,12 +23,12 @@ function createServer(): McpServer {
     { name: 'raft-sim', version: packageVersion() },
     { instructions: INSTRUCTIONS },
   );
-  const desk: Desk = { stepper: null };
+  const state: ToolState = { stepper: null };
   for (const [name, { description, input: inputSchema, run }] of Object.entries(TOOLS)) {
     const annotations = { readOnlyHint: true, openWorldHint: false };
     server.registerTool(name, { description, inputSchema, annotations }, async (args) => {
       try {
-        return { content: [{ type: 'text', text: bounded(await run(desk, args)) }] };
+        return { content: [{ type: 'text', text: bounded(await run(state, args)) }] };
       } catch (error) {
         return {
           content: [{ type: 'text', text: bounded(errorText(error).split('\n')) }],
@@ -40,21 +40,21 @@ function createServer(): McpServer {
   return server;
 }
 
-/** An agent pays for each byte that it reads, and a peer may put anything into a state. */
+/** An agent pays for each byte that it reads, and a peer's state can be arbitrarily large. */
 
 export const MOST_BYTES = 6_000;
 const LONGEST_LINE = 500;
-/** Room for the remark on what is left out. */
+/** Reserved for the note about omitted lines. */
 const REMARK_BYTES = 60;
 
-/** The lines as a text of at most {@link MOST_BYTES}, which says what it leaves out. */
+/** Joins lines into at most {@link MAX_BYTES}, with a note if some are omitted. */
 export function bounded(lines: readonly string[]): string {
   const kept: string[] = [];
-  let room = MOST_BYTES - REMARK_BYTES;
+  let remaining = MOST_BYTES - REMARK_BYTES;
   for (const line of lines) {
     const safe = printable(line, LONGEST_LINE);
-    room -= Buffer.byteLength(safe) + 1;
-    if (room < 0)
+    remaining -= Buffer.byteLength(safe) + 1;
+    if (remaining < 0)
       return [...kept, `[${lines.length - kept.length} more lines: ask for less]`].join('\n');
     kept.push(safe);
   }

@@ -1,4 +1,4 @@
-/** The tools that an agent gets. Most are commands of the stepper, so that people and agents read the same words. */
+/** The MCP tools. Most run stepper commands, so that people and agents see the same output. */
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { z } from 'zod';
@@ -22,8 +22,8 @@ import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import type { Place } from '../code/scripts.ts';
 import { callsOf, handlerOf, NO_CODE, traceCode } from '../code/trace.ts';
 
-/** What the tools of one client share. */
-export interface Desk {
+/** The state that the tools of one client share. */
+export interface ToolState {
   stepper: QuietStepper | null;
 }
 
@@ -31,7 +31,7 @@ export interface Tool {
   readonly description: string;
   readonly input: z.ZodObject;
   /** Returns lines. Throws RaftSimError. */
-  readonly run: (desk: Desk, args: unknown) => string[] | Promise<string[]>;
+  readonly run: (state: ToolState, args: unknown) => string[] | Promise<string[]>;
 }
 
 /** A tool that works on the open run. */
@@ -53,25 +53,25 @@ const NUMBER = z.int().nonnegative();
 const EVENT = NUMBER.optional().describe('default: the next event');
 const MATCHES_SHOWN = 20;
 
-/** Without those that write files. */
+/** The branching commands, except those that list or write files. */
 const WHAT_IFS = BRANCHING.filter(({ names }) => !['ls', 'save', 'export'].includes(names[0]!));
 
 export const TOOLS: Readonly<Record<string, Tool>> = {
   open: {
     description:
-      'Opens a run. Tells what broke and the two events that conflict, and goes to the first step that went wrong.',
+      'Opens a run. Reports the violation and the two conflicting events, and goes to the first step that went wrong.',
     input: NamedRun.strict(),
-    async run(desk, args) {
+    async run(state, args) {
       const opened = await openNamedRun('open', NamedRun.parse(args));
       const { recording } = opened;
       const stepper = new QuietStepper(new Session(recording.peer, recording.schedule, recording));
-      desk.stepper = stepper;
+      state.stepper = stepper;
       stepper.session.seek(conflictOf(recording)?.cause ?? 0);
       return [...opened.notes, ...stepper.summary(), ...stepper.answer('next 0')];
     },
   },
   goto: tool(
-    'Goes to a position, forwards or backwards, and shows the event that comes next.',
+    'Goes to just before an event, forwards or backwards, and shows that event.',
     { to: z.union([NUMBER, z.enum(['start', 'end', 'cause', 'violation'])]) },
     (stepper, { to }) => stepper.answer(to === 'cause' || to === 'violation' ? to : `goto ${to}`),
   ),
@@ -101,7 +101,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     (stepper) => [...stepper.answer('servers'), ...stepper.answer('log')],
   ),
   print: tool(
-    'Shows a server or a field of it at the position, or a message with its fate.',
+    'Shows a server or a field of it at the position, or a message with its delivery outcome.',
     { name: z.string().describe('n2, n2.log, n2.disk.votedFor, n2.state, m77') },
     (stepper, { name }) => stepper.answer(`${name.startsWith('m') ? 'message' : 'print'} ${name}`),
   ),
@@ -130,7 +130,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     stepper.answer('ls'),
   ),
   what_if: tool(
-    `Branches off at the position, runs on, and tells whether the property still breaks. The other tools then look at the branch.\n${WHAT_IFS.map(({ names, usage, help }) => `${names[0]} ${usage}: ${help}`).join('\n')}`,
+    `Branches off at the position, continues, and reports whether the violation still occurs. The other tools then look at the branch.\n${WHAT_IFS.map(({ names, usage, help }) => `${names[0]} ${usage}: ${help}`).join('\n')}`,
     { command: z.string().describe('drop m77; crash n2; br 0') },
     (stepper, { command }) => {
       commandNamed(WHAT_IFS, command.trim().split(/\s/)[0]!);
@@ -138,7 +138,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     },
   ),
   blame: tool(
-    'Estimates how likely the failure was along the run, and names the event that sealed it. It takes seconds, or a minute if the peer is another program. It is the best start if a cluster does not recover.',
+    'Estimates how likely the failure was along the run, and names the event that raised it most. It takes seconds, or a minute if the peer is another program. It is the best start if a cluster does not recover.',
     {},
     ({ session }) => {
       const recording = withLocalRules(session.recording);
@@ -147,12 +147,13 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   ),
 };
 
-/** The code that ran in an event, as text. */
 
 const placeText = ({ file, line }: Place): string => `${relative('.', file)}:${line}`;
 
-/** The handler and the tree of calls. A call that repeats an earlier one, result included, is left out. */
-export function callLines(recording: Recording, event: number): string[] {
+/**
+ * An event's handler and call tree. Calls that repeat an earlier one and its result are omitted.
+ */
+function callLines(recording: Recording, event: number): string[] {
   const trace = traceCode(recording, event);
   const handler = handlerOf(trace);
   if (handler === null) return [NO_CODE];
@@ -164,12 +165,15 @@ export function callLines(recording: Recording, event: number): string[] {
   return [
     `handler: ${handler.name} ${placeText(handler)}`,
     ...[...depths].map(([text, depth]) => ' '.repeat(depth) + text),
-    ...(trace.isCut ? ['[the step goes on, but was not followed further]'] : []),
+    ...(trace.isCut ? ['[the rest of the step was not traced]'] : []),
   ];
 }
 
-/** The lines that ran in the functions of this name, each below the variables that have changed. Throws RaftSimError E_USAGE. */
-export function functionLines(recording: Recording, event: number, name: string): string[] {
+/**
+ * The lines that ran in the functions of this name, each after the variables that changed. Throws
+ * RaftSimError E_USAGE.
+ */
+function functionLines(recording: Recording, event: number, name: string): string[] {
   const lines = traceCode(recording, event, { locals: true }).lines.filter(
     ({ call }) => call.name === name,
   );
