@@ -102,7 +102,12 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
     throw usageError(message, { source: command, found: target, expected: 'a lab run file' });
   }
   if (seed !== undefined) {
-    if (lenient) throw usageError('--lenient applies to files only', { source: '--lenient', found: target, expected: 'a file' });
+    if (lenient)
+      throw usageError('--lenient applies to files only', {
+        source: '--lenient',
+        found: target,
+        expected: 'a file',
+      });
     const { scenario, schedule, source } = runOf(command, target, options);
     const args = seedTarget(seed, scenario.name, schedule.config);
     return { kind: 'seed', seed, scenario, schedule, source, args, options };
@@ -129,7 +134,11 @@ function rejectLabOptions(target: string, options: RunOptions): void {
   if (rejected === undefined) return;
   const option = String(rejected[0]);
   const message = `${option} does not apply to a lab run`;
-  throw usageError(message, { source: option, found: target, expected: 'a schedule file or a seed' });
+  throw usageError(message, {
+    source: option,
+    found: target,
+    expected: 'a schedule file or a seed',
+  });
 }
 
 /**
@@ -403,7 +412,11 @@ export function requireViolation(
   if (violation !== null || notes.length > 0 || !(atCause || atViolation)) return;
   const option = atCause ? '--at-cause' : '--at-violation';
   const message = `${option} needs a violation, but this run has none`;
-  throw usageError(message, { source: option, found: 'a run without a violation', expected: 'a failing run' });
+  throw usageError(message, {
+    source: option,
+    found: 'a run without a violation',
+    expected: 'a failing run',
+  });
 }
 
 /** A target and its options, as DAP and MCP clients send them. */

@@ -10,7 +10,14 @@ import { choosesNothing, withRules } from '../../sim/schedule/rule-choice.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { usageError, parseSeedNumber, usage } from './parse.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption, type RuleFlags } from './rules.ts';
-import { chosen, DEFAULT_PEERS, defaultScenario, peersOfSeed, scenarioOfSeed, strategyOption } from './scenario.ts';
+import {
+  chosen,
+  DEFAULT_PEERS,
+  defaultScenario,
+  peersOfSeed,
+  scenarioOfSeed,
+  strategyOption,
+} from './scenario.ts';
 
 /** The invariant options apply to every target, `lenient` to files, and the others to seeds. */
 export interface TargetFlags extends RuleFlags {
@@ -53,13 +60,13 @@ export function runOf(command: string, target: string, flags: TargetFlags): Targ
   return { scenario, schedule, source: `seed ${drawn.seed}` };
 }
 
-export interface WatchedFile extends LoadedSchedule {
+export interface FileWithRules extends LoadedSchedule {
   /** Whether the flags change which invariants are enabled. `file.expect` is null if they do. */
   readonly hasOtherRules: boolean;
 }
 
 /** Reads a schedule file and applies the invariant flags. Throws the errors of `readSchedule`. */
-export function readWatched(path: string, flags: RuleFlags): WatchedFile {
+export function readWatched(path: string, flags: RuleFlags): FileWithRules {
   const { file, scenario } = readSchedule(path);
   const schedule = applyRuleFlags(file.schedule, flags);
   if (schedule === file.schedule) return { file, scenario, hasOtherRules: false };
@@ -112,4 +119,3 @@ export function drawnBy(
 export function isSeed(target: string): boolean {
   return /^[0-9]+$/.test(target);
 }
-

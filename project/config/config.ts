@@ -97,12 +97,12 @@ export function checkConfig(exported: unknown, source: string): Config {
     const kind = Object.hasOwn(FIELDS, name) ? FIELDS[name as keyof Config] : undefined;
     if (kind === undefined) {
       fail(name, 'an unknown field', `one of ${names.join(', ')}`, didYouMean(name, names));
-    } else if (value !== undefined && !isOf(kind, value)) fail(name, describeValue(value), kind);
+    } else if (value !== undefined && !hasKind(kind, value)) fail(name, describeValue(value), kind);
   }
   return exported;
 }
 
-function isOf(kind: Kind, value: unknown): boolean {
+function hasKind(kind: Kind, value: unknown): boolean {
   if (kind === 'a list') return Array.isArray(value);
   if (kind === 'a text') return typeof value === 'string';
   return typeof value === 'object' || (kind === 'a peer' && typeof value === 'function');

@@ -4,7 +4,7 @@ import { raft } from '../../raft/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { revoked } from '../../sim/peer/testing.ts';
-import { subjectOf } from './load-peer.ts';
+import { toLabSubject } from './load-peer.ts';
 
 const GARBAGE: Readonly<Record<string, unknown>> = {
   null: null,
@@ -33,7 +33,7 @@ const GARBAGE: Readonly<Record<string, unknown>> = {
 /** What comes of it: `taken`, or the place that the refusal names. */
 function outcomeOf(exported: unknown): string {
   try {
-    subjectOf(exported, 'peer.ts', 'export default');
+    toLabSubject(exported, 'peer.ts', 'export default');
     return 'taken';
   } catch (error) {
     return error instanceof RaftSimError && error.code === 'E_SCHEMA' ? error.path : String(error);
@@ -71,6 +71,6 @@ test('a getter that throws is told as such', () => {
       throw new Error('hands off');
     },
   });
-  const { code, message } = errorOf(() => subjectOf(trapped, 'peer.ts', 'export default'));
+  const { code, message } = errorOf(() => toLabSubject(trapped, 'peer.ts', 'export default'));
   expect([code, message]).toEqual(['E_SCHEMA', expect.stringContaining('Error: hands off')]);
 });

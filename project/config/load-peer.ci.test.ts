@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { exportNamed } from './load-peer.ts';
 
 jest.setTimeout(60_000);
 
@@ -38,7 +39,12 @@ const BAD: readonly (readonly [name: string, text: string, code: string, message
     'at export default, name: found 7, expected a short name',
   ],
   ['syntax.ts', 'export default {', 'E_SYNTAX', 'cannot transpile syntax.ts:1:'],
-  ['throws.ts', 'throw new Error("boom\\nboom");', 'E_SYNTAX', 'threw while loading: Error: boom boom'],
+  [
+    'throws.ts',
+    'throw new Error("boom\\nboom");',
+    'E_SYNTAX',
+    'threw while loading: Error: boom boom',
+  ],
   ['lost.ts', 'import "./nowhere.ts";', 'E_SYNTAX', 'Could not resolve "./nowhere.ts"'],
 ];
 
@@ -68,11 +74,11 @@ beforeAll(async () => {
     ...BAD.map(([name]) => name),
   ];
   const script = `
-    import { exportNamed, loadPeer } from '${LOADER}';
+    import { ${exportNamed.name}, loadPeer } from '${LOADER}';
     const loaded = {};
     for (const name of ${JSON.stringify(names)}) {
       try {
-        loaded[name] = { name: (await loadPeer(await exportNamed(name))).name };
+        loaded[name] = { name: (await loadPeer(await ${exportNamed.name}(name))).name };
       } catch (error) {
         const { code, message, hint } = error;
         loaded[name] = { code, message, hint };

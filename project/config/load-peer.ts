@@ -68,19 +68,19 @@ function looksLikePeer(value: unknown): boolean {
 export async function loadPeer(wanted: Export): Promise<LabSubject> {
   const { module, name } = await resolveExport(wanted);
   const exported = (await loadModule(module))[name];
-  return subjectOf(exported, module.path, `export ${name}`);
+  return toLabSubject(exported, module.path, `export ${name}`);
 }
 
 /**
  * Wraps a user's peer. Throws RaftSimError E_SCHEMA, located by `source` and `at`, if the value is
  * not a peer.
  */
-export function subjectOf(value: unknown, source: string, at: string): LabSubject {
+export function toLabSubject(value: unknown, source: string, at: string): LabSubject {
   const subject =
     typeof value === 'function'
-      ? classSubject(asMake(value as LabClass | MakeRaft))
+      ? classSubject(toFactory(value as LabClass | MakeRaft))
       : pureSubject(asPeer(source, at, value));
-  return guarded(source, subject);
+  return withErrorSource(source, subject);
 }
 
 /** The exports of a module. Throws RaftSimError E_SYNTAX if it does not load. */
@@ -98,13 +98,13 @@ export async function loadModule({
       found: describeThrown(error),
       expected: 'an ES module that loads',
       message: `${path}: the module threw while loading: ${describeThrown(error)}`,
-      hint: whereThrown(error),
+      hint: describeThrowSite(error),
     });
   }
 }
 
 /** Turns a class into a factory function. A factory is returned unchanged. */
-function asMake(exported: LabClass | MakeRaft): MakeRaft {
+function toFactory(exported: LabClass | MakeRaft): MakeRaft {
   // Only its source text distinguishes a class from a function.
   if (!/^class\b/.test(Function.prototype.toString.call(exported))) return exported as MakeRaft;
   const constructor = exported as LabClass;
@@ -133,8 +133,8 @@ function asPeer(source: string, path: string, exported: unknown): Peer {
  * Attributes to the user's file any error thrown outside a step, such as one caused by a view
  * without a log.
  */
-function guarded(path: string, subject: LabSubject): LabSubject {
-  const blaming = async <T>({ name }: LabTest, work: () => Promise<T>): Promise<T> => {
+function withErrorSource(path: string, subject: LabSubject): LabSubject {
+  const attributeErrors = async <T>({ name }: LabTest, work: () => Promise<T>): Promise<T> => {
     try {
       return await work();
     } catch (error) {
@@ -144,7 +144,7 @@ function guarded(path: string, subject: LabSubject): LabSubject {
         found: `${describeThrown(error)} in ${name}`,
         message: `${path}: the peer caused an error outside a step in ${name}: ${describeThrown(error)}`,
         expected: A_PEER,
-        hint: whereThrown(error),
+        hint: describeThrowSite(error),
       });
     }
   };
@@ -153,7 +153,7 @@ function guarded(path: string, subject: LabSubject): LabSubject {
     peer: subject.peer,
     messageKinds: subject.messageKinds,
     disabled: subject.disabled,
-    without: (names) => guarded(path, subject.without(names)),
+    without: (names) => withErrorSource(path, subject.without(names)),
     checkResults: (counts) => subject.checkResults(counts),
     describe(message): string {
       try {
@@ -162,8 +162,8 @@ function guarded(path: string, subject: LabSubject): LabSubject {
         return `(describe threw ${describeThrown(error)})`;
       }
     },
-    run: (test, request) => blaming(test, () => subject.run(test, request)),
-    record: (test, seed) => blaming(test, () => subject.record(test, seed)),
+    run: (test, request) => attributeErrors(test, () => subject.run(test, request)),
+    record: (test, seed) => attributeErrors(test, () => subject.record(test, seed)),
   };
 }
 
@@ -173,7 +173,7 @@ function describeThrown(error: unknown): string {
   return `${error.name}: ${error.message}`.replaceAll(/\s*\n\s*/g, ' ');
 }
 
-function whereThrown(error: unknown): string {
+function describeThrowSite(error: unknown): string {
   const place = thrownAt(error);
   return place === '' ? '' : `It was thrown at ${place}.`;
 }

@@ -7,7 +7,15 @@
  * node_modules stay external too.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -50,16 +58,16 @@ export async function translate(path: string): Promise<UserModule> {
       sourcemap: 'inline',
       sourcesContent: false,
       define: { 'import.meta.url': JSON.stringify(pathToFileURL(file).href) },
-      plugins: [outside, ownUrls(file)],
+      plugins: [externals, ownUrls(file)],
       logLevel: 'silent',
     });
     writeFileSync(output, outputFiles[0]!.contents);
     const sources = Object.keys(metafile.inputs)
       .filter((input) => !input.startsWith(`${SHARED}:`))
       .sort();
-    return { path, url: pathToFileURL(output).href, code: digestOf(dirname(file), sources) };
+    return { path, url: pathToFileURL(output).href, code: digestSources(dirname(file), sources) };
   } catch (error) {
-    throw asError(path, error);
+    throw toSyntaxError(path, error);
   }
 }
 
@@ -89,7 +97,7 @@ function temporaryFolder(): string {
   return own;
 }
 
-function digestOf(directory: string, sources: readonly string[]): string {
+function digestSources(directory: string, sources: readonly string[]): string {
   const hash = createHash('sha256');
   for (const source of sources) {
     hash.update(`${source}\0`).update(readFileSync(resolve(directory, source)));
@@ -100,7 +108,7 @@ function digestOf(directory: string, sources: readonly string[]): string {
 const SHARED = 'raft-sim-module';
 
 /** Marks every import that is not the user's own code as external. */
-const outside: Plugin = {
+const externals: Plugin = {
   name: 'outside',
   setup(build) {
     build.onResolve({ filter: /./ }, (wanted): OnResolveResult | undefined => {
@@ -163,7 +171,7 @@ function locate({ path, importer, resolveDir }: OnResolveArgs): string | null {
   }
 }
 
-function asError(source: string, error: unknown): unknown {
+function toSyntaxError(source: string, error: unknown): unknown {
   if (typeof error !== 'object' || error === null || !('errors' in error)) return error;
   const [first] = (error as BuildFailure).errors;
   if (first === undefined) return error;

@@ -9,7 +9,7 @@ import { peerUnderTest, withClients } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import { checkConfig, registerAll, withDefaults, projectOf, type Config } from './config.ts';
 import { pureSubject, type LabSubject } from './lab-subject.ts';
-import { resolveExport, loadModule, loadPeer, subjectOf, type Export } from './load-peer.ts';
+import { resolveExport, loadModule, loadPeer, toLabSubject, type Export } from './load-peer.ts';
 import type { UserModule } from './transpile.ts';
 
 /** The modules that the user selected. It is plain data, so workers can receive it. */
@@ -22,9 +22,9 @@ export interface Setup {
   readonly peer: Export | null;
 }
 
-const NOTHING: Setup = { config: null, isConfigNamed: false, peer: null };
+const EMPTY_SETUP: Setup = { config: null, isConfigNamed: false, peer: null };
 
-let current = NOTHING;
+let current = EMPTY_SETUP;
 let config: Config = {};
 let subject: LabSubject | null = null;
 
@@ -41,8 +41,8 @@ export function configUnderTest(): Config {
  * Loads a setup and makes it current. Throws RaftSimError: E_SYNTAX if a module does not load,
  * E_SCHEMA if an export is invalid, and E_USAGE if it registers a name that is taken.
  */
-export async function useSetup(next: Setup = NOTHING): Promise<void> {
-  if (keyOf(next) === keyOf(current)) return;
+export async function useSetup(next: Setup = EMPTY_SETUP): Promise<void> {
+  if (setupKey(next) === setupKey(current)) return;
   try {
     await load(next);
   } catch (error) {
@@ -53,7 +53,7 @@ export async function useSetup(next: Setup = NOTHING): Promise<void> {
 
 async function load(next: Setup): Promise<void> {
   // The user's modules must not see the previous project.
-  [current, config, subject] = [NOTHING, {}, null];
+  [current, config, subject] = [EMPTY_SETUP, {}, null];
   useProject(EMPTY_PROJECT);
   const loaded = next.config === null ? {} : await loadConfig(next.config);
   // The module of --peer may look up what the configuration adds.
@@ -64,7 +64,7 @@ async function load(next: Setup): Promise<void> {
       ? await loadPeer(peer)
       : loaded.peer === undefined
         ? null
-        : subjectOf(loaded.peer, next.config!.path, 'peer');
+        : toLabSubject(loaded.peer, next.config!.path, 'peer');
   useProject(projectOf(loaded, named?.peer ?? undefined));
   [current, config, subject] = [{ ...next, peer }, loaded, named];
 }
@@ -73,7 +73,7 @@ async function load(next: Setup): Promise<void> {
  * Loads a second peer with the options of the one under test. Throws RaftSimError as `loadPeer`
  * does, and E_USAGE if it is not a pure peer.
  */
-export async function loadRival(exported: Export): Promise<Peer> {
+export async function loadComparisonPeer(exported: Export): Promise<Peer> {
   const { peer, name: found } = await loadPeer(exported);
   if (peer !== null) return withClients(withDefaults(peer, config.options));
   const source = exported.module.path;
@@ -82,17 +82,17 @@ export async function loadRival(exported: Export): Promise<Peer> {
 
 const A_PURE_PEER = 'a pure peer: lab-style servers run only in the lab';
 
-const known = new WeakSet<Config>();
+const registered = new WeakSet<Config>();
 
 /**
  * The pure peer of a configuration that the caller imported itself. Also registers the
  * configuration's invariants, strategies and scenarios. Throws RaftSimError.
  */
 export function peerOfConfig(given: Config): Peer {
-  if (!known.has(given)) registerAll(given);
-  known.add(given);
+  if (!registered.has(given)) registerAll(given);
+  registered.add(given);
   if (given.peer === undefined) return peerUnderTest();
-  const { peer, name } = subjectOf(given.peer, 'the configuration', 'peer');
+  const { peer, name } = toLabSubject(given.peer, 'the configuration', 'peer');
   if (peer !== null) return withDefaults(peer, given.options);
   throw new RaftSimError('E_USAGE', {
     source: 'the configuration',
@@ -108,7 +108,7 @@ export function exportUnderTest(): Export | null {
   return peer ?? (module === null ? null : { module, name: 'default' });
 }
 
-function keyOf({ config: file, peer }: Setup): string {
+function setupKey({ config: file, peer }: Setup): string {
   return JSON.stringify([file?.url, peer?.module.url, peer?.name]);
 }
 

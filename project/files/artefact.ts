@@ -42,11 +42,11 @@ export function writeArtefact(
   option = '--failures',
 ): string {
   const path = join(directory, name);
-  return writing(path, option, () => {
+  return withWriteErrors(path, option, () => {
     makeDirectories(resolve(directory));
     requireNoLink(directory, option);
     const found = lstatSync(path, { throwIfNoEntry: false });
-    if (found !== undefined && !found.isFile()) throw inTheWay(path, found.isSymbolicLink());
+    if (found !== undefined && !found.isFile()) throw notAFileError(path, found.isSymbolicLink());
     replaceFile(path, text);
   });
 }
@@ -57,10 +57,10 @@ export function writeArtefact(
  * E_WRITE.
  */
 export function writeArtefactTo(path: string, text: string, option: string): string {
-  return writing(path, option, () => {
-    const destination = destinationOf(path);
+  return withWriteErrors(path, option, () => {
+    const destination = resolveDestination(path);
     if (destination.kind !== 'file') {
-      writeThrough(destination, text);
+      writeToStream(destination, text);
       return;
     }
     makeDirectories(dirname(destination.path));
@@ -70,7 +70,7 @@ export function writeArtefactTo(path: string, text: string, option: string): str
 
 /** Whether a write to `path` replaces the previous one. A stream would receive every version. */
 export function isReplaceable(path: string): boolean {
-  return destinationOf(path).kind === 'file';
+  return resolveDestination(path).kind === 'file';
 }
 
 /**
@@ -78,19 +78,19 @@ export function isReplaceable(path: string): boolean {
  * no file behind.
  */
 export function requireWritable(path: string, option: string): void {
-  writing(path, option, () => tryDestination(path));
+  withWriteErrors(path, option, () => probeDestination(path));
 }
 
 /** Like {@link requireWritable}, for a directory that need not exist yet. */
 export function requireWritableDirectory(directory: string, option: string): void {
-  writing(directory, option, () => {
+  withWriteErrors(directory, option, () => {
     if (existsSync(directory)) requireNoLink(directory, option);
-    tryDirectory(directory);
+    probeDirectory(directory);
   });
 }
 
 /** Runs `work` and returns `path`. Converts system errors to RaftSimError E_WRITE. */
-function writing(path: string, option: string, work: () => void): string {
+function withWriteErrors(path: string, option: string, work: () => void): string {
   try {
     work();
     return path;
@@ -106,7 +106,7 @@ function writing(path: string, option: string, work: () => void): string {
   }
 }
 
-function inTheWay(source: string, isLink: boolean): RaftSimError {
+function notAFileError(source: string, isLink: boolean): RaftSimError {
   return new RaftSimError('E_WRITE', {
     source,
     found: isLink ? 'a symbolic link' : 'a directory or device',
@@ -255,17 +255,17 @@ type Destination =
   | { readonly kind: 'descriptor'; readonly descriptor: number };
 
 /** The longest chain of symbolic links that Linux follows. */
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 const DESCRIPTOR = /^\/(?:dev\/fd|proc\/(?:self|[0-9]+)\/fd)\/([0-9]+)$/;
 
 /** Throws a system error if the path is a directory or a loop of links. */
-function destinationOf(path: string): Destination {
+function resolveDestination(path: string): Destination {
   let place = resolve(path);
-  for (let links = 0; links <= MOST_LINKS; links++) {
+  for (let links = 0; links <= MAX_LINKS; links++) {
     const descriptor = DESCRIPTOR.exec(place)?.[1];
     if (descriptor !== undefined) return { kind: 'descriptor', descriptor: Number(descriptor) };
-    const found = lookAt(place);
+    const found = lstatIfExists(place);
     if (found === undefined) return { kind: 'file', path: place, mode: undefined };
     if (found.isFile()) return { kind: 'file', path: place, mode: found.mode & 0o777 };
     if (found.isDirectory()) throw systemError('EISDIR');
@@ -276,8 +276,8 @@ function destinationOf(path: string): Destination {
 }
 
 /** Throws the system error that a write to `path` would probably cause. Leaves no file behind. */
-function tryDestination(path: string): void {
-  const destination = destinationOf(path);
+function probeDestination(path: string): void {
+  const destination = resolveDestination(path);
   if (destination.kind === 'descriptor') {
     fstatSync(destination.descriptor);
     return;
@@ -286,7 +286,7 @@ function tryDestination(path: string): void {
   if (destination.kind === 'stream') return;
   const directory = dirname(destination.path);
   if (!existsSync(directory)) {
-    tryDirectory(directory);
+    probeDirectory(directory);
     return;
   }
   const temporary = temporaryName(destination.path);
@@ -295,7 +295,7 @@ function tryDestination(path: string): void {
 }
 
 /** Like {@link tryDestination}, for files in a directory that need not exist yet. */
-function tryDirectory(directory: string): void {
+function probeDirectory(directory: string): void {
   let existing = resolve(directory);
   while (!existsSync(existing)) existing = dirname(existing);
   rmdirSync(mkdtempSync(join(existing, '.raft-sim-')));
@@ -306,7 +306,7 @@ function temporaryName(path: string): string {
   return join(dirname(path), `.${basename(path)}.${process.pid}.tmp`);
 }
 
-function lookAt(path: string): Stats | undefined {
+function lstatIfExists(path: string): Stats | undefined {
   return lstatSync(path, { throwIfNoEntry: false });
 }
 
@@ -314,12 +314,11 @@ function systemError(code: string): Error {
   return Object.assign(new Error(code), { code });
 }
 
-
 /** How long to wait before retrying a write to a full pipe. */
 const PAUSE_MS = 5;
 
 /** Writes to a stream or descriptor. Throws system errors, except that of a closed pipe. */
-function writeThrough(
+function writeToStream(
   destination: Exclude<Destination, { readonly kind: 'file' }>,
   text: string,
 ): void {

@@ -6,7 +6,11 @@ import { describeSystemError } from '../../lib/system-error.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { parseScheduleFile, type PeerOrigin, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import {
+  parseScheduleFile,
+  type PeerOrigin,
+  type ScheduleFile,
+} from '../../sim/schedule/file/schedule-file.ts';
 import { isLabRun } from './lab-run-file.ts';
 import { unreadable, readTextFile } from './read-text.ts';
 
@@ -25,7 +29,7 @@ export interface LoadedSchedule {
  */
 export function readSchedule(path: string): LoadedSchedule {
   const loaded = readForAnyPeer(path);
-  checkPeer(loaded, path);
+  requireSamePeer(loaded, path);
   return loaded;
 }
 
@@ -57,7 +61,7 @@ export function labRunIsNoSchedule(source: string): RaftSimError {
   });
 }
 
-function checkPeer({ file, scenario }: LoadedSchedule, source: string): void {
+function requireSamePeer({ file, scenario }: LoadedSchedule, source: string): void {
   const { name } = file.peer;
   if (name === scenario.peer.name) return;
   const expected = `${describeValue(scenario.peer.name)}, which runs in scenario ${scenario.name}`;
@@ -86,7 +90,6 @@ export function otherPeer(
       : `A file never loads code by itself: add ${option} ${file ?? 'FILE'}, the module that exports this peer.`,
   });
 }
-
 
 /**
  * The sorted paths of the `.json` files directly in `directory`, except hidden ones. `expected`

@@ -52,7 +52,6 @@ export function firstDifference(
   return { after, before: null };
 }
 
-
 /** The name, version and semantics of this engine, as stored files record them. */
 export function thisEngine(): ScheduleFile['engine'] {
   return { name: 'raft-sim', version: packageVersion(), semantics: ENGINE_SEMANTICS };
@@ -79,16 +78,15 @@ export function decidedRun(peer: Peer, schedule: Schedule, recorded: RecordedRun
   if (other?.property === violation?.property) return { schedule: decided, recorded: again };
   throw new RaftSimError('E_TIMING', {
     source: `seed ${formatSeed(schedule.seed)}`,
-    found: wordsOf(other),
-    expected: `${wordsOf(violation)} when the walk is converted to decisions`,
+    found: describeViolation(other),
+    expected: `${describeViolation(violation)} when the walk is converted to decisions`,
     hint: 'This failure depends on how long things take after the faults stop; replay it by its seed.',
   });
 }
 
-function wordsOf(violation: Violation | null): string {
+function describeViolation(violation: Violation | null): string {
   return violation === null ? 'no violation' : `a violation of ${violation.property}`;
 }
-
 
 /**
  * Runs `schedule`, writes it with its outcome to `path`, and returns the path. Throws RaftSimError

@@ -50,7 +50,7 @@ export function addBisectCommand(
 function bisect(terminal: Terminal, path: string): ExitCode {
   let property: string;
   try {
-    property = propertyIn(path);
+    property = readViolatedInvariant(path);
   } catch (error) {
     printError(terminal, error);
     // Scenarios and invariants may come from this commit's configuration file.
@@ -65,25 +65,38 @@ function bisect(terminal: Terminal, path: string): ExitCode {
     schedule,
   } = toRunnable(resolved);
   const { result } = replay(peer, schedule, path);
-  const { commit, because } = verdictOf(property, schedule.decisions!, completePeer(peer), result);
+  const { commit, because } = classifyCommit(
+    property,
+    schedule.decisions!,
+    completePeer(peer),
+    result,
+  );
   terminal.out(printable(`${commit}: ${because}`));
   return CODES[commit];
 }
 
 /** The invariant whose violation the file recorded. Throws RaftSimError if the file is unusable. */
-function propertyIn(path: string): string {
+function readViolatedInvariant(path: string): string {
   const { expect, schedule } = readForAnyPeer(path).file;
   if (expect?.property == null) {
-    throw usageError(`${path} records no violation`, { source: BISECT, found: path, expected: 'a file that records a violation' });
+    throw usageError(`${path} records no violation`, {
+      source: BISECT,
+      found: path,
+      expected: 'a file that records a violation',
+    });
   }
   if (schedule.decisions !== undefined) return expect.property;
   const message = `${path} is a timed schedule, but bisect needs a schedule of decisions`;
   const hint = `Other code turns a timed schedule into another run, which may pass by luck. Shrink it first: ${commandLine(`shrink ${fileTarget(path)}`)}`;
-  throw usageError(message, { source: BISECT, found: path, expected: 'a schedule of decisions', hint });
+  throw usageError(message, {
+    source: BISECT,
+    found: path,
+    expected: 'a schedule of decisions',
+    hint,
+  });
 }
 
-
-export interface Verdict {
+export interface BisectVerdict {
   /** In git's terms. */
   readonly commit: 'good' | 'bad' | 'skip';
   readonly because: string;
@@ -96,12 +109,12 @@ export interface Verdict {
  * example, its messages do not exist. So a pass counts as good, unless most decisions are skipped
  * or they name a message kind that the peer lacks.
  */
-export function verdictOf(
+export function classifyCommit(
   property: string,
   decisions: readonly Decision[],
   { declaresKinds, messageKinds }: CompletePeer,
   { verdict, violation, inapplicable }: RunResult,
-): Verdict {
+): BisectVerdict {
   if (violation?.property === property)
     return { commit: 'bad', because: `${property} is violated` };
   if (violation !== null)

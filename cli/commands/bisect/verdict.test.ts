@@ -5,12 +5,12 @@ import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { recordingOfBug } from '../../../test/marked-bugs.ts';
-import { verdictOf } from './bisect.ts';
+import { classifyCommit } from './bisect.ts';
 import { leading } from '../../../test/tier.ts';
 
 function verdict(bug: string, peer: Peer): string {
   const { schedule, violation } = recordingOfBug(bug);
-  const { commit, because } = verdictOf(
+  const { commit, because } = classifyCommit(
     violation!.property,
     schedule.decisions!,
     completePeer(peer),

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { printable } from '../../../lib/errors.ts';
 import { exportNamed } from '../../../project/config/load-peer.ts';
-import { loadRival } from '../../../project/config/under-test.ts';
+import { loadComparisonPeer } from '../../../project/config/under-test.ts';
 import { align, differencesOf, type Alignment, type Row } from '../../../record/compare/align.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
 import { Recording } from '../../../record/recording.ts';
@@ -57,7 +57,11 @@ async function openBoth(
   const { lenient: _lenient, ...seedFlags } = flags;
   if ((other === undefined) === (against === undefined)) {
     const expected = 'either a second run or --against FILE';
-    throw usageError(`diff needs ${expected}`, { source: 'diff', found: other ?? target, expected });
+    throw usageError(`diff needs ${expected}`, {
+      source: 'diff',
+      found: other ?? target,
+      expected,
+    });
   }
   // When a seed is compared with a file, each takes only the options that apply to it.
   const isMixed = other !== undefined && isSeed(target) !== isSeed(other);
@@ -71,9 +75,16 @@ async function openBoth(
   if (against === undefined) return [first, await open(other!)];
   if (!first.canResume) {
     const message = '--against does not apply to a lab run';
-    throw usageError(message, { source: '--against', found: 'a lab run', expected: 'a schedule file or a seed' });
+    throw usageError(message, {
+      source: '--against',
+      found: 'a lab run',
+      expected: 'a schedule file or a seed',
+    });
   }
-  return [first, new Recording(await loadRival(await exportNamed(against)), first.schedule)];
+  return [
+    first,
+    new Recording(await loadComparisonPeer(await exportNamed(against)), first.schedule),
+  ];
 }
 
 /** Two aligned runs as text. */

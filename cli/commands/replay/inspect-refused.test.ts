@@ -9,10 +9,7 @@ describe('an invalid stop is rejected before the inspector opens (exit code 2)',
   test.each(
     leading(
       [
-        [
-          [...CANARY, '--inspect-at', '187'],
-          'found "187", expected an event from #0 to #186',
-        ],
+        [[...CANARY, '--inspect-at', '187'], 'found "187", expected an event from #0 to #186'],
         [[...CANARY, '--inspect-at', '-1'], 'expected an integer from 0'],
         [['3', '--scenario', 'calm', '--break-at-violation'], 'needs a violation'],
         [[...CANARY, '--break-on', 'delver'], "at column 1: found 'delver'"],

@@ -10,7 +10,13 @@ import { formatMicros } from '../../../record/format/format.ts';
 import { TraceLines } from '../../../record/lines/trace-lines.ts';
 import { parsePredicate, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { Recording } from '../../../record/recording.ts';
-import { beforeWorldEvent, HALTS, inspectable, type Gate, type Stop } from '../../../sim/peer/inspectable.ts';
+import {
+  beforeWorldEvent,
+  HALTS,
+  inspectable,
+  type Gate,
+  type Stop,
+} from '../../../sim/peer/inspectable.ts';
 import { enterStep, leaveStep, stepUnderWay } from '../../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { simulate } from '../../../sim/simulate.ts';
@@ -39,7 +45,7 @@ export function inspect(
   sink: TraceSink | undefined,
 ): void {
   const recording = new Recording(peer, schedule);
-  const stops = stopsOf(recording, options);
+  const stops = selectStops(recording, options);
   const withSteps = eventsWithSteps(peer, schedule);
   const opened = openInspector(HALTS);
   try {
@@ -82,7 +88,7 @@ function eventsWithSteps(peer: Peer, schedule: Schedule): ReadonlySet<number> {
   return numbers;
 }
 
-interface Course {
+interface StoppingRun {
   /** The unwrapped peer, so that "step into" reaches the user's code. */
   readonly peer: Peer;
   readonly recording: Recording;
@@ -92,7 +98,7 @@ interface Course {
 }
 
 /** Returns the hash of the run. */
-function runWithStops({ peer, recording, stops, withSteps, sink }: Course): string {
+function runWithStops({ peer, recording, stops, withSteps, sink }: StoppingRun): string {
   const { schedule } = recording;
   let next: number | null = null;
   const gate: Gate = (server) => {
@@ -138,21 +144,21 @@ function stopAt(recording: Recording, number: number, stops: Stops, server: Peer
     number,
     time: formatMicros(timeUs),
     timeUs,
-    kind: KIND_WORDS[name],
+    kind: KIND_DESCRIPTIONS[name],
     server: place === NONE ? 'none' : `n${place}`,
     from: from === NONE ? 'none' : `n${from}`,
-    sentence: headOf(recording, number),
+    sentence: describeEvent(recording, number),
     message: recording.messages[message]?.message ?? null,
     leadsTo: outcome,
     stoppedBy,
   };
   return {
     event,
-    before: place === NONE ? allAt(recording, number) : lookAt(recording, place, number),
+    before: place === NONE ? allServersAt(recording, number) : lookAt(recording, place, number),
   };
 }
 
-const KIND_WORDS = {
+const KIND_DESCRIPTIONS = {
   deliver: 'a message arrives',
   timer: 'a timer fires',
   persisted: 'a write is durable',
@@ -172,14 +178,14 @@ const KIND_WORDS = {
 } as const;
 
 /** An event without its outcome: `#812 12.153200s n2 <- n1 AppendEntries t3 ...`. */
-function headOf(recording: Recording, number: number): string {
+function describeEvent(recording: Recording, number: number): string {
   const event = recording.events[number];
   if (event === undefined) return `#${number} in which a peer throws`;
   const { who, what } = wordsOf(recording, number);
   return `#${number} ${formatMicros(event.timeUs)} ${who} ${what}`;
 }
 
-function allAt(recording: Recording, position: number): object {
+function allServersAt(recording: Recording, position: number): object {
   const ids = Array.from({ length: recording.size }, (_, i) => i + 1);
   return Object.fromEntries(ids.map((id) => [`n${id}`, lookAt(recording, id, position)]));
 }
@@ -193,7 +199,7 @@ function announce(
   const [first = 0] = stops.keys();
   const err = (name: string, text: string): void => terminal.err(`${label(name)}${text}`);
   const more = stops.size === 1 ? '' : `, the first of ${plural(stops.size, 'stop')}`;
-  err('Stops', `before event ${headOf(recording, first)}${more}`);
+  err('Stops', `before event ${describeEvent(recording, first)}${more}`);
   err('Debugger', url);
   if (wasOpen) {
     err('', 'It was already open, so replay does not wait.');
@@ -205,7 +211,6 @@ function announce(
   err('Then', '"step into" enters the peer; "continue" goes to the next stop');
   err('Waiting', 'for a debugger; Ctrl-C cancels');
 }
-
 
 /** The options that select stops. They can be combined. */
 export interface InspectOptions {
@@ -224,7 +229,7 @@ export function wantsInspector(options: InspectOptions): boolean {
 }
 
 /** Throws RaftSimError E_USAGE if an option selects no event or the predicate is invalid. */
-function stopsOf(recording: Recording, options: InspectOptions): Stops {
+function selectStops(recording: Recording, options: InspectOptions): Stops {
   const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
   const stops = new Map<number, string[]>();
   const add = (number: number, reason: string): void => {
@@ -233,11 +238,11 @@ function stopsOf(recording: Recording, options: InspectOptions): Stops {
     else reasons.push(reason);
   };
   if (inspectAt !== undefined) add(checkNumber(recording, inspectAt), `--inspect-at ${inspectAt}`);
-  if (breakAtCause === true) add(causeIn(recording), '--break-at-cause');
+  if (breakAtCause === true) add(findCause(recording), '--break-at-cause');
   if (breakAtViolation === true)
-    add(violationIn(recording, '--break-at-violation'), '--break-at-violation');
+    add(findViolation(recording, '--break-at-violation'), '--break-at-violation');
   if (breakOn !== undefined) {
-    for (const number of matchesOf(recording, breakOn)) add(number, `--break-on ${breakOn}`);
+    for (const number of findMatches(recording, breakOn)) add(number, `--break-on ${breakOn}`);
   }
   return new Map([...stops].sort(([a], [b]) => a - b));
 }
@@ -248,27 +253,41 @@ function checkNumber(recording: Recording, number: number): number {
   throw usage('--inspect-at', String(number), `an event from #0 to #${last}`);
 }
 
-function causeIn(recording: Recording): number {
+function findCause(recording: Recording): number {
   const cause = conflictOf(recording)?.cause ?? Infinity;
-  return cause < recording.length ? cause : violationIn(recording, '--break-at-cause');
+  return cause < recording.length ? cause : findViolation(recording, '--break-at-cause');
 }
 
-function violationIn(recording: Recording, option: string): number {
+function findViolation(recording: Recording, option: string): number {
   const { violation, violationAt } = recording;
   if (violation === null) {
     const hint = 'To stop elsewhere: --inspect-at K, or --break-on PREDICATE.';
-    throw usageError(`${option} needs a violation, but this run has none`, { source: option, found: recording.result.verdict, expected: 'a failing run', hint });
+    throw usageError(`${option} needs a violation, but this run has none`, {
+      source: option,
+      found: recording.result.verdict,
+      expected: 'a failing run',
+      hint,
+    });
   }
   const { property, kind } = violation;
   if (kind === 'liveness') {
     const hint = `Try --break-on heal, or --inspect-at ${recording.length - 1} for the last event.`;
-    throw usageError(`${option}: no single event violates ${property} (liveness)`, { source: option, found: `${property} (liveness)`, expected: 'a safety violation', hint });
+    throw usageError(`${option}: no single event violates ${property} (liveness)`, {
+      source: option,
+      found: `${property} (liveness)`,
+      expected: 'a safety violation',
+      hint,
+    });
   }
   if (violationAt >= 0) return violationAt;
-  throw usageError(`${option}: ${property} was violated before the first event`, { source: option, found: property, expected: 'a violation in an event' });
+  throw usageError(`${option}: ${property} was violated before the first event`, {
+    source: option,
+    found: property,
+    expected: 'a violation in an event',
+  });
 }
 
-function matchesOf(recording: Recording, text: string): readonly number[] {
+function findMatches(recording: Recording, text: string): readonly number[] {
   const { events } = recording;
   const predicate = parsePredicate(text, vocabularyOf(recording), '--break-on');
   const numbers = events.map(({ number }) => number);
@@ -276,7 +295,12 @@ function matchesOf(recording: Recording, text: string): readonly number[] {
   if (matches.length > 0) return matches;
   requirePlaces(predicate, '--break-on');
   const hint = `--trace prints all ${grouped(events.length)} events of this run.`;
-  throw usageError(`--break-on: no event matches '${text}'`, { source: '--break-on', found: text, expected: 'a predicate that some event matches', hint });
+  throw usageError(`--break-on: no event matches '${text}'`, {
+    source: '--break-on',
+    found: text,
+    expected: 'a predicate that some event matches',
+    hint,
+  });
 }
 
 /** Node's inspector. It is opened from inside the process, so no `--inspect` flag is needed. */

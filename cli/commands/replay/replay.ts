@@ -115,7 +115,12 @@ async function replayLabRun(
   if (wantsInspector(stops)) {
     const message = 'replay cannot stop a lab run under a debugger';
     const hint = 'Put a debugger statement into the peer: see docs/lab.md.';
-    throw usageError(message, { source: 'replay', found: 'a lab run', expected: 'a schedule file or a seed', hint });
+    throw usageError(message, {
+      source: 'replay',
+      found: 'a lab run',
+      expected: 'a schedule file or a seed',
+      hint,
+    });
   }
   const labRun = await openLabRun(path);
   const { file, run, recording } = labRun;

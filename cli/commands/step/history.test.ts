@@ -7,8 +7,8 @@ import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { drawn } from '../../../record/testing.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
-import { converse } from './step.ts';
-import { historyFile, keepHistory, MOST_LINES, readHistory } from './history.ts';
+import { readCommands } from './step.ts';
+import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { leading } from '../../../test/tier.ts';
 
 test('is where the system keeps such files', () => {
@@ -24,12 +24,12 @@ test('is where the system keeps such files', () => {
 test('keeps the newest lines, each once, and nothing that a terminal would obey', () => {
   const path = join(temporaryFolder(), 'state', 'raft-sim', 'step-history');
   expect(readHistory(path)).toEqual([]);
-  for (const line of ['n', 'log', 'n', 'why n1.term', 'log']) keepHistory(path, line);
+  for (const line of ['n', 'log', 'n', 'why n1.term', 'log']) appendHistory(path, line);
   expect(readHistory(path)).toEqual(['log', 'why n1.term', 'n']);
-  const many = Array.from({ length: MOST_LINES + 5 }, (_, i) => `g ${i}`);
+  const many = Array.from({ length: MAX_HISTORY_LINES + 5 }, (_, i) => `g ${i}`);
   writeFileSync(path, `${many.join('\n')}\n`);
-  keepHistory(path, 'q');
-  expect(readHistory(path)).toHaveLength(MOST_LINES);
+  appendHistory(path, 'q');
+  expect(readHistory(path)).toHaveLength(MAX_HISTORY_LINES);
   expect(readHistory(path).slice(0, 2)).toEqual(['q', many.at(-1)]);
   writeFileSync(path, 'n\n\u{1b}]0;owned\u{7}\n');
   expect(readHistory(path)).toEqual(['n']);
@@ -38,7 +38,7 @@ test('keeps the newest lines, each once, and nothing that a terminal would obey'
 test('a place where nothing can be written ends no session', () => {
   const path = join(temporaryFolder(), 'a-file', 'step-history');
   writeFileSync(dirname(path), '');
-  expect(() => keepHistory(path, 'n')).not.toThrow();
+  expect(() => appendHistory(path, 'n')).not.toThrow();
   expect(readHistory(path)).toEqual([]);
 });
 
@@ -63,7 +63,7 @@ test.each(leading([true, false], 1))('is written if a person types: %s', async (
   };
   const screen = isPerson ? new PassThrough() : null;
   const stream = Readable.from(['bogus\n', 'n\n', '\n', 'q\n']);
-  const code = await converse(terminal, new Stepper(new Session(peer, schedule), io), {
+  const code = await readCommands(terminal, new Stepper(new Session(peer, schedule), io), {
     stream,
     screen,
     history,

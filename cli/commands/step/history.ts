@@ -4,8 +4,8 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { printable } from '../../../lib/errors.ts';
 
-export const MOST_LINES = 1_000;
-const MOST_BYTES = 1_000_000;
+export const MAX_HISTORY_LINES = 1_000;
+const MAX_HISTORY_BYTES = 1_000_000;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -25,7 +25,7 @@ export function historyFile(
 export function readHistory(path: string): string[] {
   try {
     const { size } = statSync(path);
-    const lines = size > MOST_BYTES ? [] : readFileSync(path, 'utf8').split('\n');
+    const lines = size > MAX_HISTORY_BYTES ? [] : readFileSync(path, 'utf8').split('\n');
     // A damaged file might contain terminal escape sequences.
     return lines.filter((line) => line !== '' && printable(line) === line).toReversed();
   } catch {
@@ -34,9 +34,9 @@ export function readHistory(path: string): string[] {
 }
 
 /** Adds a line. Rereads the file first, because another session may have changed it. */
-export function keepHistory(path: string, line: string): void {
+export function appendHistory(path: string, line: string): void {
   const newestFirst = new Set([line, ...readHistory(path)]);
-  const lines = [...newestFirst].slice(0, MOST_LINES).toReversed();
+  const lines = [...newestFirst].slice(0, MAX_HISTORY_LINES).toReversed();
   try {
     // The history is private to the user.
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

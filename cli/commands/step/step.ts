@@ -18,7 +18,7 @@ import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation } from '../../terminal/format.ts';
 import { printError } from '../../terminal/print-error.ts';
 import { columnsOf, type Terminal } from '../../terminal/terminal.ts';
-import { historyFile, keepHistory, MOST_LINES, readHistory } from './history.ts';
+import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { stepperFiles } from './io.ts';
 
 const STEP_HELP = filled(`
@@ -98,10 +98,10 @@ export async function step(
 ): Promise<ExitCode> {
   const session = new Session(peer, schedule, options.recording);
   goTo(session, options);
-  const stepper = new Stepper(session, ioOf(terminal, options.width ?? Infinity));
+  const stepper = new Stepper(session, createIo(terminal, options.width ?? Infinity));
   for (const note of options.notes ?? []) terminal.out(terminal.style('yellow', note));
   stepper.begin();
-  return converse(terminal, stepper, input);
+  return readCommands(terminal, stepper, input);
 }
 
 function goTo(session: Session, options: StepOptions): void {
@@ -109,7 +109,12 @@ function goTo(session: Session, options: StepOptions): void {
   const { recording } = session;
   const { length } = recording;
   if (at !== undefined) {
-    if (at > length) throw usage('--at', String(at), `an event from #0 to #${length - 1}, or ${length} for the end`);
+    if (at > length)
+      throw usage(
+        '--at',
+        String(at),
+        `an event from #0 to #${length - 1}, or ${length} for the end`,
+      );
     session.seek(at);
   }
   requireViolation({ recording, notes }, { atCause, atViolation });
@@ -118,7 +123,7 @@ function goTo(session: Session, options: StepOptions): void {
   if (atViolation) session.toViolation();
 }
 
-function ioOf(terminal: Terminal, width: number): StepperIo {
+function createIo(terminal: Terminal, width: number): StepperIo {
   return {
     out(line, style): void {
       const safe = printable(line);
@@ -133,7 +138,6 @@ function ioOf(terminal: Terminal, width: number): StepperIo {
   };
 }
 
-
 /** Where commands come from. */
 export interface StepInput {
   readonly stream: NodeJS.ReadableStream;
@@ -144,7 +148,7 @@ export interface StepInput {
 }
 
 /** Runs commands until `input` ends or quits. For a pipe, the first error sets the exit code. */
-export async function converse(
+export async function readCommands(
   terminal: Terminal,
   stepper: Stepper<unknown, PeerMessage>,
   { stream, screen, history = null }: StepInput,
@@ -154,7 +158,7 @@ export async function converse(
     ...(screen === null ? {} : { output: screen }),
     terminal: screen !== null,
     ...(screen === null || history === null ? {} : { history: readHistory(history) }),
-    historySize: MOST_LINES,
+    historySize: MAX_HISTORY_LINES,
     removeHistoryDuplicates: true,
     completer: (line: string) => stepper.complete(line),
   });
@@ -165,8 +169,8 @@ export async function converse(
     reader.close();
   });
   try {
-    if (screen === null) return await obey(terminal, stepper, reader);
-    await answer(terminal, stepper, reader, history);
+    if (screen === null) return await runScript(terminal, stepper, reader);
+    await runInteractive(terminal, stepper, reader, history);
     return interrupted ? ExitCode.Interrupted : ExitCode.Pass;
   } finally {
     reader.close();
@@ -174,7 +178,7 @@ export async function converse(
 }
 
 /** Runs commands from a terminal. An empty line repeats the last command. */
-async function answer(
+async function runInteractive(
   terminal: Terminal,
   stepper: Stepper<unknown, PeerMessage>,
   reader: Interface,
@@ -189,7 +193,7 @@ async function answer(
   for await (const line of reader) {
     const text = line.trim() === '' ? last : line;
     // Save it now, because most sessions end by closing the window.
-    if (history !== null && line.trim() !== '') keepHistory(history, line.trim());
+    if (history !== null && line.trim() !== '') appendHistory(history, line.trim());
     try {
       stepper.execute(text);
       last = text;
@@ -204,7 +208,7 @@ async function answer(
 }
 
 /** Runs commands from a pipe. An error does not stop it, because getting there may be slow. */
-async function obey(
+async function runScript(
   terminal: Terminal,
   stepper: Stepper<unknown, PeerMessage>,
   reader: Interface,
@@ -219,7 +223,7 @@ async function obey(
       stepper.execute(text);
     } catch (error) {
       if (!(error instanceof RaftSimError)) throw error;
-      const found = printError(terminal, inLine(error, number));
+      const found = printError(terminal, withLineNumber(error, number));
       if (code === ExitCode.Pass) code = found;
     }
     if (stepper.ended) break;
@@ -228,7 +232,7 @@ async function obey(
 }
 
 /** Prefixes an error with its line number in the input. */
-function inLine(error: RaftSimError, line: number): RaftSimError {
+function withLineNumber(error: RaftSimError, line: number): RaftSimError {
   const { code, path, found, expected, hint } = error;
   const source = `line ${line}: ${error.source}`;
   const message = `line ${line}: ${error.message}`;

@@ -60,21 +60,21 @@ export function breakOnCall(session: Session, called: unknown): string {
 }
 
 /** The variables of a paused function, including `this`. */
-export function variablesOf(
+export function readVariables(
   session: Session,
   { scopeChain, this: self }: Debugger.CallFrame,
 ): Record<string, unknown> {
   const own = scopeChain.slice(0, scopeChain.findIndex(({ type }) => type === 'local') + 1);
   const variables: Record<string, unknown> = {};
-  for (const { object } of own.toReversed()) Object.assign(variables, valueBehind(session, object));
-  return self.type === 'object' ? { ...variables, this: valueBehind(session, self) } : variables;
+  for (const { object } of own.toReversed()) Object.assign(variables, readValue(session, object));
+  return self.type === 'object' ? { ...variables, this: readValue(session, self) } : variables;
 }
 
 /**
  * The value of a remote object. Another realm does not share the holder, so its objects are copied,
  * two levels deep.
  */
-function valueBehind(session: Session, remote: Runtime.RemoteObject): unknown {
+function readValue(session: Session, remote: Runtime.RemoteObject): unknown {
   const { objectId, value } = remote;
   if (objectId === undefined) return value;
   const functionDeclaration = `function () { if ('${HOLDER}' in globalThis) globalThis.${HOLDER} = this; }`;
@@ -82,10 +82,10 @@ function valueBehind(session: Session, remote: Runtime.RemoteObject): unknown {
   request(session, 'Runtime.callFunctionOn', { objectId, functionDeclaration });
   const held: unknown = holder[HOLDER];
   delete holder[HOLDER];
-  return held ?? fieldsBehind(session, remote, 2);
+  return held ?? copyFields(session, remote, 2);
 }
 
-function fieldsBehind(
+function copyFields(
   session: Session,
   { type, objectId, value, description }: Runtime.RemoteObject,
   levels: number,
@@ -99,7 +99,7 @@ function fieldsBehind(
   return Object.fromEntries(
     result.map((field) => [
       field.name,
-      field.value && fieldsBehind(session, field.value, levels - 1),
+      field.value && copyFields(session, field.value, levels - 1),
     ]),
   );
 }

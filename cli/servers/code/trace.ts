@@ -19,7 +19,7 @@ import {
   type Resumption,
   breakOnCall,
   request,
-  variablesOf,
+  readVariables,
 } from './own-inspector.ts';
 import type { Place } from './scripts.ts';
 
@@ -27,7 +27,7 @@ import type { Place } from './scripts.ts';
 export interface Call extends Place {
   readonly name: string;
   /** The calling line, or null if the simulator made the call. */
-  readonly caller: Line | null;
+  readonly caller: TracedLine | null;
   readonly depth: number;
   /** Whether it received the step's input, the message in that input, or neither. */
   readonly gets: 'input' | 'message' | null;
@@ -36,7 +36,7 @@ export interface Call extends Place {
 }
 
 /** A line that is about to be executed. */
-export interface Line extends Place {
+export interface TracedLine extends Place {
   readonly call: Call;
   /** A copy of the variables at this line, if the `locals` option was set. */
   readonly locals: Readonly<Record<string, unknown>>;
@@ -44,16 +44,16 @@ export interface Line extends Place {
 
 export interface CodeTrace {
   /** Empty if no traceable code ran. */
-  readonly lines: readonly Line[];
+  readonly lines: readonly TracedLine[];
   /** Whether the trace was cut off before the end of the step. */
   readonly isCut: boolean;
 }
 
-const MOST_PAUSES = 3_000;
+const MAX_PAUSES = 3_000;
 /** Variables are copied to this depth. Deeper values show their state at the end of the step. */
 const COPIED_LEVELS = 4;
 /** The simulator's own folders, whose frames are omitted. */
-const PLUMBING = /^(?:sim|lib|host|record|campaign|deprecated)[/\\]/;
+const SIMULATOR_FOLDERS = /^(?:sim|lib|host|record|campaign|deprecated)[/\\]/;
 
 /** Traces event `number` through its peer's code. This takes a few milliseconds for each line. */
 export function traceCode(
@@ -79,11 +79,11 @@ export function traceCode(
     stopListening();
     request(session, 'Debugger.removeBreakpoint', { breakpointId });
   }
-  return { lines: tracer.lines, isCut: tracer.pauses > MOST_PAUSES };
+  return { lines: tracer.lines, isCut: tracer.pauses > MAX_PAUSES };
 }
 
 class Tracer {
-  readonly lines: Line[] = [];
+  readonly lines: TracedLine[] = [];
   pauses = 0;
   private readonly session: Session;
   private readonly keepsLocals: boolean;
@@ -95,7 +95,7 @@ class Tracer {
   } | null = null;
   private hasEntered = false;
   /** The latest line of each active call, with the height of its frame. */
-  private open: { readonly height: number; readonly line: Line }[] = [];
+  private open: { readonly height: number; readonly line: TracedLine }[] = [];
 
   constructor(session: Session, keepsLocals: boolean) {
     this.session = session;
@@ -110,14 +110,14 @@ class Tracer {
     this.entry ??= {
       height,
       root: resolve(mapped!.source, '../../..'),
-      input: variablesOf(this.session, frame)['input'] as Input | undefined,
+      input: readVariables(this.session, frame)['input'] as Input | undefined,
     };
-    if (++this.pauses > MOST_PAUSES || (this.hasEntered && height <= this.entry.height))
+    if (++this.pauses > MAX_PAUSES || (this.hasEntered && height <= this.entry.height))
       return 'resume';
     this.hasEntered = height > this.entry.height;
     if (scripts.isOpaque(frame.location)) return 'stepOut';
     this.open = this.open.filter((each) => each.height <= height);
-    if (mapped !== null && !PLUMBING.test(relative(this.entry.root, mapped.source)))
+    if (mapped !== null && !SIMULATOR_FOLDERS.test(relative(this.entry.root, mapped.source)))
       this.note(frame, height, mapped.place);
     return 'stepInto';
   }
@@ -141,7 +141,7 @@ class Tracer {
   }
 
   private handedTo(frame: Debugger.CallFrame): Call['gets'] {
-    const values = Object.values(variablesOf(this.session, frame));
+    const values = Object.values(readVariables(this.session, frame));
     const { input } = this.entry!;
     // Compare types, because a wrapper may pass on a copy.
     const has = (like: { readonly type: string }): boolean =>
@@ -150,34 +150,33 @@ class Tracer {
     return input !== undefined && has(input) ? 'input' : null;
   }
 
-  private localsOf(frame: Debugger.CallFrame): Line['locals'] {
-    const variables = this.keepsLocals ? variablesOf(this.session, frame) : {};
-    return copyOf(variables, COPIED_LEVELS) as Line['locals'];
+  private localsOf(frame: Debugger.CallFrame): TracedLine['locals'] {
+    const variables = this.keepsLocals ? readVariables(this.session, frame) : {};
+    return copyValue(variables, COPIED_LEVELS) as TracedLine['locals'];
   }
 }
 
 /** Copies what is not frozen, because the rest of the step may mutate it. */
-function copyOf(value: unknown, levels: number): unknown {
+function copyValue(value: unknown, levels: number): unknown {
   if (typeof value !== 'object' || value === null || levels === 0) return value;
   if (Object.isFrozen(value) || isLog(value) || ArrayBuffer.isView(value)) return value;
-  if (Array.isArray(value)) return value.map((item) => copyOf(item, levels - 1));
+  if (Array.isArray(value)) return value.map((item) => copyValue(item, levels - 1));
   return Object.fromEntries(
-    childrenOf(value).map(([name, item]) => [name, copyOf(item, levels - 1)]),
+    childrenOf(value).map(([name, item]) => [name, copyValue(item, levels - 1)]),
   );
 }
-
 
 /** Explains an empty trace. */
 export const NO_CODE = 'no JavaScript of a peer runs in this event, or this is a lab run';
 
 /** A line and its callers, innermost first. */
-export function stackOf(line: Line): Line[] {
+export function callStack(line: TracedLine): TracedLine[] {
   const { caller } = line.call;
-  return caller === null ? [line] : [line, ...stackOf(caller)];
+  return caller === null ? [line] : [line, ...callStack(caller)];
 }
 
 /** All calls in the order in which they began. */
-export function callsOf({ lines }: CodeTrace): Call[] {
+export function listCalls({ lines }: CodeTrace): Call[] {
   return [...new Set(lines.map(({ call }) => call))];
 }
 
@@ -186,10 +185,10 @@ export function callsOf({ lines }: CodeTrace): Call[] {
  * search follows it inwards, always into the call that executes the most lines. A function that
  * returns a primitive is only a query about the input, and is skipped.
  */
-export function handlerOf(trace: CodeTrace): Call | null {
+export function findHandler(trace: CodeTrace): Call | null {
   const work = new Map<Call, number>();
-  for (const { call } of trace.lines.flatMap(stackOf)) work.set(call, (work.get(call) ?? 0) + 1);
-  const busiest = callsOf(trace).sort((a, b) => work.get(b)! - work.get(a)!);
+  for (const { call } of trace.lines.flatMap(callStack)) work.set(call, (work.get(call) ?? 0) + 1);
+  const busiest = listCalls(trace).sort((a, b) => work.get(b)! - work.get(a)!);
   const within = (call: Call): Call => {
     const called = busiest.filter(
       (each) =>

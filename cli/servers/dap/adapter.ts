@@ -15,14 +15,14 @@ import {
   whenChanged,
   whenFiltered,
   whenTrue,
-  type Wanted,
+  type BreakpointRequest,
 } from './breakpoints.ts';
-import { choicesOf, completions, evaluate, execute } from './console.ts';
+import { listChoices, completions, evaluate, execute } from './console.ts';
 import { Controller, type Client } from './controller.ts';
 import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
-import { scheduleText, stackTraceOf, threadsOf, titleOf } from './frames.ts';
+import { scheduleText, buildStackTrace, listThreads, eventTitle } from './frames.ts';
 import { stepIn, stepOut, stepOver } from './moves.ts';
-import { FIELD, pathOf, scopesOf, variablesOf } from './variables.ts';
+import { FIELD, childPath, listScopes, listVariables } from './variables.ts';
 
 /** Serves one editor on stdin and stdout. Resolves when it disconnects. */
 export async function serve(): Promise<void> {
@@ -72,7 +72,6 @@ class Adapter extends DebugSession implements Client {
     if (command === 'disconnect') this.shutdown();
   }
 }
-
 
 /**
  * Three capabilities are omitted on purpose. Setting variables would break replay. Single-thread
@@ -148,7 +147,7 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
   },
   dataBreakpointInfo({ debuggee }, { variablesReference, name }: Dap.DataBreakpointInfoArguments) {
     const parent = debuggee.values.get(variablesReference ?? 0);
-    const dataId = (parent === undefined ? name : pathOf(parent, name)) ?? '';
+    const dataId = (parent === undefined ? name : childPath(parent, name)) ?? '';
     if (!FIELD.test(dataId)) return { dataId: null, description: 'not a field of a server' };
     return { dataId, description: dataId, accessTypes: ['write'], canPersist: true };
   },
@@ -162,12 +161,12 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
     return { breakpoints: Array.from({ length: last - line + 1 }, (_, i) => ({ line: line + i })) };
   },
 
-  threads: ({ opened }) => ({ threads: opened === null ? [] : threadsOf(opened) }),
-  stackTrace: ({ debuggee }, args) => stackTraceOf(debuggee, args),
+  threads: ({ opened }) => ({ threads: opened === null ? [] : listThreads(opened) }),
+  stackTrace: ({ debuggee }, args) => buildStackTrace(debuggee, args),
   scopes: ({ debuggee }, { frameId }: Dap.ScopesArguments) => ({
-    scopes: scopesOf(debuggee, debuggee.frameOf(frameId)),
+    scopes: listScopes(debuggee, debuggee.frameOf(frameId)),
   }),
-  variables: ({ debuggee }, args) => ({ variables: variablesOf(debuggee, args) }),
+  variables: ({ debuggee }, args) => ({ variables: listVariables(debuggee, args) }),
   source: ({ debuggee }, { source, sourceReference }: Dap.SourceArguments) => ({
     content: scheduleText(debuggee, source?.sourceReference ?? sourceReference),
   }),
@@ -200,12 +199,12 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
       });
     }
     const { command } =
-      choicesOf(controller.debuggee)[targetId - 1] ??
+      listChoices(controller.debuggee)[targetId - 1] ??
       refuse('targetId', String(targetId), 'a target');
     controller.print(execute(controller, command, threadId));
   },
   stepInTargets: ({ debuggee }) => ({
-    targets: choicesOf(debuggee).map(({ label }, i) => ({ id: i + 1, label })),
+    targets: listChoices(debuggee).map(({ label }, i) => ({ id: i + 1, label })),
   }),
   gotoTargets({ debuggee }, { source, line }: Dap.GotoTargetsArguments) {
     const { recording } = debuggee.session;
@@ -214,7 +213,7 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
       source.sourceReference === debuggee.source.sourceReference &&
       id >= 0 &&
       id <= recording.length;
-    return { targets: isThere ? [{ id, label: titleOf(recording, id), line }] : [] };
+    return { targets: isThere ? [{ id, label: eventTitle(recording, id), line }] : [] };
   },
   goto: (controller, { threadId, targetId }: Dap.GotoArguments) =>
     controller.move('goto', threadId, (it) => jump(it, it.session.line.number, targetId)),
@@ -222,8 +221,8 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
 
 function set(
   { breakpoints, opened }: Controller,
-  reason: Wanted['reason'],
-  all: readonly Omit<Wanted, 'reason'>[],
+  reason: BreakpointRequest['reason'],
+  all: readonly Omit<BreakpointRequest, 'reason'>[],
   group: string = reason,
 ): Dap.SetBreakpointsResponse['body'] {
   const wanted = all.map((each) => ({ ...each, reason }));
@@ -246,7 +245,7 @@ function exceptionAt({ session }: Debuggee): { exceptionId: string; description:
   const words = position === violationAt ? violation!.message : side?.text;
   if (words !== undefined) return { exceptionId: violation!.property, description: words };
   return {
-    exceptionId: titleOf(recording, position),
+    exceptionId: eventTitle(recording, position),
     description: next === null ? '' : sentenceOf(recording, position),
   };
 }

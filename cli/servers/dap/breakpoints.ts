@@ -22,11 +22,11 @@ import { usageError } from '../../options/parse.ts';
 import { errorText } from '../../terminal/protocol.ts';
 import type { Place } from '../code/scripts.ts';
 import { eventsExecuting, findSourceLine, type SourceLine } from '../code/source-line.ts';
-import { traceCode, type Line as CodeLine } from '../code/trace.ts';
+import { traceCode, type TracedLine } from '../code/trace.ts';
 import type { Frame, Debuggee } from './debuggee.ts';
-import { valueOf } from './variables.ts';
+import { evaluateExpression } from './variables.ts';
 
-export interface Wanted {
+export interface BreakpointRequest {
   readonly reason: 'breakpoint' | 'function breakpoint' | 'data breakpoint' | 'exception';
   /** Where to stop: before the events that a trigger selects, or at a 1-based source line. */
   readonly at: MakeTrigger | Place;
@@ -38,7 +38,7 @@ export interface Wanted {
   readonly logMessage?: string;
 }
 
-export interface Breakpoint extends Wanted {
+export interface Breakpoint extends BreakpointRequest {
   readonly id: number;
   /** All must hold for a hit. Null if the breakpoint is not verified. */
   triggers: readonly Trigger[] | null;
@@ -53,7 +53,11 @@ export class Breakpoints {
   private made = 0;
 
   /** Replaces all breakpoints of a group, as the protocol's requests do. */
-  set(group: string, wanted: readonly Wanted[], debuggee: Debuggee | null): Dap.Breakpoint[] {
+  set(
+    group: string,
+    wanted: readonly BreakpointRequest[],
+    debuggee: Debuggee | null,
+  ): Dap.Breakpoint[] {
     const made = wanted.map((each) => ({
       ...each,
       id: ++this.made,
@@ -120,7 +124,7 @@ function isAt(a: Place, b: Place): boolean {
  * Stands for a line that an event executes but its trace lacks: in `view`, in a custom invariant,
  * or after the trace was cut. The debugger stops there without locals.
  */
-function untracedLine({ file, line }: Place): CodeLine {
+function untracedLine({ file, line }: Place): TracedLine {
   const call = {
     file,
     line,
@@ -141,7 +145,7 @@ function countHit(
   breakpoint: Breakpoint,
   { session }: Debuggee,
   log: (text: string) => void,
-  line?: CodeLine,
+  line?: TracedLine,
 ): boolean {
   const { hitCondition, logMessage } = breakpoint;
   if (++breakpoint.hits < Number(hitCondition ?? 0)) return false;
@@ -184,13 +188,17 @@ function requireSourceLine({ session }: Debuggee, { file, line }: Place): Source
   const message = canResume
     ? `the peer has no JavaScript or TypeScript code at or after ${basename(file)}:${line}`
     : 'breakpoints in source files do not work in a lab run';
-  throw usageError(message, { source: 'breakpoint', found: `${file}:${line}`, expected: "a line of the peer's code" });
+  throw usageError(message, {
+    source: 'breakpoint',
+    found: `${file}:${line}`,
+    expected: "a line of the peer's code",
+  });
 }
 
 /** Replaces each `{expression}` in the message of a logpoint with its value. */
 function interpolate(template: string, recording: Recording, frame: Omit<Frame, 'node'>): string {
   return template.replaceAll(/\{([^{}]*)\}/g, (_, text: string) =>
-    textOf(valueOf(recording, frame, text.trim())),
+    textOf(evaluateExpression(recording, frame, text.trim())),
   );
 }
 
@@ -270,7 +278,7 @@ const FILTERS: Readonly<
   },
   divergence: {
     label: 'A branch diverges from its parent',
-    at: (session, position) => partingOf(session) === position,
+    at: (session, position) => findDivergence(session) === position,
   },
 };
 
@@ -301,17 +309,17 @@ export function whenFiltered(filter: string): MakeTrigger {
   };
 }
 
-const partings = new WeakMap<Line<unknown, PeerMessage>, number>();
+const divergences = new WeakMap<Line<unknown, PeerMessage>, number>();
 
 /** The first position at which a branch differs from its parent, or -1. */
-function partingOf({ line, lines }: Session): number {
+function findDivergence({ line, lines }: Session): number {
   if (line.origin === null) return -1;
-  if (!partings.has(line)) {
+  if (!divergences.has(line)) {
     const { rows, first } = align(lines[line.origin.parent]!.recording, line.recording);
-    partings.set(
+    divergences.set(
       line,
       first < 0 ? -1 : (rows.slice(first).find(({ b }) => b >= 0)?.b ?? line.recording.length),
     );
   }
-  return partings.get(line)!;
+  return divergences.get(line)!;
 }

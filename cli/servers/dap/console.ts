@@ -4,9 +4,9 @@ import { ALL_COMMANDS } from '../../../debugger/stepper/help.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import type { Controller } from './controller.ts';
 import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
-import { FIELD, plainOf, valueOf, shown } from './variables.ts';
+import { FIELD, toJsonValue, evaluateExpression, presentValue } from './variables.ts';
 
-const MOST_CHOICES = 40;
+const MAX_CHOICES = 40;
 
 export function evaluate(
   controller: Controller,
@@ -23,10 +23,14 @@ export function evaluate(
     const lines = execute(controller, text, SCHEDULE_THREAD + (frame?.node ?? 0));
     return { result: lines.map((line) => printable(line)).join('\n'), variablesReference: 0 };
   }
-  const found = valueOf(recording, frame ?? { position }, text);
+  const found = evaluateExpression(recording, frame ?? { position }, text);
   if (context === 'clipboard')
-    return { result: jsonText(plainOf(found), 2), variablesReference: 0 };
-  const { value: result, ...handle } = shown(debuggee, found, FIELD.test(text) ? text : undefined);
+    return { result: jsonText(toJsonValue(found), 2), variablesReference: 0 };
+  const { value: result, ...handle } = presentValue(
+    debuggee,
+    found,
+    FIELD.test(text) ? text : undefined,
+  );
   return { result, ...handle };
 }
 
@@ -50,8 +54,8 @@ export function completions({ stepper }: Debuggee, typed: string): Dap.Completio
 }
 
 /** The alternatives to the next event, each with the command that branches to it. */
-export function choicesOf({ session }: Debuggee): { label: string; command: string }[] {
-  const pending = session.recording.canResume ? session.enabled().slice(0, MOST_CHOICES) : [];
+export function listChoices({ session }: Debuggee): { label: string; command: string }[] {
+  const pending = session.recording.canResume ? session.enabled().slice(0, MAX_CHOICES) : [];
   return pending.flatMap(({ text, message, happensIn }, place) => [
     { label: printable(text), command: `pick ${place}` },
     ...(message < 0 || happensIn < 0

@@ -276,11 +276,13 @@ test('steps into a hosted class, and stops at a breakpoint in it', async () => {
   expect((await editor.frames())[0]!.source!.name).toBe('timed-raft.ts');
   expect(await editor.values(await editor.scope('Locals'))).toHaveProperty('this');
   const { source: file, line } = (await editor.frames())[0]!;
-  const first = await stopAfter('next');
   await editor.setBreakpointsRequest({ source: file!, breakpoints: [{ line }] });
-  const event = first.split(' ')[1]!;
-  expect(await stopAfter('reverseContinue')).toBe(`timed-raft.ts:${line} ${event}`);
-  expect(await stopAfter('continue')).toMatch(new RegExp(`^timed-raft.ts:${line} (?!${event}$)`));
+  await editor.go('evaluate', { expression: 'goto 0' });
+  const first = await stopAfter('continue');
+  expect(first).toMatch(`timed-raft.ts:${line} #`);
+  const second = await stopAfter('continue');
+  expect([second.split(' ')[0], second === first]).toEqual([`timed-raft.ts:${line}`, false]);
+  expect(await stopAfter('reverseContinue')).toBe(first);
 });
 
 test('a run of the lab can be read, and offers no choices', async () => {

@@ -12,7 +12,7 @@ import { QuietStepper } from '../../commands/step/io.ts';
 import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import { usage } from '../../options/parse.ts';
 import { loadSetup } from '../../options/setup.ts';
-import type { Call, Line } from '../code/trace.ts';
+import type { Call, TracedLine } from '../code/trace.ts';
 
 /** The thread of the whole cluster. Server k is thread k + 1, so this corresponds to NONE. */
 export const SCHEDULE_THREAD = 1;
@@ -21,11 +21,11 @@ export const SCHEDULE_THREAD = 1;
 export interface Frame {
   readonly position: number;
   readonly node: PeerId;
-  readonly line?: Line;
+  readonly line?: TracedLine;
 }
 
 /** An expandable variable. `path` is its name in predicates, such as `n2.log`, if it has one. */
-export interface Unfoldable {
+export interface Expandable {
   readonly read: () => unknown;
   readonly path?: string | undefined;
 }
@@ -37,10 +37,10 @@ export class Debuggee {
   /** The editor's number for the first line of a file: 0 or 1. */
   readonly firstLine: number;
   /** Inside the next event's code, its traced lines and the index of the current one. */
-  code: { readonly lines: readonly Line[]; readonly at: number } | null = null;
+  code: { readonly lines: readonly TracedLine[]; readonly at: number } | null = null;
   /** Handles are valid until the next stop. */
   readonly frames = new Handles<Frame>();
-  readonly values = new Handles<Unfoldable>();
+  readonly values = new Handles<Expandable>();
   /** Caches handlers by input kind and role, because finding one needs a trace. */
   readonly handlers = new Map<string, Call | null>();
 
@@ -70,7 +70,6 @@ export class Debuggee {
     return this.frames.get(id) ?? refuse('frameId', String(id), 'a frame of this stop');
   }
 }
-
 
 /** The launch configuration. Unknown fields are allowed, because editors add their own. */
 export const Launch = NamedRun.extend({
@@ -103,7 +102,11 @@ export async function launch(given: unknown, firstLine: number): Promise<[Debugg
   const opened = await openNamedRun('launch', named);
   const { recording } = opened;
   if (typeof at === 'number' && at > recording.length) {
-    throw usage('at', String(at), `an event from #0 to #${recording.length - 1}, or ${recording.length} for the end`);
+    throw usage(
+      'at',
+      String(at),
+      `an event from #0 to #${recording.length - 1}, or ${recording.length} for the end`,
+    );
   }
   const session = new Session(recording.peer, recording.schedule, recording);
   if (at === 'violation') session.toViolation();

@@ -11,31 +11,31 @@ import { countBelow } from '../../../lib/ascending.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { happenedIn, whoOf } from '../../../record/format/events.ts';
-import { handlerOf, stackOf, traceCode, type Call } from '../code/trace.ts';
+import { findHandler, callStack, traceCode, type Call } from '../code/trace.ts';
 import type { Place } from '../code/scripts.ts';
 import { SCHEDULE_THREAD, type Debuggee, type Frame } from './debuggee.ts';
 
 /** For editors that ask for all frames at once. */
-const MOST_FRAMES = 200;
+const MAX_FRAMES = 200;
 
-export function threadsOf({ session: { recording, position } }: Debuggee): Dap.Thread[] {
+export function listThreads({ session: { recording, position } }: Debuggee): Dap.Thread[] {
   const servers = Array.from({ length: recording.size }, (_, i) => {
     const view = recording.viewAt(i + 1, position);
-    const standing = view === null ? 'down' : `${view.role} t${view.term} c${view.commitIndex}`;
-    return { id: SCHEDULE_THREAD + i + 1, name: `n${i + 1} ${standing}` };
+    const status = view === null ? 'down' : `${view.role} t${view.term} c${view.commitIndex}`;
+    return { id: SCHEDULE_THREAD + i + 1, name: `n${i + 1} ${status}` };
   });
   return [{ id: SCHEDULE_THREAD, name: 'schedule' }, ...servers];
 }
 
 /** `#184 n4 <- n1 RequestVote t3 last 4/1`. */
-export function titleOf({ events }: Recording, position: number): string {
+export function eventTitle({ events }: Recording, position: number): string {
   const event = events[position];
   return event === undefined
     ? 'the end of the run'
     : printable(`#${position} ${whoOf(event)} ${happenedIn(event)}`);
 }
 
-export function stackTraceOf(
+export function buildStackTrace(
   debuggee: Debuggee,
   args: Dap.StackTraceArguments,
 ): Dap.StackTraceResponse['body'] {
@@ -46,7 +46,7 @@ export function stackTraceOf(
   const history = node === NONE ? null : recording.historyOf(node);
   const past = history === null ? position : countBelow(history, position);
   const totalFrames = top.length + past;
-  const count = Math.min(levels || MOST_FRAMES, totalFrames - startFrame);
+  const count = Math.min(levels || MAX_FRAMES, totalFrames - startFrame);
   const stackFrames = Array.from({ length: count }, (_, i) => {
     const back = totalFrames - 1 - startFrame - i;
     return top[startFrame + i] ?? eventFrame(debuggee, { position: history?.[back] ?? back, node });
@@ -64,7 +64,7 @@ function topFrames(debuggee: Debuggee, node: PeerId): Dap.StackFrame[] {
   const now = eventFrame(debuggee, frame);
   if (node !== NONE && node !== session.next?.node) return [now];
   if (code !== null) {
-    const calls = stackOf(code.lines[code.at]!);
+    const calls = callStack(code.lines[code.at]!);
     return [
       ...calls.map((line) => codeFrame(debuggee, { ...frame, line }, line.call.name, line)),
       now,
@@ -81,7 +81,7 @@ function handlerOfNext({ session: { recording, next }, handlers }: Debuggee): Ca
   if (discarded !== null) return null;
   const about = arrived?.kind ?? (name === 'timer' || name === 'ask' ? what : '');
   const key = `${name} ${about} ${recording.viewAt(node, number)?.role}`;
-  if (!handlers.has(key)) handlers.set(key, handlerOf(traceCode(recording, number)));
+  if (!handlers.has(key)) handlers.set(key, findHandler(traceCode(recording, number)));
   return handlers.get(key)!;
 }
 
@@ -89,7 +89,7 @@ function eventFrame(
   { frames, session, source, firstLine }: Debuggee,
   frame: Frame,
 ): Dap.StackFrame {
-  const name = titleOf(session.recording, frame.position);
+  const name = eventTitle(session.recording, frame.position);
   return { id: frames.create(frame), name, source, line: frame.position + firstLine, column: 1 };
 }
 

@@ -3,7 +3,7 @@ import { NONE, type PeerId } from '../../../contract/peer.ts';
 import type { Direction } from '../../../debugger/session.ts';
 import { countBelow } from '../../../lib/ascending.ts';
 import { decidedIn } from '../../../record/cause/references.ts';
-import { handlerOf, stackOf, traceCode, type Line } from '../code/trace.ts';
+import { findHandler, callStack, traceCode, type TracedLine } from '../code/trace.ts';
 import type { Debuggee } from './debuggee.ts';
 
 /**
@@ -12,7 +12,7 @@ import type { Debuggee } from './debuggee.ts';
  */
 export function stepOver(debuggee: Debuggee, node: PeerId, direction: Direction): void {
   const { session, code } = debuggee;
-  if (code !== null) return inCode(debuggee, direction, stackOf(code.lines[code.at]!));
+  if (code !== null) return inCode(debuggee, direction, callStack(code.lines[code.at]!));
   if (node === NONE) return void session.step(direction);
   const history = session.recording.historyOf(node);
   const place =
@@ -34,7 +34,7 @@ export function stepIn(debuggee: Debuggee, node: PeerId): boolean {
   }
   if (node !== NONE && node !== session.next?.node) stepOver(debuggee, node, 1);
   const trace = traceCode(session.recording, session.position, { locals: true });
-  const handler = handlerOf(trace);
+  const handler = findHandler(trace);
   if (handler === null) stepOver(debuggee, node, 1);
   else
     debuggee.code = {
@@ -47,7 +47,7 @@ export function stepIn(debuggee: Debuggee, node: PeerId): boolean {
 /** Moves to the first delivery of a message that the next event sends. In code, steps out. */
 export function stepOut(debuggee: Debuggee, node: PeerId): void {
   const { session, code } = debuggee;
-  if (code !== null) return inCode(debuggee, 1, stackOf(code.lines[code.at]!).slice(1));
+  if (code !== null) return inCode(debuggee, 1, callStack(code.lines[code.at]!).slice(1));
   const { recording, position, next } = session;
   const bodies =
     next?.effects.flatMap((effect) => (effect.type === 'send' ? effect.message : [])) ?? [];
@@ -66,10 +66,14 @@ export function stepOut(debuggee: Debuggee, node: PeerId): void {
  * Moves to the nearest line in a call of `stack`, or in any call for null. Leaves the code at
  * either end of the trace.
  */
-function inCode(debuggee: Debuggee, direction: Direction, stack: readonly Line[] | null): void {
+function inCode(
+  debuggee: Debuggee,
+  direction: Direction,
+  stack: readonly TracedLine[] | null,
+): void {
   const { lines, at: from } = debuggee.code!;
   // A step may have several top-level calls, for example when a hosted class awaits.
-  const isStop = ({ call }: Line): boolean =>
+  const isStop = ({ call }: TracedLine): boolean =>
     stack === null ||
     stack.some((each) => each.call === call) ||
     (stack.length > 0 && call.caller === null);

@@ -16,12 +16,15 @@ import type { Recording } from '../../../record/recording.ts';
 import { changesIn, serverAt } from '../../../record/server.ts';
 import { allRules } from '../../../sim/check/invariants/rules.ts';
 import { childrenOf, isLog, LOG_FIELDS, textOf, DEPTH_LIMIT } from '../../../sim/node/values.ts';
-import type { Debuggee, Frame, Unfoldable } from './debuggee.ts';
+import type { Debuggee, Frame, Expandable } from './debuggee.ts';
 
 /** A lost message is listed as in flight until this many later messages have been sent. */
 const RECENT = 40;
 
-export function scopesOf({ session: { recording }, values }: Debuggee, frame: Frame): Dap.Scope[] {
+export function listScopes(
+  { session: { recording }, values }: Debuggee,
+  frame: Frame,
+): Dap.Scope[] {
   const { position, line } = frame;
   const node = frame.node || (recording.events[position]?.node ?? NONE);
   const scope = (name: string, read: () => unknown, path?: string): Dap.Scope => {
@@ -102,13 +105,13 @@ function invariants(recording: Recording, position: number): unknown {
   return states;
 }
 
-export function variablesOf(debuggee: Debuggee, args: Dap.VariablesArguments): Dap.Variable[] {
+export function listVariables(debuggee: Debuggee, args: Dap.VariablesArguments): Dap.Variable[] {
   const { variablesReference: reference, filter, start = 0, count = 0 } = args;
   const parent =
     debuggee.values.get(reference) ??
     refuse('variablesReference', String(reference), 'one of this stop');
   const value = parent.read() as object;
-  const length = lengthOf(value);
+  const length = indexedLength(value);
   const named = isLog(value)
     ? LOG_FIELDS.map((name) => [name, value[name]] as const)
     : Array.isArray(value)
@@ -125,39 +128,38 @@ export function variablesOf(debuggee: Debuggee, args: Dap.VariablesArguments): D
     },
   );
   return [...(filter === 'indexed' ? [] : named), ...indexed].map(([name, child]) => {
-    const path = pathOf(parent, name);
+    const path = childPath(parent, name);
     return {
       name: printable(name),
-      ...shown(debuggee, child, path),
+      ...presentValue(debuggee, child, path),
       ...(path === undefined ? {} : { evaluateName: path }),
     };
   });
 }
 
 /** The name of a child in predicates, or undefined if predicates cannot refer to it. */
-export function pathOf({ path }: Unfoldable, name: string): string | undefined {
+export function childPath({ path }: Expandable, name: string): string | undefined {
   if (path === undefined) return undefined;
   return path === '' ? name : `${path}.${name}`;
 }
 
 /** A value as one line, with a handle if it can be expanded. */
-export function shown(
+export function presentValue(
   { values }: Debuggee,
   value: unknown,
   path?: string,
 ): Pick<Dap.Variable, 'value' | 'variablesReference' | 'indexedVariables'> {
   const text = printable(textOf(value));
   if (typeof value !== 'object' || value === null) return { value: text, variablesReference: 0 };
-  const indexedVariables = lengthOf(value);
+  const indexedVariables = indexedLength(value);
   const variablesReference = values.create({ read: () => value, path });
   return { value: text, variablesReference, ...(indexedVariables > 0 ? { indexedVariables } : {}) };
 }
 
-function lengthOf(value: object): number {
+function indexedLength(value: object): number {
   if (isLog(value)) return value.lastIndex - value.snapshotIndex;
   return Array.isArray(value) ? value.length : 0;
 }
-
 
 /** Matches a server or one of its fields. */
 export const FIELD = /^n[0-9]+(?:\.\w+)*$/;
@@ -166,7 +168,7 @@ export const FIELD = /^n[0-9]+(?:\.\w+)*$/;
  * Evaluates a watch, hover or logpoint expression: a local, a server's field, a message or a
  * predicate. Throws RaftSimError E_USAGE.
  */
-export function valueOf(
+export function evaluateExpression(
   recording: Recording,
   { position, line }: Omit<Frame, 'node'>,
   text: string,
@@ -185,11 +187,11 @@ export function valueOf(
 }
 
 /** Converts any value to one that JSON can represent, for the clipboard. */
-export function plainOf(value: unknown, within: readonly unknown[] = []): unknown {
+export function toJsonValue(value: unknown, within: readonly unknown[] = []): unknown {
   if (typeof value !== 'object' || value === null)
     return typeof value === 'bigint' ? String(value) : (value ?? null);
   if (within.length === DEPTH_LIMIT || within.includes(value)) return '...';
-  const plain = (child: unknown): unknown => plainOf(child, [...within, value]);
+  const plain = (child: unknown): unknown => toJsonValue(child, [...within, value]);
   if (Array.isArray(value)) return value.map(plain);
   if (!isLog(value))
     return Object.fromEntries(childrenOf(value).map(([name, child]) => [name, plain(child)]));

@@ -5,7 +5,7 @@ import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { fileOfBug, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../../test/marked-bugs.ts';
 import { MAIN } from '../../../test/program.ts';
-import { bounded, MOST_BYTES } from './server.ts';
+import { joinBounded, MAX_BYTES } from './server.ts';
 import { sized } from '../../../test/tier.ts';
 import { capital } from '../../terminal/format.ts';
 
@@ -100,7 +100,7 @@ test('no tool writes a file or loads code', async () => {
 });
 
 test('a long answer is cut, and says so', () => {
-  const text = bounded(Array.from({ length: 100 }, () => 'é'.repeat(9_000)));
-  expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MOST_BYTES);
+  const text = joinBounded(Array.from({ length: 100 }, () => 'é'.repeat(9_000)));
+  expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MAX_BYTES);
   expect(text).toMatch(/\[95 more lines: ask for less\]$/);
 });

@@ -28,10 +28,10 @@ function createServer(): McpServer {
     const annotations = { readOnlyHint: true, openWorldHint: false };
     server.registerTool(name, { description, inputSchema, annotations }, async (args) => {
       try {
-        return { content: [{ type: 'text', text: bounded(await run(state, args)) }] };
+        return { content: [{ type: 'text', text: joinBounded(await run(state, args)) }] };
       } catch (error) {
         return {
-          content: [{ type: 'text', text: bounded(errorText(error).split('\n')) }],
+          content: [{ type: 'text', text: joinBounded(errorText(error).split('\n')) }],
           isError: true,
         };
       }
@@ -42,17 +42,17 @@ function createServer(): McpServer {
 
 /** An agent pays for each byte that it reads, and a peer's state can be arbitrarily large. */
 
-export const MOST_BYTES = 6_000;
-const LONGEST_LINE = 500;
+export const MAX_BYTES = 6_000;
+const MAX_LINE_LENGTH = 500;
 /** Reserved for the note about omitted lines. */
-const REMARK_BYTES = 60;
+const NOTE_BYTES = 60;
 
 /** Joins lines into at most {@link MAX_BYTES}, with a note if some are omitted. */
-export function bounded(lines: readonly string[]): string {
+export function joinBounded(lines: readonly string[]): string {
   const kept: string[] = [];
-  let remaining = MOST_BYTES - REMARK_BYTES;
+  let remaining = MAX_BYTES - NOTE_BYTES;
   for (const line of lines) {
-    const safe = printable(line, LONGEST_LINE);
+    const safe = printable(line, MAX_LINE_LENGTH);
     remaining -= Buffer.byteLength(safe) + 1;
     if (remaining < 0)
       return [...kept, `[${lines.length - kept.length} more lines: ask for less]`].join('\n');

@@ -20,7 +20,7 @@ import { blameLines } from '../../commands/blame/blame.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
 import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import type { Place } from '../code/scripts.ts';
-import { callsOf, handlerOf, NO_CODE, traceCode } from '../code/trace.ts';
+import { listCalls, findHandler, NO_CODE, traceCode } from '../code/trace.ts';
 
 /** The state that the tools of one client share. */
 export interface ToolState {
@@ -147,7 +147,6 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   ),
 };
 
-
 const placeText = ({ file, line }: Place): string => `${relative('.', file)}:${line}`;
 
 /**
@@ -155,10 +154,10 @@ const placeText = ({ file, line }: Place): string => `${relative('.', file)}:${l
  */
 function callLines(recording: Recording, event: number): string[] {
   const trace = traceCode(recording, event);
-  const handler = handlerOf(trace);
+  const handler = findHandler(trace);
   if (handler === null) return [NO_CODE];
   const depths = new Map<string, number>();
-  for (const call of callsOf(trace)) {
+  for (const call of listCalls(trace)) {
     const text = `${call.name} ${placeText(call)}${call.returned === undefined ? '' : ` -> ${call.returned}`}`;
     if (!depths.has(text)) depths.set(text, call.depth);
   }
