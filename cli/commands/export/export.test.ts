@@ -1,12 +1,11 @@
 /** `raft-sim export`. */
-import { describeUnwatched } from '../../../record/format/rules.ts';
 import { copyFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { parseTrace } from '../../../record/exports/trace/parse.ts';
 import { readPerfetto } from '../../../record/exports/testing/perfetto-checks.ts';
 import { readShiviz } from '../../../record/exports/testing/shiviz-checks.ts';
+import { parseTrace } from '../../../record/exports/trace/parse.ts';
 import { run } from '../../../test/command-line.ts';
 import { ended, runProgramAlone, startProgram } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
@@ -21,7 +20,7 @@ beforeEach(() => {
 
 const CANARY = ['2', '--scenario', 'canary'];
 
-test('to stdout unless told otherwise, and nothing else goes there', async () => {
+test('to stdout by default, and nothing else goes there', async () => {
   const { code, out, err } = await run('export', 'trace', ...CANARY);
   expect([code, err]).toEqual([0, '']);
   const { events, violation } = parseTrace(`${out}\n`, 'stdout');
@@ -58,21 +57,19 @@ test('a schedule file of decisions', async () => {
   expect(out).toMatch(/^sequenceDiagram\n/);
 });
 
-test('rules that do not watch are named, in the metadata of formats that have some', async () => {
+test('disabled invariants are named, in the metadata of formats that have some', async () => {
   const rules = [...CANARY, '--without', 'Vote Once', '--to', '9'];
   const unwatched = [{ name: 'Vote Once', why: 'left-out' }];
   const trace = await run('export', 'trace', ...rules);
-  expect(trace.err).toBe(
-    `Disabled: ${describeUnwatched([{ name: 'Vote Once', why: 'left-out' }])}`,
-  );
+  expect(trace.err).toBe('Disabled: Vote Once');
   expect(parseTrace(`${trace.out}\n`, 'stdout').header.unwatched).toEqual(unwatched);
   const itf = JSON.parse((await run('export', 'itf', ...rules)).out) as Record<string, unknown>;
   expect(itf['#meta']).toMatchObject({ unwatched });
   const perfetto = JSON.parse((await run('export', 'perfetto', ...rules)).out) as object;
-  expect(perfetto).toMatchObject({ otherData: { unwatched: 'Vote Once (left out)' } });
+  expect(perfetto).toMatchObject({ otherData: { unwatched: 'Vote Once' } });
 });
 
-ciTest('what is left out of a long run is told, not on stdout', async () => {
+ciTest('a truncated export is reported on stderr', async () => {
   const { err, out } = await run('export', 'shiviz', '1', '--scenario', 'calm', '--peers', '3');
   expect(err).toMatch(/^Only events #\d+ to #\d+ of [\d,]+; --from and --to select others\.$/);
   expect(readShiviz(`${out}\n`).length).toBe(5_000);

@@ -21,7 +21,7 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
     );
   });
 
-  test('decides what it decided, and breaks the same', async () => {
+  test('repeats its decisions and its violation', async () => {
     const { code, printed } = await run('replay', fixture('schedule-v2-decisions.json'));
     expect(code).toBe(1);
     expect(printed).toContain('reproduced: it recorded Vote Once; ');
@@ -29,7 +29,7 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
 });
 
 describe('raft-sim replay says how the recovery went', () => {
-  test('of a cluster that goes on without some', async () => {
+  test('of a cluster that recovers without some servers', async () => {
     const { code, printed: out } = await run('replay', '15', '--scenario', 'chaos', '--peers', '3');
     expect(code).toBe(0);
     expect(out).toMatch(/Recovery {3}recovered \(live: n\d, n\d; permanently failed: n\d\)/);
@@ -42,7 +42,7 @@ describe('raft-sim replay says how the recovery went', () => {
     expect(out.match(/n\d lost for good[;)]/g)).toHaveLength(2);
   });
 
-  test('of one that cannot but be stuck, which is nobody’s fault', async () => {
+  test('of one that its configuration keeps from recovering', async () => {
     const { peer, draw } = scenarioNamed('calm')!;
     const seed = parseSeed('1')!;
     const { config } = draw(seed, 3);
@@ -53,7 +53,7 @@ describe('raft-sim replay says how the recovery went', () => {
     const { code, printed: out } = await run('replay', file);
     expect(code).toBe(0);
     expect(out).toContain(
-      'legitimately stuck, as election timeouts from 150000 us on are too short',
+      'legitimately stuck, as the minimum election timeout of 150000 us is too short',
     );
     expect(out).toContain('(live: n1, n2, n3; permanently failed: none)');
   });

@@ -29,7 +29,7 @@ async function mistakes(
 
 /** The output of the last command. */
 function answer(lines: readonly string[]): string[] {
-  const at = lines.findLastIndex((line) => /^(branch \d+ )?\d+\/\d+> /.test(line));
+  const at = lines.findLastIndex((line) => /^(branch \d+ )?(before #\d+|at the end)> /.test(line));
   return lines.slice(at + 1);
 }
 
@@ -37,7 +37,7 @@ describe('moving', () => {
   test('forwards, backwards, and to places', async () => {
     expect(answer(await stepped(['n']))[0]).toContain('#0');
     expect(answer(await stepped(['n 3', 'b 2']))).toEqual([
-      '   back to 1',
+      '   back to before #1',
       expect.stringMatching(/^=> +#1 .*fault: partition/),
     ]);
     expect(answer(await stepped(['nn n4'])).at(-2)).toMatch(/#6 .* n4 /);
@@ -52,7 +52,7 @@ describe('moving', () => {
     const card = [
       expect.stringMatching(/^ {2}#\d+ +\| #1491$/),
       '  n4 voted for n4 in term 13 | n4 voted for n3 in term 13',
-      '  Cause: #1491; the rule noticed in #1493',
+      '  Cause: #1491; detected in #1493',
     ];
     const next = expect.stringMatching(/^=> +#1491 /);
     expect((await stepped([], { atCause: true })).slice(2)).toEqual([
@@ -188,7 +188,7 @@ describe('looking', () => {
 describe('what if', () => {
   test('a message that is dropped, and the way back', async () => {
     const lines = await stepped(['g 16', 'drop m3', 'br', 'br 0']);
-    expect(lines).toContain('branch 1: at 16 of 0, m3 is dropped');
+    expect(lines).toContain('branch 1: m3 is dropped (before #16 of branch 0)');
     expect(lines.some((line) => line.startsWith('=> 1  of 0 at 16: m3 is dropped'))).toBe(true);
     expect(answer(lines).at(-1)).toMatch(/^=> +#1[0-9] /);
   });
@@ -205,7 +205,7 @@ describe('what if', () => {
   test('what happens next is listed first, also in a branch where a message has arrived twice', async () => {
     const lines = await stepped(['g 20', 'dup 0', 'ls'], {}, ['canary', 2, 5]);
     const all = answer(lines);
-    const here = Number(/^branch 1 (\d+)/.exec(lines[lines.length - all.length - 1]!)![1]);
+    const here = Number(/^branch 1 before #(\d+)/.exec(lines[lines.length - all.length - 1]!)![1]);
     expect(all[0]).toBe(
       `    0  m12 AppendEntriesReply t1 match 1 from n5 reaches n2 once more  (in #${here})`,
     );
@@ -215,7 +215,9 @@ describe('what if', () => {
   test('a connection that breaks, with all that it carries', async () => {
     const of = ['connections@portfolio', 7, 3] as const;
     const lines = await stepped(['g 100', 'disconnect n1 n2', 'b'], {}, of);
-    expect(lines).toContain('branch 1: at 100 of 0, the connection between n1 and n2 breaks');
+    expect(lines).toContain(
+      'branch 1: the connection between n1 and n2 breaks (before #100 of branch 0)',
+    );
     expect(lines.at(-1)).toMatch(
       /world +the connection between n1 and n2 breaks, with \d+ message/,
     );
@@ -245,9 +247,9 @@ describe('what if', () => {
 
 describe('mistakes', () => {
   test.each([
-    ['bogus', "line 1: command: found 'bogus', expected a command"],
+    ['bogus', "line 1: Unknown command 'bogus'"],
     ['n x', "line 1: next: found 'x', expected a number of events"],
-    ['g 99999', 'line 1: goto: found 99999, expected a position from 0 to 1494'],
+    ['g 99999', 'line 1: goto: found 99999, expected an event from #0 to #1493'],
     ['nn n9', "line 1: nn: found 'n9', expected a server, n1 to n5"],
     ['p n2.nothing', "line 1: print: found 'n2.nothing', expected n2. and one of role, term,"],
     ['why n2.nothing', "line 1: why: found 'n2.nothing', expected n2. and one of role, term,"],
@@ -283,7 +285,7 @@ describe('mistakes', () => {
 
   test('positions outside the run, and violations that there are not', async () => {
     await expect(stepped([], { at: 1_495 })).rejects.toThrow(
-      '--at: found "1495", expected a position from 0 to 1494',
+      '--at: found "1495", expected an event from #0 to #1493',
     );
     await expect(stepped([], { atViolation: true }, ['calm', 1, 3])).rejects.toThrow(
       '--at-violation needs a violation',

@@ -241,26 +241,30 @@ export const mine = createRaftPeer({
   expect(await set('unused.ts', { line: 1 })).toMatchObject([{ verified: false }]);
   expect(await set('vote.ts', { line: 4 })).toMatchObject([{ verified: true, line: 5 }]);
 
-  // The only second vote of the run is that of n4 in #184.
-  expect(await stopAfter('continue', { threadId: 2 })).toBe('vote.ts:5 #184');
+  // By `replay --trace`, a server that has voted is asked again in #172, #174, ..., #184 and #185.
+  // The vote request before those is #171, and it finds a free vote.
+  expect(await stopAfter('continue', { threadId: 2 })).toBe('vote.ts:5 #172');
   expect(await editor.values(await editor.scope('Locals'))).toMatchObject({
-    votedFor: '4',
-    candidate: '1',
+    votedFor: '2',
+    candidate: '4',
     isFree: 'false',
   });
+  expect(await stopAfter('continue')).toBe('vote.ts:5 #174');
+  await editor.go('evaluate', { expression: 'goto end' });
+  expect(await stopAfter('reverseContinue')).toBe('vote.ts:5 #185');
   expect(await at('continue')).toBe(187);
-  expect(await stopAfter('reverseContinue')).toBe('vote.ts:5 #184');
 
   await set('mine.ts', { line: 5 });
-  expect(await stopAfter('reverseContinue')).toBe('mine.ts:5 #184');
-  expect(await stopAfter('reverseContinue')).toMatch(/^mine\.ts:5 #1[0-7]\d$|#18[0-3]$/);
-  expect(await stopAfter('continue')).toBe('mine.ts:5 #184');
-  expect(await stopAfter('continue')).toBe('vote.ts:5 #184');
+  await editor.go('evaluate', { expression: 'goto 172' });
+  expect(await stopAfter('continue')).toBe('mine.ts:5 #172');
+  expect(await stopAfter('continue')).toBe('vote.ts:5 #172');
+  expect(await stopAfter('reverseContinue')).toBe('mine.ts:5 #172');
+  expect(await stopAfter('reverseContinue')).toBe('mine.ts:5 #171');
 
   await set('mine.ts', { line: 5, condition: 'crash' } as { line: number });
   await set('vote.ts', { line: 3, logMessage: '{votedFor} then {candidate}' } as { line: number });
   expect(await at('reverseContinue')).toBe(0);
-  expect(transcript()).toContain('"4 then 1\\n"');
+  expect(transcript()).toContain('"0 then 4\\n"');
 });
 
 test('steps into a hosted class, and stops at a breakpoint in it', async () => {
