@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { run as commandLine } from '../test/command-line.ts';
@@ -7,6 +7,7 @@ import { fuzz, modernRaft, raft, RaftSimError, run, runSchedule, type Peer } fro
 import { doubleVote } from '../scenarios/bugs/votes/double-vote.ts';
 import { registerScenario, scenarioNamed } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
+import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { ciTest } from '../test/tiered-test.ts';
 
@@ -20,11 +21,11 @@ describe('run', () => {
 
   ciTest('gives the run of replay --peer, adapted to that peer', async () => {
     const module = join(temporaryFolder(), 'peer.ts');
-    writeFileSync(module, `export { modernRaft as default } from '${resolve('raft/index.ts')}';`);
+    writeFileSync(module, `export { modernRaft as default } from 'raft-sim';`);
     for (const scenario of ['portfolio', 'chaos', 'chaos@macros']) {
       const { hash } = run(modernRaft, { seed: 7, servers: 3, scenario });
       const flags = ['--peers', '3', '--scenario', scenario, '--peer', module];
-      expect((await commandLine('replay', '7', ...flags)).out).toContain(hash);
+      expect((await runProgramAlone(['replay', '7', ...flags])).out).toContain(hash);
     }
   });
 

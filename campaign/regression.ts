@@ -1,4 +1,4 @@
-/** For tests: replays a schedule that `raft-sim save` has kept. */
+/** `raft-sim/regression`: replays a schedule from `raft-sim save` in a test. */
 import { fileURLToPath } from 'node:url';
 import type { Peer } from '../contract/peer.ts';
 import type { RunResult } from '../sim/run.ts';
@@ -9,16 +9,17 @@ import { readRegression, runRegression } from './corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 
 export interface RegressionReplay extends RunResult {
-  /** In words: `pass`, or what broke and how. */
+  /** `pass`, or a description of the violation or the limit. */
   readonly outcome: string;
 }
 
 /**
- * Runs the schedule in `file` as the code is now: with the peer of its scenario, with another, or with that of a configuration
- * (`raft-sim.config.ts`), whose scenarios and rules are known then. Decisions that do not apply any more are passed over and
- * listed in `inapplicable`.
+ * Runs the schedule in `file` against the current code. `tested` is a peer, or a configuration
+ * (`raft-sim.config.ts`), whose scenarios and invariants are then registered. The default is the
+ * peer of the file's scenario. Decisions that no longer apply are skipped and listed in
+ * `inapplicable`.
  *
- * Throws RaftSimError if the file is bad, or if the run comes out differently the second time.
+ * Throws RaftSimError if the file is invalid, or if a second run differs from the first.
  */
 export function replayRegression(file: URL | string, tested?: Peer | Config): RegressionReplay {
   argumentsOf('replayRegression').that(
@@ -32,14 +33,14 @@ export function replayRegression(file: URL | string, tested?: Peer | Config): Re
   const peer = tested === undefined || isPeer(tested) ? tested : peerOfConfig(tested);
   const regression = readRegression(path, peer === undefined ? readSchedule : readForAnyPeer);
   const { result } = runRegression(regression, peer ?? regression.scenario.peer);
-  return { ...result, outcome: outcomeOf(result) };
+  return { ...result, outcome: describeOutcome(result) };
 }
 
 function isPeer(tested: Peer | Config): tested is Peer {
   return 'step' in tested;
 }
 
-function outcomeOf({ violation, limit }: RunResult): string {
+function describeOutcome({ violation, limit }: RunResult): string {
   if (violation !== null) {
     const { property, kind, message } = violation;
     return `violation of ${property} (${kind}): ${message}`;

@@ -1,6 +1,6 @@
 /**
- * The regression corpus: schedules of decisions that once broke a property, kept in a directory, one file each. They are
- * replayed before anything else, against whatever the code is by then.
+ * The regression corpus: a directory of decision schedules that once violated an invariant, one per
+ * file. A campaign replays them against the current code before it runs any seed.
  */
 import { existsSync } from 'node:fs';
 import type { Peer } from '../../contract/peer.ts';
@@ -15,12 +15,12 @@ import { readSchedule } from '../../project/files/read-schedule.ts';
 import type { RecordedRun } from '../../project/files/recorded-run.ts';
 import { replay } from '../failures/replay.ts';
 
-/** Where the corpus is unless told otherwise, seen from the current directory. */
+/** The default corpus, relative to the current directory. */
 export const CORPUS_DIRECTORY = 'scenarios/regressions';
 
 /** A schedule of the corpus. */
 export interface Regression {
-  /** The name of its file, without the ending. */
+  /** The file name without its extension. */
   readonly name: string;
   readonly path: string;
   readonly file: ScheduleFile;
@@ -30,8 +30,8 @@ export interface Regression {
 }
 
 /**
- * Throws RaftSimError if the file is bad, or holds a drawn schedule: that means nothing to changed code. `read` decides which
- * peer it may have been recorded with.
+ * Throws RaftSimError if the file is invalid, or holds a generated schedule, which loses its
+ * meaning when the code changes. `read` decides which peers the file may have been recorded with.
  */
 export function readRegression(path: string, read = readSchedule): Regression {
   const { file, scenario } = read(path);
@@ -50,8 +50,8 @@ export function readRegression(path: string, read = readSchedule): Regression {
 }
 
 /**
- * All schedules of a corpus, in order of their names. Throws RaftSimError at the first that is bad, and if `directory`
- * cannot be listed; with `optional` it need not exist.
+ * Reads all schedules of a corpus, ordered by name. Throws RaftSimError at the first invalid file,
+ * or if `directory` cannot be listed. With `optional`, the directory need not exist.
  */
 export function readRegressions(directory: string, optional = false): readonly Regression[] {
   if (optional && !existsSync(directory)) return [];
@@ -61,8 +61,8 @@ export function readRegressions(directory: string, optional = false): readonly R
 }
 
 /**
- * Those that say something about the peer of `scenario`: all that such a peer has run, and of a planted one those that show
- * the bug that it carries.
+ * The regressions that apply to `scenario`: those recorded with a peer of the same name or, for a
+ * planted bug, those recorded in that scenario.
  */
 export function regressionsFor(
   scenario: Scenario,
@@ -75,7 +75,7 @@ export function regressionsFor(
   );
 }
 
-/** The same schedule, watched by the rules of a campaign. */
+/** The same regression with a campaign's selection of checks. */
 export function watchedRegression(regression: Regression, rules: RuleChoice): Regression {
   const { file } = regression;
   const config = withRules(file.schedule.config, rules);
@@ -83,8 +83,8 @@ export function watchedRegression(regression: Regression, rules: RuleChoice): Re
 }
 
 /**
- * Runs a schedule of the corpus with `peer`, twice. Decisions that do not apply any more are passed over, as is to be
- * expected of changed code. Throws RaftSimError E_NONDETERMINISM if the runs differ.
+ * Runs a regression with `peer`, twice. Decisions that no longer apply are skipped, since the code
+ * may have changed. Throws RaftSimError E_NONDETERMINISM if the two runs differ.
  */
 export function runRegression({ file, path }: Regression, peer: Peer): RecordedRun {
   return replay(peer, file.schedule, path);

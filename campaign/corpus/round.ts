@@ -1,26 +1,28 @@
 /**
- * The first round of a campaign: what the corpus says about the peer under test. Counted apart from the seeds, whose totals
- * and hash must be the same whatever is in the corpus.
+ * The first round of a campaign, which replays the corpus. It is counted separately, because the
+ * totals and the hash of the seeds must not depend on the corpus.
  */
-import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { RunResult } from '../../sim/run.ts';
+import { recordRun } from '../../project/files/recorded-run.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
-import type { FailureReport } from '../failures/failure.ts';
+import type { RunResult } from '../../sim/run.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { writeDown } from '../../sim/write-down.ts';
 import { FailureLog } from '../engine/failure-log.ts';
-import { investigateRegression } from './failure.ts';
+import { reportFailure, type FailureReport } from '../failures/failure.ts';
 import { runRegression, type Regression } from './regressions.ts';
 
 export interface RegressionRequest {
   readonly scenario: Scenario;
   readonly regressions: readonly Regression[];
-  /** So many different failures are looked into; the others are counted. */
+  /** The number of distinct failures to investigate. Further ones are only counted. */
   readonly maxFailures: number;
   readonly failuresDirectory: string;
 }
 
 export interface RegressionHost {
-  /** Asks to end early. */
+  /** Stops the round early. */
   readonly interrupt: AbortSignal;
   onFailure(report: FailureReport): void;
 }
@@ -28,10 +30,10 @@ export interface RegressionHost {
 export interface RegressionTotals {
   /** Schedules replayed. */
   readonly replayed: number;
-  /** Their decisions, and those of them that do not apply any more. */
+  /** Their decisions, and how many of those no longer apply. */
   readonly decisions: number;
   readonly inapplicable: number;
-  /** Schedules that break a property, though the peer carries no planted bug. */
+  /** Schedules with a violation, unless the peer has a planted bug. */
   readonly violations: number;
   readonly limits: number;
   /** Names of schedules that should show a planted bug and do not. */
@@ -41,7 +43,7 @@ export interface RegressionTotals {
 export interface RegressionOutcome {
   readonly totals: RegressionTotals;
   readonly failures: readonly FailureReport[];
-  /** What ended the round before its time, if it was an error. */
+  /** The error that ended the round early, if any. */
   readonly error: RaftSimError | null;
 }
 
@@ -55,8 +57,8 @@ export const NO_REGRESSIONS: RegressionTotals = {
 };
 
 /**
- * Replays the schedules with the peer of the scenario, in this thread: they are few and short. A planted peer must break
- * again what it broke, which is no failure: the seeds have to find its bug by themselves.
+ * Replays the regressions in this thread, as they are few and short. A planted bug must show again.
+ * That does not count as a failure, because the seeds have to find the bug by themselves.
  */
 export async function replayRegressions(
   { scenario, regressions, maxFailures, failuresDirectory }: RegressionRequest,
@@ -65,14 +67,14 @@ export async function replayRegressions(
   const log = new FailureLog<FailureReport>(maxFailures, (report) => host.onFailure(report));
   let totals = NO_REGRESSIONS;
   for (const regression of regressions) {
-    // Signals get their turn.
+    // Yield, so that signal handlers can run.
     await new Promise((resolve) => {
       setImmediate(resolve);
     });
     if (host.interrupt.aborted || log.error !== null) break;
     try {
       const { result } = runRegression(regression, scenario.peer);
-      totals = added(totals, scenario, regression, result);
+      totals = addRegression(totals, scenario, regression, result);
       const { violation } = result;
       if (violation === null || scenario.planted) continue;
       await log.add(signatureOf(violation), () =>
@@ -86,7 +88,7 @@ export async function replayRegressions(
   return { totals, failures: log.reports, error: log.error };
 }
 
-function added(
+function addRegression(
   totals: RegressionTotals,
   { planted }: Scenario,
   regression: Regression,
@@ -107,4 +109,29 @@ function added(
 function breaksAsRecorded({ file }: Regression, { violation }: RunResult): boolean {
   if (violation === null) return false;
   return file.expect === null || violation.property === file.expect.property;
+}
+
+/**
+ * Builds the report of a regression that failed again with `result`. The file written to
+ * `directory` holds the run of the current peer, so all of its decisions apply. Throws RaftSimError
+ * E_NONDETERMINISM.
+ */
+export function investigateRegression(
+  scenario: Scenario,
+  { path, name, file }: Regression,
+  result: RunResult,
+  directory: string,
+): FailureReport {
+  const recorded: Schedule = { ...file.schedule, scenario: scenario.name };
+  const { schedule } = writeDown(scenario.peer, recorded);
+  const again = recordRun(scenario.peer, schedule).result;
+  // A peer that mutates its inputs behaves differently during recording, which freezes nothing.
+  const run = isSameFailure(again, result)
+    ? { schedule, result: again, source: path }
+    : { schedule: recorded, result, source: path };
+  return { ...reportFailure(scenario, run, directory), regression: name };
+}
+
+function isSameFailure({ violation: a }: RunResult, { violation: b }: RunResult): boolean {
+  return a !== null && b !== null && signatureOf(a) === signatureOf(b);
 }

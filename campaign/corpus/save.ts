@@ -1,4 +1,4 @@
-/** Takes a failing schedule into the regression corpus: as decisions, with a small test beside it. */
+/** Adds a failing schedule to the regression corpus, as decisions and with a small test. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
@@ -12,7 +12,7 @@ import { exportUnderTest } from '../../project/config/under-test.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
-import { regressionTest } from './test-file.ts';
+import { regressionTest, testFileName } from './test-file.ts';
 import { compare, replay } from '../failures/replay.ts';
 
 export interface SaveRequest {
@@ -29,24 +29,25 @@ export interface SavedRegression {
   readonly schedulePath: string;
   readonly testPath: string;
   readonly scenario: Scenario;
-  /** What it recorded; its outcome is a violation. */
+  /** The saved file. Its recorded outcome is a violation. */
   readonly file: ScheduleFile;
-  /** What the code makes of the schedule that was saved as it is now. */
+  /** The result of the saved schedule with the current code. */
   readonly result: RunResult;
 }
 
 /**
- * Throws RaftSimError: E_USAGE for a name that is taken or a run that breaks nothing, E_DIVERGED for a drawn schedule that
- * comes to something else by now, E_WRITE, and all that readSchedule throws.
+ * Throws RaftSimError: E_USAGE if the name is taken or the run has no violation, E_DIVERGED if a
+ * generated schedule now gives another run, E_WRITE, and the errors of `readSchedule`.
  */
 export function saveRegression({ source, name, directory, force }: SaveRequest): SavedRegression {
   const { file, scenario } = readSchedule(source);
   const scheduleName = `${name}.json`;
-  const testName = `${name}.test.ts`;
+  const tested = scenario.planted ? null : exportUnderTest();
+  const testName = testFileName(name, directory, tested);
   const paths = [scheduleName, testName].map((each) => join(directory, each));
-  // One without the other may be what a killed save has left: then it is what would be written now.
-  if (!force && paths.every((path) => existsSync(path))) throw taken(paths[0]!);
-  const { saved, result } = decided(file, scenario, source);
+  // A killed `save` may have left one of the two files. It is accepted if its text is the same.
+  if (!force && paths.every((path) => existsSync(path))) throw nameTaken(paths[0]!);
+  const { saved, result } = toSavedForm(file, scenario, source);
   const { schedule } = saved;
   const test = regressionTest({
     name,
@@ -55,7 +56,7 @@ export function saveRegression({ source, name, directory, force }: SaveRequest):
     decisions: schedule.decisions ?? [],
     scenario: scenario.name,
     planted: scenario.planted,
-    tested: scenario.planted ? null : exportUnderTest(),
+    tested,
     directory,
   });
   const text = printScheduleFile(saved);
@@ -75,10 +76,10 @@ export function saveRegression({ source, name, directory, force }: SaveRequest):
 const OPTION = '--directory';
 
 function requireFree(path: string, text: string): void {
-  if (existsSync(path) && readFileSync(path, 'utf8') !== text) throw taken(path);
+  if (existsSync(path) && readFileSync(path, 'utf8') !== text) throw nameTaken(path);
 }
 
-function taken(path: string): RaftSimError {
+function nameTaken(path: string): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source: path,
     found: 'a file of that name',
@@ -87,31 +88,31 @@ function taken(path: string): RaftSimError {
   });
 }
 
-interface Decided {
+interface SavedForm {
   readonly saved: ScheduleFile;
   readonly result: RunResult;
 }
 
-/** The file as it is to be saved. */
-function decided(file: ScheduleFile, scenario: Scenario, source: string): Decided {
+/** Converts the file to the form in which it is saved. */
+function toSavedForm(file: ScheduleFile, scenario: Scenario, source: string): SavedForm {
   const { schedule, expect } = file;
   const run = replay(scenario.peer, schedule, source);
   if (schedule.decisions === undefined) requireRecorded(file, run, source);
   const comparison = schedule.decisions === undefined ? null : compare(file, run, source);
   const isOther = comparison?.kind === 'changed' && comparison.outcome !== 'same';
-  // The bug that the decisions showed is fixed already, or hidden by another: they are kept as they were recorded.
+  // The bug is fixed already, or hidden by another. Keep the decisions as they were recorded.
   if (expect?.verdict === 'violation' && (isOther || run.result.violation === null)) {
     return { saved: file, result: run.result };
   }
   if (run.result.violation === null) throw notFailing(source, run.result);
-  const written = writtenDown(scenario, schedule, run.result, source);
+  const written = toDecisionSchedule(scenario, schedule, run.result, source);
   return {
     saved: fileOfRun(scenario.peer, written.schedule, written.run),
     result: written.run.result,
   };
 }
 
-/** Drawn schedules lose their meaning when the code changes. */
+/** Generated schedules lose their meaning when the code changes. */
 function requireRecorded(file: ScheduleFile, run: RecordedRun, source: string): void {
   try {
     compare(file, run, source);
@@ -119,13 +120,16 @@ function requireRecorded(file: ScheduleFile, run: RecordedRun, source: string): 
     if (!(error instanceof RaftSimError) || error.code !== 'E_DIVERGED') throw error;
     const { found, expected } = error;
     const hint =
-      'A drawn schedule can be saved only with the code that failed: go back to it, save, and fix the bug then.';
+      'A generated schedule can be saved only with the code that failed. Go back to that code, save, and then fix the bug.';
     throw new RaftSimError('E_DIVERGED', { source, found, expected, hint });
   }
 }
 
-/** The run as decisions that all apply, told to say what each message says, so that they outlive changes of the code. */
-function writtenDown(
+/**
+ * Converts the run to decisions that all apply and that describe their messages, so that they
+ * survive changes of the code.
+ */
+function toDecisionSchedule(
   scenario: Scenario,
   schedule: Schedule,
   { violation }: RunResult,

@@ -1,4 +1,4 @@
-/** Writes the small test that goes with a schedule of the corpus. */
+/** Generates the test that accompanies a schedule of the corpus. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,41 +7,43 @@ import { describeDecision } from '../../record/format/decisions.ts';
 import { printable } from '../../lib/errors.ts';
 import type { Export } from '../../project/config/load-peer.ts';
 
-/** So many decisions are told one by one. */
-const DECISIONS_TOLD = 40;
+const MAX_DECISIONS_LISTED = 40;
 
 export interface RegressionTest {
   readonly name: string;
-  /** The property that was broken. */
+  /** The name of the violated invariant. */
   readonly property: string;
-  /** How it was broken, in one sentence, or null if that is not known. */
+  /** The message of the violation; null if it is not known. */
   readonly message: string | null;
   readonly decisions: readonly Decision[];
   readonly scenario: string;
-  /** Whether the peer of the scenario carries a planted bug, which must show for ever. */
+  /** Whether the scenario's peer has a planted bug, which must keep failing. */
   readonly planted: boolean;
-  /** The user's module that holds the peer, or the configuration with it; null: the peer of the scenario is one of ours. */
+  /** The user's module that exports the peer or the configuration; null for a built-in peer. */
   readonly tested: Export | null;
-  /** Where the test will be. */
+  /** The directory of the test. */
   readonly directory: string;
 }
 
 /** What the test imports, and from where. */
-interface Surroundings {
+interface Environment {
   readonly helper: string;
   readonly raft: string;
   readonly runner: 'jest' | 'vitest' | 'node';
 }
 
-/** The text of the test. Whatever comes from a schedule file is in it as a comment or as a literal, never as code. */
+/**
+ * The source of the test. Text from a schedule file appears only in comments and literals, never as
+ * code.
+ */
 export function regressionTest(request: RegressionTest): string {
   const { name, property, planted, tested, directory } = request;
-  const { helper, raft, runner } = surroundingsOf(directory);
+  const { helper, raft, runner } = detectEnvironment(directory);
   const imports = [
     ...RUNNERS[runner],
     ...(planted ? [`import { raft } from '${raft}';`] : []),
     `import { replayRegression } from '${helper}';`,
-    ...(tested === null ? [] : [importOf(tested, directory)]),
+    ...(tested === null ? [] : [importStatement(tested, directory)]),
   ];
   const equals = (actual: string, expected: string): string =>
     runner === 'node'
@@ -65,11 +67,11 @@ export function regressionTest(request: RegressionTest): string {
         `${name}: ${property} is not broken again`,
         tested === null ? 'schedule' : 'schedule, tested',
       );
-  return `${[...story(request), '', ...imports, '', schedule, '', ...tests].join('\n')}\n`;
+  return `${[...headerComment(request), '', ...imports, '', schedule, '', ...tests].join('\n')}\n`;
 }
 
-/** The peer, or the configuration that has it. */
-function importOf({ module, name }: Export, directory: string): string {
+/** The import of the peer, or of the configuration that names it. */
+function importStatement({ module, name }: Export, directory: string): string {
   const path = relative(realPath(directory), realPath(module.path)).split(sep).join('/');
   const specifier = path.replace(/^(?!\.)/, './');
   const named = /^[\w$]+$/.test(name) ? name : literal(name);
@@ -77,34 +79,39 @@ function importOf({ module, name }: Export, directory: string): string {
   return `import ${binding} from ${literal(specifier)};`;
 }
 
-const RUNNERS: Readonly<Record<Surroundings['runner'], readonly string[]>> = {
+const RUNNERS: Readonly<Record<Environment['runner'], readonly string[]>> = {
   jest: [`import { expect, test } from '@jest/globals';`],
   vitest: [`import { expect, test } from 'vitest';`],
   node: [`import assert from 'node:assert/strict';`, `import { test } from 'node:test';`],
 };
 
-function story({ name, property, message, decisions }: RegressionTest): string[] {
-  const told = decisions.slice(0, DECISIONS_TOLD).map((each) => `  ${describeDecision(each)}`);
-  const more = decisions.length - told.length;
+function headerComment({ name, property, message, decisions }: RegressionTest): string[] {
+  const listed = decisions
+    .slice(0, MAX_DECISIONS_LISTED)
+    .map((each) => `  ${describeDecision(each)}`);
+  const more = decisions.length - listed.length;
   const lines = [
     `Saved by raft-sim: a run that broke ${property}.`,
     ...(message === null ? [] : [message]),
     '',
     `What happens in it, step by step (${name}.json):`,
-    ...told,
+    ...listed,
     ...(more > 0 ? [`  and ${more} more`] : []),
   ];
-  // A line end in what comes from a file would end the comment: `printable` leaves none.
+  // `printable` escapes line breaks, which would otherwise end the comment.
   return lines.map((line) => `// ${printable(line, 200)}`.trimEnd());
 }
 
-/** A text as a literal of the language, safe whatever is in it. */
+/** Any text as a string literal. */
 function literal(text: string): string {
   return `'${printable(text, 200).replaceAll(/[\\']/g, '\\$&')}'`;
 }
 
-/** Inside this package its own files; elsewhere what it exports, for the test runner that the package there depends on. */
-function surroundingsOf(directory: string): Surroundings {
+/**
+ * A test inside this repository imports its sources. Elsewhere it imports the package, and uses the
+ * test runner that the enclosing project depends on.
+ */
+function detectEnvironment(directory: string): Environment {
   const real = realPath(directory);
   const root = packageRoot(real);
   const own = realPath(fileURLToPath(new URL('../..', import.meta.url)));
@@ -120,29 +127,51 @@ function surroundingsOf(directory: string): Surroundings {
       runner: 'jest',
     };
   }
-  return { helper: 'raft-sim/regression', raft: 'raft-sim/raft', runner: runnerOf(root) };
+  return { helper: 'raft-sim/regression', raft: 'raft-sim/raft', runner: detectRunner(root) };
 }
 
-/** The test runner for which tests in `directory` are written. */
-export function runnerFor(directory: string): Surroundings['runner'] {
-  return surroundingsOf(directory).runner;
+/** In a CommonJS project, Node loads a test as an ES module only if it ends in `.mts`. */
+export function testFileName(name: string, directory: string, tested: Export | null): string {
+  const manifest = manifestText(packageRoot(realPath(directory)));
+  const isCommonJs =
+    /"type"\s*:\s*"commonjs"/.test(manifest) ||
+    (!/"type"\s*:\s*"module"/.test(manifest) && tested?.module.path.endsWith('.mts') === true);
+  const isNode = detectEnvironment(directory).runner === 'node';
+  return `${name}.test.${isNode && isCommonJs ? 'mts' : 'ts'}`;
 }
 
-function runnerOf(root: string | null): Surroundings['runner'] {
-  const text = root === null ? '' : readFileSync(join(root, 'package.json'), 'utf8');
+/** The command that runs a test of `directory` from the current directory, without its path. */
+export function testCommand(directory: string): string {
+  const { runner } = detectEnvironment(directory);
+  if (runner !== 'node') return runner === 'jest' ? 'npx jest' : 'npx vitest run';
+  if (findUpwards(resolve('.'), 'node_modules/tsx') !== null) return 'node --import tsx --test';
+  // Node 20 cannot run TypeScript, and later versions may have the feature switched off.
+  return Reflect.get(process.features, 'typescript') ? 'node --test' : 'npx tsx --test';
+}
+
+function manifestText(root: string | null): string {
+  return root === null ? '' : readFileSync(join(root, 'package.json'), 'utf8');
+}
+
+function detectRunner(root: string | null): Environment['runner'] {
+  const text = manifestText(root);
   if (/"(?:jest|@jest\/globals)"\s*:/.test(text)) return 'jest';
   return /"vitest"\s*:/.test(text) ? 'vitest' : 'node';
 }
 
-/** The nearest directory upwards that holds a package. */
+/** The nearest directory, at or above `directory`, that has a package.json. */
 function packageRoot(directory: string): string | null {
+  return findUpwards(directory, 'package.json');
+}
+
+function findUpwards(directory: string, name: string): string | null {
   for (let here = directory; ; here = dirname(here)) {
-    if (existsSync(join(here, 'package.json'))) return here;
+    if (existsSync(join(here, name))) return here;
     if (dirname(here) === here) return null;
   }
 }
 
-/** Where `path` leads, though the end of it need not exist yet. */
+/** Resolves symbolic links in a path whose last segments may not exist yet. */
 function realPath(path: string): string {
   const absolute = resolve(path);
   if (existsSync(absolute)) return realpathSync(absolute);

@@ -1,5 +1,5 @@
-/** From nothing to a bug that is found, with the package as users get it: packed, and installed into an empty folder. */
-import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+/** From `init` to a saved regression test, with the packed package installed in an empty folder. */
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import { newUser, type User } from './installed.ts';
@@ -9,53 +9,51 @@ jest.setTimeout(600_000);
 let user: User;
 let folder: string;
 
-/** Node 20 runs no TypeScript. */
 const NODE_24 = 'npx --offline -y -p node@24 --';
 
 beforeAll(async () => {
   user = await newUser();
   ({ folder } = user);
   user.succeed('npx --no raft-sim init pure');
-  // The compiler is the same; to install it once more takes a download.
-  for (const name of ['typescript', '@types']) {
+  // Link the development dependencies, to avoid downloading them again.
+  for (const name of ['typescript', '@types', 'tsx']) {
     symlinkSync(resolve('node_modules', name), join(folder, 'node_modules', name));
   }
 });
 
-test('fuzz finds the planted mistake, and shrink tells it', () => {
+test('fuzz finds the planted bug, and shrink minimises it', () => {
   const { status, stdout } = user.run('npx --no raft-sim fuzz');
   expect(status).toBe(1);
   expect(stdout).toContain('VIOLATION of Vote Once (local) in seed 2,');
-  const [file] = readdirSync(join(folder, 'failures'));
+  const [file] = readdirSync(join(folder, 'failures')).filter((name) => name.endsWith('.json'));
   expect(user.succeed(`npx --no raft-sim shrink failures/${file}`)).toContain(
     '3 decisions, 2 servers',
   );
 });
 
-test('the first test passes, and the compiler has nothing to say', () => {
+test('the first test passes, and the project type-checks', () => {
   user.succeed('node node_modules/typescript/bin/tsc');
-  const { scripts } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
-    readonly scripts: Readonly<Record<string, string>>;
-  };
-  expect(user.succeed(`${NODE_24} ${scripts['test']!}`)).toMatch(/pass 1\n/);
+  expect(user.succeed('npm test')).toMatch(/pass 1\n/);
+  expect(user.succeed(`${NODE_24} node run-tests.mjs`)).toMatch(/pass 1\n/);
 });
 
 test('every entry of the package loads without fast-check, except that for property tests', () => {
   const text = readFileSync(resolve('package.json'), 'utf8');
   const { exports } = JSON.parse(text) as { readonly exports: object };
-  const entries = Object.keys(exports).filter((name) => !/property|json/.test(name));
+  const entries = Object.keys(exports).filter((name) => !/property|json|preset/.test(name));
   expect(entries.length).toBeGreaterThan(5);
   const names = entries.map((name) => `import 'raft-sim${name.slice(1)}';`);
   writeFileSync(join(folder, 'all.mjs'), names.join('\n'));
   user.succeed('node all.mjs');
 });
 
-test('a failure that is saved has a test, which fails until the mistake is gone', () => {
+test('a failure that is saved has a test, which fails until the bug is fixed', () => {
   const [file] = readdirSync(join(folder, 'failures')).filter((name) =>
     name.endsWith('.shrunk.json'),
   );
-  user.succeed(`npx --no raft-sim save failures/${file} --as two-votes`);
-  const saved = `${NODE_24} node --test scenarios/regressions/two-votes.test.ts`;
+  const printed = user.succeed(`npx --no raft-sim save failures/${file} --as two-votes`);
+  const saved = /^ {2}Run +(.+)$/m.exec(printed)![1]!;
+  expect(user.run('npm test').stdout).toContain('violation of Vote Once');
   expect(user.run(saved).stdout).toContain('violation of Vote Once');
   const path = join(folder, 'raft.ts');
   const text = readFileSync(path, 'utf8');
@@ -74,4 +72,14 @@ test('the skeleton of the lab compiles, and fails the lab until it is written', 
   user.succeed('node ../node_modules/typescript/bin/tsc', lab);
   const { status, stdout } = user.run('npx --no raft-sim lab 2A', lab);
   expect([status, stdout]).toEqual([1, expect.stringContaining('expected a leader, found none')]);
+});
+
+test('a CommonJS project keeps working, and can run the template', () => {
+  const old = join(folder, 'old');
+  mkdirSync(old);
+  writeFileSync(join(old, 'package.json'), '{"name":"old","main":"a.js"}');
+  writeFileSync(join(old, 'a.js'), 'require("fs")');
+  user.succeed('npx --no raft-sim init pure', old);
+  user.succeed('node a.js && node ../node_modules/typescript/bin/tsc && npm test', old);
+  expect(user.run('npx --no raft-sim fuzz', old).status).toBe(1);
 });

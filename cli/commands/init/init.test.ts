@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { runProgramAlone } from '../../../test/program.ts';
@@ -12,6 +12,7 @@ const FILES = [
   'raft-sim.config.ts',
   'raft.test.ts',
   'raft.ts',
+  'run-tests.mjs',
   'tsconfig.json',
 ];
 
@@ -31,30 +32,29 @@ test.each(['pure', 'lab'])('%s: writes a project into a new folder', async (kind
   expect(code).toBe(0);
   for (const file of FILES) expect(out).toContain(`Wrote      ${join(folder, file)}\n`);
   for (const file of FILES) expect(existsSync(join(folder, file))).toBe(true);
-  expect(out).toContain(`--config ${join(folder, 'raft-sim.config.ts')}`);
+  const [, cd, , pack, install] = out.slice(out.indexOf('\nNext\n') + 1).split('\n');
+  expect(cd).toBe(`  cd ${folder}`);
+  expect(resolve(folder, pack!.replace('  npm pack ', ''))).toBe(resolve('.'));
+  expect(install).toMatch(/^ {2}npm install --save-dev \.\/raft-sim-[\d.]+\.tgz$/);
+  expect(packageOf(folder).type).toBe('module');
 });
 
-test('replaces no file: names all that are in the way, and writes nothing', async () => {
+test('replaces no file: names all conflicts, and writes nothing', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'raft.ts'), 'mine');
   mkdirSync(join(folder, 'tsconfig.json'));
-  writeFileSync(join(folder, 'package.json'), '{"type":"commonjs","scripts":{"test":"jest"}}');
+  writeFileSync(join(folder, 'package.json'), '{"type":"module","scripts":{"test":"jest"}}');
   const { code, err } = await run('init', 'pure', '--directory', folder);
   expect(code).toBe(2);
-  for (const name of [
-    'raft.ts',
-    'tsconfig.json',
-    'package.json (type)',
-    'package.json (scripts.test)',
-  ]) {
+  for (const name of ['raft.ts', 'tsconfig.json', 'package.json (scripts.test)']) {
     expect(err).toContain(join(folder, name));
   }
   expect(readdirSync(folder).toSorted()).toEqual(['package.json', 'raft.ts', 'tsconfig.json']);
   expect(readFileSync(join(folder, 'raft.ts'), 'utf8')).toBe('mine');
-  expect(packageOf(folder)).toEqual({ type: 'commonjs', scripts: { test: 'jest' } });
+  expect(packageOf(folder)).toEqual({ type: 'module', scripts: { test: 'jest' } });
 });
 
-describe('a package.json that is there', () => {
+describe('an existing package.json', () => {
   test('keeps what it says, and gets the rest', async () => {
     const folder = temporaryFolder();
     const theirs = {
@@ -65,13 +65,14 @@ describe('a package.json that is there', () => {
     };
     writeFileSync(join(folder, 'package.json'), JSON.stringify(theirs));
     const { out } = await run('init', 'pure', '--directory', folder);
-    expect(out).not.toContain('TARBALL');
+    expect(out).not.toContain('npm pack');
+    expect(out.replaceAll(/\s+/g, ' ')).toMatch(/ Updated .* type, scripts.raft-sim, .*\.tsx Next/);
     expect(packageOf(folder)).toMatchObject({ ...theirs, type: 'module' });
     expect(packageOf(folder).scripts).toHaveProperty('simulate');
     expect(packageOf(folder).devDependencies).toHaveProperty(['@types/node']);
   });
 
-  test('may be what npm init wrote, which nobody has decided', async () => {
+  test('keeps its type, and loses the placeholder test of npm init', async () => {
     const folder = temporaryFolder();
     const script = 'echo "Error: no test specified" && exit 1';
     writeFileSync(
@@ -79,8 +80,23 @@ describe('a package.json that is there', () => {
       JSON.stringify({ type: 'commonjs', scripts: { test: script } }),
     );
     expect((await run('init', 'lab', '--directory', folder)).code).toBe(0);
-    const scripts = { test: 'node --test "**/*.test.ts"' };
-    expect(packageOf(folder)).toMatchObject({ type: 'module', scripts });
+    const scripts = { test: 'node run-tests.mjs' };
+    expect(packageOf(folder)).toMatchObject({ type: 'commonjs', scripts });
+  });
+
+  test.each([
+    ['package.json', '{"name":"old"}', undefined, 'raft.mts'],
+    ['../package.json', '{}', undefined, 'raft.mts'],
+    ['../package.json', '{"type":"module"}', 'module', 'raft.ts'],
+  ])('existing sources keep the module type of %s %s', async (path, text, type, peer) => {
+    const folder = join(temporaryFolder(), 'old');
+    mkdirSync(join(folder, 'src'), { recursive: true });
+    writeFileSync(join(folder, 'src/a.js'), '');
+    writeFileSync(join(folder, path), text);
+    expect((await run('init', 'pure', '--directory', folder)).code).toBe(0);
+    expect(packageOf(folder).type).toBe(type);
+    const config = join(folder, peer.replace('raft', 'raft-sim.config'));
+    expect(readFileSync(config, 'utf8')).toContain(`from './${peer}'`);
   });
 
   test.each([
@@ -95,7 +111,7 @@ describe('a package.json that is there', () => {
   });
 });
 
-ciTest('wants a kind where nobody can be asked', async () => {
+ciTest('requires a kind when there is no terminal', async () => {
   const { code, err } = await runProgramAlone(['init']);
   expect([code, err]).toEqual([2, expect.stringContaining('expected one of pure, lab')]);
 });

@@ -1,22 +1,35 @@
-/** `raft-sim init`: a project to write one's own Raft in. */
-import { join } from 'node:path';
+/** `raft-sim init`: creates a project for a custom Raft. */
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Argument, type Command } from 'commander';
-import { RaftSimError } from '../../../lib/errors.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { usage } from '../../options/parse.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation, label, shellQuote } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { KINDS, writeSkeleton, type Kind } from './skeleton.ts';
+import { COLUMNS, wrapBelow } from '../../../lib/wrap.ts';
+import { packageVersion } from '../../../project/files/package-version.ts';
+import {
+  findUpwards,
+  libraryRoot,
+  raftSimDependency,
+  readManifest,
+  TEMPLATES,
+  writeScaffold,
+  type Template,
+} from './scaffold.ts';
 import { filled } from '../../options/filled.ts';
 
 const INIT_HELP = filled(`
-  pure  a peer of pure functions, for every command. Leader election works, replication is yours to write. One mistake is
-        planted, and the first 'fuzz' finds it.
-  lab   the skeleton of MIT's 6.824 lab, name by name, for 'lab'.
+  pure  a peer of pure functions, for every command. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.
+  lab   the skeleton of MIT's 6.824 lab, with the same names, for 'lab'.
 
-Writes the peer, a first test, raft-sim.config.ts, tsconfig.json and a workflow for GitHub, and adds scripts to package.json.
-No file is replaced: if one is in the way, nothing is written and the exit code is 2. Without a kind it asks, at a terminal.
+Writes the peer, a first test, raft-sim.config.ts, tsconfig.json and a GitHub
+workflow, and adds scripts and development dependencies to package.json. An
+existing project keeps its module type: a CommonJS project gets .mts files.
+If a file or a script would be overwritten, nothing is written and the exit
+code is 2. Without a kind, it asks for one at a terminal.
 
 Examples
   ${invocation()} init pure
@@ -34,21 +47,21 @@ export function addInitCommand(
 ): void {
   program
     .command('init')
-    .description('start a project with a Raft of your own')
+    .description('create a project for your own Raft')
     .addArgument(
-      new Argument('[kind]', 'pure functions, or the skeleton of the 6.824 lab').choices(KINDS),
+      new Argument('[kind]', 'pure functions, or the skeleton of the 6.824 lab').choices(TEMPLATES),
     )
     .option('--directory <directory>', 'where to write it', '.')
     .addHelpText('after', INIT_HELP)
-    .action(async (kind: Kind | undefined, { directory }: InitFlags) => {
+    .action(async (kind: Template | undefined, { directory }: InitFlags) => {
       init(terminal, kind ?? (await askForKind()), directory);
       finish(ExitCode.Pass);
     });
 }
 
-/** Throws RaftSimError E_USAGE if nobody is there to answer, or on another answer. */
-async function askForKind(): Promise<Kind> {
-  const expected = `one of ${KINDS.join(', ')}`;
+/** Throws RaftSimError E_USAGE if there is no terminal, or if the answer is not a kind. */
+async function askForKind(): Promise<Template> {
+  const expected = `one of ${TEMPLATES.join(', ')}`;
   if (!process.stdin.isTTY) {
     throw new RaftSimError('E_USAGE', { source: 'init', found: 'no kind of project', expected });
   }
@@ -57,22 +70,58 @@ async function askForKind(): Promise<Kind> {
     'pure: a peer of pure functions, for every command\nlab:  the skeleton of the 6.824 lab\nWhich? ',
   );
   reader.close();
-  const kind = KINDS.find((each) => each === answer.trim());
+  const kind = TEMPLATES.find((each) => each === answer.trim());
   if (kind === undefined) throw usage('init', answer, expected);
   return kind;
 }
 
-function init(terminal: Terminal, kind: Kind, directory: string): void {
-  const { files, hasRaftSim } = writeSkeleton(kind, directory);
-  for (const path of files) terminal.out(`${label('Wrote')}${path}`);
-  const next = (command: string, why: string): void =>
-    terminal.out(`${label('Next')}${terminal.style('cyan', command)}   ${why}`);
-  const isHere = join(directory) === '.';
-  const config = isHere ? '' : ` --config ${shellQuote(join(directory, 'raft-sim.config.ts'))}`;
-  if (kind === 'pure') next(`${invocation()} fuzz${config}`, 'finds the planted mistake');
-  else next(`${invocation()} lab 2A${config}`, 'fails until you have written leader election');
-  if (!hasRaftSim)
-    next('npm install TARBALL', 'raft-sim itself, as npm pack in its checkout writes it');
-  next('npm install', 'the compiler, for npm run typecheck');
-  next('npm test', 'the first test; needs Node 22.18+, which runs TypeScript');
+function init(terminal: Terminal, template: Template, directory: string): void {
+  const { written, updatedKeys, dependsOnRaftSim } = writeScaffold(template, directory);
+  for (const path of written) terminal.out(`${label('Wrote')}${printable(path)}`);
+  if (updatedKeys.length > 0) {
+    const text = `${printable(join(directory, 'package.json'))}: ${updatedKeys.join(', ')}`;
+    const head = label('Updated');
+    for (const line of wrapBelow(head + text, head.length, COLUMNS)) terminal.out(line);
+  }
+  // Comments have their own lines, because zsh passes a trailing one to the command.
+  const next = [
+    ...(resolve(directory) === process.cwd() ? [] : [`cd ${shellQuote(directory)}`]),
+    ...(dependsOnRaftSim ? ['npm install'] : installCommands(realpathSync(directory))),
+    ...FIRST_COMMANDS[template],
+  ];
+  terminal.out('');
+  terminal.out(terminal.style('bold', 'Next'));
+  for (const line of next) {
+    terminal.out(`  ${line.startsWith('#') ? line : terminal.style('cyan', line)}`);
+  }
+}
+
+const FIRST_COMMANDS: Readonly<Record<Template, readonly string[]>> = {
+  pure: ['# Run the unit test', 'npm test', '# Find the planted bug', 'npx --no -- raft-sim fuzz'],
+  lab: ['# Both fail until you write leader election', 'npm test', 'npx --no -- raft-sim lab 2A'],
+};
+
+/** Commands that install the running raft-sim and the other dependencies, when run in `project`. */
+function installCommands(project: string): readonly string[] {
+  const install = 'npm install --save-dev';
+  const quote = (path: string): string => {
+    const near = relative(project, path);
+    // npm reads `a/b` as a GitHub repository, so a relative path must start with a dot.
+    const dotted = isAbsolute(near) || /^\.\.(?:[/\\]|$)/.test(near) ? near : `./${near}`;
+    return shellQuote(dotted.length < path.length ? dotted : path);
+  };
+  const root = libraryRoot();
+  if (existsSync(join(root, 'tools/build'))) {
+    const tarball = `./raft-sim-${packageVersion()}.tgz`;
+    return ['# Build raft-sim and install it', `npm pack ${quote(root)}`, `${install} ${tarball}`];
+  }
+  // Repeat the way in which the running copy was installed.
+  const owner = basename(dirname(root)) === 'node_modules' ? dirname(dirname(root)) : null;
+  const spec = raftSimDependency(readManifest(owner && join(owner, 'package.json')));
+  if (spec?.startsWith('file:') === false) return [`${install} ${shellQuote(`raft-sim@${spec}`)}`];
+  const source = spec === undefined ? null : resolve(owner!, spec.slice('file:'.length));
+  if (source !== null && existsSync(source)) return [`${install} ${quote(source)}`];
+  if (findUpwards(project, 'node_modules/raft-sim') !== null) return ['npm install'];
+  // This links to the running copy, which has no sources for its `prepare` script to build.
+  return [`${install} --ignore-scripts ${quote(root)}`];
 }

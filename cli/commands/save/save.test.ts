@@ -80,7 +80,7 @@ describe('raft-sim save', () => {
       expect(out).toMatch(
         /^Saved my-bug: violation of Vote Once \(local\), 5 servers, [0-9,]+ decisions\n/,
       );
-      expect(out).toContain('shrink FILE first makes it small');
+      expect(out).toContain('shrink FILE first gives a shorter test');
       expect(readdirSync(corpus).toSorted()).toEqual(['my-bug.json', 'my-bug.test.ts']);
       const again = await run('replay', join(corpus, 'my-bug.json'));
       expect(again.out).toContain('reproduced: the same events and verdict');
@@ -223,13 +223,16 @@ describe('the test that it writes', () => {
     }
   });
 
-  test('says how to run a test for Node itself, and leaves other runners to their users', async () => {
+  test('prints a command that runs the test', async () => {
     writeFileSync(join(directory, 'package.json'), '{}');
     const { out } = await save(write('x.json', parsed(TWO_VOTES)), 'a-bug');
-    expect(out).toMatch(/^ {2}Run +node (?:--import tsx )?--test \S+a-bug\.test\.ts$/m);
-    expect(out.includes('--import tsx')).toBe(process.version.startsWith('v20.'));
+    expect(out).toMatch(/^ {2}Run +node --import tsx --test \S+a-bug\.test\.ts$/m);
+    writeFileSync(join(directory, 'package.json'), '{"type": "commonjs"}');
+    expect((await save(join(directory, 'x.json'), 'c-bug')).out).toMatch(
+      / --test \S+\.test\.mts$/m,
+    );
     writeFileSync(join(directory, 'package.json'), '{"devDependencies": {"jest": "30"}}');
-    expect((await save(join(directory, 'x.json'), 'b-bug')).out).not.toMatch(/^ {2}Run /m);
+    expect((await save(join(directory, 'x.json'), 'b-bug')).out).toMatch(/^ {2}Run +npx jest /m);
   });
 
   test("replays with the user's own peer, or with the configuration that has it", () => {

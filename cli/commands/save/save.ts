@@ -1,10 +1,11 @@
-/** `raft-sim save`: keeps a failing schedule, so that the bug that it shows cannot come back unnoticed. */
+/** `raft-sim save`: turns a failing schedule into a regression test. */
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { saveRegression, type SavedRegression } from '../../../campaign/corpus/save.ts';
-import { runnerFor } from '../../../campaign/corpus/test-file.ts';
+import { testCommand } from '../../../campaign/corpus/test-file.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
+import { wrapRow } from '../../../lib/wrap.ts';
 import { printable } from '../../../lib/errors.ts';
 import { grouped, label, plural, shellQuote, invocation } from '../../terminal/format.ts';
 import { outputDirectory } from '../../options/output.ts';
@@ -14,17 +15,21 @@ import { commandLine } from '../../terminal/commands.ts';
 import { filled } from '../../options/filled.ts';
 
 const SAVE_HELP = filled(`
-Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test that replays it. From then on the test,
-and every 'fuzz' of the same peer, which replays the corpus first, fails while the schedule breaks any property. Save
-before you fix: once the code changes, a drawn schedule leads to another run. Shrink before you save: a small schedule is
-a story, and keeps its meaning for longer.
+Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test
+that replays it. The test fails while the schedule violates any invariant. So
+does every 'fuzz' of the same peer, which replays the corpus first.
 
-The schedule of a scenario with a planted bug must keep failing with it, and must pass with the correct peer.
+Save before you fix the bug: once the code changes, a generated schedule gives
+another run. Shrink before you save: a small schedule is easier to read, and
+survives more changes.
+
+The schedule of a planted bug must keep failing with that bug, and must pass
+with the correct peer.
 
 Examples
   ${invocation()} save failures/FILE.shrunk.json --as two-votes`);
 
-/** Nobody reads more decisions than these. */
+/** For a schedule with more decisions than this, the command suggests shrinking. */
 const SMALL = 100;
 
 interface SaveFlags {
@@ -67,40 +72,33 @@ function parseName(text: string): string {
 function print(terminal: Terminal, name: string, saved: SavedRegression): void {
   const { schedulePath, testPath, scenario, file, result } = saved;
   const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
+  const prose = (title: string, text: string): void => {
+    for (const each of wrapRow(label(title), text)) terminal.out(each);
+  };
   const { property, kind } = file.expect ?? {};
   const count = file.schedule.decisions?.length ?? 0;
   const what = `violation of ${printable(property ?? '?')} (${kind ?? '?'})`;
   const servers = plural(file.schedule.config.peers, 'server');
   const title = `Saved ${name}: ${what}, ${servers}, ${plural(count, 'decision')}`;
   terminal.out(terminal.style('bold', title));
-  if (result.violation !== null) line('Broken', printable(result.violation.message));
+  if (result.violation !== null) prose('Broken', printable(result.violation.message));
   line('Schedule', printable(schedulePath));
   line('Test', printable(testPath));
-  const how = nodeCommand(testPath);
-  if (runnerFor(dirname(testPath)) === 'node') line('Run', terminal.style('cyan', how));
-  line('Now', stateOf(saved));
+  const command = `${testCommand(dirname(testPath))} ${shellQuote(testPath)}`;
+  line('Run', terminal.style('cyan', command));
+  prose('Now', describeState(saved));
   if (result.inapplicable.length > 0) {
     const { length } = result.inapplicable;
-    line('', `${grouped(length)} of ${plural(count, 'decision')} do not apply as the code is now`);
+    line('', `${grouped(length)} of ${plural(count, 'decision')} do not apply to the current code`);
   }
   const replay = commandLine(`replay ${shellQuote(schedulePath)}`);
   line('Replay', terminal.style('cyan', scenario.planted ? replay : `${replay} --lenient`));
   if (count > SMALL) {
-    line(
-      'Hint',
-      `${commandLine('shrink FILE')} first makes it small: a story to read, quick to replay`,
-    );
+    line('Hint', `${commandLine('shrink FILE')} first gives a shorter test`);
   }
 }
 
-/** Runs a test in TypeScript with Node alone, where Node can: 20 fails on it, and says nothing of how to go on. */
-function nodeCommand(path: string): string {
-  // Node 20 has no such feature, later versions may have it switched off.
-  const isAble = Boolean(Reflect.get(process.features, 'typescript'));
-  return `node ${isAble ? '' : '--import tsx '}--test ${shellQuote(path)}`;
-}
-
-function stateOf({ scenario, file, result }: SavedRegression): string {
+function describeState({ scenario, file, result }: SavedRegression): string {
   if (scenario.planted) {
     return 'the test passes as long as the planted peer breaks it and the correct one does not';
   }

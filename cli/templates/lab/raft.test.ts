@@ -1,4 +1,4 @@
-/** Part 2A of the lab, with a few seeds. It fails until you have written leader election. Run it with `npm test`. */
+/** `npm test`: part 2A of the lab with a few seeds. It fails until you write leader election. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LAB_TESTS, runLabClass } from 'raft-sim/lab';

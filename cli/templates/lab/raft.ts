@@ -1,8 +1,10 @@
 /**
- * The skeleton of MIT's 6.824 Raft lab (raft.go), in TypeScript and name by name. It runs, and fails all tests until you write it.
+ * The skeleton of MIT's 6.824 Raft lab (raft.go), in TypeScript and with the same names. It runs,
+ * and fails all tests until you fill it in.
  *
- * All time is virtual: wait with `env.sleep`, draw numbers with `env.int`, start tasks with `env.go`. There is no lock: code
- * runs alone until it awaits, and everything may have changed after it.
+ * All time is virtual: wait with `env.sleep`, draw numbers with `env.int` and start tasks with
+ * `env.go`. There is no lock. Code runs uninterrupted until it awaits, and any state may have
+ * changed by the time it resumes.
  */
 import type {
   ApplyCh,
@@ -73,7 +75,10 @@ export class Raft implements LabRaft {
     // const { ... } = JSON.parse(new TextDecoder().decode(data));
   }
 
-  /** The service wants to switch to a snapshot. Say true only if Raft has no newer information since it sent it on applyCh. */
+  /**
+   * The service wants to switch to a snapshot. Return true only if Raft has no newer information
+   * since it sent the snapshot on applyCh.
+   */
   condInstallSnapshot(
     lastIncludedTerm: number,
     lastIncludedIndex: number,
@@ -83,7 +88,10 @@ export class Raft implements LabRaft {
     return true;
   }
 
-  /** The service has a snapshot of everything up to and including `index`: trim the log as much as possible. */
+  /**
+   * The service has a snapshot of everything up to and including `index`. Trim the log as much as
+   * possible.
+   */
   snapshot(index: number, snapshot: Uint8Array): void {
     // Your code here (2D).
   }
@@ -123,7 +131,7 @@ export class Raft implements LabRaft {
   }
 }
 
-/** Makes a server. Must return at once: long work belongs in tasks. */
+/** Creates a server. It must return at once, so start tasks for long-running work. */
 export const make: MakeRaft = (peers, me, persister, applyCh, env) => {
   const rf = new Raft(peers, me, persister, applyCh, env);
   // Your initialization code here (2A, 2B, 2C).

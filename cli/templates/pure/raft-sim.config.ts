@@ -3,6 +3,7 @@ import { raft } from './raft.ts';
 
 export default defineConfig({
   peer: raft,
-  // A cluster recovers once it commits new commands. Take this line out when you write replication: `fuzz` then asks for it.
+  // This check requires the cluster to commit new commands after the faults end. Remove the line
+  // once you have written replication.
   without: ['Liveness After Heal'],
 });

@@ -1,8 +1,10 @@
 /**
- * A Raft to grow. Leader election works (Raft §5.2); replication is marked "To do" (§5.3), with the sentences of the paper.
+ * A starting point for your own Raft. Leader election works (Raft §5.2). Replication (§5.3) is
+ * marked "To do", with quotations from the paper.
  *
- * `step` gets one input, and returns the next state and a list of effects. It reads no clock, draws no random numbers and does
- * no I/O, and it changes nothing that it was given: the simulator goes back to old states.
+ * `step` takes one input and returns the next state and a list of effects. It must not read a
+ * clock, draw random numbers or do I/O. It must not mutate its arguments either, because the
+ * simulator returns to earlier states.
  */
 import {
   NONE,
@@ -35,14 +37,14 @@ export interface State {
   readonly term: number;
   readonly votedFor: PeerId;
   readonly leader: PeerId;
-  /** Who has voted for this candidate. */
+  /** The servers that have voted for this candidate. */
   readonly votes: readonly PeerId[];
   readonly log: readonly LogEntry[];
   readonly commitIndex: number;
   readonly lastApplied: number;
-  /** What a leader knows of each server; null if this one does not lead. */
+  /** The replication progress of each server; null unless this server is the leader. */
   readonly progress: readonly (ProgressView | null)[] | null;
-  /** How many writes this server has issued since it started. Each has its number. */
+  /** The number of writes issued since this server started, and the token of the latest. */
   readonly writes: number;
 }
 
@@ -55,11 +57,12 @@ function step(config: PeerConfig, state: State, input: Input<Message>): Result {
     case 'message':
       return receive(config, state, input.from, input.message);
     case 'persisted':
-      // A candidate's vote for itself counts once it is on the disk.
+      // A candidate's own vote counts once it is on disk.
       if (state.role !== 'candidate' || input.token < state.writes) return { state, effects: [] };
       return countVote(config, state, config.id);
     case 'propose':
-      // To do: "If command received from client: append entry to local log, respond after entry applied to state machine."
+      // To do: "If command received from client: append entry to local log, respond after entry
+      // applied to state machine."
       return { state, effects: [{ type: 'requestDropped', id: input.id, leader: state.leader }] };
     case 'applied':
       return { state: { ...state, lastApplied: input.index }, effects: [] };
@@ -69,17 +72,20 @@ function step(config: PeerConfig, state: State, input: Input<Message>): Result {
   }
 }
 
-/** "To begin an election, a follower increments its current term and transitions to candidate state." */
+/**
+ * "To begin an election, a follower increments its current term and transitions to candidate
+ * state."
+ */
 function campaign(config: PeerConfig, state: State): Result {
   const term = state.term + 1;
   const next: State = { ...state, role: 'candidate', term, votedFor: config.id, leader: NONE };
   const saved = saveHardState({ ...next, votes: [] });
-  const { index: lastLogIndex, term: lastLogTerm } = lastOf(state.log);
+  const { index: lastLogIndex, term: lastLogTerm } = lastEntry(state.log);
   const message: Message = { type: 'RequestVote', term, lastLogIndex, lastLogTerm };
   const effects = [
     electionTimer(config),
     ...saved.effects,
-    ...toOthers(config, saved.state, message),
+    ...broadcast(config, saved.state, message),
   ];
   return { state: saved.state, effects };
 }
@@ -89,11 +95,11 @@ function receive(config: PeerConfig, old: State, from: PeerId, message: Message)
   const { state, effects } = isNewer
     ? stepDown(config, old, message.term)
     : { state: old, effects: [] };
-  const answer = answerTo(config, state, from, message);
+  const answer = handleMessage(config, state, from, message);
   return { state: answer.state, effects: [...effects, ...answer.effects] };
 }
 
-function answerTo(config: PeerConfig, state: State, from: PeerId, message: Message): Result {
+function handleMessage(config: PeerConfig, state: State, from: PeerId, message: Message): Result {
   switch (message.type) {
     case 'RequestVote':
       return vote(config, state, from, message);
@@ -104,8 +110,8 @@ function answerTo(config: PeerConfig, state: State, from: PeerId, message: Messa
     }
     case 'AppendEntries':
       if (message.term < state.term) return { state, effects: [] };
-      // To do: "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm", and the rest of
-      // "Receiver implementation" in figure 2.
+      // To do: "Reply false if log doesn't contain an entry at prevLogIndex whose term matches
+      // prevLogTerm", and the rest of "Receiver implementation" in figure 2.
       return {
         state: { ...state, role: 'follower', leader: from },
         effects: [electionTimer(config)],
@@ -119,10 +125,11 @@ function vote(
   candidate: PeerId,
   { term, lastLogIndex, lastLogTerm }: Extract<Message, { type: 'RequestVote' }>,
 ): Result {
-  const last = lastOf(state.log);
+  const last = lastEntry(state.log);
   const isUpToDate =
     lastLogTerm > last.term || (lastLogTerm === last.term && lastLogIndex >= last.index);
-  // THE PLANTED MISTAKE, which the first `fuzz` finds. "Each server will vote for at most one candidate in a given term":
+  // THE PLANTED BUG, which the first `fuzz` finds. "Each server will vote for at most one candidate
+  // in a given term." To fix it, use this line instead of the one after it:
   // const isFree = state.votedFor === NONE || state.votedFor === candidate;
   const isFree = true;
   const voteGranted = term === state.term && isUpToDate && isFree;
@@ -156,15 +163,18 @@ function heartbeat(config: PeerConfig, state: State): Result {
     minUs: heartbeatUs,
     maxUs: heartbeatUs,
   } as const;
-  // To do: "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries starting at nextIndex." And:
-  // "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm: set
-  // commitIndex = N."
+  // To do: "If last log index ≥ nextIndex for a follower: send AppendEntries RPC with log entries
+  // starting at nextIndex." And: "If there exists an N such that N > commitIndex, a majority of
+  // matchIndex[i] ≥ N, and log[N].term == currentTerm: set commitIndex = N."
   const message: Message = { type: 'AppendEntries', term: state.term };
   const effects = [{ type: 'cancelTimer', timer: 'election' } as const, again];
-  return { state, effects: [...effects, ...toOthers(config, state, message)] };
+  return { state, effects: [...effects, ...broadcast(config, state, message)] };
 }
 
-/** "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower." */
+/**
+ * "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
+ * follower."
+ */
 function stepDown(config: PeerConfig, state: State, term: number): Result {
   const next: State = {
     ...state,
@@ -180,7 +190,10 @@ function stepDown(config: PeerConfig, state: State, term: number): Result {
   return { state: saved.state, effects: [...timers, ...saved.effects] };
 }
 
-/** Term and vote, on the disk "before responding to RPCs": what is sent from now on waits for this write. */
+/**
+ * Persists the term and the vote "before responding to RPCs". Every later message waits for this
+ * write.
+ */
 function saveHardState(state: State): Result {
   const token = state.writes + 1;
   const { term, votedFor } = state;
@@ -194,7 +207,7 @@ function send(state: State, to: PeerId, message: Message): Effect<Message> {
   return { type: 'send', to, message, requires: state.writes };
 }
 
-function toOthers(config: PeerConfig, state: State, message: Message): Effect<Message>[] {
+function broadcast(config: PeerConfig, state: State, message: Message): Effect<Message>[] {
   return config.peers.filter((id) => id !== config.id).map((id) => send(state, id, message));
 }
 
@@ -203,13 +216,26 @@ function electionTimer(config: PeerConfig): Effect<Message> {
   return { type: 'setTimer', timer: 'election', minUs, maxUs };
 }
 
-function lastOf(log: readonly LogEntry[]): { readonly index: number; readonly term: number } {
+function lastEntry(log: readonly LogEntry[]): { readonly index: number; readonly term: number } {
   return { index: log.length, term: log.at(-1)?.term ?? 0 };
 }
 
-function viewOf(log: readonly LogEntry[]): LogView {
-  const { index: lastIndex, term: lastTerm } = lastOf(log);
+function logView(log: readonly LogEntry[]): LogView {
+  const { index: lastIndex, term: lastTerm } = lastEntry(log);
   return { snapshotIndex: 0, snapshotTerm: 0, lastIndex, lastTerm, entryAt: (i) => log[i - 1] };
+}
+
+/** One short line for traces and counterexamples. */
+function describe(message: Message): string {
+  const head = `${message.type} t${message.term}`;
+  switch (message.type) {
+    case 'RequestVote':
+      return `${head} last ${message.lastLogIndex}/${message.lastLogTerm}`;
+    case 'RequestVoteReply':
+      return `${head} ${message.voteGranted ? 'granted' : 'denied'}`;
+    case 'AppendEntries':
+      return head;
+  }
 }
 
 export const raft: Peer<State, Message> = {
@@ -230,16 +256,18 @@ export const raft: Peer<State, Message> = {
     effects: [electionTimer(config)],
   }),
   step,
-  view: (state) => ({ ...state, log: viewOf(state.log) }),
+  view: (state) => ({ ...state, log: logView(state.log) }),
   kinds: {
     RequestVote: 'vote request',
     RequestVoteReply: 'vote reply',
     AppendEntries: 'append',
   },
-  // What a message says about its sender, which must be on its disk by then.
+  describe,
+  // What a message asserts about its sender. That must be on disk before the message is sent.
   claims(message, from, to) {
     const { type, term } = message;
-    // To do: whoever accepts entries claims a `match`, the index up to which it holds the leader's log.
+    // To do: a follower that accepts entries claims `match`, the last index at which its log agrees
+    // with the leader's.
     if (type === 'RequestVote') return { term, vote: from };
     return type === 'RequestVoteReply' && message.voteGranted ? { term, vote: to } : { term };
   },
