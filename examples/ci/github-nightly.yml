@@ -1,5 +1,5 @@
-# .github/workflows/raft-sim-nightly.yml: new seeds each night, and a page with what all nights came to.
-# GitHub publishes it once "GitHub Actions" is chosen as the source in the settings of the repository, under Pages.
+# .github/workflows/raft-sim-nightly.yml: new seeds each night, and a page of trends.
+# GitHub publishes the page once "GitHub Actions" is the source under Settings, Pages.
 name: raft-sim nightly
 on:
   schedule:
@@ -28,7 +28,7 @@ jobs:
           key: raft-sim-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: raft-sim-
       - run: npx --no raft-sim fuzz --since history --time 2h
-      # A violation fails the job, but must be in the history.
+      # A violation fails the job, but must still be recorded in the history.
       - if: always()
         uses: actions/cache/save@v4
         with:

@@ -1,4 +1,4 @@
-# .github/workflows/raft-sim.yml: a campaign on several machines, and one report. New seeds for each commit.
+# .github/workflows/raft-sim.yml: a sharded campaign with one report, and new seeds per commit.
 name: raft-sim
 on: [push, pull_request]
 
@@ -15,7 +15,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      # A violation fails the report below, where the whole is judged and told.
+      # A violation fails the report job below, which merges the shards.
       - run: npx --no raft-sim fuzz --seeds from:${{ github.sha }} --time 3m --shard ${{ matrix.part }}/4 --reporter console || true
       - uses: actions/upload-artifact@v4
         with:
@@ -35,7 +35,7 @@ jobs:
         with:
           pattern: results-*
           path: results
-      # Annotations and the summary of the job come by themselves.
+      # This also writes annotations and the job summary.
       - run: npx --no raft-sim merge results --report report
       - uses: actions/upload-artifact@v4
         if: failure()

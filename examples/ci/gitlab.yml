@@ -1,5 +1,5 @@
-# .gitlab-ci.yml: a campaign on several runners, and one report, which merge requests show. Where a schedule starts the
-# pipeline: new seeds each night, and a page with what all nights came to.
+# .gitlab-ci.yml: a sharded campaign with one report, which merge requests show. A scheduled
+# pipeline runs new seeds each night, and publishes a page of trends.
 default:
   image: node:24
   before_script:
@@ -11,7 +11,7 @@ fuzz:
     - if: $CI_PIPELINE_SOURCE != "schedule"
   parallel: 4
   script:
-    # A violation fails the report below, where the whole is judged.
+    # A violation fails the report job below, which merges the shards.
     - npx --no raft-sim fuzz --seeds from:$CI_COMMIT_SHA --time 3m --shard auto || true
   artifacts:
     paths: [results]

@@ -1,5 +1,6 @@
-# A campaign as an Indexed Job: `kubectl apply -f kubernetes.yml`. The image holds the project with its packages in /app; the
-# claim is a volume that all nodes can write. Then: npx --no raft-sim merge /results
+# A campaign as an Indexed Job: `kubectl apply -f kubernetes.yml`. The image has the installed
+# project in /app, and all nodes can write to the claimed volume.
+# Afterwards run: npx --no raft-sim merge /results
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -11,7 +12,7 @@ spec:
   backoffLimitPerIndex: 3
   podFailurePolicy:
     rules:
-      # A violation is a result: to try again would find it again.
+      # Do not retry after a violation: the retry would only find it again.
       - action: FailIndex
         onExitCodes:
           operator: In
@@ -23,7 +24,7 @@ spec:
         - name: fuzz
           image: registry.example.com/my-raft:latest
           workingDir: /app
-          # Kubernetes says which part it is, but not of how many.
+          # Kubernetes provides the index of the shard, but not the number of shards.
           command:
             - sh
             - -c

@@ -1,9 +1,9 @@
-/** Jest: a correct peer. In your own project, import from 'raft-sim/property' and 'raft-sim/property/jest'. */
+/** Jest: a correct peer. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { safetyMatchers } from '../../testkit/property/jest.ts';
-import { expectSafe, schedules, simulate } from '../../testkit/property/index.ts';
-import { raft } from '../../raft/index.ts';
+import { safetyMatchers } from 'raft-sim/property/jest';
+import { expectSafe, schedules, simulate } from 'raft-sim/property';
+import { raft } from 'raft-sim/raft';
 
 expect.extend(safetyMatchers);
 

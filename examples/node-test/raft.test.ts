@@ -1,8 +1,8 @@
-/** node:test: a correct peer. In your own project, import from 'raft-sim/property'. */
+/** node:test: a correct peer. */
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { expectSafe, schedules, simulate } from '../../testkit/property/index.ts';
-import { raft } from '../../raft/index.ts';
+import { expectSafe, schedules, simulate } from 'raft-sim/property';
+import { raft } from 'raft-sim/raft';
 
 void test('is safe, and recovers, whatever happens', () => {
   fc.assert(

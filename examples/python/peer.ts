@@ -13,7 +13,7 @@ const options: ProcessOptions<Message> = {
   command: ['python3', 'raft.py'],
   directory: new URL('.', import.meta.url),
   startsOver: true,
-  // The rest is optional. It lets more rules watch, and counts more situations.
+  // The rest is optional. It enables more invariants and more coverage points.
   kinds: {
     request_vote: 'vote request',
     vote: 'vote reply',
@@ -29,5 +29,5 @@ const options: ProcessOptions<Message> = {
 
 export default processPeer(options);
 
-/** The same with a mistake. */
+/** The same Raft with a planted bug. */
 export const votesTwice = processPeer({ ...options, env: { MISTAKE: 'votes-twice' } });

@@ -1,8 +1,8 @@
 """Raft in Python, for `raft-sim fuzz --peer examples/python/peer.ts`.
 
-Reads a line of JSON for each thing that happens, and answers it with a line: what the
-world is to do, and what the server shows. Elections, replication and persistence; no
-snapshots. Sections are those of the Raft paper.
+Reads one line of JSON per input, and answers with one line: its effects and its view.
+It has elections, replication and persistence, but no snapshots. Section numbers refer
+to the Raft paper.
 """
 
 import json
@@ -28,7 +28,7 @@ class Raft:
         self.commit_index = 0
         self.votes = set()
         self.next = {}  # by follower: the index to send next
-        self.match = {}  # by server: up to where it holds our log
+        self.match = {}  # by server: the last index at which its log matches ours
         self.writes = 0
         self.under_way = {}  # by write: the last index, once it is durable
         self.effects = []
@@ -38,7 +38,7 @@ class Raft:
     def last(self):
         return len(self.log) - 1
 
-    # What it asks the world to do
+    # Effects
 
     def do(self, type, **details):
         self.effects.append({"type": type, **details})
@@ -53,7 +53,7 @@ class Raft:
         self.do("saveHardState", term=term, votedFor=voted_for)
 
     def write(self, after, entries):
-        """Cuts the log behind `after`, and appends."""
+        """Truncates the log to index `after`, then appends."""
         self.log[after + 1 :] = entries
         self.writes += 1
         self.under_way[self.writes] = self.last
@@ -176,10 +176,10 @@ class Raft:
         for node in self.others:
             self.send_entries(node)
 
-    # Lines
+    # The line protocol
 
     def handle(self, src, body):
-        """What has no method here does not matter to this Raft."""
+        """Ignores the inputs for which this Raft has no method."""
         if body.get("term", 0) > self.term:
             self.follow(body["term"], None)
         getattr(self, "on_" + body["type"], lambda *_: None)(src, body)

@@ -1,21 +1,25 @@
-/** Vitest: a peer that votes for anyone who asks. This test fails on purpose, to show what a failure looks like. */
+/** Vitest: this test of a buggy peer fails on purpose, to show the report. */
+import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
 import fc from 'fast-check';
-import { expectSafe, schedules, simulate } from '../../testkit/property/index.ts';
-import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
+import { expectSafe, schedules, simulate } from 'raft-sim/property';
+import doubleVote from '../double-vote.ts';
+
+/** Completes the command that a failure prints to open the run in the debugger. */
+const peerModule = fileURLToPath(new URL('../double-vote.ts', import.meta.url));
 
 /** Vitest's default timeout of five seconds is too short for a busy machine. */
-const NO_HURRY = 120_000;
+const TIMEOUT_MS = 120_000;
 
 test(
   'is safe, whatever happens',
   () => {
     fc.assert(
       fc.property(schedules({ heal: false }), (schedule) =>
-        expectSafe(simulate(doubleVote, schedule)),
+        expectSafe(simulate(doubleVote, schedule, { peerModule })),
       ),
       { seed: 1 },
     );
   },
-  NO_HURRY,
+  TIMEOUT_MS,
 );

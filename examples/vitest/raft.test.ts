@@ -1,11 +1,11 @@
-/** Vitest: a correct peer. In your own project, import from 'raft-sim/property'. */
+/** Vitest: a correct peer. */
 import { test } from 'vitest';
 import fc from 'fast-check';
-import { expectSafe, schedules, simulate } from '../../testkit/property/index.ts';
-import { raft } from '../../raft/index.ts';
+import { expectSafe, schedules, simulate } from 'raft-sim/property';
+import { raft } from 'raft-sim/raft';
 
 /** Vitest's default timeout of five seconds is too short for a busy machine. */
-const NO_HURRY = 120_000;
+const TIMEOUT_MS = 120_000;
 
 test(
   'is safe, and recovers, whatever happens',
@@ -15,5 +15,5 @@ test(
       { numRuns: 20 },
     );
   },
-  NO_HURRY,
+  TIMEOUT_MS,
 );

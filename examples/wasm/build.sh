@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds raft.wasm, and votes-twice.wasm with a mistake in it. Needs clang and lld: apt-get install clang lld
+# Builds raft.wasm, and votes-twice.wasm with a planted bug. Needs: apt-get install clang lld
 set -eu
 cd "$(dirname "$0")"
 

@@ -15,7 +15,7 @@ static uint64_t newest_write; /* They are numbered from 1 on. */
 
 static uint64_t term_at(uint64_t index) { return index ? slots[index].entry->term : 0; }
 
-/* Puts a copy of an entry at the end, as a part of the newest write. */
+/* Appends a copy of an entry, as part of the newest write. */
 static void keep(uint64_t term, uint64_t kind, struct bytes command) {
   static uint64_t room;
   if (last_index + 1 >= room) {
@@ -35,7 +35,7 @@ static void put_entries(uint64_t after, uint64_t last) {
   for (uint64_t index = after + 1; index <= last; index++) put_entry(slots[index].entry);
 }
 
-/* Writes what has been kept since the log ended at `after`. It replaces whatever the disk has behind that. */
+/* Writes the entries after index `after`, replacing any that the disk has there. */
 static void save_entries(uint64_t after) {
   PUT(APPEND_ENTRIES, newest_write, after, last_index - after);
   put_entries(after, last_index);

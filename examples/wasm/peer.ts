@@ -1,7 +1,7 @@
 /** The Raft in raft.c, as a peer: `raft-sim fuzz --peer examples/wasm/peer.ts`. */
 import { wasmPeer, type WasmOptions } from 'raft-sim/host';
 
-/** What the numbers are with which messages begin, for reports. */
+/** The names of the leading numbers of each message, for reports. */
 const fields: WasmOptions['fields'] = {
   RequestVote: ['term', 'last', 'lastTerm'],
   RequestVoteReply: ['term', 'granted'],
@@ -12,7 +12,7 @@ const fields: WasmOptions['fields'] = {
 
 export default await wasmPeer({ module: new URL('./raft.wasm', import.meta.url), fields });
 
-/** The same with a mistake. */
+/** The same Raft with a planted bug. */
 export const votesTwice = await wasmPeer({
   module: new URL('./votes-twice.wasm', import.meta.url),
   fields,

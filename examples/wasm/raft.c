@@ -1,9 +1,9 @@
 /*
- * Raft: elections (§5.2), replication (§5.3), the commit rule (§5.4.2), and what has to be durable (figure 2). It has no
- * snapshots and no membership change.
+ * Raft: elections (§5.2), replication (§5.3), the commit rule (§5.4.2) and persistence (figure 2).
+ * It has no snapshots and no membership changes.
  *
- * An instance of this module is a server. It knows no clock and no network: raft-sim calls `step` with each thing that
- * happens, and gets back what to do about it.
+ * An instance of this module is one server. It has no clock and no network: raft-sim calls `step`
+ * with each input, and executes the effects that it returns.
  */
 #include "log.h"
 
@@ -12,7 +12,7 @@ enum { NOBODY, MOST_SERVERS = 64 };
 struct server {
   bool votes; /* in elections, and on what is committed */
   bool grants_vote;
-  bool is_busy;   /* Entries are on their way to it. */
+  bool is_busy;   /* Entries are in flight to it. */
   uint64_t match; /* Up to here its log is durable, and the same as ours. */
   uint64_t next;
 };
@@ -27,7 +27,7 @@ static struct server known[MOST_SERVERS + 1];
 
 /* --- Messages --- */
 
-/* All begin with the term of the sender. */
+/* Every message starts with the sender's term. */
 struct request_vote {
   uint64_t term, last_index, last_term;
 };
@@ -43,7 +43,7 @@ struct append_reply {
   uint64_t index; /* Up to here the logs agree; if it is not accepted, they may. */
 };
 
-/* Begins a message, which leaves when all writes so far are durable. Its `size` bytes have to follow. */
+/* Starts a message, sent once all earlier writes are durable. Its `size` bytes must follow. */
 static void begin_message(uint64_t to, enum message kind, uint64_t vote, uint64_t match, size_t size) {
   PUT(SEND, to, newest_write, kind, term, vote, match, size);
 }
@@ -74,7 +74,7 @@ static void restart_election_timer(void) {
   if (known[id].votes) PUT(SET_TIMER, ELECTION_TIMER, election_from, election_to);
 }
 
-/* Whoever sees a newer term follows in it (§5.1), and a candidate whoever leads its own (§5.2). */
+/* Steps down on a newer term (§5.1), or, as a candidate, for the leader of this term (§5.2). */
 static void follow(uint64_t newer) {
   if (role == LEADER) {
     PUT(CANCEL_TIMER, HEARTBEAT_TIMER);
@@ -137,14 +137,14 @@ static void on_append(uint64_t from, const struct append *message) {
   uint64_t index = message->prev_index;
   if (index > last_index) return reply(from, false, last_index);
   if (term_at(index) != message->prev_term) {
-    /* Skip the whole term: one message a term finds where the logs part, not one an entry. */
+    /* Skip the whole term, so that finding the divergence takes one message per term. */
     uint64_t wrong = term_at(index);
     while (index > commit_index && term_at(index) == wrong) index--;
     return reply(from, false, index);
   }
   const uint64_t *at = message->entries;
   uint64_t left = message->length;
-  /* What is here already stays, and so does all behind it: this message may be older than that. */
+  /* Keep matching entries and all after them: this message may be older than they are. */
   for (; left > 0 && index < last_index; left--, index++) {
     const uint64_t *next = at;
     if (take_entry(&next)->term != term_at(index + 1)) break;
@@ -169,7 +169,7 @@ static void on_append_reply(uint64_t from, const struct append_reply *message) {
   if (role != LEADER || message->term != term) return;
   follower->is_busy = false;
   if (message->is_accepted && message->index > follower->match) follower->match = message->index;
-  /* Replies may be old, but never go back behind what is known to match. */
+  /* A reply may be stale, so never go back before the index that is known to match. */
   uint64_t agreed = message->index > follower->match ? message->index : follower->match;
   if (!message->is_accepted || follower->next <= agreed) follower->next = agreed + 1;
   commit_as_leader();
@@ -238,7 +238,7 @@ static void on_vote(uint64_t from, const struct vote *vote) {
   count_votes();
 }
 
-/* --- What happens --- */
+/* --- Inputs --- */
 
 static void on_message(uint64_t from, enum message kind, const void *body) {
   uint64_t newer = *(const uint64_t *)body;
@@ -292,7 +292,7 @@ static void on_input(const uint64_t *at) {
   }
 }
 
-/* --- What raft-sim calls --- */
+/* --- Exports --- */
 
 uint64_t *EXPORT(buffer)(uint32_t size) { return input_of(size); }
 
@@ -304,7 +304,7 @@ const uint64_t *EXPORT(init)(const uint64_t *at, uint32_t size) {
   heartbeat = take(&at);
   no_op_on_election = take(&at);
   most_entries = take(&at);
-  take(&at); /* One message at a time is on its way to each follower. */
+  take(&at); /* One message at a time is in flight to each follower. */
   take(&at); /* There are no leases, which drifting clocks could break. */
   servers = take_list(&at).length;
   if (servers > MOST_SERVERS) FAIL("too many servers");

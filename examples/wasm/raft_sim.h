@@ -1,10 +1,11 @@
 /*
- * What a Raft in WebAssembly and raft-sim tell each other.
+ * The ABI between a Raft in WebAssembly and raft-sim.
  *
- * Every number is a uint64_t, little-endian. `bytes` are their length, then the bytes, filled up with zeros to a multiple
- * of eight. A list is its length, then its items. So nothing needs padding, and the structs below are the layout.
+ * Every number is a little-endian uint64_t. `bytes` is a length, then the bytes, padded with zeros
+ * to a multiple of eight. A list is its length, then its items. The structs below therefore need no
+ * padding, and describe the layout exactly.
  *
- * Times are virtual microseconds. Servers are numbered from 1; 0 is nobody. Indices of the log begin at 1.
+ * Times are virtual microseconds. Servers are numbered from 1; 0 means none. Log indexes start at 1.
  */
 #ifndef RAFT_SIM_H
 #define RAFT_SIM_H
@@ -19,19 +20,20 @@
 /*
  * The module exports its memory, and:
  *
- *   uint64_t *buffer(uint32_t size)          room for `size` bytes, into which the next input is written
+ *   uint64_t *buffer(uint32_t size)          a buffer of `size` bytes for the next input
  *   init(const uint64_t *start, uint32_t size)   a server starts; returns effects
- *   step(const uint64_t *input, uint32_t size)   something happens to it; returns effects
+ *   step(const uint64_t *input, uint32_t size)   handles an input; returns effects
  *   view(void)                               what the server shows: a struct view, then a struct progress for each
  *   entry(uint32_t index)                    one entry of its log, a struct entry
  *
- * Effects are their length in bytes, then one after the other. Whatever is returned may be overwritten by the next call.
+ * Effects are returned as their total length in bytes, then one after another. The next call may
+ * overwrite anything that was returned.
  */
 
-/* Ends the run: the server is broken. The report shows `text`. */
+/* Ends the run as a failure of the server. The report shows `text`. */
 IMPORT(fail) _Noreturn void raft_sim_fail(const char *text, size_t length);
 
-/* A random number. raft-sim draws it, so a run can be repeated. */
+/* A random number from raft-sim, so that the run can be replayed. */
 IMPORT(random) uint32_t raft_sim_random(void);
 
 struct entry {
@@ -49,18 +51,18 @@ enum { COMMAND, NO_OP };
  *   election timeout: from, to     set the election timer to this range
  *   heartbeat interval
  *   no-op on election              1: a new leader appends an empty entry
- *   most entries in a message
- *   most messages on their way to a follower
+ *   maximum entries in a message
+ *   maximum messages in flight to a follower
  *   clock drift, in ppm
  *   list of all servers
  *   list of those that vote
  *   list of the values of options  see `wasmPeer`
- *   term, vote                     from here on what is on the server's disk
+ *   term, vote                     this and the rest come from the server's disk
  *   snapshot: index, term, bytes   0, 0 and no bytes if there is none
- *   list of entries                those behind the snapshot
+ *   list of entries                those after the snapshot
  */
 
-/* The input of `step`: its type, then what stands beside it. */
+/* The input of `step`: its type, followed by the fields listed here. */
 enum input {
   MESSAGE = 1, /* from, kind, bytes */
   TIMER,       /* timer */
@@ -72,7 +74,7 @@ enum input {
 
 enum effect {
   SAVE_HARD_STATE = 1, /* token, term, vote */
-  APPEND_ENTRIES,      /* token, after, list of entries: they replace all that is behind index `after` */
+  APPEND_ENTRIES,      /* token, after, list of entries: they replace everything after index `after` */
   SAVE_SNAPSHOT,       /* token, index, term, bytes */
   SEND,                /* a struct send, then bytes: the message */
   SET_TIMER,           /* timer, from, to: fires once, after a time in this range */
@@ -84,10 +86,11 @@ enum effect {
 };
 
 /*
- * Writes are numbered 1, 2, 3, ... from each start of the server on: that is their token. A message leaves when the write that it
- * `requires` is durable, and never if the server crashes before.
+ * A write's token counts 1, 2, 3, ... from each start of the server. A message is sent once the write
+ * that it `requires` is durable, and never if the server crashes first.
  *
- * What a message claims about its sender is checked: that it is durable, and never contradicted. `term` 0: it claims nothing.
+ * raft-sim checks that what a message claims about its sender is durable and is never contradicted.
+ * A message with `term` 0 claims nothing.
  */
 struct send {
   uint64_t to;
@@ -126,7 +129,7 @@ struct view {
   uint64_t snapshot_term;
   uint64_t last_index;
   uint64_t last_term;
-  uint64_t servers; /* of how many there is a `struct progress` behind this: all if this one leads, else 0 */
+  uint64_t servers; /* the number of `struct progress` that follow: all servers if leader, else 0 */
 };
 
 /* What a leader knows of each server, from 1 on, itself included. */

@@ -1,4 +1,4 @@
-/* Reads inputs and writes effects in the layout of raft_sim.h. Nothing here knows of Raft. */
+/* Reads inputs and writes effects in the layout of raft_sim.h. Nothing here is specific to Raft. */
 #ifndef WIRE_H
 #define WIRE_H
 
@@ -8,11 +8,11 @@ enum { PAGE = 65536 };
 
 #define FAIL(text) raft_sim_fail(text, sizeof(text) - 1)
 
-extern uint8_t __heap_base; /* The linker puts it behind everything else. */
+extern uint8_t __heap_base; /* The linker puts it after everything else. */
 
 /*
- * Memory is never given back: a server lives for seconds, and its next start begins with a fresh one. A server that is to last
- * needs a real allocator.
+ * Memory is never freed: a server lives for seconds, and each restart gets fresh memory. A
+ * long-lived server needs a real allocator.
  */
 static void *allocate(size_t size) {
   static uintptr_t used;
@@ -25,7 +25,7 @@ static void *allocate(size_t size) {
   return (void *)begin;
 }
 
-/* Room for the next input. */
+/* The buffer for the next input. */
 static uint64_t *input_of(size_t size) {
   static uint64_t *words;
   static size_t room;
@@ -33,7 +33,7 @@ static uint64_t *input_of(size_t size) {
   return words;
 }
 
-/* Takes the next number of an input. */
+/* Reads the next number of an input. */
 static uint64_t take(const uint64_t **at) { return *(*at)++; }
 
 static size_t words_of(uint64_t length) { return (length + 7) / 8; }
@@ -64,14 +64,14 @@ static struct list take_list(const uint64_t **at) {
 
 static size_t size_of(const struct entry *entry) { return sizeof *entry + 8 * words_of(entry->length); }
 
-/* Takes an entry. It stays where it is. */
+/* Reads an entry, without copying it. */
 static const struct entry *take_entry(const uint64_t **at) {
   const struct entry *entry = (const void *)*at;
   *at += size_of(entry) / 8;
   return entry;
 }
 
-/* What is being written. */
+/* The output buffer. */
 static struct {
   uint64_t *words;
   size_t length;
@@ -92,7 +92,7 @@ static void put_words(const void *data, size_t words) {
   for (size_t i = 0; i < words; i++) put(((const uint64_t *)data)[i]);
 }
 
-/* Puts some numbers: PUT(SET_TIMER, ELECTION_TIMER, 150000, 300000). */
+/* Writes numbers: PUT(SET_TIMER, ELECTION_TIMER, 150000, 300000). */
 #define PUT(...) put_words((uint64_t[]){__VA_ARGS__}, sizeof((uint64_t[]){__VA_ARGS__}) / 8)
 
 static void put_bytes(struct bytes bytes) {

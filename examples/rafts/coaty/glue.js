@@ -1,4 +1,4 @@
-/** The port of etcd's RawNode, without the framework around it: its user keeps the log, sends messages and applies entries. */
+/** The port of etcd's RawNode, without its framework. The caller stores, sends and applies. */
 import { RaftConfig, StateType } from '@coaty/consensus.raft/ported/raft.js';
 import {
   ConfState,
@@ -16,13 +16,13 @@ const ROLES = { [StateType.StateLeader]: 'leader', [StateType.StateCandidate]: '
 /** @type {import('raft-sim/host').Boot} */
 export default function boot({ id, peers, disk: { saved }, send, store, apply }) {
   const storage = MemoryStorage.NewMemoryStorage();
-  // As its documentation recommends, the log begins behind a snapshot that names the servers.
+  // As its documentation recommends, the log starts after a snapshot that lists the servers.
   const confState = new ConfState({ voters: peers.map(String) });
   storage.ApplySnapshot(new Snapshot({ metadata: { index: 1, term: 1, confState } }));
   storage.Append((saved?.entries ?? []).map((entry) => new Entry(entry)));
   storage.SetHardState(new HardState(saved?.hardState ?? { term: 1, commit: 1 }));
   const limits = { maxSizePerMsg: 1e6, maxInflightMsgs: 256 };
-  // What its documentation suggests: few choices of a timeout mean many split votes.
+  // The value that its documentation suggests. Few possible timeouts cause many split votes.
   const timing = { electionTick: 10, heartbeatTick: 1 };
   const node = RawNode.NewRawNode(
     new RaftConfig({ id: String(id), storage, ...limits, ...timing }),
@@ -38,7 +38,7 @@ export default function boot({ id, peers, disk: { saved }, send, store, apply })
       if (!ready.hardState.isEmptyHardState()) storage.SetHardState(ready.hardState);
       const { hardState, ents } = storage;
       const durable = store('saved', { hardState, entries: ents.slice(1) });
-      // They leave when that is durable.
+      // The messages are sent once these writes are durable.
       for (const message of ready.messages) {
         send(Number(message.to), Object.assign({}, message, { type: MessageType[message.type] }));
       }

@@ -1,2 +1,2 @@
-/** The framework that the package's own layer above Raft builds on. */
+/** A stub for the framework that the package's layer above Raft imports. */
 export const Controller = Object;

@@ -1,4 +1,4 @@
-// A Gaggle that hears what it is told, and nothing else.
+// A single Gaggle server that receives only the messages that a script gives it.
 import ChannelInterface from 'gaggle/channels/channel-interface.js';
 import Gaggle from 'gaggle/lib/gaggle.js';
 
@@ -8,7 +8,7 @@ export function server() {
   const raft = new Gaggle({ id: 's', clusterSize: 3, channel });
   let sequence = 0;
   return {
-    /** The leader of `term` sends its whole log; an entry is called after its term: x1. */
+    /** The leader of `term` sends its whole log. An entry is named after its term: x1. */
     append(term, names, leaderCommit = -1) {
       const entries = names.map((data, index) => ({ index, term: Number(data.slice(1)), data }));
       const place = { prevLogIndex: -1, prevLogTerm: -1, entries, leaderCommit };

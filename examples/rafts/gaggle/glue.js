@@ -1,4 +1,4 @@
-/** Gaggle asks for a channel: here it is the simulator's network. It stores nothing, and asks nobody to. */
+/** Gaggle's channel is the simulator's network. Gaggle has no persistence and no hook for it. */
 import ChannelInterface from 'gaggle/channels/channel-interface.js';
 import Gaggle from 'gaggle/lib/gaggle.js';
 

@@ -4,6 +4,6 @@ import { hostRaft } from 'raft-sim/host';
 export default await hostRaft({
   entry: new URL('./glue.js', import.meta.url),
   name: 'gaggle',
-  // What checks its options can do without them.
+  // Its option validator works without these modules.
   stubs: { crypto: false, isemail: false, moment: false, net: false, path: false },
 });

@@ -1,4 +1,4 @@
-/** The same with a stored term and vote, which nobody asks of the glue: what still breaks has another reason. */
+/** Also persists the term and the vote, which Liferaft does not ask for, to expose other defects. */
 import boot from './glue.js';
 
 /** @type {import('raft-sim/host').Boot} */

@@ -1,4 +1,4 @@
-/** Liferaft stores its log in any LevelDB. Its term and its vote it does not store, and it asks nobody to. */
+/** Liferaft stores its log in any LevelDB. It has no persistence for its term and its vote. */
 import LifeRaft from '@markwylde/liferaft';
 import Log from '@markwylde/liferaft/log.js';
 import { committedOn, levelOn } from './level.js';

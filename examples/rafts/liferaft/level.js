@@ -1,4 +1,4 @@
-/** A LevelDB in memory, whose writes are done when the simulator's disk has them. */
+/** An in-memory LevelDB whose writes complete when they are durable on the simulator's disk. */
 import memdown from 'memdown';
 
 const nothing = () => {};

@@ -1,4 +1,5 @@
-// A Skiff of a cluster with `others`, whose log ends with entries of the terms `log`, and whose calls go to `send`.
+// One Skiff server in a cluster with `others`. Its log ends with entries of the terms in `log`, and
+// its calls go to `send`.
 import { EventEmitter } from 'node:events';
 import { once } from 'node:events';
 import Node from 'skiff-algorithm';

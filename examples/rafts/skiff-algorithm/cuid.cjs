@@ -1,2 +1,2 @@
-/** The package `cuid` asks the browser, or the computer, who it is. */
+/** Replaces the package `cuid`, which fingerprints the browser or the machine. */
 module.exports = () => `c${Math.random().toString(36).slice(2)}`;

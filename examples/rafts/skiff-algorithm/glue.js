@@ -1,4 +1,4 @@
-/** Skiff asks for a transport whose calls are answered, and for a store of its state and the service's. */
+/** Skiff needs a request/reply transport, and a store for its state and that of the service. */
 import { EventEmitter } from 'events';
 import Node from 'skiff-algorithm';
 import { persistenceOn } from './persistence.js';

@@ -1,4 +1,4 @@
-/** What Skiff asks of a store, on the simulator's disk. */
+/** Skiff's store interface, on the simulator's disk. */
 
 /** The state of a cluster that has been set up: its first leader, in term 1, has added the others. */
 function setUp({ id, peers }) {

@@ -1,4 +1,4 @@
-/** A Skiff that nobody else runs, and that hears what it is told. Its database stays when it is started again. */
+/** A single Skiff server, driven by a script. Its database survives a restart. */
 import { Duplex } from 'node:stream';
 import memdown from 'memdown';
 import Skiff from 'skiff';

@@ -1,4 +1,4 @@
-/** Skiff brings its own log and service, in any LevelDB, and takes any network of two streams. */
+/** Skiff has its own log and service in any LevelDB, and takes a network of two streams. */
 import { Duplex } from 'stream';
 import Skiff from 'skiff';
 import { levelOn } from './level.js';
@@ -30,7 +30,7 @@ export default function boot(runtime) {
       active: { node: () => active },
       passive: { node: () => passive, listening: () => true },
     },
-    // The service is a part of the database. What it is given ends with the entry that was committed last.
+    // The service is part of the database. What it receives ends with the last committed entry.
     db: levelOn(runtime, (operations) => {
       const given = operations.filter(({ key }) => String(key).includes('state'));
       const first = skiff._node._log._commitIndex - given.length + 1;
@@ -41,7 +41,7 @@ export default function boot(runtime) {
   });
   skiff.start(() => {});
   return {
-    // Snapshots are lost here: there is nobody who could apply them.
+    // Snapshots are dropped, because this adapter cannot apply them.
     receive: (_from, message) => message.action !== 'InstallSnapshot' && passive.push(message),
     propose: (value) =>
       skiff.is('leader') && void skiff.command({ type: 'put', key: 'x', value }, () => {}),

@@ -1,9 +1,9 @@
-/** A LevelDB in memory. All of it is one file on the simulator's disk, as a batch is written whole or not at all. */
+/** An in-memory LevelDB. It is one file on the simulator's disk, because batches are atomic. */
 import memdown from 'memdown';
 
 const nothing = () => {};
 
-/** `onBatch` hears what is about to be written, and returns what to do when that is durable. */
+/** `onBatch` receives each batch before it is written, and returns a callback for when it is durable. */
 export const levelOn = ({ disk, store }, onBatch) =>
   function open() {
     const level = memdown();

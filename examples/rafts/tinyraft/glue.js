@@ -1,4 +1,4 @@
-/** TinyRaft elects. To keep the term is left to its user. */
+/** TinyRaft only elects leaders. Its user must persist the term. */
 import TinyRaft from 'tinyraft';
 
 /** @type {import('raft-sim/host').Boot} */

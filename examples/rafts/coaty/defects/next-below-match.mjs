@@ -1,4 +1,4 @@
-// A late rejection sets the place to go on from back behind what the follower is known to hold.
+// A late rejection moves the next index back below what the follower is known to hold.
 import progress from '@coaty/consensus.raft/ported/tracker/progress.js';
 
 const follower = new progress.Progress({ match: 5, next: 6 });

@@ -1,4 +1,4 @@
-// Entries that conflict with the leader's stay: only what follows the last conflict is cut, and the first entry never is.
+// Conflicting entries stay: the log is cut only after the last conflict, and never at index 1.
 import { server } from '../alone.js';
 
 const follower = server();

@@ -1,4 +1,5 @@
-// A follower commits an entry that the leader never had: heartbeats name no entry before them, and it commits to its own end.
+// A follower commits an entry that the leader never had. Heartbeats name no previous entry, and
+// the follower commits to the end of its own log.
 import { server } from '../alone.js';
 
 const follower = server();

@@ -1,4 +1,4 @@
-// Two of three servers elect nobody: votes have to be more than half of the cluster, rounded up.
+// Two of three servers cannot elect a leader: votes must exceed half the cluster, rounded up.
 import gaggle from 'gaggle';
 
 const servers = ['a', 'b'].map((id) =>

@@ -1,4 +1,5 @@
-// A server that holds an entry votes for one whose log is empty: that reports the current term as the term of its last entry.
+// A server with an entry votes for a candidate with an empty log, because an empty log reports the
+// current term as the term of its last entry.
 import LifeRaft from '@markwylde/liferaft';
 import Log from '@markwylde/liferaft/log.js';
 import memdown from 'memdown';

@@ -1,4 +1,4 @@
-// A server that is told of an entry which it does not have either leaves a rejected promise, which ends the process.
+// A request for an entry that the server lacks causes an unhandled rejection, ending the process.
 import LifeRaft from '@markwylde/liferaft';
 import Log from '@markwylde/liferaft/log.js';
 import memdown from 'memdown';

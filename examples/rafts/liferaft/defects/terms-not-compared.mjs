@@ -1,4 +1,4 @@
-// A follower takes an entry that follows another than its own: it compares the index of the one before, and not its term.
+// A follower appends after a conflicting entry: it compares the previous index but not its term.
 import LifeRaft from '@markwylde/liferaft';
 import Log from '@markwylde/liferaft/log.js';
 import memdown from 'memdown';

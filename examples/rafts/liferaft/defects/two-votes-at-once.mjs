@@ -1,4 +1,4 @@
-// Two candidates that ask at the same time both get the vote: it is noted only after the log has been read.
+// Two concurrent candidates both get the vote, which is recorded only after the log has been read.
 import LifeRaft from '@markwylde/liferaft';
 import Log from '@markwylde/liferaft/log.js';
 import memdown from 'memdown';

@@ -6,7 +6,7 @@ const { node } = await server({
   others: ['a', 'b'],
   send(id, type, { entries, term }, done) {
     if (type === 'RequestVote') done(null, { term, voteGranted: true });
-    // One server answers once: to the new leader's first heartbeat, which was on its way when the client came.
+    // One server replies once, to the first heartbeat, which was in flight when the command arrived.
     if (type !== 'AppendEntries' || heartbeat !== null) return;
     heartbeat = entries;
     node.command('x', () => {});

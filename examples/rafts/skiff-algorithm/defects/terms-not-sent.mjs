@@ -1,4 +1,4 @@
-// A leader does not say of which term the entry before its own ones is, so a follower accepts what follows another entry.
+// A leader omits the term of the previous entry, so a follower appends after a conflicting one.
 import { server } from '../alone.js';
 
 const { call, applied } = await server({ others: ['a', 'b'], log: [1] });

@@ -1,4 +1,4 @@
-// A server that has voted for somebody refuses every other candidate, also in later terms.
+// A server that has voted once rejects every other candidate, even in later terms.
 import { server } from '../alone.js';
 
 const { call } = await server({ others: ['a', 'b'] });
