@@ -1,4 +1,4 @@
-/** Short-hands for the tests of raft/. */
+/** Helpers for the tests of raft/. */
 import { NONE, votersOnly } from '../../contract/index.ts';
 import type {
   Command,
@@ -36,12 +36,12 @@ export function configOf(size: number, changes: Partial<PeerConfig> = {}): PeerC
   };
 }
 
-/** Entries of the given terms; the command of each is `c` with its position, counted from `first`. */
+/** Entries of the given terms; each command is `c` plus its index, starting at `first`. */
 export function entriesOf(terms: readonly number[], first = 1): LogEntry[] {
   return terms.map((term, i) => ({ term, command: `c${first + i}` }));
 }
 
-/** A disk with a log of the given terms behind an optional snapshot; by default in the last of these terms. */
+/** A disk with entries of the given terms, after an optional snapshot. Default term: the last. */
 export function diskWith(
   terms: readonly number[],
   rest: { term?: number; votedFor?: PeerId; snapshot?: Snapshot } = {},
@@ -51,7 +51,7 @@ export function diskWith(
   return { term, votedFor, snapshot, entries: entriesOf(terms, (snapshot?.index ?? 0) + 1) };
 }
 
-/** What a modern Raft is told: the extensions given here, and no others. */
+/** The configuration of a modern Raft with only the given extensions. */
 export function modernConfig(
   size: number,
   extensions: Partial<Extensions>,
@@ -128,7 +128,7 @@ export function sent(effects: readonly RaftEffect[]): string[] {
   );
 }
 
-/** The effects that are no messages. */
+/** The effects other than sends. */
 export function unsent(effects: readonly RaftEffect[]): RaftEffect[] {
   return effects.filter(({ type }) => type !== 'send');
 }

@@ -1,17 +1,20 @@
 /**
- * A cluster for unit tests in which nothing happens by itself: the test fires a timer, delivers a message, completes a
- * write, crashes a server. Disks, held sends, timers and services are the simulator's, and every invariant is checked.
+ * A scripted cluster for unit tests. Nothing happens unless the test does it: fire a timer, deliver
+ * a message, complete a write, crash a server. Disks, timers and services are those of the
+ * simulator, and every invariant is checked after each action.
  */
-import type {
-  Command,
-  Peer,
-  PeerId,
-  PeerMessage,
-  PeerRequest,
-  PeerView,
+import {
+  plainMeaning,
+  type TimerMeaning,
+  type Command,
+  type Peer,
+  type PeerId,
+  type PeerMessage,
+  type PeerRequest,
+  type PeerView,
 } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { expectSafe, SafetyViolation } from '../property/expect-safe.ts';
+import { runForTest, SafetyViolation, throwIfFailed } from '../property/failure.ts';
 import { describeReason } from '../../record/format/reasons.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import type { ProposalOutcome } from '../../sim/node/step.ts';
@@ -26,50 +29,66 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Survival } from '../../sim/schedule/survival.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
 import { withDecisions } from '../../sim/write-down.ts';
-import { configOf, type ClusterOptions, type Selects, type Travelling } from './options.ts';
+import { Links, type Hold, type InFlightMessage, type MessageFilter } from './links.ts';
+import { clusterConfig, type ClusterOptions } from './options.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** An exchange of messages that has not ended after this many rounds never will. */
 const MAX_ROUNDS = 1_000;
 
+/** A server that has not won after this many attempts is not going to. */
+const MAX_ELECTION_ROUNDS = 12;
+
 /**
  * A cluster of servers that run `peer`, all started.
  *
- * Every method except the getters throws {@link SafetyViolation} if its action breaks a property, and RaftSimError
- * E_INAPPLICABLE if the action is not possible now.
+ * An action throws {@link SafetyViolation} if it violates an invariant, and RaftSimError
+ * E_INAPPLICABLE if it is not possible now.
  *
  * @example
  * const cluster = new Cluster(raft);
- * cluster.timeout(1);
- * cluster.settle();
- * cluster.view(1).role; // 'leader'
+ * cluster.elect(1);
+ * cluster.isolate(1);
+ * cluster.elect(2);
+ * cluster.heal();
+ * cluster.heartbeat(2);
+ * cluster.view(1).role; // 'follower'
  */
 export class Cluster<S, M extends PeerMessage> {
+  /** The ids of all servers, from 1. */
+  readonly servers: readonly PeerId[];
+  /** @internal Called with every message that `settle` or `release` considers. */
+  protected onMessage: ((message: Parameters<MessageFilter>[0]) => void) | null = null;
+  private readonly links: Links;
+  private stalled: readonly PeerId[] = [];
   private readonly simulation: Simulation<S, M>;
   private readonly peer: Peer<S, M>;
-  /** What the simulation executes: appending a decision makes it happen. `told` is everything that has happened. */
+  /** The decisions that the simulation executes. Requests bypass it, as interventions. */
   private readonly script: Decision[] = [];
-  private readonly told: Decision[] = [];
+  /** Every action so far, including requests. */
+  private readonly history: Decision[] = [];
 
   constructor(peer: Peer<S, M>, options: ClusterOptions = {}) {
     argumentsOf('Cluster').object('options', options);
     this.peer = peer;
     this.simulation = new Simulation<S, M>({
       peer,
-      config: configOf(options),
+      config: clusterConfig(options),
       seed: { high: 0, low: 0 },
       faults: [],
       strict: true,
       order: (world) => new DecisionOrder(world, this.script),
     });
+    this.servers = Array.from({ length: this.simulation.size }, (_, i) => i + 1);
+    this.links = new Links(this.servers);
   }
 
-  /** What a server's peer shows; for a server that is down, what it showed last. */
+  /** The view of a server; for a server that is down, its last view. */
   view(server: PeerId): PeerView {
     return this.node(server).view;
   }
 
-  /** The state of a server's peer; a mutable one is the object itself, and changes as the cluster goes on. */
+  /** The state of a server's peer. For a mutable peer this is the live object. */
   state(server: PeerId): S {
     return ownState(this.node(server).state);
   }
@@ -78,23 +97,33 @@ export class Cluster<S, M extends PeerMessage> {
     return this.node(server).up;
   }
 
+  /** Whether the server is up and considers itself the leader. */
+  isLeader(server: PeerId): boolean {
+    return this.isUp(server) && this.view(server).role === 'leader';
+  }
+
   /** The last index that a server's service has applied. */
   appliedIndex(server: PeerId): number {
     return this.node(server).service.appliedIndex;
   }
 
-  /** Everything that can happen next, as data for {@link make}. */
+  /** Everything that can happen next, as data for {@link execute}. */
   enabled(): Decision[] {
     return enabled(this.simulation).filter(isDecision);
   }
 
-  /** What goes on by itself: timers, writes, services, and messages in flight. */
+  /** What is pending: timers, writes, entries to apply and undelivered messages. */
   underWay(): Decision[] {
     return underWay(this.simulation);
   }
 
-  /** The messages in flight, link by link, oldest first. */
-  messages(): Travelling[] {
+  /** The messages in flight, link by link, oldest first. Those lost to a partition are omitted. */
+  messages(): InFlightMessage[] {
+    return this.undelivered().filter((message) => !this.links.wasLost(message));
+  }
+
+  /** @internal The same, including lost messages. */
+  protected undelivered(): InFlightMessage[] {
     return this.underWay().flatMap((decision) => {
       if (decision.do !== 'deliver') return [];
       const { from, to, kind, nth, says = '' } = decision;
@@ -107,15 +136,15 @@ export class Cluster<S, M extends PeerMessage> {
     server: PeerId,
     timer = this.node(server).timers.running('election') ?? 'election',
   ): void {
-    this.make({ do: 'timeout', node: server, timer });
+    this.execute({ do: 'timeout', node: server, timer });
   }
 
-  /** Proposes a command as a client. Returns the server's immediate answer, or null if it answers later. */
+  /** Proposes a command. Returns the server's immediate answer, or null if it answers later. */
   propose(server: PeerId, command: Command): ProposalOutcome | null {
     return this.request({ do: 'propose', node: server, command });
   }
 
-  /** Asks for anything else that the peer handles, as a client or an operator. Returns the immediate answer, or null. */
+  /** Makes another request, such as a read or a transfer. Returns the immediate answer, or null. */
   ask(server: PeerId, request: PeerRequest): ProposalOutcome | null {
     return this.request({ do: 'ask', node: server, request });
   }
@@ -124,79 +153,209 @@ export class Cluster<S, M extends PeerMessage> {
     this.check(decision);
     const { do: kind, ...what } = decision;
     const outcome = this.simulation.intervene({ kind, ...what } as Intervention);
-    this.note(decision);
+    this.record(decision);
     return outcome;
   }
 
   /** Completes a server's oldest write and releases the messages that waited for it. */
   persist(server: PeerId): void {
-    this.make({ do: 'persist', node: server });
+    this.execute({ do: 'persist', node: server });
   }
 
   /** Lets a server's service apply the entries it was given. */
   apply(server: PeerId): void {
-    this.make({ do: 'apply', node: server });
+    this.execute({ do: 'apply', node: server });
   }
 
   /** Lets a server's service capture a snapshot, after which the log up to there may be dropped. */
   snapshot(server: PeerId): void {
-    this.make({ do: 'snapshot', node: server });
+    this.execute({ do: 'snapshot', node: server });
   }
 
-  /** Delivers a message; `nth` is its place among the messages of its kind on its link. */
-  deliver({ from, to, kind, nth }: Omit<Travelling, 'says'>): void {
-    this.make({ do: 'deliver', from, to, kind, nth });
+  /** Delivers a message, ignoring partitions and holds. `nth` counts its kind on its link. */
+  deliver({ from, to, kind, nth }: Omit<InFlightMessage, 'says'>): void {
+    this.execute({ do: 'deliver', from, to, kind, nth });
   }
 
   /** Crashes a server. `survival` says which of its unfinished writes reach the disk. Default: none. */
   crash(server: PeerId, { writes, torn }: Survival = { writes: 0, torn: null }): void {
-    this.make({ do: 'crash', node: server, writes, torn });
+    this.execute({ do: 'crash', node: server, writes, torn });
   }
 
   restart(server: PeerId): void {
-    this.make({ do: 'restart', node: server });
+    this.execute({ do: 'restart', node: server });
   }
 
-  /** Breaks the connection between two servers. What it carries is lost, and both are told. */
+  /** Breaks the connection between two servers. Its messages are lost; both ends are notified. */
   disconnect(one: PeerId, other: PeerId): void {
-    this.make({ do: 'disconnect', node: one, other });
+    this.execute({ do: 'disconnect', node: one, other });
   }
 
   /**
-   * Completes writes, lets services apply, sends what peers batch and delivers messages, until only timers remain, messages
-   * for which `isLost` returns true, and the writes of servers whose disks are `stalled`.
+   * Partitions the network, replacing any earlier partition: only servers of the same group reach
+   * each other, and a server in no group is isolated. A message is lost if its link is cut
+   * when the cluster first tries to deliver it.
    */
-  settle(isLost: Selects = () => false, stalled: readonly PeerId[] = []): void {
+  partition(...groups: readonly (readonly PeerId[])[]): void {
+    for (const group of groups) argumentsOf('partition').list('group', group);
+    const listed = groups.flat();
+    for (const server of listed) this.node(server);
+    const isDisjoint = new Set(listed).size === listed.length;
+    argumentsOf('partition').that('groups', JSON.stringify(groups), isDisjoint, 'each server once');
+    this.links.partition(groups);
+    this.resetBlockedConnections();
+  }
+
+  /** Partitions the network so that each of `servers` is alone and the others stay connected. */
+  isolate(...servers: readonly PeerId[]): void {
+    for (const server of servers) this.node(server);
+    this.partition(this.servers.filter((server) => !servers.includes(server)));
+  }
+
+  /** Ends the partition. Lost messages stay lost, and holds stay in effect. */
+  heal(): void {
+    this.partition(this.servers);
+  }
+
+  /** Whether no partition separates the two servers. */
+  reaches(from: PeerId, to: PeerId): boolean {
+    for (const server of [from, to]) this.node(server);
+    return this.links.reaches(from, to);
+  }
+
+  /** Keeps matching messages in flight until {@link release}. A later partition spares them. */
+  hold(filter: MessageFilter): Hold {
+    argumentsOf('hold').function('filter', filter);
+    const hold = { filter };
+    this.links.holds.add(hold);
+    return hold;
+  }
+
+  /** Ends a hold, or all holds. Delivers the messages, by default oldest first, and settles. */
+  release(hold?: Hold, { newestFirst = false }: { readonly newestFirst?: boolean } = {}): void {
+    const { holds } = this.links;
+    if (hold === undefined) holds.clear();
+    else argumentsOf('release').that('hold', hold, holds.delete(hold), 'a hold that is in effect');
+    const released = this.undelivered().filter((message) => !this.isStopped(message));
+    if (newestFirst) released.reverse();
+    for (const message of released) this.deliver(message);
+    this.settle();
+  }
+
+  /** Stalls the disks of exactly these servers: `settle` completes none of their writes. */
+  stall(...servers: readonly PeerId[]): void {
+    for (const server of servers) this.node(server);
+    this.stalled = servers;
+  }
+
+  /**
+   * Lets a whole election timeout pass at one server: fires its other timers, such as that of a
+   * lease, and then its election timer. Returns false, and fires nothing, if it has no such timer.
+   */
+  electionTimeout(server: PeerId): boolean {
+    if (!this.runningTimers(server).some(({ meaning }) => meaning === 'election')) return false;
+    this.fireTimers(server, (meaning) => meaning !== 'election');
+    this.fireTimers(server, (meaning) => meaning === 'election');
+    return true;
+  }
+
+  /** Lets the server time out and settles, up to `times` times or until it is the leader. */
+  campaign(server: PeerId, times = 1): void {
+    argumentsOf('campaign').integer('times', times, 1);
+    for (let i = 0; i < times && !this.isLeader(server); i++) {
+      this.electionTimeout(server);
+      this.settle();
+    }
+  }
+
+  /** Makes the server the leader. Throws RaftSimError E_INAPPLICABLE if it cannot win. */
+  elect(server: PeerId): void {
+    if (this.tryElect(server)) return;
+    throw new RaftSimError('E_INAPPLICABLE', {
+      source: 'elect',
+      found: `no victory in ${MAX_ELECTION_ROUNDS} attempts`,
+      expected: `n${server} to lead`,
+      message: `elect: n${server} did not win an election in ${MAX_ELECTION_ROUNDS} attempts`,
+      hint: 'It must be up, reach a majority and have an up-to-date log.',
+    });
+  }
+
+  /** Like {@link elect}, but returns whether the server has won. */
+  tryElect(server: PeerId): boolean {
+    // A deposed leader believes that it leads until another server replies to it.
+    if (this.isLeader(server)) this.heartbeat(server);
+    for (let round = 0; round < MAX_ELECTION_ROUNDS && !this.isLeader(server); round++) {
+      this.campaign(server, 2);
+      if (!this.isLeader(server)) this.timeOutVoters(server);
+    }
+    return this.isLeader(server);
+  }
+
+  /**
+   * With pre-votes or leases, voters reject a candidate until they have timed out themselves. All
+   * links are cut meanwhile, so that none of them wins.
+   */
+  private timeOutVoters(candidate: PeerId): void {
+    const { sides } = this.links;
+    this.links.partition([]);
+    try {
+      for (const server of this.servers) if (server !== candidate) this.campaign(server);
+    } finally {
+      this.links.sides = sides;
+    }
+    this.resetBlockedConnections();
+  }
+
+  /** Fires the server's heartbeat timers, if it has any, and settles; `times` times. */
+  heartbeat(server: PeerId, times = 1): void {
+    argumentsOf('heartbeat').integer('times', times, 1);
+    for (let i = 0; i < times; i++) {
+      this.fireTimers(server, (meaning) => meaning === 'heartbeat');
+      this.settle();
+    }
+  }
+
+  /**
+   * Completes writes, applies entries, flushes batches and delivers messages until only timers
+   * remain. It skips lost and held messages and stalled disks. For this call only, it also skips
+   * the messages that match `isLost` and the disks of the `stalled` servers.
+   */
+  settle(isLost: MessageFilter = () => false, stalled: readonly PeerId[] = []): void {
     for (let round = 0; round < MAX_ROUNDS; round++) {
-      const next = this.underWay().filter((decision) => this.isUnderWay(decision, isLost, stalled));
+      const next = this.underWay().filter((decision) => this.isDue(decision, isLost, stalled));
       if (next.length === 0) return;
       for (const decision of next) {
         // An earlier decision of this round may have made it impossible.
-        if (refusal(this.simulation, decision) === null) this.make(decision);
+        if (refusal(this.simulation, decision) === null) this.execute(decision);
       }
     }
     throw new RaftSimError('E_INAPPLICABLE', {
       source: 'settle',
       found: `messages after ${MAX_ROUNDS} rounds`,
-      expected: 'servers that come to rest until a timer runs out',
+      expected: 'servers that come to rest until a timer fires',
     });
   }
 
   /** Executes `decision`, one of {@link enabled}. */
-  make(decision: Decision): void {
+  execute(decision: Decision): void {
     if (decision.do === 'propose' || decision.do === 'ask') return void this.request(decision);
     this.check(decision);
     this.script.push(decision);
-    // Servers are told of a broken connection in events of their own.
+    // Servers learn of a broken connection in separate events.
     do this.simulation.runTo(this.simulation.position + 1);
     while (this.simulation.queue.size > 0 && !this.simulation.ended);
-    this.note(decision);
+    this.record(decision);
   }
 
-  /** Everything that has happened, as a schedule: for `simulate`, or for a file that every command reads. */
+  /** @deprecated Use `execute`. */
+  make(decision: Decision): void {
+    this.execute(decision);
+  }
+
+  /** Everything that has happened, as a schedule for `simulate` or `recordSchedule`. */
   schedule(): Schedule {
     const { config, seed } = this.simulation;
-    return withDecisions({ scenario: 'workbench', seed, config, faults: [] }, this.told, false);
+    return withDecisions({ scenario: 'workbench', seed, config, faults: [] }, this.history, false);
   }
 
   private node(server: PeerId): Simulation<S, M>['nodes'][number] {
@@ -205,21 +364,54 @@ export class Cluster<S, M extends PeerMessage> {
     throw new RangeError(`server ${server}: expected 1 to ${this.simulation.size}`);
   }
 
-  private isUnderWay(decision: Decision, isLost: Selects, stalled: readonly PeerId[]): boolean {
+  private isDue(decision: Decision, isLost: MessageFilter, stalled: readonly PeerId[]): boolean {
     switch (decision.do) {
       case 'persist':
-        return !stalled.includes(decision.node);
+        return !stalled.includes(decision.node) && !this.stalled.includes(decision.node);
       case 'apply':
         return true;
       case 'timeout':
         return this.node(decision.node).timers.isImminent(decision.timer);
       case 'deliver': {
         const { from, to, kind, nth, says = '' } = decision;
-        return !isLost({ from, to, kind, nth, says });
+        return !this.isStopped({ from, to, kind, nth, says }, isLost);
       }
       default:
         return false;
     }
+  }
+
+  private isStopped(bare: InFlightMessage, isLost?: MessageFilter): boolean {
+    const message = { ...bare, meaning: this.peer.kinds?.[bare.kind] ?? null };
+    this.onMessage?.(message);
+    if (isLost?.(message)) return true;
+    return this.links.stops(message);
+  }
+
+  /** A lost message blocks its connection, so break it once the two ends reach each other again. */
+  private resetBlockedConnections(): void {
+    if (this.simulation.config.network.transport !== 'connections') return;
+    const pairs = this.links.blockedPairs(this.undelivered());
+    for (const [one, other] of pairs) this.disconnect(one, other);
+  }
+
+  /** Fires the matching timers of a server, except those that an earlier one cancels. */
+  private fireTimers(server: PeerId, matches: (meaning: TimerMeaning | null) => boolean): void {
+    for (const { timer, meaning } of this.runningTimers(server)) {
+      if (!matches(meaning)) continue;
+      const isRunning = this.runningTimers(server).some((each) => each.timer === timer);
+      if (isRunning) this.timeout(server, timer);
+    }
+  }
+
+  private runningTimers(server: PeerId): { timer: string; meaning: TimerMeaning | null }[] {
+    this.node(server);
+    return this.underWay().flatMap((decision) => {
+      if (decision.do !== 'timeout' || decision.node !== server) return [];
+      const { timer } = decision;
+      const meaning = this.peer.timer === undefined ? plainMeaning(timer) : this.peer.timer(timer);
+      return [{ timer, meaning }];
+    });
   }
 
   /** Throws if `decision` is not possible. */
@@ -237,12 +429,12 @@ export class Cluster<S, M extends PeerMessage> {
     });
   }
 
-  /** Records what happened. If it broke a property, throws with the story of the whole run, where there is one. */
-  private note(decision: Decision): void {
-    this.told.push(decision);
+  /** Records an action. If it violated an invariant, throws with a counterexample if possible. */
+  private record(decision: Decision): void {
+    this.history.push(decision);
     const { violation } = this.simulation;
     if (violation === null) return;
-    expectSafe(this.peer, this.schedule());
+    throwIfFailed(runForTest(this.peer, this.schedule()));
     throw new SafetyViolation(summarise(this.simulation), violation);
   }
 }

@@ -1,9 +1,9 @@
 /**
- * The rules of the contract between a peer and the world, as cases for any test runner. They run the peer in small clusters
- * under faults and check the effects it asks for. `expectSafe` checks whether its protocol is correct.
+ * The contract between a peer and the simulator, as cases for any test runner. They run the peer in
+ * small clusters under faults and check its effects. They do not check that its protocol is correct.
  */
 import type { Peer, PeerMessage } from '../../contract/index.ts';
-import { SafetyViolation } from '../property/expect-safe.ts';
+import { SafetyViolation } from '../property/failure.ts';
 import { suited } from '../../sim/faults/suited.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
@@ -13,13 +13,13 @@ import { simulate } from '../../sim/simulate.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export interface ContractCase {
-  /** What the peer does if it keeps the rule, worded as a test name. */
+  /** A test name. Conformance `deviations` refer to it, so it must not change. */
   readonly name: string;
   /** Throws {@link SafetyViolation} if the peer breaks the rule, or Error if two identical runs differ. */
   check(): void;
 }
 
-/** Codes of the contract, and of the rules about applying, which are Raft's. */
+/** The violation codes of the contract, and of Raft's invariants about applying entries. */
 type Code = ContractFinding['code'] | 'applied-again' | 'left-out' | 'beyond-commit-index';
 
 const RULES: Readonly<Record<string, readonly Code[]>> = {
@@ -62,7 +62,7 @@ export function contractCases<S, M extends PeerMessage>(
   argumentsOf('contractCases').object('peer', peer).integer('runs', runs, 1);
   let results: readonly RunResult[] | null = null;
   const run = (low: number): RunResult =>
-    runSchedule(peer, scheduleOf(peer, low), { strict: true });
+    runSchedule(peer, contractSchedule(peer, low), { strict: true });
   const all = (): readonly RunResult[] =>
     (results ??= Array.from({ length: runs }, (_, i) => run(i + 1)));
   const rules = Object.entries(RULES).map(([name, codes]): ContractCase => {
@@ -77,7 +77,7 @@ export function contractCases<S, M extends PeerMessage>(
     };
   });
   const { states = 'immutable' } = peer;
-  // Whatever else has a part in it is not the same again.
+  // A peer that declares itself unrepeatable is exempt from this case.
   const repeated: ContractCase[] = [
     {
       name: 'does the same again when it is given the same',
@@ -85,7 +85,7 @@ export function contractCases<S, M extends PeerMessage>(
         all().forEach(({ hash }, i) => {
           if (run(i + 1).hash !== hash) {
             throw new Error(
-              `seed ${i + 1} went another way the second time: ${peer.name} is impure`,
+              `seed ${i + 1} gave another run the second time: ${peer.name} is impure`,
             );
           }
         });
@@ -97,9 +97,11 @@ export function contractCases<S, M extends PeerMessage>(
       name: 'comes back to an earlier state, and goes on from there as it did',
       check: () => {
         all().forEach(({ hash, events }, i) => {
-          if (hashBehindReturn(peer, scheduleOf(peer, i + 1), Math.floor(events / 2)) !== hash) {
+          if (
+            hashAfterRestore(peer, contractSchedule(peer, i + 1), Math.floor(events / 2)) !== hash
+          ) {
             throw new Error(
-              `seed ${i + 1} went another way after a return: \`save\` leaves something out, or \`restore\` does`,
+              `seed ${i + 1} gave another run after a checkpoint: \`save\` or \`restore\` omits some state`,
             );
           }
         });
@@ -113,14 +115,14 @@ export function contractCases<S, M extends PeerMessage>(
   ];
 }
 
-function scheduleOf(peer: Pick<Peer, 'inputs'>, low: number): Schedule {
+function contractSchedule(peer: Pick<Peer, 'inputs'>, low: number): Schedule {
   const seed = { high: 0, low };
   const drawn = suited(peer, seed, drawSwarm(seed, 3, EVERYTHING));
   return { scenario: 'contract', seed, ...drawn };
 }
 
 /** Runs to the end, returns to `position`, and runs to the end again. */
-function hashBehindReturn<S, M extends PeerMessage>(
+function hashAfterRestore<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
   position: number,

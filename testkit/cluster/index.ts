@@ -1,6 +1,7 @@
-/** Unit tests for a peer, under any test runner: a cluster driven by hand, and the rules of the contract as cases. */
+/** `raft-sim/testing`: a scripted cluster and the contract cases, for any test runner. */
 export { Cluster } from './cluster.ts';
-export type { ClusterOptions, Travelling } from './options.ts';
+export type { ClusterOptions } from './options.ts';
+export type { Hold, InFlightMessage, MessageFilter, Travelling } from './links.ts';
 export { contractCases } from './contract-cases.ts';
 export type { ContractCase } from './contract-cases.ts';
 export * from '../../raft/messages/messages.ts';

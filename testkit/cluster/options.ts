@@ -1,32 +1,30 @@
-/** The cluster that a unit test asks for, and what it shows. */
+/** The options of a scripted cluster. */
+import type { OptionValues } from '../../contract/index.ts';
 import {
   CALM_CONFIG,
   type Bootstrap,
   type SimulationConfig,
   type Transport,
 } from '../../sim/schedule/config.ts';
-import type { MessageName } from '../../sim/schedule/decision.ts';
-
-/** A message on its way. */
-export type Travelling = Required<MessageName>;
-
-export type Selects = (message: Travelling) => boolean;
 
 export interface ClusterOptions {
   /** Number of servers, 1 to 15. Default: 3. */
   readonly servers?: number;
-  /** Who votes and who learns at first. Default: every server votes. */
+  /** The initial voters and learners. Default: every server votes. */
   readonly bootstrap?: Bootstrap;
   /** Overrides for the peers' default configuration. */
   readonly raft?: Partial<SimulationConfig['raft']>;
-  /** What carries the messages. Default: datagrams, each by itself. */
+  /** Values for the peer's own options (`Peer.options`). Default: the peer's defaults. */
+  readonly options?: OptionValues;
+  /** How messages travel. Default: as independent datagrams. */
   readonly transport?: Transport;
 }
 
-export function configOf({
+export function clusterConfig({
   servers = 3,
   bootstrap,
   raft = {},
+  options,
   transport,
 }: ClusterOptions): SimulationConfig {
   return {
@@ -38,5 +36,6 @@ export function configOf({
     raft: { ...CALM_CONFIG.raft, ...raft },
     network: { ...CALM_CONFIG.network, transport },
     clients: { ...CALM_CONFIG.clients, count: 0 },
+    ...(options === undefined ? {} : { options }),
   };
 }

@@ -1,60 +1,63 @@
-/** The suite as data: each case says what it claims, where the literature does, and how to check it. */
+/** The conformance suite as a list of cases, and its outcome as a table. */
 import type { Peer, PeerMessage } from '../../contract/index.ts';
-import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
-import { contractCases } from '../cluster/index.ts';
-import { DrivenCluster } from './driven/driven-cluster.ts';
-import { FACTS } from './facts/index.ts';
-import { whatIsMissing, type Feature } from './driven/features.ts';
-import { play, SCENARIOS } from './scenarios/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { describeValue, didYouMean, RaftSimError, printable } from '../../lib/errors.ts';
+import { contractCases } from '../cluster/index.ts';
+import { FactCluster } from './fact-cluster.ts';
+import { FACTS } from './facts/index.ts';
+import { whatIsMissing, type Feature } from './features.ts';
+import { play, SCENARIOS } from './scenarios.ts';
 
 /**
- * What a case is about. `contract`: the rules between any peer and the simulator. `facts`: what a Raft does in one situation.
- * `scenarios`: a cluster under load and faults, which has to come back.
+ * The kind of a case. `contract`: the contract between any peer and the simulator. `facts`: what a
+ * Raft does in one situation. `scenarios`: recovery from faults under load.
  */
 export type Tier = 'contract' | 'facts' | 'scenarios';
 
 export interface ConformanceOptions {
   /**
-   * Where the peer differs, on purpose or for now: the title of a case, and the reason. Such a case fails as soon as the peer
-   * passes it, so the list stays true.
+   * The cases that the peer is known to fail, by title, each with the reason. Such a case fails
+   * once the peer passes it, which keeps the list accurate.
    */
   readonly deviations?: Readonly<Record<string, string>>;
-  /** What the peer lacks although it declares it, as a WebAssembly module does whose kinds of message are given. */
+  /**
+   * Features that the peer declares but lacks. A WebAssembly module, for example, has a fixed list
+   * of message kinds.
+   */
   readonly lacks?: readonly Feature[];
 }
 
 export interface ConformanceCase {
-  /** For test runners: the title and its source, behind `deviates` or `missing` where that is so. */
+  /** The test name: the title and its source, prefixed with `deviates` or `missing` if so. */
   readonly name: string;
   /** What every Raft does. */
   readonly title: string;
   readonly tier: Tier;
-  /** Where that is said: `Raft` is the paper, `Dissertation` Ongaro's. */
+  /** The citation: `Raft` is the paper, `Dissertation` is Ongaro's. */
   readonly source: string;
-  /** What a peer must have for it, besides elections and a log. */
+  /** The features required besides elections and a log. */
   readonly needs: readonly Feature[];
-  /** How it is to end. `missing`: the peer lacks what it needs, so nothing is checked. */
+  /** The expected outcome. `missing`: the peer lacks a feature, so nothing is checked. */
   readonly expected: 'passes' | 'deviates' | 'missing';
-  /** Why it is not to pass: what it needs, or the reason of the deviation. Empty if it is. */
+  /** The missing feature or the reason for the deviation. Empty if the case should pass. */
   readonly why: string;
   /**
-   * Throws if the peer does otherwise, or if it passes in spite of a deviation. A missing case
-   * checks nothing; as a test function of Vitest or node:test, it skips its test.
+   * Throws if the peer fails the case, or passes it despite a deviation. A missing case checks
+   * nothing; as a test function of Vitest or node:test, it skips its test.
    */
   readonly check: () => void;
 }
 
 type Claim = Omit<ConformanceCase, 'name' | 'expected' | 'why'>;
 
-/** Facts are driven by hand, one event after the other. */
-const BY_HAND: readonly Feature[] = ['time by order', 'timers by meaning'];
+/** Facts run on a scripted cluster, which has no clock and finds timers by their meaning. */
+const SCRIPTED: readonly Feature[] = ['time by order', 'timers by meaning'];
 
 /**
- * How far `peer` is a Raft, as cases for any test runner. Throws RaftSimError E_USAGE if a deviation is none of a case that is
- * checked.
+ * The Raft conformance suite for `peer`, as cases for any test runner. Throws RaftSimError E_USAGE
+ * if a deviation names no checked case.
  *
- * To run them as tests use {@link testConformance}, which skips missing cases in Jest too.
+ * To run them as tests, use {@link testConformance}, which skips missing cases in Jest too.
  */
 export function conformanceCases<S, M extends PeerMessage>(
   peer: Peer<S, M>,
@@ -64,9 +67,9 @@ export function conformanceCases<S, M extends PeerMessage>(
     .object('peer', peer)
     .object('deviations', deviations)
     .list('lacks', lacks);
-  // What it is made of does not matter here.
+  // The types of its states and messages do not matter here.
   const any = peer as Peer;
-  const cases = claimsOf(any).map((claim) => {
+  const cases = listClaims(any).map((claim) => {
     const missing = whatIsMissing(any, claim.needs, lacks);
     if (missing !== null) return missingCase(claim, missing);
     const reason = deviations[claim.title];
@@ -110,7 +113,7 @@ export function testConformance<S, M extends PeerMessage>(
   }
 }
 
-function claimsOf(peer: Peer): readonly Claim[] {
+function listClaims(peer: Peer): readonly Claim[] {
   return [
     ...contractCases(peer).map((rule): Claim => {
       const check = (): void => rule.check();
@@ -118,8 +121,8 @@ function claimsOf(peer: Peer): readonly Claim[] {
     }),
     ...FACTS.map((fact): Claim => {
       const { name, source, needs = [] } = fact;
-      const check = (): void => fact.play(new DrivenCluster(peer, fact.cluster));
-      return { title: name, tier: 'facts', source, needs: [...BY_HAND, ...needs], check };
+      const check = (): void => fact.play(new FactCluster(peer, fact.cluster));
+      return { title: name, tier: 'facts', source, needs: [...SCRIPTED, ...needs], check };
     }),
     ...SCENARIOS.map((scenario): Claim => {
       const { name, source, needs = [] } = scenario;
@@ -160,4 +163,50 @@ function expectFailure({ title, check }: Claim): void {
     return;
   }
   throw new Error(`the peer passes "${title}": remove it from the deviations`);
+}
+
+export interface ConformanceOutcome extends Pick<ConformanceCase, 'title' | 'tier' | 'source'> {
+  readonly outcome: 'passes' | 'deviates' | 'missing' | 'fails';
+  /** The reason for a deviation, the missing feature, or the error. Empty if the case passes. */
+  readonly why: string;
+}
+
+/**
+ * Checks all cases and returns how each ended.
+ *
+ * @example
+ * console.log(printConformance(checkConformance(mine)));
+ */
+export function checkConformance<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  options: ConformanceOptions = {},
+): readonly ConformanceOutcome[] {
+  return conformanceCases(peer, options).map((each) => {
+    const { title, tier, source } = each;
+    return { title, tier, source, ...checkCase(each) };
+  });
+}
+
+function checkCase(each: ConformanceCase): Pick<ConformanceOutcome, 'outcome' | 'why'> {
+  try {
+    each.check();
+    return { outcome: each.expected, why: each.why };
+  } catch (error) {
+    const [first = ''] = String(error instanceof Error ? error.message : error).split('\n');
+    return { outcome: 'fails', why: printable(first, 300) };
+  }
+}
+
+/** The outcomes as text: one line for each case, with the reason unless it passes, then totals. */
+export function printConformance(outcomes: readonly ConformanceOutcome[]): string {
+  argumentsOf('printConformance').list('outcomes', outcomes);
+  const width = Math.max(0, ...outcomes.map(({ source }) => source.length));
+  const rows = outcomes.map(({ outcome, source, title, why }) => {
+    const reason = why === '' ? '' : ` (${why})`;
+    return `${outcome.padEnd(8)}  ${source.padEnd(width)}  ${title}${reason}`;
+  });
+  const totals = (['passes', 'deviates', 'missing', 'fails'] as const).map(
+    (each) => `${outcomes.filter(({ outcome }) => outcome === each).length} ${each}`,
+  );
+  return [...rows, totals.join(', ')].join('\n');
 }

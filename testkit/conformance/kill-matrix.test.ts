@@ -4,7 +4,7 @@ import type { Peer } from '../../contract/index.ts';
 import { CATALOGUE } from '../../scenarios/bugs/index.ts';
 import { leading } from '../../test/tier.ts';
 import { conformanceCases } from './index.ts';
-import { MISTAKES } from './testing/mistakes.ts';
+import { MISTAKES } from './testing.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 
 /** What each planted bug contradicts: cases that are there for it. Most contradict others as well. */

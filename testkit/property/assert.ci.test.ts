@@ -4,8 +4,9 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { emptySchedule } from './schedules/calm.ts';
-import { expectSafe, type SafetyViolation } from './expect-safe.ts';
+import { emptySchedule } from './schedules/empty.ts';
+import { expectSafe } from './expect-safe.ts';
+import { summariseSchedule, type SafetyViolation } from './failure.ts';
 import { recordSchedule, schedulesFrom } from './recorded.ts';
 import { schedules } from './schedules/schedules.ts';
 import { simulate } from './simulate.ts';
@@ -45,7 +46,7 @@ describe('a failure', () => {
       fc.assert(votes().property, { seed: 3, numRuns: 1_000, includeErrorInReport: true });
     });
     expect(report).toContain(error.message);
-    expect(report).toContain(JSON.stringify(SHRUNK));
+    expect(report).toContain(`Counterexample: [${summariseSchedule(SHRUNK)}]`);
     expect(report).toContain(`path: "${FAILED.counterexamplePath}"`);
   });
 

@@ -1,18 +1,38 @@
 /** Runs the examples as users do: with their own runners, in separate processes. */
 import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from '@jest/globals';
+import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve as absolute } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { PACKAGE } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
+/** A project with the built package installed, and a copy of the examples. */
+const root = temporaryFolder();
+
+beforeAll(() => {
+  const installed = join(root, 'node_modules/raft-sim');
+  mkdirSync(installed, { recursive: true });
+  for (const name of readdirSync('node_modules').filter((each) => !each.startsWith('.'))) {
+    symlinkSync(absolute('node_modules', name), join(root, 'node_modules', name));
+  }
+  for (const name of ['dist', 'package.json']) {
+    cpSync(join(PACKAGE, name), join(installed, name), { recursive: true });
+  }
+  for (const name of ['jest', 'vitest', 'node-test', 'double-vote.ts']) {
+    cpSync(join('examples', name), join(root, 'examples', name), { recursive: true });
+  }
+  writeFileSync(join(root, 'package.json'), '{"type":"module"}');
+});
+
 /** Where the runners keep their caches. */
 const caches = temporaryFolder();
 
-/** The commands behind `npx jest` and the like, without npx's second of start-up. */
+/** The programs that `npx jest` and the like start. Calling them directly saves a second. */
 const PROGRAMS: readonly (readonly [string, readonly string[]])[] = [
   ['npx jest ', ['node_modules/jest/bin/jest.js']],
   ['npx vitest ', ['node_modules/vitest/vitest.mjs']],
+  ['npx --no -- raft-sim ', ['node_modules/raft-sim/dist/cli/main.js']],
   ['node ', []],
 ];
 
@@ -36,7 +56,7 @@ function run(command: string): Promise<Outcome> {
   });
 }
 
-describe('examples of a peer that is right pass', () => {
+describe('the examples with a correct peer pass', () => {
   nightlyTest.each([
     'npx jest --config examples/jest/jest.config.json raft.test',
     'npx vitest run examples/vitest/raft.test',
@@ -47,7 +67,7 @@ describe('examples of a peer that is right pass', () => {
   });
 });
 
-describe('examples of one that is wrong fail, and tell the story', () => {
+describe('the examples with a buggy peer fail with a counterexample', () => {
   test.each([
     'npx jest --config examples/jest/jest.config.json double-vote.test',
     'npx vitest run examples/vitest/double-vote.test',
@@ -57,14 +77,17 @@ describe('examples of one that is wrong fail, and tell the story', () => {
     expect(code).toBe(1);
     for (const part of [
       /\{ seed: 1, path: "[0-9:]+", endOnFailure: true \}/,
-      /Counterexample: \[\{"scenario":"property",/,
-      /SafetyViolation: Vote Once violated: n\d voted for n\d in term \d+ after it had voted for n\d\./,
+      /Counterexample: \[\d servers, /,
+      /SafetyViolation: Vote Once violated: n\d voted for n\d in term 1\s/,
       / Schedule {3}\d servers, /,
-      / Story {6}\d+ events, told in 3 steps that break the same:/,
-      / election timer runs out: becomes candidate in /,
-      / Step 3: n\d voted for n\d in term 1 after it had voted for n\d\./,
+      /Shrunk from \d+ events to 3 steps:/,
+      / election timer (?:runs out|fires): becomes\s/,
+      /Step 3: n\d voted for n\d in term 1 after it had voted for n\d\./,
     ]) {
       expect(output).toMatch(part);
     }
+    const [, step, peer] = /(npx --no -- raft-sim step \S+) \\+\n.*(--peer \S+)/.exec(output)!;
+    const replayed = await run(`${step!.replace('step', 'replay')} ${peer}`);
+    expect(replayed).toEqual({ code: 1, output: expect.stringContaining('Vote Once') });
   });
 });

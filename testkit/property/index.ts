@@ -1,10 +1,12 @@
 /** Property-based testing of peers with fast-check, under any test runner. */
-export { emptySchedule } from './schedules/calm.ts';
-export { expectSafe, NothingProven, SafetyViolation } from './expect-safe.ts';
+export { emptySchedule } from './schedules/empty.ts';
+export { expectSafe } from './expect-safe.ts';
+export { NothingProven, SafetyViolation } from './failure.ts';
+export type { SimulatedRun } from './failure.ts';
 export type { Range, ScheduleOptions } from './schedules/options.ts';
 export { recordSchedule, schedulesFrom } from './recorded.ts';
 export { schedules } from './schedules/schedules.ts';
 export { simulate } from './simulate.ts';
-export type { SimulatedRun, SimulateOptions } from './simulate.ts';
+export type { SimulateOptions } from './simulate.ts';
 export { ServiceLawBroken, serviceLaws } from './service-laws.ts';
 export type { ServiceTurn } from './service-laws.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
-import { emptySchedule } from './schedules/calm.ts';
+import { emptySchedule } from './schedules/empty.ts';
 import { safetyMatchers } from './jest.ts';
 import { simulate } from './simulate.ts';
 
@@ -18,7 +18,7 @@ test('a run that passes is safe', () => {
   const result = simulate(raft, CALM);
   expect(result).toBeSafe();
   expect(() => expect(result).not.toBeSafe()).toThrow(
-    /^Expected a violation, but the run broke no/,
+    /^Expected a violation, but the run had none/,
   );
 });
 
@@ -26,7 +26,7 @@ test('one that breaks a property is not, and tells how it came about', () => {
   const result = simulate(doubleVote, VOTES_TWICE);
   expect(result).not.toBeSafe();
   expect(() => expect(result).toBeSafe()).toThrow(
-    /^Vote Once violated: n\d voted for [^]+Story +\d+ events, told in 3 steps [^]+Step 3: n1 voted for n2 in term 1 /,
+    /^Vote Once violated: n\d voted for [^]+Shrunk from \d+ events to 3 steps:[^]+Step 3: n1 voted for n2 in term 1 /,
   );
 });
 

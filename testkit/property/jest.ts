@@ -1,15 +1,17 @@
 /**
- * A matcher for Jest: `expect.extend(safetyMatchers)`, then `expect(simulate(peer, schedule)).toBeSafe()`. Importing this
- * module is enough for the types. It imports nothing of Jest's, so that any `expect` with an `extend` can take it.
+ * A matcher for Jest: call `expect.extend(safetyMatchers)`, then
+ * `expect(simulate(peer, schedule)).toBeSafe()`. Importing this module declares the types. It
+ * imports nothing from Jest, so it works with any `expect` that has an `extend`.
  */
 /// <reference types="expect" />
 import type { RunResult } from '../../sim/run.ts';
-import { checkResult, describeLimit, describeViolation } from './expect-safe.ts';
+import { assertRunResult } from './expect-safe.ts';
+import { describeLimit, describeViolation } from './failure.ts';
 
 declare module 'expect' {
-  // The type parameters must be those of the interface that this adds to.
+  // The type parameters must match those of Jest's interface.
   interface Matchers<R extends void | Promise<void>, T = unknown> {
-    /** The run broke no property. With `.not`: it broke one. A run that a limit cut short is neither. */
+    /** The run passed; with `.not`, it had a violation. A run that reached a limit fails both. */
     toBeSafe(): R;
   }
 }
@@ -19,25 +21,24 @@ interface Verdict {
   readonly message: () => string;
 }
 
-/** For `expect.extend`. The message of a failure tells the story of the run, as expectSafe does. */
+/** For `expect.extend`. A failure is reported and saved as by `expectSafe`. */
 export const safetyMatchers: {
   toBeSafe(this: { readonly isNot?: boolean }, received: unknown): Verdict;
 } = {
   toBeSafe(received) {
-    checkResult('toBeSafe', received);
-    return judge(received, this.isNot === true);
+    assertRunResult('toBeSafe', received);
+    return match(received, this.isNot === true);
   },
 };
 
-function judge(result: RunResult, isNot: boolean): Verdict {
+function match(result: RunResult, isNot: boolean): Verdict {
   const { violation, limit } = result;
   if (violation !== null)
     return { pass: false, message: () => describeViolation(result, violation) };
-  // Whichever was expected has not been shown.
+  // A limit proves neither outcome, so fail with or without `.not`.
   if (limit !== null) return { pass: isNot, message: () => describeLimit(result, limit) };
   return {
     pass: true,
-    message: () =>
-      `Expected a violation, but the run broke no property in ${result.events} events.`,
+    message: () => `Expected a violation, but the run had none in ${result.events} events.`,
   };
 }

@@ -5,7 +5,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { runSchedule } from '../../sim/run.ts';
 import { parseScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
-import { emptySchedule } from './schedules/calm.ts';
+import { emptySchedule } from './schedules/empty.ts';
 import { recordSchedule, schedulesFrom } from './recorded.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 

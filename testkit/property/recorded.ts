@@ -1,4 +1,4 @@
-/** Schedules that were recorded before, to be run as examples of a property; and the recording of them. */
+/** Writes schedules to files, and reads them back as examples for a property. */
 import { statSync } from 'node:fs';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { scheduleFilesIn } from '../../project/files/list-schedules.ts';
@@ -12,12 +12,12 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 
 /**
- * Reads schedule files: those given, or all `.json` files of a directory in order of their names (not of those below it).
- * Which scenario or peer a file names does not matter. For the `examples` of fc.assert:
- * `{ examples: schedulesFrom('regressions').map((schedule) => [schedule]) }`.
+ * Reads the given schedule files, or the `.json` files directly in a directory, ordered by name.
+ * The scenario and the peer that a file names are ignored. For the `examples` of fc.assert: `{
+ * examples: schedulesFrom('regressions').map((schedule) => [schedule]) }`.
  *
- * Throws RaftSimError at the first file that is bad (the codes of parseScheduleFile), and E_FILE for what cannot be read
- * and for a directory without any, which would test nothing in silence.
+ * Throws RaftSimError at the first invalid file. Throws E_FILE for an unreadable path, and for a
+ * directory without schedules, which would silently test nothing.
  */
 export function schedulesFrom(source: string | readonly string[]): Schedule[] {
   argumentsOf('schedulesFrom').that(
@@ -34,7 +34,7 @@ export function schedulesFrom(source: string | readonly string[]): Schedule[] {
 
 function filesIn(directory: string): string[] {
   const expected = 'a directory with schedule files (.json)';
-  // One file where a list of them or a directory belongs is meant as what it is.
+  // Accept the path of a single file too.
   if (isFile(directory)) return [directory];
   const paths = scheduleFilesIn(directory, expected);
   if (paths.length === 0) {
@@ -47,14 +47,14 @@ function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();
   } catch {
-    // Whoever lists it says what is wrong.
+    // Listing the directory will report the error.
     return false;
   }
 }
 
 /**
- * Writes `schedule` to `path` as a schedule file, with what came of its run, and makes the directory if need be. Runs it
- * once. Throws RaftSimError E_WRITE if the file cannot be written.
+ * Runs `schedule` once and writes it to `path` with its outcome, creating the directory if needed.
+ * Throws RaftSimError E_WRITE if the file cannot be written.
  */
 export function recordSchedule(path: string, peer: Peer, givenSchedule: ScheduleLike): void {
   argumentsOf('recordSchedule').text('path', path);

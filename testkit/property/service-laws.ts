@@ -1,11 +1,14 @@
-/** What a cluster takes for granted of a service, as a property for fast-check. It needs no Raft, so it fails in a few requests. */
+/**
+ * The laws that a cluster assumes of its service, as a fast-check property. It runs no Raft, so a
+ * counterexample is a few requests.
+ */
 import fc from 'fast-check';
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
 import { withSessions } from '../../sim/clients/sessions.ts';
 import { sameCommand, spell, structuralDigest } from '../../sim/node/commands.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
-/** A client asks for something new, or repeats its last request. Before that, a server may go on from a snapshot. */
+/** A client sends a new request or repeats its last. A server may first restore a snapshot. */
 export interface ServiceTurn {
   readonly client: number;
   readonly word: number;
@@ -19,8 +22,8 @@ export class ServiceLawBroken extends Error {
 }
 
 /**
- * States are plain data, which neither a request nor a snapshot changes in place. A server that goes on from snapshots answers
- * as one that never did, also to repeated requests and to reads.
+ * Checks that states are plain data, which neither requests nor snapshots mutate, and that a server
+ * restored from a snapshot answers like any other, including repeated requests and reads.
  *
  * @example
  * test('the bank survives snapshots', () => fc.assert(serviceLaws(bank)));

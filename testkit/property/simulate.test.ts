@@ -1,21 +1,35 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { runProgramAlone } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { schedulesFrom } from './recorded.ts';
 import type { Peer } from '../../contract/peer.ts';
-import { raft } from '../../raft/index.ts';
+import { createRaftPeer, raft } from '../../raft/index.ts';
 import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
 import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
-import { emptySchedule } from './schedules/calm.ts';
-import { expectSafe, NothingProven, SafetyViolation } from './expect-safe.ts';
+import { emptySchedule } from './schedules/empty.ts';
+import { expectSafe } from './expect-safe.ts';
+import { NothingProven, SafetyViolation } from './failure.ts';
 import { schedules } from './schedules/schedules.ts';
 import { simulate } from './simulate.ts';
-import { tell } from './tell.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const CALM = emptySchedule({ peers: { min: 3 } });
+
+const WITH_CLIENT = emptySchedule({ peers: { min: 3 }, clients: { min: 1 } });
+
+const broken: Peer = {
+  ...(raft as Peer),
+  step() {
+    throw new Error('broken');
+  },
+};
 
 const SHORT = schedules({ heal: false, durationUs: { max: 2_000_000 }, clients: { max: 1 } });
 
@@ -44,7 +58,7 @@ describe('simulate', () => {
     expect(structuredClone({ ...result })).toEqual({ ...result });
     expect(Object.keys(result)).not.toContain('story');
     expect(result.schedule).toBe(CALM);
-    expect(result.story()).toEqual(tell(raft, CALM));
+    expect(result.story()).toEqual(simulate(raft, CALM).story());
     expect(result.story()[0]).toMatch(/^the last 30 of \d+ events; /);
     expect(result.story().length).toBeGreaterThan(30);
   });
@@ -92,14 +106,18 @@ describe('expectSafe', () => {
     expect(error.property).toBe('Vote Once');
     expect(error.schedule).toEqual(TWO_CANDIDATES);
     expect(error.violation).toEqual(runSchedule(doubleVote, TWO_CANDIDATES).violation);
-    const [headline, ...rest] = error.message.split('\n');
-    expect(headline).toBe(`Vote Once violated: ${error.violation.message}`);
+    const rest = error.message.split('\n').slice(1);
+    // The headline is that of the shrunk run.
+    expect(error.message.replaceAll(/\s+/g, ' ')).toMatch(
+      /^Vote Once violated: n1 voted for n2 in term 1 after it had voted for n1\. When /,
+    );
+    expect(error.message).not.toMatch(/.{71}/);
     expect(rest.join('\n')).toContain('A server votes for at most one candidate in a term');
     expect(rest.join('\n')).toMatch(/^ {2}Schedule {3}\d servers, /m);
     expect(rest.join('\n')).toContain(
       'Step 3: n1 voted for n2 in term 1 after it had voted for n1.',
     );
-    expect(error.message).toContain(tell(doubleVote, TWO_CANDIDATES).join('\n  '));
+    expect(error.message).toContain(simulate(doubleVote, TWO_CANDIDATES).story().join('\n'));
   });
 
   test('has the error that the peer threw as the cause of its own', () => {
@@ -118,7 +136,7 @@ describe('expectSafe', () => {
   test('tells less of a result that has no story', () => {
     const error = caught(() => expectSafe(runSchedule(doubleVote, TWO_CANDIDATES)));
     expect(error).toMatchObject({ schedule: null, property: 'Vote Once' });
-    expect(error.message).not.toContain('Story');
+    expect(error.message).not.toMatch(/Shrunk|Saved/);
   });
 
   test('does not take a run that was cut short for a pass', () => {
@@ -126,8 +144,8 @@ describe('expectSafe', () => {
     const error = caught(() => expectSafe(raft, { ...CALM, config: { ...CALM.config, limits } }));
     expect(error).toBeInstanceOf(NothingProven);
     expect(error).toMatchObject({ limit: { code: 'events' } });
-    expect(error.message).toMatch(/^Nothing proven: the run was cut short by a limit \(events\)/);
-    expect(error.message).toContain('Story      all 20 events');
+    expect(error.message).toMatch(/^Nothing proven: the run reached a limit \(events\)/);
+    expect(error.message).toContain('\nall 20 events');
   });
 
   test('refuses what is no result', () => {
@@ -141,6 +159,53 @@ describe('expectSafe', () => {
     const rude: Peer = { ...(doubleVote as Peer), describe: () => '\u{1b}[2J' };
     const error = caught(() => expectSafe(rude, TWO_CANDIDATES));
     expect(error.message).not.toContain('\u{1b}');
+  });
+});
+
+describe('the file of a failure', () => {
+  function save(peer: Peer, schedule: Schedule, options = {}): [Error, string] {
+    const failures = temporaryFolder();
+    const error = caught(() => expectSafe(peer, schedule, { failures, ...options }));
+    const [name, ...others] = readdirSync(failures);
+    expect([error.message, others]).toEqual([expect.stringContaining(name!), []]);
+    return [error, join(failures, name!)];
+  }
+
+  test('holds the shrunk run, and the message says how to name the peer', () => {
+    const [{ message }, path] = save({ ...doubleVote } as Peer, TWO_CANDIDATES);
+    expect(schedulesFrom(path)[0]!.decisions).toHaveLength(3);
+    expect(message).toMatch(/ step \S+\.json\nAdd --peer FILE#EXPORT/);
+  });
+
+  test('is written once, however often fast-check fails while it shrinks', () => {
+    const failures = temporaryFolder();
+    const property = fc.property(SHORT, (each) => expectSafe(broken, each, { failures }));
+    const schedule = fc.sample(SHORT, { seed: 1, numRuns: 1 });
+    const { numShrinks } = fc.check(property, { seed: 1 });
+    expect([numShrinks > 0, readdirSync(failures).length]).toEqual([true, 1]);
+    expect(fc.stringify(schedule)).toMatch(/^\[\d servers?, .{10,50}\]$/);
+  });
+
+  test('that cannot be written does not hide the violation', () => {
+    const { message } = caught(() => expectSafe(broken, CALM, { failures: 'package.json' }));
+    expect(message).toMatch(/^Peer Contract violated[^]+Not saved: /);
+  });
+
+  ciTest.each([
+    ['SafetyViolation', 'createRaftPeer({ mayVoteFor: () => true })', TWO_CANDIDATES],
+    ['LivenessViolation', 'createRaftPeer({ mayVoteFor: () => false })', WITH_CLIENT],
+  ])('of a %s replays with the printed --peer', async (name, code, schedule) => {
+    const peerModule = join(temporaryFolder(), 'peer.ts');
+    const source = `import { createRaftPeer } from 'raft-sim'; export default ${code};`;
+    writeFileSync(peerModule, source);
+    const peer = createRaftPeer({ mayVoteFor: () => name === 'SafetyViolation' }) as Peer;
+    const [error, path] = save(peer, schedule, { peerModule });
+    expect(error).toBeInstanceOf(SafetyViolation);
+    expect(error.stack).toMatch(new RegExp(`^${name}: `));
+    expect(error.message).toContain(`--peer ${peerModule}`);
+    const { code: exitCode, out } = await runProgramAlone(['replay', path, '--peer', peerModule]);
+    const { property } = error as SafetyViolation;
+    expect([exitCode, out]).toEqual([1, expect.stringContaining(property)]);
   });
 });
 
@@ -170,6 +235,8 @@ describe('a protocol with messages of its own', () => {
       fc.assert(fc.property(calmish, (schedule) => expectSafe(simulate(hasty, schedule))));
     });
     expect(error.message).toMatch(/SafetyViolation: .+ violated: /);
-    expect(error.message).toMatch(/told in \d+ steps[^]+ship timer runs out/);
+    expect(error.message).toMatch(
+      /Shrunk from \d+ events to \d+ steps[^]+ship timer (?:runs out|fires)/,
+    );
   });
 });

@@ -1,51 +1,143 @@
-/** Runs a schedule for a test, and keeps what is needed to tell the story if it fails. */
+/** `simulate` for property tests. A failure that gets reported is also saved for the debugger. */
+import { existsSync } from 'node:fs';
+import { isAbsolute, join, relative } from 'node:path';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import { runToEnd, summarise, type RunResult } from '../../sim/run.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { printable } from '../../lib/errors.ts';
+import { writeArtefactTo } from '../../project/files/artefact.ts';
+import { fileOfRun, recordRun } from '../../project/files/recorded-run.ts';
+import { scenarios } from '../../scenarios/index.ts';
+import { withClients } from '../../scenarios/subject.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { scheduleOf } from '../../sim/schedule/arguments.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
+import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { withRules } from '../../sim/schedule/rule-choice.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { tell, type TellOptions } from './tell.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
-import { scheduleOf } from '../../sim/schedule/arguments.ts';
+import { writeDown } from '../../sim/write-down.ts';
+import {
+  paragraph,
+  runForTest,
+  type CheckOptions,
+  type SaveFailure,
+  type SimulatedRun,
+} from './failure.ts';
 
-/**
- * `checks`, `without` and `with` choose the rules that watch, on top of what the schedule says (see `RuleChoice`). `strict` freezes whatever crosses the seam between peer and world, so that a peer that changes a state or a message in
- * place is found out (a run takes about twice as long); `invariants` are the properties to check, by default all.
- */
-export type SimulateOptions = TellOptions & RuleChoice;
-
-/** The outcome of a run. Plain data as any RunResult; the further members are not enumerable. */
-export interface SimulatedRun extends RunResult {
-  readonly schedule: Schedule;
-  /** What the peer threw, if it did. */
-  readonly thrown: unknown;
-  /** What happened, line by line. Runs the schedule once more, so ask only for what will be read. */
-  story(): readonly string[];
+/** `checks`, `without` and `with` select checks, on top of what the schedule selects. */
+export interface SimulateOptions extends CheckOptions, RuleChoice {
+  /** The directory in which `expectSafe` and `toBeSafe` save a failure; null for none. Default: `failures`. */
+  readonly failures?: string | null | undefined;
+  /** The module that exports the peer, as `FILE` or `FILE#EXPORT`. It completes the printed command. */
+  readonly peerModule?: string | undefined;
 }
 
-/** Runs `schedule` with `peer` to its end, or to the first violation. Deterministic; throws only on errors of the simulator. */
+/**
+ * Runs `schedule` with `peer` to its end or to the first violation, deterministically. A violation
+ * is returned, not thrown. Throws RaftSimError for an invalid argument.
+ */
 export function simulate<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   givenSchedule: ScheduleLike,
   options: SimulateOptions = {},
 ): SimulatedRun {
-  argumentsOf('simulate').object('options', options);
+  const check = argumentsOf('simulate').object('options', options);
+  const { failures = 'failures', peerModule } = options;
+  if (failures !== null) check.text('failures', failures);
+  if (peerModule !== undefined) check.text('peerModule', peerModule);
   const given = scheduleOf(givenSchedule, 'simulate');
-  const { invariants, strict } = options;
   const config = withRules(given.config, options);
   const schedule = config === given.config ? given : { ...given, config };
-  const simulation = runToEnd(peer, schedule, {
-    strict,
-    ...(invariants === undefined ? {} : { invariants }),
-  });
-  return Object.defineProperties(summarise(simulation), {
-    schedule: { value: schedule },
-    thrown: { value: simulation.thrown },
-    story: { value: () => tell(peer, schedule, { invariants, strict }) },
-  }) as SimulatedRun;
+  const save: SaveFailure = (failing, violation, hash) => {
+    if (failures === null) return [];
+    const shared = fileNames.get(givenSchedule);
+    const name = shared?.get(peer) ?? `property-${hash.slice(0, 8)}.json`;
+    shared?.set(peer, name);
+    return saveFailure(peer as Peer, failing, violation, join(failures, name), peerModule);
+  };
+  return runForTest(peer, schedule, options, save);
 }
 
-/** Whether a result is one of {@link simulate}, and not of a bare runSchedule. */
-export function hasStory(result: RunResult): result is SimulatedRun {
-  return 'story' in result && typeof result.story === 'function';
+/**
+ * fast-check fails a property many times while it shrinks a schedule. All of these schedules share
+ * one file for each peer, which ends up with the last failure: the one that fast-check reports.
+ */
+const fileNames = new WeakMap<ScheduleLike, WeakMap<object, string>>();
+
+/** Returns a function that makes a schedule share the failure file of `original`. */
+export function failureFileSharer(original: Schedule): (schedule: Schedule) => void {
+  const names = fileNames.get(original) ?? new WeakMap();
+  return (schedule) => void fileNames.set(schedule, names);
+}
+
+/** A file must name a registered scenario. This one runs the peer under test. */
+const SCENARIO = 'portfolio';
+
+/** Writes the file, and returns the lines that name it. An error must not hide the violation. */
+function saveFailure(
+  peer: Peer,
+  failing: Schedule,
+  violation: Violation,
+  path: string,
+  peerModule: string | undefined,
+): string[] {
+  const planted = scenarios.find((each) => each.planted && each.peer === peer);
+  // The command line gives a user's peer a default service, so record the run with that.
+  const tested = planted?.peer ?? withClients(peer);
+  const schedule = { ...failing, scenario: planted?.name ?? SCENARIO };
+  try {
+    const reproduces = (candidate: Schedule): boolean => {
+      const again = recordRun(tested, candidate).result.violation;
+      return again !== null && signatureOf(again) === signatureOf(violation);
+    };
+    // With another service, clients send other requests. Decisions fix the requests.
+    const exact = reproduces(schedule) ? schedule : writeDown(peer, schedule).schedule;
+    const canDebug = exact === schedule || reproduces(exact);
+    const [savedPeer, saved] = canDebug ? [tested, exact] : [peer, schedule];
+    const file = fileOfRun(savedPeer, saved, recordRun(savedPeer, saved));
+    writeArtefactTo(path, printScheduleFile(file), 'failures');
+    const where = `Saved to ${printable(fromHere(path))}`;
+    if (canDebug) return [where, ...debugCommand(peer, path, peerModule, planted !== undefined)];
+    const advice =
+      'The command line does not reproduce this failure. To repeat it, load the file with ' +
+      'schedulesFrom and pass it to simulate with the same options.';
+    return [where, ...paragraph(advice)];
+  } catch (error) {
+    return paragraph(`Not saved: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+function debugCommand(
+  peer: Peer,
+  path: string,
+  peerModule: string | undefined,
+  isPlanted: boolean,
+): string[] {
+  const program = import.meta.url.endsWith('.ts')
+    ? 'npm run -s raft-sim --'
+    : 'npx --no -- raft-sim';
+  const command = `  ${program} step ${shellWord(path)}`;
+  const intro = 'Open it in the debugger:';
+  if (peerModule !== undefined)
+    return [intro, `${command} \\`, `    --peer ${shellWord(peerModule)}`];
+  if (isPlanted) return [intro, command];
+  const config = ['ts', 'mts', 'js', 'mjs']
+    .map((extension) => `raft-sim.config.${extension}`)
+    .find((name) => existsSync(name));
+  const condition = config === undefined ? 'Add' : `Unless ${config} names this peer, add`;
+  const advice =
+    `${condition} --peer FILE#EXPORT, the module that exports ${JSON.stringify(peer.name)}. ` +
+    'To have it printed here, pass it to simulate as peerModule.';
+  return [intro, command, ...paragraph(advice)];
+}
+
+function fromHere(path: string): string {
+  const near = isAbsolute(path) ? relative('.', path) : path;
+  return near.length < path.length ? near : path;
+}
+
+/** A path as one word for a POSIX shell. */
+function shellWord(path: string): string {
+  const text = printable(fromHere(path)).replace(/^-/, './-');
+  return /^[\w./@%+=:,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

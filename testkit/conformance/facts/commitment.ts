@@ -1,42 +1,44 @@
-/** Facts: what is committed, and when (Raft §5.3, §5.4.2). */
-import type { DrivenCluster } from '../driven/driven-cluster.ts';
+/** Facts about commitment (Raft §5.3, §5.4.2). */
+import type { FactCluster } from '../fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const FIVE = { servers: 5 } as const;
 
-/** Proposes a command that only `reached` get, besides n1. */
-function spread(cluster: DrivenCluster, reached: readonly number[], command: string): void {
-  cluster.divide([1, ...reached]);
+/** Proposes a command at n1, which replicates it only to `reached`. */
+function spread(cluster: FactCluster, reached: readonly number[], command: string): void {
+  cluster.partition([1, ...reached]);
   cluster.propose(1, command);
-  cluster.beat(1);
+  cluster.heartbeat(1);
 }
 
 /**
- * The beginning of figure 8: n1 leads again, with an entry of an older term that it now brings to a majority. n5 is down, with
- * another entry at that index. Returns the index; 0: leaders begin with an entry of their own, whatever they are told, so nobody
- * gets there.
+ * Sets up figure 8: n1 leads again and replicates an entry of an older term to a majority, while n5
+ * is down with another entry at that index.
+ *
+ * Returns that index. Returns 0 if the peer's leaders always start with an entry of their own,
+ * whatever the configuration says, which makes the situation unreachable.
  */
-function asInFigure8(cluster: DrivenCluster): number {
+function setUpFigure8(cluster: FactCluster): number {
   cluster.elect(1);
   cluster.commit(1, 'a');
   spread(cluster, [2], 'old');
   const index = cluster.view(1).log.lastIndex;
   cluster.crash(1);
-  cluster.divide([3, 4, 5]);
+  cluster.partition([3, 4, 5]);
   cluster.elect(5);
   if (cluster.view(5).log.lastTerm === cluster.view(5).term) return 0;
   cluster.isolate(5);
   cluster.propose(5, 'other');
   cluster.settle();
   cluster.crash(5);
-  cluster.restart(1);
-  cluster.divide([1, 2, 3]);
+  cluster.restartAndSettle(1);
+  cluster.partition([1, 2, 3]);
   cluster.elect(1);
-  cluster.beat(1, 3);
+  cluster.heartbeat(1, 3);
   return index;
 }
 
-/** No entry of the new leader's own, and each in a message for itself: figure 8 needs both. */
+/** Figure 8 needs leaders that append no initial entry, and one entry per message. */
 const PLAIN = { servers: 5, raft: { noopOnElection: false, maxEntriesPerMessage: 1 } } as const;
 
 export const COMMITMENT_FACTS: readonly Fact[] = [
@@ -57,9 +59,9 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const before = cluster.applied(1);
+      const before = cluster.appliedIndex(1);
       spread(cluster, [2], 'b');
-      cluster.expect(cluster.applied(1) === before, 'n1 not to commit what two of five hold');
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit what two of five hold');
     },
   },
   {
@@ -69,9 +71,9 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const before = cluster.applied(1);
+      const before = cluster.appliedIndex(1);
       spread(cluster, [2], 'b');
-      cluster.expect(cluster.applied(1) === before, 'n1 not to commit what two of four hold');
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit what two of four hold');
     },
   },
   {
@@ -85,7 +87,7 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
       spread(cluster, [2, 3], 'c');
       const index = cluster.view(1).log.lastIndex;
       spread(cluster, [2], 'd');
-      cluster.expect(cluster.applied(1) === index, `n1 to apply up to ${index}`);
+      cluster.expect(cluster.appliedIndex(1) === index, `n1 to apply up to ${index}`);
     },
   },
   {
@@ -95,13 +97,13 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const before = cluster.applied(1);
+      const before = cluster.appliedIndex(1);
       cluster.isolate(4, 5);
       cluster.stall(1);
       cluster.propose(1, 'b');
-      cluster.beat(1, 2);
+      cluster.heartbeat(1, 2);
       cluster.expect(
-        cluster.applied(1) === before,
+        cluster.appliedIndex(1) === before,
         'n1 not to commit what is on two of five disks',
       );
       cluster.stall();
@@ -113,11 +115,11 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     source: 'Raft §5.3',
     play(cluster) {
       cluster.elect(1);
-      const before = cluster.applied(2);
+      const before = cluster.appliedIndex(2);
       cluster.propose(1, 'a');
       cluster.settle();
-      cluster.beat(1, 2);
-      cluster.expect(cluster.applied(2) > before, 'n2 to apply what n1 has committed');
+      cluster.heartbeat(1, 2);
+      cluster.expect(cluster.appliedIndex(2) > before, 'n2 to apply what n1 has committed');
     },
   },
   {
@@ -125,14 +127,14 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     source: 'Raft §5.4.2',
     cluster: PLAIN,
     play(cluster) {
-      const index = asInFigure8(cluster);
+      const index = setUpFigure8(cluster);
       if (index === 0) return;
       cluster.expect(
-        cluster.applied(1) < index,
+        cluster.appliedIndex(1) < index,
         `n1 not to commit index ${index} of an older term`,
       );
       cluster.crash(1);
-      cluster.restart(5);
+      cluster.restartAndSettle(5);
       cluster.isolate(1);
       cluster.elect(5);
       cluster.commit(5, 'b');
@@ -143,10 +145,10 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
     source: 'Raft §5.4.2',
     cluster: PLAIN,
     play(cluster) {
-      if (asInFigure8(cluster) === 0) return;
+      if (setUpFigure8(cluster) === 0) return;
       cluster.commit(1, 'b');
-      cluster.restart(5);
-      cluster.reunite();
+      cluster.restartAndSettle(5);
+      cluster.heal();
       cluster.commit(1, 'c');
     },
   },
@@ -164,12 +166,12 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
         cluster.isolate(away);
         cluster.commit(1, command);
       }
-      const committed = cluster.applied(1);
+      const committed = cluster.appliedIndex(1);
       cluster.crash(1);
-      cluster.reunite();
-      for (const candidate of [3, 4, 5]) cluster.stand(candidate, 3);
-      cluster.elect(cluster.servers.find((server) => cluster.leads(server)) ?? 2);
-      const leader = cluster.servers.find((server) => cluster.leads(server))!;
+      cluster.heal();
+      for (const candidate of [3, 4, 5]) cluster.campaign(candidate, 3);
+      cluster.elect(cluster.servers.find((server) => cluster.isLeader(server)) ?? 2);
+      const leader = cluster.servers.find((server) => cluster.isLeader(server))!;
       cluster.expect(
         cluster.view(leader).log.lastIndex >= committed,
         `a leader with a log to ${committed}`,
@@ -186,10 +188,10 @@ export const COMMITMENT_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       spread(cluster, [2], 'b');
       cluster.crash(1);
-      cluster.reunite();
+      cluster.heal();
       cluster.elect(2);
       cluster.commit(2, 'c');
-      cluster.restart(1);
+      cluster.restartAndSettle(1);
       cluster.commit(2, 'd');
     },
   },

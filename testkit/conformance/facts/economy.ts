@@ -1,26 +1,26 @@
 /**
- * Facts: what a cluster spends when nothing is the matter. The paper promises nothing about that, and a Raft that spends more is
- * as safe; those who run it pay.
+ * Facts about efficiency in a healthy cluster. The paper does not require them: a Raft that sends
+ * or writes more is just as safe, but costs more to run.
  */
 import type { MessageMeaning } from '../../../contract/index.ts';
-import type { DrivenCluster } from '../driven/driven-cluster.ts';
+import type { FactCluster } from '../fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const COMMANDS = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'] as const;
 
-/** What carries the log. A Raft may have other messages, such as those of leases. */
+/** The messages of log replication. A Raft may have others, for example for leases. */
 const REPLICATION: readonly (MessageMeaning | null)[] = ['append', 'heartbeat'];
 
-/** n1 leads, and everybody holds its log. */
-function settled(cluster: DrivenCluster): void {
+/** Makes n1 the leader, with every follower up to date. */
+function settled(cluster: FactCluster): void {
   cluster.elect(1);
   cluster.commit(1, 'a');
-  cluster.beat(1);
+  cluster.heartbeat(1);
 }
 
-/** Runs `action` and returns how many messages for such purposes n3 is sent meanwhile. */
+/** Runs `action` and counts the messages with these purposes that are sent to n3 meanwhile. */
 function sentTo3(
-  cluster: DrivenCluster,
+  cluster: FactCluster,
   purposes: readonly (MessageMeaning | null)[],
   action: () => void,
 ): number {
@@ -34,7 +34,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     play(cluster) {
       settled(cluster);
       cluster.stall(...cluster.servers);
-      cluster.beat(1, 5);
+      cluster.heartbeat(1, 5);
       const writing = cluster.servers.filter((server) => cluster.isWriting(server));
       cluster.expect(writing.length === 0, 'no writes without commands and elections');
     },
@@ -45,7 +45,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     needs: ['kinds of message'],
     play(cluster) {
       settled(cluster);
-      const sent = sentTo3(cluster, REPLICATION, () => cluster.beat(1, 10));
+      const sent = sentTo3(cluster, REPLICATION, () => cluster.heartbeat(1, 10));
       cluster.expect(sent <= 10, `n3 to get 10 messages in 10 heartbeats, not ${sent}`);
     },
   },
@@ -75,8 +75,9 @@ export const ECONOMY_FACTS: readonly Fact[] = [
       cluster.isolate(3);
       const missed = 30;
       for (let i = 0; i < missed; i++) cluster.commit(1, `missed ${i}`);
-      cluster.reunite();
-      // Some of them look for the place where the logs agree, which the paper does one entry at a time.
+      cluster.heal();
+      // Some messages search for the index where the logs agree, which the paper does one entry at
+      // a time.
       const sent = sentTo3(cluster, ['append'], () => cluster.commit(1, 'z'));
       cluster.expect(
         sent <= missed / 2,
@@ -91,7 +92,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 2 } },
     play(cluster) {
       settled(cluster);
-      const letGo = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'append');
+      const held = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'append');
       const sent = sentTo3(cluster, ['append'], () => {
         for (const command of COMMANDS) {
           cluster.propose(1, command);
@@ -99,7 +100,7 @@ export const ECONOMY_FACTS: readonly Fact[] = [
         }
       });
       cluster.expect(sent <= 2, `n3 to be sent 2 messages before it answers, not ${sent}`);
-      letGo();
+      cluster.release(held);
       cluster.commit(1, 'z');
     },
   },

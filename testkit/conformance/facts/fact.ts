@@ -1,17 +1,17 @@
-/** A fact of Raft: what every server does in a situation, whatever its messages are called. */
-import type { Feature } from '../driven/features.ts';
+/** A fact: what every Raft does in one situation, whatever its messages are called. */
+import type { Feature } from '../features.ts';
 import type { ClusterOptions } from '../../cluster/index.ts';
-import type { DrivenCluster } from '../driven/driven-cluster.ts';
+import type { FactCluster } from '../fact-cluster.ts';
 
 export interface Fact {
-  /** The fact itself, worded as a test name. */
+  /** The title of the case. Users' `deviations` refer to it, so it must not change. */
   readonly name: string;
-  /** Where the literature says so: `Raft` is the paper, `Dissertation` Ongaro's. */
+  /** The citation: `Raft` is the paper, `Dissertation` is Ongaro's. */
   readonly source: string;
-  /** What a peer must have besides elections and a log. Default: nothing. */
+  /** The features required besides elections and a log. Default: none. */
   readonly needs?: readonly Feature[];
-  /** The cluster in which it shows. Default: three servers. */
+  /** Default: three servers. */
   readonly cluster?: ClusterOptions;
-  /** Leads the cluster into the situation, and throws if it goes on otherwise. */
-  play(cluster: DrivenCluster): void;
+  /** Sets up the situation, and throws if the peer contradicts the fact. */
+  play(cluster: FactCluster): void;
 }

@@ -1,18 +1,15 @@
 /** All facts, in the order of the paper. */
-import { ACKNOWLEDGEMENT_FACTS } from './acknowledgements.ts';
-import { TROUBLED_CHANGE_FACTS } from './changes-in-trouble.ts';
+import { ACKNOWLEDGEMENT_FACTS, REPLICATION_FACTS } from './replication.ts';
+import { INTERRUPTED_CHANGE_FACTS, MEMBERSHIP_FACTS } from './membership.ts';
 import { COMMITMENT_FACTS } from './commitment.ts';
 import { ECONOMY_FACTS } from './economy.ts';
-import { ELECTION_FACTS } from './elections.ts';
-import type { Feature } from '../driven/features.ts';
+import { ELECTION_FACTS, VOTE_FACTS } from './elections.ts';
+import type { Feature } from '../features.ts';
 import type { Fact } from './fact.ts';
 import { LEADERSHIP_FACTS } from './leadership.ts';
-import { MEMBERSHIP_FACTS } from './membership.ts';
 import { PERSISTENCE_FACTS } from './persistence.ts';
 import { READ_FACTS } from './reads.ts';
-import { REPLICATION_FACTS } from './replication.ts';
 import { SNAPSHOT_FACTS } from './snapshots.ts';
-import { VOTE_FACTS } from './votes.ts';
 
 export type { Fact } from './fact.ts';
 
@@ -24,7 +21,7 @@ export const FACTS: readonly Fact[] = [
   ...COMMITMENT_FACTS,
   ...PERSISTENCE_FACTS,
   ...needing('snapshots', SNAPSHOT_FACTS),
-  ...needing('reconfigure', [...MEMBERSHIP_FACTS, ...TROUBLED_CHANGE_FACTS]),
+  ...needing('reconfigure', [...MEMBERSHIP_FACTS, ...INTERRUPTED_CHANGE_FACTS]),
   ...LEADERSHIP_FACTS,
   ...needing('read', READ_FACTS),
   ...ECONOMY_FACTS,

@@ -1,4 +1,4 @@
-/** Facts: pre-votes and leadership transfer (Dissertation §9.6, §3.10). */
+/** Facts about pre-votes and leadership transfer (Dissertation §9.6, §3.10). */
 import type { Fact } from './fact.ts';
 
 export const LEADERSHIP_FACTS: readonly Fact[] = [
@@ -11,9 +11,9 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       const { term } = cluster.view(3);
       cluster.isolate(3);
-      cluster.stand(3, 5);
+      cluster.campaign(3, 5);
       cluster.expect(cluster.view(3).term === term, `n3 to stay in term ${term}`);
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(1, 'b');
     },
   },
@@ -26,9 +26,12 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       const { term } = cluster.view(1);
       cluster.hold(({ from, to }) => from === 1 && to === 3);
-      cluster.beat(1, 2);
-      cluster.stand(3, 4);
-      cluster.expect(!cluster.leads(3) && cluster.view(1).term === term, 'n2 to stand by n1');
+      cluster.heartbeat(1, 2);
+      cluster.campaign(3, 4);
+      cluster.expect(
+        !cluster.isLeader(3) && cluster.view(1).term === term,
+        'n2 to keep supporting n1',
+      );
     },
   },
   {
@@ -37,13 +40,11 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
     needs: ['pre-vote', 'kinds of message'],
     cluster: { servers: 5 },
     play(cluster) {
-      const letSupport = cluster.hold(
-        ({ from, meaning }) => from > 3 && meaning === 'pre-vote reply',
-      );
+      const replies = cluster.hold(({ from, meaning }) => from > 3 && meaning === 'pre-vote reply');
       cluster.hold(({ meaning }) => meaning === 'vote request');
-      cluster.stand(1);
-      letSupport();
-      cluster.expect(!cluster.leads(1), 'n1 not to lead without votes');
+      cluster.campaign(1);
+      cluster.release(replies);
+      cluster.expect(!cluster.isLeader(1), 'n1 not to lead without votes');
     },
   },
   {
@@ -56,9 +57,9 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.isolate(1);
       cluster.elect(2);
       cluster.commit(2, 'b');
-      cluster.crash(1, 2, 3);
-      cluster.restart(1, 2);
-      cluster.reunite();
+      cluster.crashEach(1, 2, 3);
+      cluster.restartAndSettle(1, 2);
+      cluster.heal();
       cluster.elect(2);
       cluster.commit(2, 'c');
     },
@@ -74,11 +75,11 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.isolate(1);
       cluster.propose(1, 'b');
       cluster.elect(2);
-      cluster.crash(1, 2, 3);
-      cluster.restart(1, 2);
-      cluster.reunite();
-      const isLed = (): boolean => cluster.leads(1) || cluster.leads(2);
-      for (let round = 0; round < 6 && !isLed(); round++) cluster.stand(1 + (round % 2), 2);
+      cluster.crashEach(1, 2, 3);
+      cluster.restartAndSettle(1, 2);
+      cluster.heal();
+      const isLed = (): boolean => cluster.isLeader(1) || cluster.isLeader(2);
+      for (let round = 0; round < 6 && !isLed(); round++) cluster.campaign(1 + (round % 2), 2);
       cluster.expect(isLed(), 'n1 or n2 to lead, as they are a majority');
     },
   },
@@ -91,8 +92,8 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       cluster.crash(1);
       for (let round = 0; round < 6; round++) {
-        cluster.timeout(2);
-        cluster.timeout(3);
+        cluster.electionTimeout(2);
+        cluster.electionTimeout(3);
       }
       cluster.settle();
       cluster.elect(2);
@@ -108,8 +109,8 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       cluster.ask(1, { type: 'transfer', to: 3 });
       cluster.settle();
-      cluster.beat(1, 2);
-      cluster.expect(cluster.leads(3), 'n3 to lead');
+      cluster.heartbeat(1, 2);
+      cluster.expect(cluster.isLeader(3), 'n3 to lead');
       cluster.commit(3, 'b');
     },
   },
@@ -122,11 +123,11 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       cluster.isolate(3);
       for (const command of ['b', 'c']) cluster.commit(1, command);
-      cluster.reunite();
+      cluster.heal();
       cluster.ask(1, { type: 'transfer', to: 3 });
       cluster.settle();
-      cluster.beat(1, 4);
-      cluster.expect(cluster.leads(3), 'n3 to lead');
+      cluster.heartbeat(1, 4);
+      cluster.expect(cluster.isLeader(3), 'n3 to lead');
       cluster.commit(3, 'd');
     },
   },
@@ -140,8 +141,8 @@ export const LEADERSHIP_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       cluster.ask(1, { type: 'transfer', to: 4 });
       cluster.settle();
-      cluster.beat(1, 2);
-      cluster.expect(!cluster.leads(4), 'n4 not to lead, as it learns');
+      cluster.heartbeat(1, 2);
+      cluster.expect(!cluster.isLeader(4), 'n4 not to lead, as it is a learner');
     },
   },
 ];

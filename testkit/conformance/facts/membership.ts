@@ -1,41 +1,36 @@
-/** Facts: clusters that change (Dissertation, chapter 4; Raft §6). */
+/** Facts about membership changes (Dissertation, chapter 4; Raft §6). */
 import type { Configuration, PeerId } from '../../../contract/index.ts';
-import type { DrivenCluster } from '../driven/driven-cluster.ts';
+import type { FactCluster } from '../fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
-/** Three voters, and two servers that learn. */
+/** Three voters and two learners. */
 const WITH_LEARNERS = { servers: 5, bootstrap: { voters: [1, 2, 3], learners: [4, 5] } } as const;
 
-/** Three voters, and two servers from outside. */
-export const WITH_STRANGERS = {
+/** Three voters, and two servers that are not members yet. */
+const WITH_NON_MEMBERS = {
   servers: 5,
   bootstrap: { voters: [1, 2, 3], learners: [] },
 } as const;
 
-/** An operator wants these servers to vote, and those to learn. Returns the index in the answer, as `ask` does. */
-export function change(
-  cluster: DrivenCluster,
+/** Asks `leader` for a new configuration, and settles. */
+function change(
+  cluster: FactCluster,
   leader: PeerId,
   voters: readonly PeerId[],
   learners: readonly PeerId[] = [],
-): number {
+): void {
   const id = `${voters.join()} ${learners.join()}`;
-  const index = cluster.ask(leader, { type: 'reconfigure', id, voters, learners });
+  cluster.ask(leader, { type: 'reconfigure', id, voters, learners });
   cluster.settle();
-  return index;
 }
 
-/** `leader` has committed an entry of its term, without which it must not change the cluster. */
-export function lead(cluster: DrivenCluster, leader: PeerId): void {
+/** Elects `leader` and commits an entry of its term, which a membership change requires. */
+function lead(cluster: FactCluster, leader: PeerId): void {
   cluster.elect(leader);
   cluster.commit(leader, `n${leader} leads`);
 }
 
-export function expectVoters(
-  cluster: DrivenCluster,
-  server: PeerId,
-  voters: readonly PeerId[],
-): void {
+function expectVoters(cluster: FactCluster, server: PeerId, voters: readonly PeerId[]): void {
   const found: Partial<Configuration> = cluster.view(server).configuration ?? {};
   const isRight = found.voters?.toSorted((a, b) => a - b).join() === voters.join();
   cluster.expect(
@@ -60,11 +55,11 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     cluster: WITH_LEARNERS,
     play(cluster) {
       lead(cluster, 1);
-      const before = cluster.applied(1);
-      cluster.divide([1, 4, 5]);
+      const before = cluster.appliedIndex(1);
+      cluster.partition([1, 4, 5]);
       cluster.propose(1, 'a');
-      cluster.beat(1, 2);
-      cluster.expect(cluster.applied(1) === before, 'n1 not to commit with learners');
+      cluster.heartbeat(1, 2);
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit with learners');
     },
   },
   {
@@ -72,29 +67,29 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     source: 'Dissertation §4.2.1',
     cluster: WITH_LEARNERS,
     play(cluster) {
-      cluster.stand(4, 3);
-      // It may have gone again already, as leaders do that are no voters.
-      const hasLed = cluster.leads(4) || cluster.view(1).leader === 4;
-      cluster.expect(!hasLed, 'n4 not to lead, as it learns');
-      cluster.divide([1, 4, 5]);
-      cluster.stand(1, 4);
-      cluster.expect(!cluster.leads(1), 'n1 not to lead by the votes of learners');
+      cluster.campaign(4, 3);
+      // n4 may have stepped down already, as a leader that is not a voter does.
+      const hasLed = cluster.isLeader(4) || cluster.view(1).leader === 4;
+      cluster.expect(!hasLed, 'n4 not to lead, as it is a learner');
+      cluster.partition([1, 4, 5]);
+      cluster.campaign(1, 4);
+      cluster.expect(!cluster.isLeader(1), 'n1 not to lead by the votes of learners');
     },
   },
   {
     name: 'a server that joins gets the log, and counts',
     source: 'Dissertation §4.1',
-    cluster: WITH_STRANGERS,
+    cluster: WITH_NON_MEMBERS,
     play(cluster) {
       lead(cluster, 1);
       change(cluster, 1, [1, 2, 3, 4]);
       cluster.converge(1);
       expectVoters(cluster, 4, [1, 2, 3, 4]);
-      cluster.divide([1, 2]);
-      const before = cluster.applied(1);
+      cluster.partition([1, 2]);
+      const before = cluster.appliedIndex(1);
       cluster.propose(1, 'a');
-      cluster.beat(1);
-      cluster.expect(cluster.applied(1) === before, 'n1 to need three of four');
+      cluster.heartbeat(1);
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 to need three of four');
     },
   },
   {
@@ -103,8 +98,8 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     play(cluster) {
       lead(cluster, 1);
       change(cluster, 1, [2, 3]);
-      cluster.beat(1, 3);
-      cluster.expect(!cluster.leads(1), 'n1 to step down when its removal is committed');
+      cluster.heartbeat(1, 3);
+      cluster.expect(!cluster.isLeader(1), 'n1 to step down when its removal is committed');
       cluster.elect(2);
       cluster.commit(2, 'a');
       expectVoters(cluster, 2, [2, 3]);
@@ -113,15 +108,15 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
   {
     name: 'a commit during a change needs a majority of the old voters',
     source: 'Raft §6',
-    cluster: WITH_STRANGERS,
+    cluster: WITH_NON_MEMBERS,
     play(cluster) {
       lead(cluster, 1);
-      const before = cluster.applied(1);
-      cluster.divide([1, 4, 5]);
+      const before = cluster.appliedIndex(1);
+      cluster.partition([1, 4, 5]);
       change(cluster, 1, [1, 4, 5]);
-      cluster.beat(1, 3);
-      cluster.expect(cluster.applied(1) === before, 'n1 not to commit with new voters alone');
-      cluster.reunite();
+      cluster.heartbeat(1, 3);
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit with new voters alone');
+      cluster.heal();
       cluster.converge(1);
       expectVoters(cluster, 1, [1, 4, 5]);
     },
@@ -129,17 +124,17 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
   {
     name: 'a commit during a change needs a majority of the new voters',
     source: 'Raft §6',
-    cluster: WITH_STRANGERS,
+    cluster: WITH_NON_MEMBERS,
     play(cluster) {
       lead(cluster, 1);
-      const before = cluster.applied(1);
-      cluster.divide([1, 2, 3]);
+      const before = cluster.appliedIndex(1);
+      cluster.partition([1, 2, 3]);
       change(cluster, 1, [3, 4, 5]);
       cluster.propose(1, 'a');
-      cluster.beat(1, 3);
-      // One at a time, the first of them may be committed by three of four.
+      cluster.heartbeat(1, 3);
+      // With single-server changes, three of four servers may commit the first one.
       cluster.expect(
-        cluster.applied(1) <= before + 2,
+        cluster.appliedIndex(1) <= before + 2,
         'n1 not to end the change without n4 and n5',
       );
     },
@@ -150,33 +145,33 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
     cluster: { servers: 3, bootstrap: { voters: [1], learners: [2, 3] } },
     play(cluster) {
       lead(cluster, 1);
-      const before = cluster.applied(1);
+      const before = cluster.appliedIndex(1);
       cluster.isolate(1);
       change(cluster, 1, [1, 2, 3]);
-      cluster.beat(1, 2);
-      cluster.expect(cluster.applied(1) === before, 'n1 not to commit the new voters alone');
-      cluster.reunite();
+      cluster.heartbeat(1, 2);
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit the new voters alone');
+      cluster.heal();
       cluster.commit(1, 'a');
     },
   },
   {
     name: 'an election during a change needs a majority of the old voters',
     source: 'Raft §6',
-    cluster: WITH_STRANGERS,
+    cluster: WITH_NON_MEMBERS,
     play(cluster) {
       lead(cluster, 1);
-      cluster.divide([1, 4, 5]);
+      cluster.partition([1, 4, 5]);
       change(cluster, 1, [1, 4, 5]);
-      cluster.beat(1, 2);
+      cluster.heartbeat(1, 2);
       cluster.crash(1);
-      cluster.stand(4, 4);
-      cluster.expect(!cluster.leads(4), 'n4 not to lead by the votes of new voters alone');
+      cluster.campaign(4, 4);
+      cluster.expect(!cluster.isLeader(4), 'n4 not to lead by the votes of new voters alone');
     },
   },
   {
     name: 'a change waits for the one before it',
     source: 'Dissertation §4.1',
-    cluster: WITH_STRANGERS,
+    cluster: WITH_NON_MEMBERS,
     play(cluster) {
       lead(cluster, 1);
       cluster.isolate(1);
@@ -192,7 +187,7 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
   {
     name: 'a new leader changes nothing before it has committed an entry of its own',
     source: 'D. Ongaro, raft-dev, 10 July 2015',
-    cluster: { ...WITH_STRANGERS, raft: { noopOnElection: false } },
+    cluster: { ...WITH_NON_MEMBERS, raft: { noopOnElection: false } },
     play(cluster) {
       lead(cluster, 1);
       cluster.crash(1);
@@ -213,7 +208,7 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
       change(cluster, 1, [1, 2]);
       cluster.elect(2);
       cluster.commit(2, 'a');
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(2, 'b');
       cluster.crash(2);
       cluster.elect(1);
@@ -223,16 +218,99 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
   {
     name: 'a restarted server uses the newest configuration in its log',
     source: 'Dissertation §4.1',
-    cluster: WITH_STRANGERS,
+    cluster: WITH_NON_MEMBERS,
     play(cluster) {
       lead(cluster, 1);
       change(cluster, 1, [1, 2, 3, 4]);
       cluster.converge(1);
-      cluster.crash(1, 2, 3, 4);
-      cluster.restart(1, 2, 3, 4);
+      cluster.crashEach(1, 2, 3, 4);
+      cluster.restartAndSettle(1, 2, 3, 4);
       expectVoters(cluster, 2, [1, 2, 3, 4]);
       cluster.elect(2);
       cluster.commit(2, 'a');
+    },
+  },
+];
+
+/** Facts about changes that are interrupted by the loss of the leader or by a snapshot. */
+
+export const INTERRUPTED_CHANGE_FACTS: readonly Fact[] = [
+  {
+    name: 'a change goes on under the next leader',
+    source: 'Dissertation §4.3',
+    cluster: WITH_NON_MEMBERS,
+    play(cluster) {
+      lead(cluster, 1);
+      const held = cluster.hold(({ to }) => to === 1);
+      change(cluster, 1, [2, 4, 5]);
+      cluster.heartbeat(1, 2);
+      cluster.crash(1);
+      cluster.release(held);
+      cluster.elect(2);
+      cluster.commit(2, 'a');
+      cluster.converge(2);
+      // With single-server changes, the operator has to request the remainder again.
+      const { outgoing = [] } = cluster.view(2).configuration ?? {};
+      cluster.expect(outgoing.length === 0, 'n2 to end the joint change that n1 began');
+    },
+  },
+  {
+    name: 'a server whose removal is not committed may still lead',
+    source: 'Dissertation §4.2.2',
+    cluster: { servers: 4 },
+    play(cluster) {
+      lead(cluster, 1);
+      cluster.isolate(1);
+      change(cluster, 1, [2, 3, 4]);
+      cluster.crashEach(1, 4);
+      cluster.restartAndSettle(1);
+      cluster.heal();
+      // Only n1 holds the change. Without n4 the others need its vote, which it denies them.
+      for (let round = 0; round < 3; round++) {
+        for (const voter of [2, 3, 1, 1]) cluster.campaign(voter);
+      }
+      cluster.elect(2);
+      cluster.commit(2, 'a');
+    },
+  },
+  {
+    name: 'a voter that a change demotes votes for itself until the change is over',
+    source: 'Dissertation §4.3',
+    cluster: WITH_NON_MEMBERS,
+    play(cluster) {
+      lead(cluster, 1);
+      cluster.isolate(1);
+      change(cluster, 1, [2, 4, 5], [1]);
+      cluster.crashEach(1, 3);
+      cluster.restartAndSettle(1);
+      cluster.heal();
+      // Only n1 holds the change, and the old voters have no majority without it.
+      for (let round = 0; round < 3; round++) {
+        for (const voter of [2, 1, 1]) cluster.campaign(voter);
+      }
+      cluster.elect(2);
+      cluster.commit(2, 'a');
+    },
+  },
+  {
+    name: 'a snapshot carries the configuration',
+    source: 'Dissertation §5.1',
+    needs: ['snapshots'],
+    cluster: WITH_NON_MEMBERS,
+    play(cluster) {
+      lead(cluster, 1);
+      change(cluster, 1, [1, 2, 3, 4]);
+      cluster.converge(1);
+      cluster.commit(1, 'a');
+      for (const server of [1, 2, 3, 4]) cluster.snapshotAndSettle(server);
+      change(cluster, 1, [1, 2, 3, 4], [5]);
+      cluster.commit(1, 'b');
+      cluster.snapshotAndSettle(1);
+      cluster.crash(1);
+      cluster.restartAndSettle(1);
+      expectVoters(cluster, 1, [1, 2, 3, 4]);
+      cluster.elect(1);
+      cluster.commit(1, 'c');
     },
   },
 ];

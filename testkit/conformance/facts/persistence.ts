@@ -1,4 +1,4 @@
-/** Facts: what a server knows after a crash (Raft figure 2, persistent state). */
+/** Facts about the state that survives a crash (Raft figure 2, persistent state). */
 import type { Fact } from './fact.ts';
 
 const FIVE = { servers: 5 } as const;
@@ -11,15 +11,15 @@ export const PERSISTENCE_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      // n5 learns of the new term from its leader, and has no vote to write down.
+      // n5 learns the new term from the leader, so it has no vote to persist.
       cluster.isolate(5);
       cluster.elect(2);
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(2, 'b');
       const { term } = cluster.view(5);
       cluster.crash(5);
       cluster.isolate(5);
-      cluster.restart(5);
+      cluster.restartAndSettle(5);
       cluster.expect(cluster.view(5).term === term, `n5 to be in term ${term}, as before`);
     },
   },
@@ -32,7 +32,7 @@ export const PERSISTENCE_FACTS: readonly Fact[] = [
       const { lastIndex } = cluster.view(2).log;
       cluster.crash(2);
       cluster.isolate(2);
-      cluster.restart(2);
+      cluster.restartAndSettle(2);
       cluster.expect(
         cluster.view(2).log.lastIndex === lastIndex,
         `n2 to have ${lastIndex} entries`,
@@ -45,12 +45,15 @@ export const PERSISTENCE_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       for (const command of ['a', 'b', 'c']) cluster.commit(1, command);
-      const committed = cluster.applied(1);
-      cluster.crash(1, 2, 3);
-      cluster.restart(1, 2, 3);
+      const committed = cluster.appliedIndex(1);
+      cluster.crashEach(1, 2, 3);
+      cluster.restartAndSettle(1, 2, 3);
       cluster.elect(2);
       cluster.commit(2, 'd');
-      cluster.expect(cluster.applied(3) > committed, `n3 to apply more than ${committed} entries`);
+      cluster.expect(
+        cluster.appliedIndex(3) > committed,
+        `n3 to apply more than ${committed} entries`,
+      );
     },
   },
   {
@@ -60,16 +63,19 @@ export const PERSISTENCE_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const committed = cluster.applied(1);
+      const committed = cluster.appliedIndex(1);
       cluster.isolate(1);
       for (const command of ['b', 'c']) cluster.propose(1, command);
       cluster.settle();
       cluster.crash(1);
-      cluster.restart(1);
-      cluster.expect(cluster.applied(1) <= committed, `n1 to apply ${committed} entries at most`);
+      cluster.restartAndSettle(1);
+      cluster.expect(
+        cluster.appliedIndex(1) <= committed,
+        `n1 to apply ${committed} entries at most`,
+      );
       cluster.elect(2);
       cluster.commit(2, 'd');
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(2, 'e');
     },
   },
@@ -79,14 +85,14 @@ export const PERSISTENCE_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const before = cluster.applied(1);
+      const before = cluster.appliedIndex(1);
       cluster.stall(2, 3);
       cluster.propose(1, 'b');
-      cluster.beat(1, 2);
-      cluster.expect(cluster.applied(1) === before, 'n1 not to commit what is on one disk');
-      cluster.crash(2, 3);
+      cluster.heartbeat(1, 2);
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit what is on one disk');
+      cluster.crashEach(2, 3);
       cluster.stall();
-      cluster.restart(2, 3);
+      cluster.restartAndSettle(2, 3);
       cluster.commit(1, 'c');
     },
   },
@@ -97,8 +103,8 @@ export const PERSISTENCE_FACTS: readonly Fact[] = [
       cluster.elect(1);
       cluster.commit(1, 'a');
       cluster.crash(1);
-      cluster.restart(1);
-      cluster.expect(!cluster.leads(1), 'n1 to start as a follower');
+      cluster.restartAndSettle(1);
+      cluster.expect(!cluster.isLeader(1), 'n1 to start as a follower');
       cluster.elect(1);
       cluster.commit(1, 'b');
     },
@@ -114,7 +120,7 @@ export const PERSISTENCE_FACTS: readonly Fact[] = [
         cluster.settle();
         cluster.crash(3);
         cluster.stall();
-        cluster.restart(3);
+        cluster.restartAndSettle(3);
       }
       cluster.commit(1, 'e');
     },

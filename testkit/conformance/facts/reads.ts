@@ -1,4 +1,4 @@
-/** Facts: reads, with and without leases (Dissertation §6.4). */
+/** Facts about reads, with and without leases (Dissertation §6.4). */
 import type { Fact } from './fact.ts';
 
 export const READ_FACTS: readonly Fact[] = [
@@ -11,10 +11,10 @@ export const READ_FACTS: readonly Fact[] = [
       cluster.isolate(1);
       cluster.elect(2);
       cluster.commit(2, 'b');
-      // Fresh Reads judges the answer, if there is one.
+      // Fresh Reads checks the answer, if there is one.
       cluster.ask(1, { type: 'read', id: 'stale' });
       cluster.settle();
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(2, 'c');
     },
   },
@@ -28,7 +28,7 @@ export const READ_FACTS: readonly Fact[] = [
       cluster.commit(1, 'b');
       cluster.ask(3, { type: 'read', id: 'stale' });
       cluster.settle();
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(1, 'c');
     },
   },
@@ -55,14 +55,14 @@ export const READ_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      cluster.beat(1, 2);
-      const letHear = cluster.hold(({ to }) => to === 1);
+      cluster.heartbeat(1, 2);
+      const inbox = cluster.hold(({ to }) => to === 1);
       cluster.ask(1, { type: 'transfer', to: 2 });
       cluster.settle();
       cluster.propose(2, 'b');
       cluster.settle();
       cluster.ask(1, { type: 'read', id: 'stale' });
-      letHear();
+      cluster.release(inbox);
     },
   },
   {
@@ -71,12 +71,12 @@ export const READ_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      cluster.divide([1, 3]);
-      cluster.beat(1, 2);
+      cluster.partition([1, 3]);
+      cluster.heartbeat(1, 2);
       cluster.crash(3);
-      cluster.divide([2, 3]);
-      cluster.restart(3);
-      cluster.stand(2, 3);
+      cluster.partition([2, 3]);
+      cluster.restartAndSettle(3);
+      cluster.campaign(2, 3);
       cluster.propose(2, 'b');
       cluster.settle();
       cluster.ask(1, { type: 'read', id: 'stale' });

@@ -1,11 +1,11 @@
-/** Facts: how followers come to hold the leader's log (Raft §5.3). */
-import type { DrivenCluster } from '../driven/driven-cluster.ts';
+/** Facts about log replication (Raft §5.3). */
+import type { FactCluster } from '../fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const FIVE = { servers: 5 } as const;
 
-/** n1 holds three entries that nobody else has, and n2 leads without it, with one entry that is committed. */
-function withTailOfItsOwn(cluster: DrivenCluster): void {
+/** Leaves n1 isolated with three unreplicated entries, while n2 leads and has committed one. */
+function withDivergedLog(cluster: FactCluster): void {
   cluster.elect(1);
   cluster.commit(1, 'a');
   cluster.isolate(1);
@@ -16,7 +16,7 @@ function withTailOfItsOwn(cluster: DrivenCluster): void {
 }
 
 /** Whether two servers hold the same entries, as far as both still have them. */
-export function agree(cluster: DrivenCluster, one: number, other: number): boolean {
+function agree(cluster: FactCluster, one: number, other: number): boolean {
   const [a, b] = [cluster.view(one).log, cluster.view(other).log];
   for (let index = Math.max(a.snapshotIndex, b.snapshotIndex) + 1; index <= a.lastIndex; index++) {
     if (a.entryAt(index)?.term !== b.entryAt(index)?.term) return false;
@@ -40,7 +40,7 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     source: 'Raft §8',
     play(cluster) {
       cluster.elect(1);
-      const index = cluster.propose(1, 'mine');
+      const index = cluster.propose(1, 'mine')?.index ?? 0;
       cluster.commit(1, 'next');
       const { log } = cluster.view(1);
       cluster.expect(
@@ -58,7 +58,7 @@ export const REPLICATION_FACTS: readonly Fact[] = [
       for (const command of ['a', 'b', 'c']) cluster.propose(1, command);
       cluster.settle();
       cluster.converge(1, before);
-      cluster.expect(cluster.applied(1) >= before + 3, 'all three commands to be applied');
+      cluster.expect(cluster.appliedIndex(1) >= before + 3, 'all three commands to be applied');
     },
   },
   {
@@ -69,7 +69,7 @@ export const REPLICATION_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       cluster.isolate(3);
       for (const command of ['b', 'c', 'd']) cluster.commit(1, command);
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(1, 'e');
       cluster.expect(agree(cluster, 1, 3), 'n3 to hold the log of n1');
     },
@@ -78,8 +78,8 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     name: 'a follower removes entries that conflict with those of its leader',
     source: 'Raft §5.3',
     play(cluster) {
-      withTailOfItsOwn(cluster);
-      cluster.reunite();
+      withDivergedLog(cluster);
+      cluster.heal();
       cluster.commit(2, 'c');
       cluster.expect(agree(cluster, 1, 2), 'n1 to hold the log of n2 and nothing else');
     },
@@ -89,13 +89,13 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     source: 'Raft figure 2',
     cluster: { raft: { noopOnElection: false } },
     play(cluster) {
-      withTailOfItsOwn(cluster);
+      withDivergedLog(cluster);
       for (const command of ['c', 'd', 'e']) cluster.commit(2, command);
-      cluster.reunite();
-      // The leader learns nothing of n1, so its first messages are all that n1 gets.
-      const letGo = cluster.hold(({ from }) => from === 1);
-      cluster.beat(2, 3);
-      letGo();
+      cluster.heal();
+      // The leader receives no replies from n1, so n1 gets only the leader's first messages.
+      const held = cluster.hold(({ from }) => from === 1);
+      cluster.heartbeat(2, 3);
+      cluster.release(held);
       cluster.commit(2, 'f');
     },
   },
@@ -104,14 +104,14 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     source: 'Raft §5.3',
     cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 8 } },
     play(cluster) {
-      withTailOfItsOwn(cluster);
-      const letGo = cluster.hold(({ to }) => to === 1);
-      cluster.reunite();
+      withDivergedLog(cluster);
+      const held = cluster.hold(({ to }) => to === 1);
+      cluster.heal();
       for (const command of ['c', 'd', 'e', 'f']) {
         cluster.propose(2, command);
-        cluster.beat(2);
+        cluster.heartbeat(2);
       }
-      letGo('newestFirst');
+      cluster.release(held, { newestFirst: true });
       cluster.commit(2, 'g');
       cluster.expect(agree(cluster, 1, 2), 'n1 to hold the log of n2 and nothing else');
     },
@@ -124,12 +124,12 @@ export const REPLICATION_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const letGo = cluster.hold(({ to }) => to === 3);
+      const held = cluster.hold(({ to }) => to === 3);
       for (const command of ['b', 'c', 'd']) {
         cluster.propose(1, command);
         cluster.settle();
       }
-      letGo('newestFirst');
+      cluster.release(held, { newestFirst: true });
       cluster.commit(1, 'e');
     },
   },
@@ -141,8 +141,8 @@ export const REPLICATION_FACTS: readonly Fact[] = [
       cluster.elect(1);
       for (const command of ['a', 'b', 'c']) cluster.commit(1, command);
       const terms = cluster.servers.map((server) => cluster.view(server).term);
-      cluster.repeatAll();
-      cluster.expect(cluster.leads(1), 'n1 to go on leading');
+      cluster.redeliverAll();
+      cluster.expect(cluster.isLeader(1), 'n1 to remain the leader');
       const after = cluster.servers.map((server) => cluster.view(server).term);
       cluster.expect(String(terms) === String(after), 'the term to stay as it was');
       cluster.commit(1, 'd');
@@ -157,16 +157,111 @@ export const REPLICATION_FACTS: readonly Fact[] = [
       cluster.elect(1);
       cluster.commit(1, 'a');
       cluster.commit(1, 'b');
-      // What is on its way to the disk counts as much as what is there.
+      // Entries whose write is still pending count as much as durable ones.
       cluster.stall(2, 3);
       cluster.propose(1, 'c');
       cluster.settle();
-      cluster.repeatAll();
+      cluster.redeliverAll();
       cluster.stall();
       cluster.settle();
-      cluster.crash(2, 3);
-      cluster.restart(2, 3);
+      cluster.crashEach(2, 3);
+      cluster.restartAndSettle(2, 3);
       cluster.commit(1, 'd');
+    },
+  },
+];
+
+/** What a leader may conclude from replies (Raft §5.3; figure 2, matchIndex and nextIndex). */
+export const ACKNOWLEDGEMENT_FACTS: readonly Fact[] = [
+  {
+    name: 'acknowledgements that overtake each other do not set a leader back',
+    source: 'Raft figure 2',
+    needs: ['datagrams'],
+    cluster: { raft: { maxEntriesPerMessage: 1, maxInflight: 8 } },
+    play(cluster) {
+      cluster.elect(1);
+      cluster.commit(1, 'a');
+      const held = cluster.hold(({ to }) => to === 1);
+      for (const command of ['b', 'c', 'd']) {
+        cluster.propose(1, command);
+        cluster.settle();
+      }
+      const before = cluster.appliedIndex(1);
+      cluster.release(held, { newestFirst: true });
+      cluster.converge(1, before);
+    },
+  },
+  {
+    name: 'an acknowledgement counts for what it answers, not for what the leader has by then',
+    source: 'Raft figure 2',
+    cluster: { servers: 3 },
+    play(cluster) {
+      cluster.elect(1);
+      cluster.commit(1, 'a');
+      const held = cluster.hold(({ to }) => to === 1);
+      cluster.propose(1, 'b');
+      cluster.settle();
+      cluster.isolate(1);
+      const index = cluster.view(1).log.lastIndex;
+      for (const command of ['c', 'd']) cluster.propose(1, command);
+      cluster.settle();
+      cluster.release(held);
+      cluster.expect(cluster.appliedIndex(1) <= index, `n1 to commit nothing after ${index}`);
+      cluster.heal();
+      cluster.commit(1, 'e');
+    },
+  },
+  {
+    name: 'an acknowledgement of an earlier leadership says nothing about this one',
+    source: 'Raft §5.3',
+    needs: ['datagrams'],
+    cluster: FIVE,
+    play(cluster) {
+      cluster.elect(1);
+      cluster.commit(1, 'a');
+      // n3 acknowledges entries of n1, and n2 has them replaced before n1 learns of it.
+      const held = cluster.hold(({ from, to }) => from === 3 && to === 1);
+      cluster.partition([1, 3]);
+      for (let i = 0; i < 8; i++) cluster.propose(1, `old ${i}`);
+      cluster.settle();
+      cluster.partition([2, 4, 5]);
+      cluster.elect(2);
+      cluster.heal();
+      cluster.commit(2, 'b');
+      cluster.elect(1);
+      cluster.partition([1, 2]);
+      const before = cluster.appliedIndex(1);
+      for (let i = 0; i < 8; i++) cluster.propose(1, `new ${i}`);
+      cluster.settle();
+      cluster.release(held);
+      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit what two of five hold');
+      cluster.heal();
+      cluster.commit(1, 'c');
+    },
+  },
+  {
+    name: 'a leader takes nothing for replicated that a follower has only refused',
+    source: 'Raft §5.3',
+    cluster: { servers: 5, raft: { noopOnElection: false } },
+    play(cluster) {
+      cluster.elect(1);
+      cluster.commit(1, 'a');
+      cluster.isolate(1);
+      for (const command of ['b', 'c']) cluster.propose(1, command);
+      cluster.settle();
+      cluster.tryElect(2);
+      cluster.isolate(2);
+      for (const command of ['d', 'e', 'f']) cluster.propose(2, command);
+      cluster.settle();
+      // Now n1 gets an entry of a newer term on top of those that n2 has never seen.
+      cluster.tryElect(1);
+      cluster.isolate(1);
+      cluster.propose(1, 'g');
+      cluster.settle();
+      const leader = [2, 3].find((server) => cluster.tryElect(server)) ?? 4;
+      cluster.heal();
+      cluster.commit(leader, 'h');
+      cluster.expect(agree(cluster, leader, 1), `n1 to hold the log of n${leader}`);
     },
   },
 ];

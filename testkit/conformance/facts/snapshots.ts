@@ -1,15 +1,15 @@
-/** Facts: snapshots in place of the log (Raft §7). */
-import type { DrivenCluster } from '../driven/driven-cluster.ts';
+/** Facts about snapshots (Raft §7). */
+import type { FactCluster } from '../fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
-/** n1 leads and has compacted a log that n3 has missed. */
-function withCompactedLog(cluster: DrivenCluster): void {
+/** Makes n1 the leader, and compacts entries that n3 has missed. */
+function withCompactedLog(cluster: FactCluster): void {
   cluster.elect(1);
   cluster.commit(1, 'a');
   cluster.isolate(3);
   for (const command of ['b', 'c', 'd', 'e']) cluster.commit(1, command);
-  cluster.snapshot(1);
-  cluster.snapshot(2);
+  cluster.snapshotAndSettle(1);
+  cluster.snapshotAndSettle(2);
 }
 
 export const SNAPSHOT_FACTS: readonly Fact[] = [
@@ -28,7 +28,7 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     source: 'Raft §7',
     play(cluster) {
       withCompactedLog(cluster);
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(1, 'f');
     },
   },
@@ -40,8 +40,8 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
       cluster.commit(1, 'a');
       cluster.isolate(3);
       cluster.commit(1, 'b');
-      cluster.snapshot(1);
-      cluster.reunite();
+      cluster.snapshotAndSettle(1);
+      cluster.heal();
       cluster.commit(1, 'c');
     },
   },
@@ -56,8 +56,8 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
       cluster.settle();
       cluster.elect(1);
       for (const command of ['b', 'c', 'd']) cluster.commit(1, command);
-      cluster.snapshot(1);
-      cluster.reunite();
+      cluster.snapshotAndSettle(1);
+      cluster.heal();
       cluster.commit(1, 'e');
       const [leader, follower] = [cluster.view(1), cluster.view(3)];
       cluster.expect(
@@ -73,7 +73,7 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     play(cluster) {
       withCompactedLog(cluster);
       cluster.hold(({ to, meaning, nth }) => to === 3 && meaning === 'snapshot' && nth === 1);
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(1, 'f');
     },
   },
@@ -83,19 +83,19 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     needs: ['kinds of message'],
     play(cluster) {
       withCompactedLog(cluster);
-      const letGo = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'snapshot');
-      cluster.reunite();
+      const held = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'snapshot');
+      cluster.heal();
       const sent = cluster.count(
         ({ to, meaning }) => to === 3 && meaning === 'snapshot',
         () => {
           for (const command of ['f', 'g']) {
             cluster.propose(1, command);
-            cluster.beat(1);
+            cluster.heartbeat(1);
           }
         },
       );
       cluster.expect(sent <= 1, `n3 to be sent one snapshot, not ${sent}`);
-      letGo();
+      cluster.release(held);
       cluster.commit(1, 'h');
     },
   },
@@ -105,12 +105,12 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     needs: ['datagrams'],
     play(cluster) {
       withCompactedLog(cluster);
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(1, 'f');
       for (const command of ['g', 'h']) cluster.commit(1, command);
-      cluster.repeatAll();
-      cluster.snapshot(3);
-      cluster.repeatAll();
+      cluster.redeliverAll();
+      cluster.snapshotAndSettle(3);
+      cluster.redeliverAll();
       cluster.commit(1, 'i');
     },
   },
@@ -121,23 +121,23 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const letEntries = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'append');
-      const letKnow = cluster.hold(({ from, to }) => from === 2 && to === 1);
+      const entries = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'append');
+      const acknowledgements = cluster.hold(({ from, to }) => from === 2 && to === 1);
       for (const command of ['b', 'c']) cluster.propose(1, command);
       cluster.settle();
-      const letFollow = cluster.hold(({ from, to }) => from === 1 && to === 2);
+      const toFollower = cluster.hold(({ from, to }) => from === 1 && to === 2);
       cluster.propose(1, 'd');
       cluster.settle();
-      // n1 has committed all but the last entry, which is on its way to n3 alone.
-      letKnow();
-      cluster.snapshot(1);
-      const letSnapshot = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'snapshot');
-      cluster.beat(1, 2);
-      const letAnswer = cluster.hold(({ from }) => from === 3);
-      letEntries();
-      letSnapshot();
-      letAnswer();
-      letFollow();
+      // n1 has committed all but the last entry, which is in flight to n3 only.
+      cluster.release(acknowledgements);
+      cluster.snapshotAndSettle(1);
+      const snapshots = cluster.hold(({ to, meaning }) => to === 3 && meaning === 'snapshot');
+      cluster.heartbeat(1, 2);
+      const replies = cluster.hold(({ from }) => from === 3);
+      cluster.release(entries);
+      cluster.release(snapshots);
+      cluster.release(replies);
+      cluster.release(toFollower);
       cluster.converge(1);
     },
   },
@@ -148,9 +148,9 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       for (const command of ['a', 'b', 'c']) cluster.commit(1, command);
-      for (const server of cluster.servers) cluster.snapshot(server);
+      for (const server of cluster.servers) cluster.snapshotAndSettle(server);
       cluster.commit(1, 'd');
-      cluster.repeatAll();
+      cluster.redeliverAll();
       cluster.commit(1, 'e');
     },
   },
@@ -160,11 +160,11 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       for (const command of ['a', 'b', 'c']) cluster.commit(1, command);
-      for (const server of cluster.servers) cluster.snapshot(server);
+      for (const server of cluster.servers) cluster.snapshotAndSettle(server);
       for (const command of ['d', 'e']) cluster.commit(1, command);
       for (const command of ['f', 'g']) {
-        cluster.crash(1, 2, 3);
-        cluster.restart(1, 2, 3);
+        cluster.crashEach(1, 2, 3);
+        cluster.restartAndSettle(1, 2, 3);
         cluster.elect(2);
         cluster.commit(2, command);
       }
@@ -176,8 +176,8 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     play(cluster) {
       withCompactedLog(cluster);
       cluster.crash(1);
-      cluster.restart(1);
-      cluster.reunite();
+      cluster.restartAndSettle(1);
+      cluster.heal();
       cluster.elect(2);
       cluster.commit(2, 'f');
       const { term } = cluster.view(2);
@@ -190,15 +190,15 @@ export const SNAPSHOT_FACTS: readonly Fact[] = [
     play(cluster) {
       cluster.elect(1);
       cluster.commit(1, 'a');
-      const applied = cluster.applied(1);
+      const applied = cluster.appliedIndex(1);
       cluster.isolate(1);
       for (const command of ['b', 'c']) cluster.propose(1, command);
       cluster.settle();
-      cluster.snapshot(1);
+      cluster.snapshotAndSettle(1);
       const { snapshotIndex } = cluster.view(1).log;
       cluster.expect(snapshotIndex <= applied, `a snapshot up to ${applied} at most`);
       cluster.elect(2);
-      cluster.reunite();
+      cluster.heal();
       cluster.commit(2, 'd');
     },
   },

@@ -1,17 +1,17 @@
-/** Cuts in a network in the form in which they are simplified: who is cut off, or else which links. */
+/** Network cuts, in a form that shrinks well. */
 import type { PeerId } from '../../../contract/peer.ts';
 import type { Link } from '../../../sim/schedule/fault.ts';
 
 /**
- * `side`: these servers and all others do not hear one another; with `oneWay` it is only the others that do not hear these.
- * `links`: these links alone.
+ * `side`: these servers are cut off from all others; with `oneWay`, only their outgoing links are
+ * cut. `links`: exactly these links are cut.
  */
 export type Cut =
   | { readonly by: 'side'; readonly side: readonly PeerId[]; readonly oneWay: boolean }
   | { readonly by: 'links'; readonly links: readonly Link[] };
 
-/** The links of a cut among servers 1..peers, each once; what names other servers is passed over. */
-export function linksOf(cut: Cut, peers: number): Link[] {
+/** The distinct links of a cut among servers 1..peers. Other servers are ignored. */
+export function cutLinks(cut: Cut, peers: number): Link[] {
   if (cut.by === 'links')
     return distinct(cut.links.filter(([from, to]) => from <= peers && to <= peers));
   const inside = (id: PeerId): boolean => cut.side.includes(id);
@@ -30,8 +30,8 @@ export function linksOf(cut: Cut, peers: number): Link[] {
   );
 }
 
-/** A word for people. */
-export function shapeOf(cut: Cut, peers: number): string {
+/** The name of the cut's shape, for reports. */
+export function cutShape(cut: Cut, peers: number): string {
   if (cut.by === 'links') return 'links';
   if (cut.oneWay) return 'one-way';
   const size = new Set(cut.side.filter((id) => id <= peers)).size;
@@ -39,10 +39,10 @@ export function shapeOf(cut: Cut, peers: number): string {
 }
 
 /** The simplest cut that has these links among servers 1..peers. */
-export function cutOf(links: readonly Link[], peers: number): Cut {
+export function cutFromLinks(links: readonly Link[], peers: number): Cut {
   const first = links[0];
   if (first !== undefined) {
-    // Whom the first sender does not reach is the other side, if there are sides at all.
+    // If the cut has two sides, the servers that the first sender cannot reach form the far one.
     const others = new Set(links.filter(([from]) => from === first[0]).map(([, to]) => to));
     const side = Array.from({ length: peers }, (_, i) => i + 1).filter((id) => !others.has(id));
     const far = [...others].sort((a, b) => a - b);
@@ -50,19 +50,19 @@ export function cutOf(links: readonly Link[], peers: number): Cut {
       { by: 'side', side: side.length <= far.length ? side : far, oneWay: false },
       { by: 'side', side, oneWay: true },
     ];
-    for (const cut of candidates) if (sameLinks(linksOf(cut, peers), links)) return cut;
+    for (const cut of candidates) if (sameLinks(cutLinks(cut, peers), links)) return cut;
   }
   return { by: 'links', links: distinct(links) };
 }
 
-const textOf = ([from, to]: Link): string => `${from}>${to}`;
+const linkKey = ([from, to]: Link): string => `${from}>${to}`;
 
 function distinct(links: readonly Link[]): Link[] {
   const seen = new Set<string>();
-  return links.filter((link) => seen.size !== seen.add(textOf(link)).size);
+  return links.filter((link) => seen.size !== seen.add(linkKey(link)).size);
 }
 
 function sameLinks(left: readonly Link[], right: readonly Link[]): boolean {
-  const has = new Set(right.map(textOf));
-  return left.length === has.size && left.every((link) => has.has(textOf(link)));
+  const has = new Set(right.map(linkKey));
+  return left.length === has.size && left.every((link) => has.has(linkKey(link)));
 }

@@ -1,4 +1,4 @@
-/** What a user may ask of drawn schedules, checked and filled in. */
+/** The options of `schedules`: their defaults and their validation. */
 import type { Us } from '../../../contract/peer.ts';
 import { CALM_CONFIG, type RaftConfig } from '../../../sim/schedule/config.ts';
 import { describeValue, didYouMean } from '../../../lib/errors.ts';
@@ -13,40 +13,48 @@ export interface Range {
   readonly max: number;
 }
 
-/** Which schedules to draw. Whatever is left out has the default named here. */
+/** Which schedules to generate. */
 export interface ScheduleOptions {
-  /** Servers, 1..15. Most runs have three or more, where the range allows; shrinking goes down to `min`. Default: 1..5. */
+  /**
+   * Servers, 1..15. Most runs have three or more if the range allows it; shrinking goes down to
+   * `min`. Default: 1..5.
+   */
   readonly peers?: Partial<Range>;
   /** Clients that propose commands, 0..100. Default: 0..12. */
   readonly clients?: Partial<Range>;
   /**
-   * Length of the chaos phase in virtual microseconds, at least 1. Runs are drawn with `max`, shrinking goes down to `min`.
-   * Default: 1..10 seconds.
+   * Length of the chaos phase in virtual microseconds, at least 1. Runs are generated with `max`;
+   * shrinking goes down to `min`. Default: 1..10 seconds.
    */
   readonly durationUs?: Partial<Range>;
   /**
-   * Whether a heal phase of 10 virtual seconds follows, in which all faults are over and the cluster must recover. Without
-   * one nothing is said about liveness. Default: true.
+   * Whether a heal phase of 10 virtual seconds follows, in which there are no faults and the
+   * cluster must recover. Without it, liveness is not checked. Default: true.
    */
   readonly heal?: boolean;
-  /** The kinds of fault to draw from; none: no faults. Default: all but `disk-error`, `transfer` and `reconfigure`, which only some peers handle. */
+  /**
+   * The kinds of fault to generate. Default: all but `disk-error`, `transfer` and `reconfigure`,
+   * which only some peers handle.
+   */
   readonly faults?: readonly FaultKind[];
-  /** Faults in one run, at most; 0..1000. Default: 16. */
+  /** The maximum number of faults in a run, 0..1000. Default: 16. */
   readonly maxFaults?: number;
-  /** Whether messages may be lost, doubled and held up. Default: true. */
+  /** Whether messages may be lost, duplicated and delayed. Default: true. */
   readonly lossyNetwork?: boolean;
   /** Whether crashes may lose and tear unfinished writes. Default: true. */
   readonly lossyDisk?: boolean;
-  /** Whether adversaries may watch the run and strike where it hurts. Default: true. */
+  /**
+   * Whether adversaries may observe the run and inject faults at critical moments. Default: true.
+   */
   readonly adversaries?: boolean;
   /** Whether services may take snapshots, so that logs are compacted. Default: true. */
   readonly snapshots?: boolean;
-  /** What every run tells its peers, in place of what would be drawn. Both election timeouts are drawn, or neither. */
+  /** Fixed values for the peers' configuration. Giving one election timeout fixes both. */
   readonly raft?: Partial<RaftConfig>;
 }
 
-/** All of it known. */
-export interface Resolved extends Required<
+/** The options with their defaults filled in. */
+export interface ResolvedOptions extends Required<
   Omit<ScheduleOptions, 'peers' | 'clients' | 'durationUs'>
 > {
   readonly peers: Range;
@@ -56,9 +64,9 @@ export interface Resolved extends Required<
 
 const SECOND: Us = 1_000_000;
 const MAX_CLIENTS = 100;
-const MAX_DRAWN_FAULTS = 1_000;
+const MAX_GENERATED_FAULTS = 1_000;
 
-const DEFAULTS: Resolved = {
+const DEFAULTS: ResolvedOptions = {
   peers: { min: 1, max: 5 },
   clients: { min: 0, max: 12 },
   durationUs: { min: SECOND, max: 10 * SECOND },
@@ -72,42 +80,45 @@ const DEFAULTS: Resolved = {
   raft: {},
 };
 
-/** Throws RangeError, which names the option, what it is and what it may be. */
-export function resolveOptions(options: ScheduleOptions): Resolved {
+/** Throws RangeError, naming the option, its value and the valid values. */
+export function resolveOptions(options: ScheduleOptions): ResolvedOptions {
   checkNames('', options, DEFAULTS);
-  const filled: Resolved = {
+  const filled: ResolvedOptions = {
     ...DEFAULTS,
     ...withoutUndefined(options),
-    peers: rangeOf('peers', options.peers, DEFAULTS.peers, { min: 1, max: MAX_PEERS }),
-    clients: rangeOf('clients', options.clients, DEFAULTS.clients, { min: 0, max: MAX_CLIENTS }),
-    durationUs: rangeOf('durationUs', options.durationUs, DEFAULTS.durationUs, {
+    peers: resolveRange('peers', options.peers, DEFAULTS.peers, { min: 1, max: MAX_PEERS }),
+    clients: resolveRange('clients', options.clients, DEFAULTS.clients, {
+      min: 0,
+      max: MAX_CLIENTS,
+    }),
+    durationUs: resolveRange('durationUs', options.durationUs, DEFAULTS.durationUs, {
       min: 1,
-      // Room for the heal phase, and for what outlasts it.
+      // Leave time for the heal phase and for events that outlast it.
       max: Math.floor(MAX_TIME_US / 2),
     }),
   };
   for (const name of ['heal', 'lossyNetwork', 'lossyDisk', 'adversaries', 'snapshots'] as const) {
     if (typeof filled[name] !== 'boolean') fail(name, filled[name], 'true or false');
   }
-  checkInteger('maxFaults', filled.maxFaults, { min: 0, max: MAX_DRAWN_FAULTS });
+  checkInteger('maxFaults', filled.maxFaults, { min: 0, max: MAX_GENERATED_FAULTS });
   checkFaults(filled.faults);
   checkRaft(filled.raft);
   return filled;
 }
 
-/** The configured part of what peers are told, and CALM_CONFIG's for the rest. */
-export function calmRaft({ raft }: Resolved): RaftConfig {
+/** The configured values, with those of CALM_CONFIG for the rest. */
+export function calmRaft({ raft }: ResolvedOptions): RaftConfig {
   return { ...CALM_CONFIG.raft, ...raft };
 }
 
-function rangeOf(name: string, given: unknown, usual: Range, allowed: Range): Range {
+function resolveRange(name: string, given: unknown, usual: Range, allowed: Range): Range {
   if (given === undefined) return usual;
   if (typeof given !== 'object' || given === null) fail(name, given, 'an object { min, max }');
   checkNames(name, given, usual);
   const { min, max } = given as Partial<Range>;
   if (min !== undefined) checkInteger(`${name}.min`, min, allowed);
   if (max !== undefined) checkInteger(`${name}.max`, max, { ...allowed, min: min ?? allowed.min });
-  // An end that is not given gives way to the one that is.
+  // A default bound moves if it would cross the given one.
   return {
     min: min ?? Math.min(usual.min, max ?? usual.min),
     max: max ?? Math.max(usual.max, min ?? usual.max),
@@ -140,7 +151,7 @@ function checkRaft(raft: unknown): void {
   if (min > max) fail('raft.electionTimeoutMaxUs', max, `${min} or more, as electionTimeoutMinUs`);
 }
 
-/** A misspelt option would switch something off, or not, in silence. */
+/** A misspelt option must not be ignored silently. */
 function checkNames(path: string, given: object, known: object): void {
   const names = Object.keys(known);
   for (const name of Object.keys(given)) {

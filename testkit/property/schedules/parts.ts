@@ -1,6 +1,6 @@
 /**
- * A schedule in parts that can be simplified one without the other, and the way there and back. Whatever is in the parts,
- * what is put together from them is a valid schedule; that is what lets each be simplified by itself.
+ * Converts between a schedule and parts that shrink independently. That works because any
+ * combination of parts assembles into a valid schedule.
  */
 import type { PeerId, Us } from '../../../contract/peer.ts';
 import type { AdversaryConfig } from '../../../sim/schedule/adversary.ts';
@@ -16,16 +16,16 @@ import type {
 } from '../../../sim/schedule/config.ts';
 import type { Fault } from '../../../sim/schedule/fault.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { cutOf, linksOf, shapeOf, type Cut } from './cut.ts';
+import { cutFromLinks, cutLinks, cutShape, type Cut } from './cut.ts';
 
 type LinkFault = Extract<Fault, { readonly links: unknown }>;
 
-/** A fault; partitions and clogs by who is cut off. */
+/** A fault. Partitions and clogs are described by a cut instead of by links. */
 export type FaultPart =
   | Exclude<Fault, LinkFault>
   | (Omit<LinkFault, 'shape' | 'links'> & { readonly cut: Cut });
 
-/** What the world does to messages, writes and clocks throughout. */
+/** The behaviour of the network, the disks and the clocks throughout a run. */
 export interface Conditions {
   readonly network: NetworkConfig;
   readonly disk: DiskConfig;
@@ -34,9 +34,9 @@ export interface Conditions {
 }
 
 export interface Parts {
-  /** In any order; those that begin after the chaos phase, or find no server, are left out. */
+  /** In any order. Faults that start after the chaos phase or affect no server are dropped. */
   readonly faults: readonly FaultPart[];
-  /** Of several with one name the first counts. */
+  /** If several have the same name, the first counts. */
   readonly adversaries: readonly AdversaryConfig[];
   readonly conditions: Conditions;
   readonly peers: number;
@@ -44,14 +44,14 @@ export interface Parts {
   readonly raft: RaftConfig;
   /** Length of the chaos phase. */
   readonly chaosUs: Us;
-  /** Length of the heal phase; 0: none. */
+  /** Length of the heal phase; 0 for none. */
   readonly healUs: Us;
   readonly limits: LimitConfig;
   readonly seed: Seed;
   readonly scenario: string;
 }
 
-/** The schedule that has these parts: plain data, valid as a schedule file. */
+/** Builds the schedule: plain data, valid as a schedule file. */
 export function assemble(parts: Parts): Schedule {
   const { scenario, seed, peers, chaosUs, healUs, raft, conditions, clients, limits } = parts;
   const { network, disk, service, clocks } = conditions;
@@ -74,19 +74,19 @@ export function assemble(parts: Parts): Schedule {
     },
     faults: parts.faults
       .filter(({ atUs }) => atUs < chaosUs)
-      .flatMap((part) => faultOf(part, peers))
+      .flatMap((part) => toFaults(part, peers))
       .sort((a, b) => a.atUs - b.atUs),
   };
 }
 
-/** The parts of a schedule. Throws Error if it is one of decisions, which has none of them. */
-export function takeApart(schedule: Schedule): Parts {
+/** Splits a schedule into parts. Throws Error for a schedule of decisions, which has none. */
+export function disassemble(schedule: Schedule): Parts {
   const { config, seed, scenario } = schedule;
-  if (schedule.decisions !== undefined) throw new Error('takeApart: a schedule of decisions');
+  if (schedule.decisions !== undefined) throw new Error('disassemble: a schedule of decisions');
   const { network, disk, service, clocks, adversaries, peers, clients, raft, limits } = config;
   const chaosUs = Math.min(config.healAtUs, config.durationUs);
   return {
-    faults: schedule.faults.map((fault) => partOf(fault, peers)),
+    faults: schedule.faults.map((fault) => toFaultPart(fault, peers)),
     adversaries,
     conditions: { network, disk, service, clocks },
     peers,
@@ -100,29 +100,29 @@ export function takeApart(schedule: Schedule): Parts {
   };
 }
 
-/** None if there is nobody to strike. */
-function faultOf(part: FaultPart, peers: number): Fault[] {
+/** Returns an empty list if the fault affects no server. */
+function toFaults(part: FaultPart, peers: number): Fault[] {
   if (part.kind === 'reconfigure') return fewer(part, peers);
-  if (!('cut' in part)) return [{ ...part, node: foldedInto(part.node, peers) }];
+  if (!('cut' in part)) return [{ ...part, node: wrapServerId(part.node, peers) }];
   const { kind, atUs, forUs, cut } = part;
-  const links = linksOf(cut, peers);
-  return links.length === 0 ? [] : [{ kind, atUs, forUs, shape: shapeOf(cut, peers), links }];
+  const links = cutLinks(cut, peers);
+  return links.length === 0 ? [] : [{ kind, atUs, forUs, shape: cutShape(cut, peers), links }];
 }
 
-/** A configuration without the servers that there are no more; there must be a voter. */
+/** Removes the servers beyond `peers` from a configuration. One voter must remain. */
 function fewer(fault: Extract<Fault, { readonly kind: 'reconfigure' }>, peers: number): Fault[] {
   const voters = fault.voters.filter((id) => id <= peers);
   const learners = fault.learners.filter((id) => id <= peers);
   return voters.length === 0 ? [] : [{ ...fault, voters, learners }];
 }
 
-function partOf(fault: Fault, peers: number): FaultPart {
+function toFaultPart(fault: Fault, peers: number): FaultPart {
   if (!('links' in fault)) return fault;
   const { kind, atUs, forUs, links } = fault;
-  return { kind, atUs, forUs, cut: cutOf(links, peers) };
+  return { kind, atUs, forUs, cut: cutFromLinks(links, peers) };
 }
 
-/** A fault at a server that there is no more strikes another: in a smaller cluster it may do what it did in the large one. */
-function foldedInto(node: PeerId, peers: number): PeerId {
+/** Moves a fault from a removed server to a remaining one, where it may have the same effect. */
+function wrapServerId(node: PeerId, peers: number): PeerId {
   return ((node - 1) % peers) + 1;
 }

@@ -9,7 +9,7 @@ import {
   printScheduleFile,
 } from '../../../sim/schedule/file/schedule-file.ts';
 import { ADVERSARIES } from '../../../sim/schedule/adversary.ts';
-import { emptySchedule } from './calm.ts';
+import { emptySchedule } from './empty.ts';
 import type { ScheduleOptions } from './options.ts';
 import { schedules } from './schedules.ts';
 import { leading, sized } from '../../../test/tier.ts';
@@ -34,7 +34,7 @@ function throughFile(schedule: Schedule): Schedule {
   return parseScheduleFile(printScheduleFile(file), 'drawn').schedule;
 }
 
-/** Whether this is plain JSON, with nothing that JSON would lose. */
+/** Whether this is plain JSON. JSON loses only the hidden description for fast-check's report. */
 function isPlain(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) {
     return ['string', 'number', 'boolean'].includes(typeof value) && !Object.is(value, -0);
@@ -42,7 +42,9 @@ function isPlain(value: unknown): boolean {
   const { prototype } = Array.isArray(value) ? Array : Object;
   return (
     Object.getPrototypeOf(value) === prototype &&
-    Object.getOwnPropertySymbols(value).length === 0 &&
+    Object.getOwnPropertySymbols(value).every(
+      (key) => key === fc.toStringMethod && !Object.prototype.propertyIsEnumerable.call(value, key),
+    ) &&
     Object.values(value).every(isPlain)
   );
 }

@@ -1,27 +1,63 @@
-/** Schedules as an arbitrary of fast-check: the way to fuzz a peer inside an ordinary test suite. */
-import type fc from 'fast-check';
+/** Schedules as a fast-check arbitrary, to fuzz a peer inside an ordinary test suite. */
+import fc from 'fast-check';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { drawnParts } from './drawn.ts';
+import { arbitraryParts } from './generate.ts';
 import { resolveOptions, type ScheduleOptions } from './options.ts';
-import { assemble, takeApart } from './parts.ts';
-import { simplifiedParts } from './simplified.ts';
-import { drawThenSimplify } from './simpler.ts';
+import { assemble, disassemble } from './parts.ts';
+import { partsShrinker } from './shrink.ts';
+import { withShrinker } from './combinators.ts';
+import { summariseSchedule } from '../failure.ts';
+import { failureFileSharer } from '../simulate.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 
 /**
- * Draws schedules: plain data, each valid as a schedule file. They shrink towards the empty one: see
- * {@link emptySchedule}. So does any valid schedule that is passed as an example, but for those of decisions and those
- * beyond the least that `options` allow.
+ * Generates schedules: plain data, each valid as a schedule file. They shrink towards
+ * {@link emptySchedule}. So does a schedule passed as an example, unless it consists of decisions
+ * or lies below the minimums of `options`.
  *
- * Throws RangeError if `options` are not as {@link ScheduleOptions} says; the message names the option.
+ * Throws RangeError, naming the option, if `options` are invalid.
  *
- * How values are drawn and how they are made simpler are separate, after integrated shrinking's trouble with dependent
- * draws (a fault names a server, which there must be): see simpler.ts.
+ * Generation and shrinking are separate (see combinators.ts), because integrated shrinking handles
+ * dependent values badly: a fault names a server, which must exist.
  */
 export function schedules(options: ScheduleOptions = {}): fc.Arbitrary<Schedule> {
   argumentsOf('schedules').object('options', options);
   const resolved = resolveOptions(options);
-  return drawThenSimplify(drawnParts(resolved), simplifiedParts(resolved)).map(assemble, (value) =>
-    takeApart(value as Schedule),
-  );
+  const parts = withShrinker(arbitraryParts(resolved), partsShrinker(resolved));
+  return new Reported(parts.map(assemble, (value) => disassemble(value as Schedule)));
+}
+
+/** Prepares schedules for a failure report: a one-line description, and one file per failure. */
+class Reported extends fc.Arbitrary<Schedule> {
+  private readonly inner: fc.Arbitrary<Schedule>;
+
+  constructor(inner: fc.Arbitrary<Schedule>) {
+    super();
+    this.inner = inner;
+  }
+
+  generate(random: fc.Random, biasFactor: number | undefined): fc.Value<Schedule> {
+    const generated = this.inner.generate(random, biasFactor);
+    return prepare(generated, failureFileSharer(generated.value));
+  }
+
+  canShrinkWithoutContext(value: unknown): value is Schedule {
+    return this.inner.canShrinkWithoutContext(value);
+  }
+
+  shrink(original: Schedule, context?: unknown): fc.Stream<fc.Value<Schedule>> {
+    const share = failureFileSharer(original);
+    return this.inner.shrink(original, context).map((smaller) => prepare(smaller, share));
+  }
+}
+
+function prepare(
+  derived: fc.Value<Schedule>,
+  shareFile: (schedule: Schedule) => void,
+): fc.Value<Schedule> {
+  const { value: schedule } = derived;
+  shareFile(schedule);
+  // Otherwise fast-check prints the whole schedule as one line of JSON.
+  Object.defineProperty(schedule, fc.toStringMethod, { value: () => summariseSchedule(schedule) });
+  return derived;
 }

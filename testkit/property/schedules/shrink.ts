@@ -1,41 +1,43 @@
-/** How schedules are made simpler, part by part. Nothing here draws; it takes in whatever a valid schedule may hold. */
+/** Shrinks a schedule part by part. It accepts any valid schedule, not only generated ones. */
 import fc from 'fast-check';
 import type { Seed } from '../../../sim/random/choose.ts';
 import type { ClientConfig, DiskConfig } from '../../../sim/schedule/config.ts';
 import type { FaultKind } from '../../../sim/schedule/fault.ts';
 import { MAX_PEERS } from '../../../sim/schedule/file/fields.ts';
 import { MAX_FAULTS } from '../../../sim/schedule/file/schema.ts';
-import { CALM_CONDITIONS, calmParts } from './calm.ts';
+import { CALM_CONDITIONS, calmParts } from './empty.ts';
 import type { Cut } from './cut.ts';
-import type { Resolved } from './options.ts';
+import type { ResolvedOptions } from './options.ts';
 import type { Conditions, FaultPart, Parts } from './parts.ts';
-import { calming, leapFirst, less, simplify, towards } from './simpler.ts';
+import { resetFields, jumpFirst, less, simplify, towards } from './combinators.ts';
 
-/** Seeds that are tried in place of a run's own: in a simpler world another draw may do what the first one did. */
+/**
+ * Seeds to try instead of a run's own: in a simpler schedule, another seed may hit the same bug.
+ */
 const SEEDS: readonly Seed[] = Array.from({ length: 16 }, (_, low) => ({ high: 0, low }));
 
-/** A tenth of a second: a run ends at its violation anyway. */
+/** The duration shrinks in coarse steps, because a run ends at its violation anyway. */
 const TENTH = 100_000;
 
-/** What is not made simpler. */
+/** A value that does not shrink. */
 const kept = <T>(): fc.Arbitrary<T> => simplify<T>(() => []);
 
 /**
- * The order is that in which simpler values are tried: first what takes most out of a story, last the seed, which makes
- * another run of it.
+ * Fields shrink in the order listed: first those that simplify the counterexample most, and last
+ * the seed, which changes the whole run.
  */
-export function simplifiedParts(options: Resolved): fc.Arbitrary<Parts> {
+export function partsShrinker(options: ResolvedOptions): fc.Arbitrary<Parts> {
   const calm = calmParts(options);
   const fields: { [K in keyof Parts]: fc.Arbitrary<Parts[K]> } = {
     faults: fc.array(simplify(simplerFaults), { maxLength: MAX_FAULTS }),
     adversaries: fc.array(kept(), { maxLength: 100 }),
-    conditions: leapFirst(towards(CALM_CONDITIONS), simplerConditions()),
+    conditions: jumpFirst(towards(CALM_CONDITIONS), simplerConditions()),
     peers: fc.integer({ min: options.peers.min, max: MAX_PEERS }),
-    clients: leapFirst(towards(calm.clients), simplify(simplerClients(calm.clients))),
-    raft: leapFirst(
+    clients: jumpFirst(towards(calm.clients), simplify(simplerClients(calm.clients))),
+    raft: jumpFirst(
       towards(calm.raft),
       simplify(
-        calming(
+        resetFields(
           calm.raft,
           ['electionTimeoutMinUs', 'electionTimeoutMaxUs'],
           ['heartbeatUs'],
@@ -51,14 +53,14 @@ export function simplifiedParts(options: Resolved): fc.Arbitrary<Parts> {
     scenario: kept(),
     seed: simplify(towards(...SEEDS)),
   };
-  return leapFirst(simplerWorlds(calm), fc.record(fields, { noNullPrototype: true }));
+  return jumpFirst(faultFreeVariants(calm), fc.record(fields, { noNullPrototype: true }));
 }
 
 /**
- * Worlds without faults, on other seeds: bugs that need no more than an unlucky election show there soon. Step by step the
- * way may be barred, for leaving out one thing alone often makes another run in which nothing happens.
+ * Fault-free schedules with other seeds, which soon expose bugs that need only an unlucky election.
+ * Small steps may not get there, because removing one thing often gives a run that passes.
  */
-function simplerWorlds(calm: Parts): (value: Parts) => readonly Parts[] {
+function faultFreeVariants(calm: Parts): (value: Parts) => readonly Parts[] {
   return (value) => {
     const { peers, chaosUs, scenario, conditions, clients, raft } = value;
     const sizes = new Set([calm.peers, calm.peers + 1, 3, peers].filter((size) => size <= peers));
@@ -69,12 +71,12 @@ function simplerWorlds(calm: Parts): (value: Parts) => readonly Parts[] {
     const isQuiet = value.faults.length === 0 && value.adversaries.length === 0;
     const isBare =
       isQuiet && same([conditions, clients, raft], [calm.conditions, calm.clients, calm.raft]);
-    const drawnAnew = (world: Parts, times: number): Parts[] =>
+    const reseeded = (world: Parts, times: number): Parts[] =>
       SEEDS.slice(0, times).map((seed) => ({ ...world, seed }));
     return [
-      ...(isBare ? [] : bare.flatMap((world) => drawnAnew(world, SEEDS.length))),
-      // Longer runs, so fewer of them.
-      ...(isQuiet ? [] : drawnAnew(quiet, SEEDS.length / 2)),
+      ...(isBare ? [] : bare.flatMap((world) => reseeded(world, SEEDS.length))),
+      // These runs are longer, so try fewer.
+      ...(isQuiet ? [] : reseeded(quiet, SEEDS.length / 2)),
     ];
   };
 }
@@ -84,11 +86,11 @@ const same = (left: unknown, right: unknown): boolean =>
 
 function simplerConditions(): fc.Arbitrary<Conditions> {
   const { network, disk, service, clocks } = CALM_CONDITIONS;
-  const calmDisk = calming(disk, ['writeMinUs', 'writeMaxUs'], ['onCrash']);
+  const calmDisk = resetFields(disk, ['writeMinUs', 'writeMaxUs'], ['onCrash']);
   return fc.record(
     {
       network: simplify(
-        calming(
+        resetFields(
           network,
           ['lossPpm'],
           ['duplicatePpm'],
@@ -101,7 +103,7 @@ function simplerConditions(): fc.Arbitrary<Conditions> {
         ...calmDisk(value),
         ...(value.onCrash === 'tear' ? [{ ...value, onCrash: 'lose' as const }] : []),
       ]),
-      service: simplify(calming(service, ['applyMinUs', 'applyMaxUs'], ['snapshotEvery'])),
+      service: simplify(resetFields(service, ['applyMinUs', 'applyMaxUs'], ['snapshotEvery'])),
       clocks: simplify(towards(clocks)),
     },
     { noNullPrototype: true },
@@ -110,11 +112,11 @@ function simplerConditions(): fc.Arbitrary<Conditions> {
 
 function simplerClients(calm: ClientConfig): (value: ClientConfig) => readonly ClientConfig[] {
   const fewer = less(calm.count);
-  const calmer = calming(calm, ['thinkMinUs', 'thinkMaxUs'], ['timeoutUs'], ['retryUs']);
+  const calmer = resetFields(calm, ['thinkMinUs', 'thinkMaxUs'], ['timeoutUs'], ['retryUs']);
   return (value) => [...fewer(value.count).map((count) => ({ ...value, count })), ...calmer(value)];
 }
 
-/** How short a fault may be made. */
+/** The minimum duration to which each kind of fault shrinks. */
 const SHORTEST_US: Readonly<Record<FaultKind, number>> = {
   crash: 20_000,
   pause: 20_000,
@@ -137,15 +139,15 @@ function simplerFaults(part: FaultPart): readonly FaultPart[] {
 }
 
 function simplerCuts(cut: Cut): readonly Cut[] {
-  if (cut.by === 'links') return withLess(cut.links).map((links) => ({ by: 'links', links }));
+  if (cut.by === 'links') return sublists(cut.links).map((links) => ({ by: 'links', links }));
   return [
     ...(cut.oneWay ? [{ ...cut, oneWay: false }] : []),
-    ...withLess(cut.side).map((side) => ({ ...cut, side })),
+    ...sublists(cut.side).map((side) => ({ ...cut, side })),
   ];
 }
 
-/** Each half of a list, and the list without each of its items; never nothing. */
-function withLess<T>(items: readonly T[]): (readonly T[])[] {
+/** Each half of a list, and the list without each of its items. No result is empty. */
+function sublists<T>(items: readonly T[]): (readonly T[])[] {
   if (items.length < 2) return [];
   const half = items.length >> 1;
   const halves = items.length > 3 ? [items.slice(0, half), items.slice(half)] : [];

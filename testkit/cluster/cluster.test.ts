@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Effect, Peer } from '../../contract/index.ts';
-import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
+import { modernRaft, raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 import { simulate } from '../property/index.ts';
 import { inPlace } from '../../test/peers/in-place.ts';
 import { operated } from '../../test/peers/operated.ts';
@@ -16,7 +16,7 @@ const RUNS = sized({ check: 2, nightly: 20 });
 
 type RaftLike = Peer<RaftState, RaftMessage>;
 
-describe('a cluster by hand', () => {
+describe('a scripted cluster', () => {
   test('elects a leader, commits, and survives a crash', () => {
     const cluster = new Cluster(raft);
     cluster.timeout(1);
@@ -38,6 +38,41 @@ describe('a cluster by hand', () => {
       cluster.settle();
     }
     expect([1, 2, 3].map((id) => cluster.view(id).commitIndex)).toEqual([3, 3, 3]);
+  });
+
+  test.each([{ preVote: false }, { preVote: true }])('partitions and heals with %j', (options) => {
+    const cluster = new Cluster(modernRaft, { options });
+    cluster.timeout(1);
+    expect(cluster.view(1).term).toBe(options.preVote ? 0 : 1);
+    cluster.elect(1);
+    cluster.partition([1], [2, 3]);
+    cluster.elect(2);
+    expect([cluster.isLeader(1), cluster.reaches(1, 2), cluster.messages()]).toEqual([
+      true,
+      false,
+      [],
+    ]);
+    cluster.heal();
+    cluster.heartbeat(2);
+    expect(cluster.view(1)).toMatchObject({ role: 'follower', leader: 2 });
+    cluster.isolate(3);
+    expect(() => cluster.elect(3)).toThrow('n3 did not win an election');
+  });
+
+  test('holds messages until they are released', () => {
+    const cluster = new Cluster(raft);
+    const votes = cluster.hold(({ meaning }) => meaning === 'vote reply');
+    cluster.campaign(1);
+    expect([cluster.isLeader(1), cluster.messages().length]).toEqual([false, 2]);
+    cluster.release(votes);
+    expect(cluster.isLeader(1)).toBe(true);
+    expect(() => cluster.release(votes)).toThrow('a hold that is in effect');
+  });
+
+  test('rejects unknown options and servers', () => {
+    expect(() => new Cluster(modernRaft, { options: { preVot: true } })).toThrow('preVot');
+    expect(() => new Cluster(raft).partition([1, 4])).toThrow('server 4');
+    expect(() => new Cluster(raft).partition([1, 2], [2, 3])).toThrow('each server once');
   });
 
   test('may have servers that do not vote', () => {
@@ -133,7 +168,9 @@ describe('a cluster by hand', () => {
     const cluster = new Cluster(forgetful);
     cluster.timeout(1);
     cluster.timeout(2);
-    expect(() => cluster.settle()).toThrow(/^Vote Once violated: n\d voted for .*[\s\S]*Story/);
+    expect(() => cluster.settle()).toThrow(
+      /^Vote Once violated: n\d voted for .*[\s\S]*Shrunk from/,
+    );
     const { violation } = simulate(forgetful, cluster.schedule());
     expect(violation?.property).toBe('Vote Once');
   });
@@ -205,7 +242,7 @@ describe('the rules of the contract', () => {
     ],
   ])('%s, or the case of this name fails', (name, peer) => {
     const { check } = contractCases(peer, { runs: 5 }).find((each) => each.name === name)!;
-    expect(check).toThrow(/violated: n\d|went another way/);
+    expect(check).toThrow(/violated: n\d|gave another run/);
   });
 
   test('are all proved able to fail', () => {
@@ -221,7 +258,7 @@ describe('the rules of the contract', () => {
     };
     const name = 'comes back to an earlier state, and goes on from there as it did';
     const { check } = contractCases(forgetful, { runs: 5 }).find((each) => each.name === name)!;
-    expect(check).toThrow('went another way after a return');
+    expect(check).toThrow('gave another run after a checkpoint');
     const unrepeatable = { ...inPlace(raft, { saves: false }), states: 'unrepeatable' } as const;
     expect(contractCases(unrepeatable)).toHaveLength(7);
   });

@@ -1,10 +1,9 @@
 /**
- * What a Raft may lack. A peer says what it has by what it declares to the simulator, so nobody keeps a second list: a case
- * that needs more is missing, and says what to declare.
+ * The optional features of a Raft. They are inferred from what the peer declares to the simulator.
+ * A case that needs an undeclared feature is reported as missing, with what to declare.
  */
-import type { Peer } from '../../../contract/index.ts';
-import { handles, sends } from './declared.ts';
-import { DrivenCluster } from './driven-cluster.ts';
+import type { MessageMeaning, Peer } from '../../contract/index.ts';
+import { FactCluster, handles } from './fact-cluster.ts';
 
 /** Each feature, and what a peer must declare to have it. */
 export const FEATURES = {
@@ -22,7 +21,7 @@ export const FEATURES = {
 
 export type Feature = keyof typeof FEATURES;
 
-/** What `peer` has not of what is `needed`, in words; null: it has everything. It lacks at least what `lacks` says. */
+/** Describes the first `needed` feature that `peer` lacks or `lacks` lists; null if there is none. */
 export function whatIsMissing(
   peer: Peer,
   needed: readonly Feature[],
@@ -53,9 +52,14 @@ function has(peer: Peer, feature: Feature): boolean {
   }
 }
 
+/** Whether the peer declares a message kind for each of these meanings. */
+function sends({ kinds = {} }: Peer, ...meanings: readonly MessageMeaning[]): boolean {
+  return meanings.every((meaning) => Object.values(kinds).includes(meaning));
+}
+
 const waiting = new WeakMap<Peer, boolean>();
 
-/** Whether a server that has just started has a timer that the world knows as its election timer. */
+/** Whether a server that has just started has a timer with the meaning `election`. */
 function waitsForLeader(peer: Peer): boolean {
   const known = waiting.get(peer);
   if (known !== undefined) return known;
@@ -66,9 +70,9 @@ function waitsForLeader(peer: Peer): boolean {
 
 function startsWithElectionTimer(peer: Peer): boolean {
   try {
-    return new DrivenCluster(peer).timeout(1);
+    return new FactCluster(peer).electionTimeout(1);
   } catch {
-    // It cannot even start: the cases say why.
+    // The peer cannot start. The cases will report why.
     return true;
   }
 }

@@ -1,44 +1,44 @@
-/** Small arbitraries for what fast-check's own cannot say: how values are made simpler, apart from how they are drawn. */
+/** Arbitraries that separate shrinking from generation, which fast-check's own cannot do. */
 import fc from 'fast-check';
 
 /**
- * Draws from `drawn` and shrinks by `simpler`, which therefore need not agree on what they could draw: values from
- * elsewhere, such as recorded ones, shrink like those that were drawn.
+ * Generates with `generator` and shrinks with `shrinker`. Values from elsewhere, such as recorded
+ * schedules, therefore shrink like generated ones.
  */
-export function drawThenSimplify<T>(
-  drawn: fc.Arbitrary<T>,
-  simpler: fc.Arbitrary<T>,
+export function withShrinker<T>(
+  generator: fc.Arbitrary<T>,
+  shrinker: fc.Arbitrary<T>,
 ): fc.Arbitrary<T> {
-  return new DrawnThenSimplified(drawn, simpler);
+  return new WithShrinker(generator, shrinker);
 }
 
-class DrawnThenSimplified<T> extends fc.Arbitrary<T> {
-  private readonly drawn: fc.Arbitrary<T>;
-  private readonly simpler: fc.Arbitrary<T>;
+class WithShrinker<T> extends fc.Arbitrary<T> {
+  private readonly generator: fc.Arbitrary<T>;
+  private readonly shrinker: fc.Arbitrary<T>;
 
-  constructor(drawn: fc.Arbitrary<T>, simpler: fc.Arbitrary<T>) {
+  constructor(generator: fc.Arbitrary<T>, shrinker: fc.Arbitrary<T>) {
     super();
-    this.drawn = drawn;
-    this.simpler = simpler;
+    this.generator = generator;
+    this.shrinker = shrinker;
   }
 
   generate(random: fc.Random, biasFactor: number | undefined): fc.Value<T> {
-    // Without a context: it would be that of another arbitrary.
-    return new fc.Value(this.drawn.generate(random, biasFactor).value, undefined);
+    // Drop the context, which belongs to the other arbitrary.
+    return new fc.Value(this.generator.generate(random, biasFactor).value, undefined);
   }
 
   canShrinkWithoutContext(value: unknown): value is T {
-    return this.simpler.canShrinkWithoutContext(value);
+    return this.shrinker.canShrinkWithoutContext(value);
   }
 
   shrink(value: T, context?: unknown): fc.Stream<fc.Value<T>> {
-    return this.simpler.shrink(value, context);
+    return this.shrinker.shrink(value, context);
   }
 }
 
 /**
- * Takes any value and shrinks it to what `offers` has for it, in that order. Must come to an end: no chain of offers may
- * lead back to where it began.
+ * Shrinks any value to the candidates from `offers`, in order. To terminate, no chain of candidates
+ * may lead back to its start.
  */
 export function simplify<T>(offers: (value: T) => readonly T[]): fc.Arbitrary<T> {
   return new Simplified(offers);
@@ -53,7 +53,7 @@ class Simplified<T> extends fc.Arbitrary<T> {
   }
 
   generate(): fc.Value<T> {
-    throw new Error('simplify: draws nothing');
+    throw new Error('simplify cannot generate values');
   }
 
   canShrinkWithoutContext(_value: unknown): _value is T {
@@ -65,7 +65,9 @@ class Simplified<T> extends fc.Arbitrary<T> {
   }
 }
 
-/** For {@link simplify}: `targets`, the simplest first; for a value that is one of them itself, those before it. */
+/**
+ * For {@link simplify}: offers `targets`, simplest first. For one of them, only the earlier ones.
+ */
 export function towards<T>(...targets: readonly T[]): (value: T) => readonly T[] {
   const texts = targets.map((target) => JSON.stringify(target));
   return (value) => {
@@ -75,10 +77,10 @@ export function towards<T>(...targets: readonly T[]): (value: T) => readonly T[]
 }
 
 /**
- * For {@link simplify}: the value with one group of fields after the other as `calm` has them, where they differ. What
- * makes sense only together, such as the ends of a range, is one group.
+ * For {@link simplify}: resets one group of fields at a time to its values in `calm`. Fields that
+ * depend on each other, such as the ends of a range, form one group.
  */
-export function calming<T extends object>(
+export function resetFields<T extends object>(
   calm: T,
   ...groups: readonly (readonly (keyof T)[])[]
 ): (value: T) => readonly T[] {
@@ -92,7 +94,7 @@ export function calming<T extends object>(
     });
 }
 
-/** For {@link simplify}: `least`, and then halfway there, and so on up to one `step` below the value. */
+/** For {@link simplify}: offers `least`, then halves the gap until it is one `step`. */
 export function less(least: number, step = 1): (value: number) => readonly number[] {
   return (value) => {
     const offers = value > least ? [least] : [];
@@ -106,23 +108,23 @@ export function less(least: number, step = 1): (value: number) => readonly numbe
 }
 
 /**
- * Shrinks to what `offers` has, and then to what `each` has: a few leaps, each of which may save many steps. They are not
- * offered again to what a step of `each` has led to.
+ * Tries the large jumps from `offers` before the small steps of `each`. The jumps are not tried
+ * again after a step of `each`.
  */
-export function leapFirst<T>(
+export function jumpFirst<T>(
   offers: (value: T) => readonly T[],
   each: fc.Arbitrary<T>,
 ): fc.Arbitrary<T> {
-  return new LeapFirst(simplify(offers), each);
+  return new JumpFirst(simplify(offers), each);
 }
 
-class LeapFirst<T> extends fc.Arbitrary<T> {
-  private readonly leaps: fc.Arbitrary<T>;
+class JumpFirst<T> extends fc.Arbitrary<T> {
+  private readonly jumps: fc.Arbitrary<T>;
   private readonly each: fc.Arbitrary<T>;
 
-  constructor(leaps: fc.Arbitrary<T>, each: fc.Arbitrary<T>) {
+  constructor(jumps: fc.Arbitrary<T>, each: fc.Arbitrary<T>) {
     super();
-    this.leaps = leaps;
+    this.jumps = jumps;
     this.each = each;
   }
 
@@ -136,7 +138,7 @@ class LeapFirst<T> extends fc.Arbitrary<T> {
 
   shrink(value: T, context?: unknown): fc.Stream<fc.Value<T>> {
     const each = this.each.shrink(value, context);
-    // With a context it comes from `each`, and the leaps have been tried before.
-    return context === undefined ? this.leaps.shrink(value, undefined).join(each) : each;
+    // A value with a context comes from `each`, so the jumps have been tried already.
+    return context === undefined ? this.jumps.shrink(value, undefined).join(each) : each;
   }
 }

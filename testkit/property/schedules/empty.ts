@@ -1,4 +1,4 @@
-/** Where shrinking goes: the world in which nothing happens. */
+/** The empty schedule, towards which all others shrink. */
 import {
   CALM_CONFIG,
   DEFAULT_LIMITS,
@@ -6,17 +6,17 @@ import {
   type LimitConfig,
 } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { calmRaft, resolveOptions, type Resolved, type ScheduleOptions } from './options.ts';
+import { calmRaft, resolveOptions, type ResolvedOptions, type ScheduleOptions } from './options.ts';
 import { assemble, type Conditions, type Parts } from './parts.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 
-/** Long enough for 20 of the longest election timeouts that are drawn, which is what liveness is judged by. */
+/** Twenty of the longest generated election timeouts, as the liveness check requires. */
 const HEAL_US = 10_000_000;
 
-/** No run of ordinary length comes near it; a peer that floods the network is stopped within a second or two. */
-export const DRAWN_LIMITS: LimitConfig = { ...DEFAULT_LIMITS, maxEvents: 1_000_000 };
+/** Far above any ordinary run. It stops a peer that floods the network within a second or two. */
+export const GENERATED_LIMITS: LimitConfig = { ...DEFAULT_LIMITS, maxEvents: 1_000_000 };
 
-/** Everything takes as long as it always takes, nothing is lost, nothing overtakes. */
+/** Constant delays, no losses and no reordering. */
 export const CALM_CONDITIONS: Conditions = {
   network: {
     latencyMinUs: 1_000,
@@ -32,12 +32,12 @@ export const CALM_CONDITIONS: Conditions = {
   clocks: { ratePpm: [] },
 };
 
-export function calmClients({ clients }: Resolved): ClientConfig {
+export function calmClients({ clients }: ResolvedOptions): ClientConfig {
   return { ...CALM_CONFIG.clients, count: clients.min };
 }
 
 /** The parts of the empty schedule. */
-export function calmParts(options: Resolved): Parts {
+export function calmParts(options: ResolvedOptions): Parts {
   return {
     faults: [],
     adversaries: [],
@@ -47,16 +47,16 @@ export function calmParts(options: Resolved): Parts {
     raft: calmRaft(options),
     chaosUs: options.durationUs.min,
     healUs: options.heal ? HEAL_US : 0,
-    limits: DRAWN_LIMITS,
+    limits: GENERATED_LIMITS,
     seed: { high: 0, low: 0 },
     scenario: 'property',
   };
 }
 
 /**
- * The schedule in which nothing happens: the smallest cluster and the fewest clients that `options` allow, no faults, no
- * adversaries, fixed latencies, the shortest time, seed 0. What {@link schedules} shrinks to when everything fails, and a
- * start for schedules written by hand. Throws RangeError like it.
+ * The schedule with the fewest servers and clients that `options` allow, no faults, no adversaries,
+ * constant latencies, the shortest duration and seed 0. {@link schedules} shrinks to it if every
+ * run fails, and it is a base for writing your own. Throws RangeError for invalid options.
  */
 export function emptySchedule(options: ScheduleOptions = {}): Schedule {
   argumentsOf('emptySchedule').object('options', options);

@@ -1,5 +1,5 @@
-/** Mistakes that no planted bug makes, for the cases that nothing else would show to be able to fail. */
-import type { Input, Peer, PeerConfig } from '../../../contract/index.ts';
+/** Buggy peers for the cases that no planted bug fails, to show that those cases can fail. */
+import type { Input, Peer, PeerConfig } from '../../contract/index.ts';
 import {
   createModernRaftPeer,
   createRaftPeer,
@@ -7,23 +7,23 @@ import {
   raft,
   type RaftMessage,
   type RaftState,
-} from '../../../raft/index.ts';
-import { timeoutNow } from '../../../raft/messages/messages.ts';
-import { configured, rewriting } from '../../../scenarios/bugs/planting/planting.ts';
-import { hasty } from '../../../test/peers/operated.ts';
-import { preVoting } from '../../../test/peers/pre-vote.ts';
-import { ignoring } from '../../../test/peers/refused-writes.ts';
+} from '../../raft/index.ts';
+import { timeoutNow } from '../../raft/messages/messages.ts';
+import { configured, rewriting } from '../../scenarios/bugs/planting/planting.ts';
+import { hasty } from '../../test/peers/operated.ts';
+import { preVoting } from '../../test/peers/pre-vote.ts';
+import { ignoring } from '../../test/peers/refused-writes.ts';
 
 type Modern = typeof modernRaft;
 type Operated = Input<RaftMessage, 'transfer' | 'reconfigure'>;
 
-/** Learners vote for whoever asks, and may lead. */
+/** Learners vote for any candidate, and may lead. */
 const equals = createModernRaftPeer({
   groupsToWin: ({ voters, learners }) => [[...voters, ...learners]],
   mayStand: () => true,
 });
 
-/** `peer` that tells anybody to take over at once, if `mayTell`. */
+/** `peer`, changed to send TimeoutNow at once whenever `mayTell` allows it. */
 function handingOver(peer: Modern, mayTell: (config: PeerConfig, to: number) => boolean): Modern {
   return {
     ...peer,
@@ -37,7 +37,7 @@ function handingOver(peer: Modern, mayTell: (config: PeerConfig, to: number) => 
   };
 }
 
-/** `modernRaft` whose leaders send nothing to servers that learn. */
+/** `modernRaft` whose leaders send nothing to learners. */
 const starving: Modern = {
   ...modernRaft,
   step(config, before, input) {

@@ -1,0 +1,141 @@
+/**
+ * The public `Cluster` with the assertions that facts need. Facts select messages and timers by
+ * meaning, never by name, so that any peer can run in it.
+ */
+import type { Command, OptionalInput, Peer, PeerId, PeerMessage } from '../../contract/index.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { messageKey, type MessageFilter } from '../cluster/links.ts';
+import type { ClusterOptions } from '../cluster/options.ts';
+import { runForTest } from '../property/failure.ts';
+
+/**
+ * The peer contradicts a case, although it violates no invariant. The message ends with the last
+ * events. `schedule` is the run, for `simulate` or `recordSchedule`.
+ */
+export class Nonconformity extends Error {
+  override readonly name = 'Nonconformity';
+  declare readonly schedule: Schedule;
+
+  constructor(problem: string, peer: Peer, schedule: Schedule) {
+    const events = runForTest(peer, schedule).story();
+    super([problem, ...events.map((line) => `  ${line}`)].join('\n'));
+    // Test runners print enumerable fields, and this one is long.
+    Object.defineProperty(this, 'schedule', { value: schedule });
+  }
+}
+
+/** The number of heartbeats within which every follower must catch up. */
+const CATCH_UP_ROUNDS = 40;
+
+export class FactCluster extends Cluster<unknown, PeerMessage> {
+  private readonly tested: Peer;
+
+  constructor(peer: Peer, options: ClusterOptions = {}) {
+    const transport = handles(peer, 'sendFailed') ? 'connections' : 'datagrams';
+    super(peer, { ...options, transport });
+    this.tested = peer;
+  }
+
+  /** Throws {@link Nonconformity} unless `holds`. `expected` says what every Raft does here. */
+  expect(holds: boolean, expected: string): void {
+    if (holds) return;
+    const states = this.servers.map((server) => {
+      if (!this.isUp(server)) return `n${server} down`;
+      const { role, term, log } = this.view(server);
+      const applied = this.appliedIndex(server);
+      return `n${server} ${role} in term ${term}, log to ${log.lastIndex}, applied to ${applied}`;
+    });
+    const problem = `expected ${expected}, found ${states.join('; ')}`;
+    throw new Nonconformity(problem, this.tested, this.schedule());
+  }
+
+  override settle(): void {
+    try {
+      super.settle();
+    } catch (error) {
+      if (!(error instanceof RaftSimError)) throw error;
+      this.expect(false, error.expected);
+    }
+  }
+
+  override elect(server: PeerId): void {
+    this.expect(this.tryElect(server), `n${server} to lead`);
+  }
+
+  /** Commits `command`, and expects every member that the leader reaches to apply it. */
+  commit(leader: PeerId, command: Command): void {
+    const before = this.appliedIndex(leader);
+    this.propose(leader, command);
+    this.settle();
+    this.converge(leader, before);
+  }
+
+  /** Sends heartbeats until all reachable members have applied the leader's log, past `before`. */
+  converge(leader: PeerId, before = 0): void {
+    const isDone = (server: PeerId): boolean =>
+      this.appliedIndex(server) > before &&
+      this.appliedIndex(server) >= this.view(leader).log.lastIndex;
+    const members = (): PeerId[] =>
+      this.members(leader).filter((id) => this.isUp(id) && this.reaches(leader, id));
+    for (let round = 0; round < CATCH_UP_ROUNDS && !members().every(isDone); round++) {
+      this.heartbeat(leader);
+    }
+    const expected = `n${members().join(', n')} to apply the log of n${leader}`;
+    this.expect(members().every(isDone), expected);
+  }
+
+  /** Runs `action` and counts the matching messages that it sends, even lost or held ones. */
+  count(filter: MessageFilter, action: () => void): number {
+    const earlier = new Set(this.undelivered().map(messageKey));
+    const sent = new Set<string>();
+    this.onMessage = (message) => {
+      if (filter(message) && !earlier.has(messageKey(message))) sent.add(messageKey(message));
+    };
+    action();
+    this.onMessage = null;
+    return sent.size;
+  }
+
+  /** Whether `server` has a pending write. */
+  isWriting(server: PeerId): boolean {
+    return this.underWay().some((each) => each.do === 'persist' && each.node === server);
+  }
+
+  /** Delivers every message that has arrived so far once more, and settles. */
+  redeliverAll(): void {
+    const repeated = this.enabled().filter((each) => each.do === 'deliver' && each.again === true);
+    for (const decision of repeated) this.execute(decision);
+    this.settle();
+  }
+
+  crashEach(...servers: readonly PeerId[]): void {
+    for (const server of servers) this.crash(server);
+  }
+
+  restartAndSettle(...servers: readonly PeerId[]): void {
+    for (const server of servers) this.restart(server);
+    this.settle();
+  }
+
+  snapshotAndSettle(server: PeerId): void {
+    this.snapshot(server);
+    this.settle();
+  }
+
+  /** The servers that `leader` replicates to: all, unless its view has a configuration. */
+  private members(leader: PeerId): readonly PeerId[] {
+    const { configuration } = this.view(leader);
+    if (configuration === undefined) return this.servers;
+    const { voters, outgoing, learners } = configuration;
+    return [...new Set([...voters, ...outgoing, ...learners])];
+  }
+}
+
+/** Whether the peer declares an optional input. */
+export function handles(peer: Peer, input: OptionalInput): boolean {
+  // The type `Peer` lists no optional inputs, so widen it.
+  const inputs: readonly OptionalInput[] = peer.inputs ?? [];
+  return inputs.includes(input);
+}

@@ -1,0 +1,286 @@
+/**
+ * Runs a schedule for a test, and turns a failed run into an error with a counterexample. This
+ * module does not depend on Node, because `raft-sim/testing` uses it; simulate.ts adds the files.
+ */
+import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import { printable, RaftSimError } from '../../lib/errors.ts';
+import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
+import { printStory } from '../../record/counterexample/print/text.ts';
+import { tellStory } from '../../record/counterexample/story.ts';
+import { plural } from '../../record/format/format.ts';
+import { describeFault } from '../../record/format/notes.ts';
+import { describeUnwatched } from '../../record/format/rules.ts';
+import { TraceLines } from '../../record/lines/trace-lines.ts';
+import { shrink } from '../../search/shrink/shrink.ts';
+import type { Failing } from '../../search/shrink/trial.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import type { LimitReached } from '../../sim/engine/run-limits.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import { formatSeed } from '../../sim/random/choose.ts';
+import { runToEnd, summarise, type RunResult } from '../../sim/run.ts';
+import type { SimulationConfig } from '../../sim/schedule/config.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { simulate } from '../../sim/simulate.ts';
+
+/** The result of a run. The members added to `RunResult` are not enumerable. */
+export interface SimulatedRun extends RunResult {
+  readonly schedule: Schedule;
+  /** What the peer threw, if it did. */
+  readonly thrown: unknown;
+  /** The shrunk counterexample or the last events, line by line. Each call repeats the run. */
+  story(): readonly string[];
+}
+
+export interface CheckOptions {
+  /** The invariants to check. Default: those that the schedule selects. */
+  readonly invariants?: readonly Invariant[] | undefined;
+  /** Freezes states and messages, to detect a peer that mutates them. About twice as slow. */
+  readonly strict?: boolean | undefined;
+}
+
+/** Saves a failing schedule, and returns the lines that say where it is and how to open it. */
+export type SaveFailure = (schedule: Schedule, violation: Violation, hash: string) => string[];
+
+/** What it takes to repeat a run for its report. */
+interface Origin {
+  readonly peer: Peer;
+  readonly schedule: Schedule;
+  readonly options: CheckOptions;
+  readonly save: SaveFailure | undefined;
+}
+
+const origins = new WeakMap<RunResult, Origin>();
+
+/** Runs `schedule` to its end or to the first violation. `save` is called if that is reported. */
+export function runForTest<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+  { invariants, strict }: CheckOptions = {},
+  save?: SaveFailure,
+): SimulatedRun {
+  const options = { strict, ...(invariants === undefined ? {} : { invariants }) };
+  const simulation = runToEnd(peer, schedule, options);
+  const result = summarise(simulation);
+  const origin = { peer: peer as Peer, schedule, options, save };
+  origins.set(result, origin);
+  return Object.defineProperties(result, {
+    schedule: { value: schedule },
+    thrown: { value: simulation.thrown },
+    story: { value: () => explain(origin, result, LONG_TAIL).lines },
+  }) as SimulatedRun;
+}
+
+/**
+ * A run violated an invariant. The message holds the counterexample, and `cause` is what the peer
+ * threw, if it did. If the cluster failed to recover, `name` is `LivenessViolation`.
+ */
+export class SafetyViolation extends Error {
+  override readonly name: 'SafetyViolation' | 'LivenessViolation';
+  /** The name of the invariant, such as `Vote Once`. */
+  readonly property: string;
+  /** The violation of `schedule`. The message describes the shrunk run, if there is one. */
+  declare readonly violation: Violation;
+  /** What was run; null if the result did not come from `simulate`. */
+  declare readonly schedule: Schedule | null;
+
+  constructor(result: RunResult, violation: Violation) {
+    const hasCause = violation.code === 'threw' && 'thrown' in result;
+    super(describeViolation(result, violation), hasCause ? { cause: result.thrown } : {});
+    this.name = violation.kind === 'liveness' ? 'LivenessViolation' : 'SafetyViolation';
+    this.property = violation.property;
+    defineHidden(this, { violation, schedule: origins.get(result)?.schedule ?? null });
+  }
+}
+
+/** A limit cut the run short. Nothing is known about the invariants, so the run is not a pass. */
+export class NothingProven extends Error {
+  override readonly name = 'NothingProven';
+  declare readonly limit: LimitReached;
+  /** What was run; null if the result did not come from `simulate`. */
+  declare readonly schedule: Schedule | null;
+
+  constructor(result: RunResult, limit: LimitReached) {
+    super(describeLimit(result, limit));
+    defineHidden(this, { limit, schedule: origins.get(result)?.schedule ?? null });
+  }
+}
+
+/** Adds non-enumerable fields. Vitest would otherwise print a whole schedule below the message. */
+function defineHidden(error: Error, fields: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(fields)) Object.defineProperty(error, name, { value });
+}
+
+/** Throws unless the run passed. The stack trace starts at the call of `caller`. */
+export function throwIfFailed(
+  result: RunResult,
+  caller: (...args: never[]) => void = throwIfFailed,
+): void {
+  const { violation, limit } = result;
+  if (violation === null && limit === null) return;
+  const error =
+    violation !== null ? new SafetyViolation(result, violation) : new NothingProven(result, limit!);
+  Error.captureStackTrace(error, caller);
+  throw error;
+}
+
+/** Jest indents the cause of fast-check's error by ten columns. */
+const WIDTH = COLUMNS - 10;
+
+/** Runners print the name of the error before the first line. */
+const NAME_WIDTH = 'LivenessViolation: '.length;
+
+/** The message for a violation. It shrinks the run, and saves it if the run has a `save`. */
+export function describeViolation(result: RunResult, original: Violation): string {
+  const origin = origins.get(result);
+  const explained = origin && explain(origin, result, origin.save ? SHORT_TAIL : LONG_TAIL);
+  const shrunk = explained?.shrunk ?? null;
+  // Shrinking renumbers servers and terms. The headline must agree with the counterexample.
+  const { schedule, violation } = shrunk ?? { schedule: origin?.schedule, violation: original };
+  const { property, kind, statement, source, message } = violation;
+  const saved = (schedule && origin?.save?.(schedule, violation, result.hash)) ?? [];
+  return [
+    ...headline(`${property} violated: ${message}`),
+    // A counterexample states the invariant itself.
+    ...(shrunk === null ? row('Invariant', `${statement} [${source}] (${kind})`) : []),
+    ...describeRun(result),
+    ...(explained === undefined ? [] : ['', ...explained.lines]),
+    ...(saved.length === 0 ? [] : ['', ...saved]),
+  ].join('\n');
+}
+
+/** The message for a run that reached a limit. */
+export function describeLimit(result: RunResult, { code, message }: LimitReached): string {
+  const origin = origins.get(result);
+  return [
+    ...headline(`Nothing proven: the run reached a limit (${code}): ${message}`),
+    ...describeRun(result),
+    ...(origin === undefined ? [] : ['', ...lastEvents(origin, LONG_TAIL)]),
+  ].join('\n');
+}
+
+function headline(unsafe: string): string[] {
+  const text = printable(unsafe);
+  const first = wrap(text, WIDTH - NAME_WIDTH)[0]!;
+  const rest = text.slice(first.length).trimStart();
+  return rest === '' ? [first] : [first, ...wrap(rest, WIDTH)];
+}
+
+function row(label: string, text: string): string[] {
+  return wrapBelow(`  ${label.padEnd(11)}${printable(text)}`, 13, WIDTH);
+}
+
+/** Prose of a message, wrapped. */
+export function paragraph(text: string): string[] {
+  return wrap(printable(text), WIDTH);
+}
+
+const MAX_FAULTS_LISTED = 10;
+
+function describeRun(result: RunResult): string[] {
+  const seconds = (result.simulatedUs / 1_000_000).toFixed(6);
+  const when = row('When', `${seconds}s into the run, after ${result.events} events`);
+  const names = describeUnwatched(result.unwatched);
+  const disabled = names === '' ? [] : row('Disabled', names);
+  const schedule = origins.get(result)?.schedule;
+  if (schedule === undefined) return [...when, ...disabled];
+  const conditions = describeConditions(schedule.config).join('; ');
+  const unlisted = schedule.faults.length - MAX_FAULTS_LISTED;
+  return [
+    ...when,
+    ...row('Schedule', summariseSchedule(schedule)),
+    ...(conditions === '' ? [] : row('Throughout', conditions)),
+    ...schedule.faults
+      .slice(0, MAX_FAULTS_LISTED)
+      .flatMap((fault) => row('Fault', `at ${fault.atUs / 1_000} ms: ${describeFault(fault)}`)),
+    ...(unlisted > 0 ? row('', `and ${unlisted} more`) : []),
+    ...disabled,
+  ];
+}
+
+/** `3 servers, 1 client, 2 faults, seed 7`. */
+export function summariseSchedule({ config, faults, seed, decisions }: Schedule): string {
+  const contents =
+    decisions === undefined
+      ? `${plural(faults.length, 'fault')}, seed ${formatSeed(seed)}`
+      : plural(decisions.length, 'decision');
+  return `${plural(config.peers, 'server')}, ${plural(config.clients.count, 'client')}, ${contents}`;
+}
+
+function describeConditions({
+  network,
+  disk,
+  service,
+  clocks,
+  adversaries,
+}: SimulationConfig): string[] {
+  const { lossPpm, duplicatePpm, stragglerPpm, stragglerMaxUs } = network;
+  const words: (string | false)[] = [
+    lossPpm > 0 && `${lossPpm / 10_000} % of messages lost`,
+    duplicatePpm > 0 && `${duplicatePpm / 10_000} % duplicated`,
+    stragglerPpm > 0 && `${stragglerPpm / 10_000} % delayed by up to ${stragglerMaxUs / 1_000} ms`,
+    network.transport === 'connections' && 'messages travel on connections',
+    network.transport !== 'connections' && !network.fifo && 'messages may be reordered',
+    disk.onCrash === 'lose' && 'crashes lose unfinished writes',
+    disk.onCrash === 'tear' && 'crashes lose and tear unfinished writes',
+    service.snapshotEvery > 0 && `a snapshot every ${service.snapshotEvery} entries`,
+    clocks.ratePpm.some((rate) => rate !== 0) && `clock rates (ppm) ${clocks.ratePpm.join(' ')}`,
+    ...adversaries.map(({ name }) => `adversary ${name}`),
+  ];
+  return words.filter((word) => word !== false);
+}
+
+/** The number of events shown for a run that is not shrunk: fewer if it is also in a file. */
+const LONG_TAIL = 30;
+const SHORT_TAIL = 10;
+
+/** fast-check fails a property many times while it shrinks, so each failure gets a small budget. */
+const MAX_SHRINK_RUNS = 300;
+const MAX_SHRINK_EVENTS = 200_000;
+const MAX_STEPS_SHOWN = 40;
+
+/** The shrunk counterexample if it is short, or else the last `tail` events. Safe to print. */
+function explain(
+  origin: Origin,
+  result: RunResult,
+  tail: number,
+): { readonly shrunk: Failing | null; readonly lines: string[] } {
+  const shrunk = shrinkBriefly(origin, result);
+  if (shrunk === null) return { shrunk, lines: lastEvents(origin, tail) };
+  const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
+  return {
+    shrunk,
+    lines: [title, ...printStory(tellStory(origin.peer, shrunk.schedule), undefined, WIDTH + 2)],
+  };
+}
+
+function shrinkBriefly(
+  { peer, schedule, options }: Origin,
+  { violation, events }: RunResult,
+): Failing | null {
+  // The shrinker checks the default invariants, and freezes nothing.
+  if (options.invariants !== undefined || options.strict === true) return null;
+  if (violation === null || violation.kind === 'liveness') return null;
+  const runs = Math.max(1, Math.min(MAX_SHRINK_RUNS, Math.floor(MAX_SHRINK_EVENTS / events)));
+  try {
+    const best = shrink(peer, schedule, runs)?.best ?? null;
+    return best !== null && best.decisions.length <= MAX_STEPS_SHOWN ? best : null;
+  } catch (error) {
+    // The violation must be reported even if it cannot be shrunk.
+    if (error instanceof RaftSimError) return null;
+    throw error;
+  }
+}
+
+function lastEvents({ peer, schedule, options }: Origin, keep: number): string[] {
+  const trace = new TraceLines(completePeer(peer), { keep });
+  const simulation = simulate({ peer, ...schedule, ...options, observer: trace });
+  trace.attach(simulation);
+  simulation.run();
+  const { position } = simulation;
+  const which = position <= keep ? `all ${position}` : `the last ${keep} of ${position}`;
+  return [
+    `${which} events; entries are index/term, w1 is a write:`,
+    ...trace.lines().flatMap((line) => wrapBelow(`  ${line}`, 6, WIDTH)),
+  ];
+}
