@@ -48,7 +48,7 @@ test('a campaign finds its bug, in worker threads, and names it in every command
   expect(found.code).toBe(1);
   const commands = found.out
     .split('\n')
-    .filter((line) => / raft-sim (replay|shrink|step|explore) /.test(line));
+    .filter((line) => /run-cached\.js (replay|shrink|step|explore) /.test(line));
   expect(commands.length).toBeGreaterThan(3);
   for (const line of commands) expect(line).toContain("--peer 'peer.ts#forgetful'");
 });

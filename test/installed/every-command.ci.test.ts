@@ -30,7 +30,7 @@ type Row = readonly [args: string, exit: number, says: RegExp];
 /** Neither runs a peer that somebody brings. */
 const WITHOUT_PEER: Readonly<Record<string, Row>> = {
   bugs: ['double-vote --repeat 1 --strategy uniform --peers 3 --cap 20000', 0, /double-vote/],
-  list: ['', 0, /TestFigure82C/],
+  list: ['tests', 0, /TestFigure82C/],
   'check-history': ['nowhere', 3, /expected a history/],
   trends: ['nowhere', 3, /results of fuzz/],
   init: ['pure --directory another', 0, /another/],
@@ -68,7 +68,7 @@ const PURE: Readonly<Record<string, Row>> = {
 const failuresIn = (directory: string): string[] =>
   readdirSync(directory).filter((name) => name.endsWith('.json'));
 
-const ONLY_PURE: Row = ['--seeds 1..2', 2, /expected a pure peer/];
+const ONLY_PURE: Row = ['--seeds 1..2', 2, /needs a pure peer/];
 const ONLY_LAB: Row = ['FILE', 2, /a run of the lab/];
 
 /** The lab's own style, which stores nothing: the lab runs it, and its failures can be looked at. */
@@ -82,13 +82,13 @@ const CLASS: Readonly<Record<string, Row>> = {
   blame: ['FILE', 2, /can be read but not resumed/],
   diff: ['FILE FILE', 0, /the same in both/],
   bisect: ['FILE', 128, /a run of the lab/],
-  ask: ['elected', 2, /expected a pure peer/],
+  ask: ['elected', 2, /needs a pure peer/],
   ...SERVERS,
   export: ['mermaid FILE --to 40', 0, /sequenceDiagram/],
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 2, /a run of the lab/],
-  search: ['--depth 5', 2, /expected a pure peer/],
-  'crash-points': ['1 --scenario calm', 2, /expected a pure peer/],
+  search: ['--depth 5', 2, /needs a pure peer/],
+  'crash-points': ['1 --scenario calm', 2, /needs a pure peer/],
   coverage: ONLY_PURE,
 };
 
@@ -141,7 +141,7 @@ describe.each([
 
   test('the table has every command', () => {
     const [, help] = run('--help');
-    const [, commands = ''] = /^Commands:\n([^]*?)\n\n/m.exec(help) ?? [];
+    const [, commands = ''] = /^Start:\n([^]*?)\nExamples\n/m.exec(help) ?? [];
     const names = [...commands.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name]) => name);
     const known = table === LOADING ? PURE : { ...table, ...WITHOUT_PEER };
     expect(new Set(Object.keys(known))).toEqual(new Set(names));
