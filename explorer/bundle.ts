@@ -1,6 +1,6 @@
 /**
- * The program of the explorer's page: bundled from explorer/app when this runs from its sources, and read from beside this
- * file when it was built (`npm run build` puts it there).
+ * Provides the page's script and style sheet. A source checkout bundles them from explorer/app on
+ * demand. The built package reads the files that `npm run build` puts next to this module.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -10,19 +10,19 @@ export interface App {
   readonly style: string;
 }
 
-/** Names of the built files, beside this one. */
+/** The names of the built files. */
 export const APP_SCRIPT = 'app.js';
 export const APP_STYLE = 'app.css';
 
 let known: Promise<App> | null = null;
 
-/** The same each time. Throws Error if the package is not whole. */
+/** Loads the app once per process. Throws Error if the built files are missing. */
 export function loadApp(): Promise<App> {
   known ??= import.meta.url.endsWith('.ts') ? bundleApp() : readApp();
   return known;
 }
 
-/** Bundles the sources. Needs esbuild, which only those who work on this have. */
+/** Bundles the sources with esbuild. */
 export async function bundleApp(): Promise<App> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
@@ -36,7 +36,7 @@ export async function bundleApp(): Promise<App> {
     target: ['es2022'],
     jsx: 'automatic',
     jsxImportSource: 'preact',
-    // Those of the sources are for their own checks.
+    // The repository's tsconfig files are for type checking only.
     tsconfigRaw: {
       compilerOptions: { useDefineForClassFields: false, verbatimModuleSyntax: true },
     },

@@ -1,22 +1,26 @@
 /**
- * The page's side of the payload: base64, gzip and columns (see payload.ts) back into a run. Runs in browsers: nothing of
- * Node, and of the DOM only `DecompressionStream`. Columns are read at once, texts and objects are made when asked for.
+ * Decodes the payload (see payload.ts) into a run. It runs in browsers, so it must not use Node.
+ * Columns are read eagerly, and strings and objects are built on demand.
  */
 import { happeningWords, sentWords, whoOf, withReason } from '../record/format/events.ts';
 import type { EventName } from '../record/recorder/run-event.ts';
 import { Clocks } from '../record/happens-before.ts';
-import { EventColumns } from './columns/event-columns.ts';
-import { MessageColumns, PackedMessage } from './columns/message-columns.ts';
-import type { ChangeData, EventData, MessageData, RunData, ServerData } from './data/run-data.ts';
-import { PAYLOAD_VERSION, type RunHeader } from './run-header.ts';
-import { EntryTable } from './servers/log-reader.ts';
-import { ServerReader } from './servers/reader.ts';
-import { Unpacker } from './columns/unpack.ts';
-import { unzipped } from './columns/unzip.ts';
+import { EventColumns, MessageColumns, PackedMessage } from './columns/run-columns.ts';
+import {
+  PAYLOAD_VERSION,
+  type ChangeData,
+  type EventData,
+  type MessageData,
+  type RunData,
+  type ServerData,
+  type RunHeader,
+} from './data/run-data.ts';
+import { EntryTable, ServerReader } from './servers/reader.ts';
+import { Unpacker, unzip } from './columns/unpack.ts';
 
 /** Reads the text of the page's element `#run`. Throws Error if it is damaged or of another version. */
 export async function decodeRun(base64: string): Promise<RunData> {
-  return unpackRun(await unzipped(base64));
+  return unpackRun(await unzip(base64));
 }
 
 /** Reads what `packRun` has written. Throws Error if it is damaged or of another version. */

@@ -2,10 +2,10 @@ import { describe, expect, test } from '@jest/globals';
 import { diagramShapes } from './app/diagram/diagram-shapes.ts';
 import { overviewShapes } from './app/diagram/overview-shapes.ts';
 import { sceneOf, type Emphasis, type Scene } from './app/diagram/scene.ts';
-import type { Shape } from './app/canvas/shapes.ts';
+import type { Shape } from './app/diagram/shapes.ts';
 import { unpackRun } from './decode.ts';
 import { packRun } from './payload.ts';
-import { recordingOf } from './testing.ts';
+import { recordScenario } from './testing.ts';
 import { leading } from '../test/tier.ts';
 
 const EMPHASIS: Emphasis = {
@@ -16,7 +16,7 @@ const EMPHASIS: Emphasis = {
 };
 
 function sceneOfSeed(name: string, seed: number, peers: number): Scene {
-  const recording = recordingOf(name, seed, { maxEvents: 2_000, peers });
+  const recording = recordScenario(name, seed, { maxEvents: 2_000, peers });
   return sceneOf(unpackRun(packRun(recording, { story: [], commands: [] })));
 }
 
@@ -60,7 +60,7 @@ describe.each(leading(RUNS, 2, 2))('%s %d with %d servers', (name, seed, peers) 
         expect(drawn.has(number)).toBe(crosses && !passesOver);
       }
       const counts = shapes.map((each) =>
-        each.kind === 'label' && each.ground === 'muted' ? parseInt(each.text.slice(1), 10) : 0,
+        each.kind === 'label' && each.background === 'muted' ? parseInt(each.text.slice(1), 10) : 0,
       );
       expect(counts.reduce((a, b) => a + b)).toBe(awaited);
       expectNumbers(shapes);

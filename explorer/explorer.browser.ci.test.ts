@@ -7,7 +7,7 @@ import type { AxeResults } from 'axe-core';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { runPage } from './run-page.ts';
-import { HOSTILE, hostilePeer, recordingOf } from './testing.ts';
+import { HOSTILE, hostilePeer, recordScenario } from './testing.ts';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { terse } from '../test/peers/terse.ts';
@@ -73,7 +73,7 @@ async function until(page: Page, condition: string): Promise<void> {
     if (await page.evaluate<boolean>(condition)) return;
     await page.waitForTimeout(20);
   }
-  throw new Error(`waited in vain for ${condition}`);
+  throw new Error(`timed out waiting for ${condition}`);
 }
 
 /** Navigates by the address, again if need be: the page writes its own address shortly after each change. */
@@ -94,12 +94,12 @@ describeInBrowser('the explorer', () => {
   beforeAll(async () => {
     folder = temporaryFolder();
     browser = await launchBrowser();
-    await write('bug.html', recordingOf('canary', 2));
-    await write('logs.html', recordingOf('bug-commit-to-end-of-log', 1, { peers: 3 }));
-    await write('long.html', recordingOf('chaos', 4, { maxEvents: 20_000, peers: 7 }));
-    await write('hostile.html', recordingOf('canary', 2, { peer: hostilePeer }));
-    await write('one.html', recordingOf('calm', 1, { maxEvents: 60, peers: 1 }));
-    await write('terse.html', recordingOf('calm', 1, { maxEvents: 60, peer: terse }));
+    await write('bug.html', recordScenario('canary', 2));
+    await write('logs.html', recordScenario('bug-commit-to-end-of-log', 1, { peers: 3 }));
+    await write('long.html', recordScenario('chaos', 4, { maxEvents: 20_000, peers: 7 }));
+    await write('hostile.html', recordScenario('canary', 2, { peer: hostilePeer }));
+    await write('one.html', recordScenario('calm', 1, { maxEvents: 60, peers: 1 }));
+    await write('terse.html', recordScenario('calm', 1, { maxEvents: 60, peer: terse }));
   });
 
   afterAll(async () => {
@@ -118,6 +118,10 @@ describeInBrowser('the explorer', () => {
     const page = await open('bug.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
     expect((await press(page)).at).toBe(185);
+    expect(await page.textContent('.conflict-line')).toMatch(/for n4 in term 3#167.*term 3#184/);
+    expect(await page.locator('.steps').count()).toBe(0);
+    await page.getByRole('button', { name: 'Counterexample' }).click();
+    expect(await page.textContent('.steps [aria-current=true]')).toContain('#184');
     expect(await page.locator('.side-of h3').allTextContents()).toEqual([
       expect.stringContaining('n4 voted for n4'),
       expect.stringContaining('n4 voted for n1'),
@@ -135,7 +139,7 @@ describeInBrowser('the explorer', () => {
     expect(red).toBe('#b3001b');
   });
 
-  test('asks nobody for anything', async () => {
+  test('makes no network requests', async () => {
     const page = await open('bug.html');
     await press(page, 'Home', 'j', 'c', 'v', 'v', 'o', 'End');
     await page.waitForTimeout(300);
@@ -144,10 +148,12 @@ describeInBrowser('the explorer', () => {
     expect(await numberOf(page, loaded)).toBe(0);
   });
 
-  test('opens at the beginning if nothing broke', async () => {
+  test('opens at the start if there is no violation', async () => {
     const page = await open('long.html');
     expect((await viewOf(page)).at).toBe(0);
-    expect(await page.textContent('.status')).toContain('The beginning');
+    expect(await page.textContent('.status')).toContain('Start of the run');
+    expect(await page.inputValue('.place')).toBe('start');
+    await press(page, 'y');
     expect(await page.textContent('.summary')).toMatch(/Elections won[1-9]/);
     expect(await page.locator('.row.selected').count()).toBe(0);
   });
@@ -192,17 +198,38 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, ']')).at).toBe(arrival + 1);
   });
 
-  test('tells where it is: the selected option, the sentence, the heads of the lanes', async () => {
+  test('shows one event number in the list, status line, go-to box and link', async () => {
     const page = await open('bug.html', '#at=60');
     const list = page.locator('[role=listbox]');
     const active = await list.getAttribute('aria-activedescendant');
     const option = page.locator(`#${active}`);
     expect(await option.getAttribute('aria-selected')).toBe('true');
     expect(await option.getAttribute('aria-posinset')).toBe('60');
-    expect(await option.textContent()).toMatch(/^59 /);
-    expect(await page.textContent('[role=status]')).toContain('Event 60 of ');
+    expect(await option.textContent()).toMatch(/^#59 /);
+    expect(await page.textContent('[role=status]')).toMatch(/^#59 /);
     expect(await page.locator('.lane-head').count()).toBe(5);
-    expect(await page.inputValue('.place')).toBe('60');
+    expect(await page.inputValue('.place')).toBe('#59');
+    await until(page, "location.hash === '#event=59'");
+  });
+
+  test('gives the diagram most of a desktop window, and the first screen of a phone', async () => {
+    const page = await open('bug.html');
+    const wide = (await page.locator('.diagram').boundingBox())!;
+    expect(wide.width / 1400).toBeGreaterThan(0.6);
+    expect(wide.height / 900).toBeGreaterThan(0.7);
+    const truncated = await numberOf(
+      page,
+      "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollHeight > e.clientHeight + 2).length",
+    );
+    expect(truncated / (await page.locator('.row').count())).toBeLessThan(0.25);
+    expect(await page.isVisible('#details')).toBe(false);
+    await press(page, 'p');
+    expect(await page.isVisible('#details')).toBe(true);
+    await page.setViewportSize({ width: 390, height: 844 });
+    await press(page);
+    const narrow = (await page.locator('.diagram').boundingBox())!;
+    expect(narrow.height).toBeGreaterThan(350);
+    expect(narrow.y + narrow.height).toBeLessThan(844);
   });
 
   test('filters, and steps through what it finds', async () => {
@@ -226,7 +253,7 @@ describeInBrowser('the explorer', () => {
   });
 
   test('a link restores the view, and the view is in the link', async () => {
-    const hash = '#at=100&sel=n2&f=kind:timer&tab=log&causes=1';
+    const hash = '#event=99&sel=n2&f=kind:timer&tab=log&causes=1';
     const page = await open('bug.html', hash);
     expect(await viewOf(page)).toEqual({
       at: 100,
@@ -243,8 +270,8 @@ describeInBrowser('the explorer', () => {
     await press(page);
     const { at } = await press(page, 'k');
     expect(await page.textContent('.row.selected')).toContain('timer');
-    await until(page, `location.hash.startsWith('#at=${at}&')`);
-    expect(new URL(page.url()).hash).toBe(hash.replace('100', String(at)));
+    await until(page, `location.hash.startsWith('#event=${at - 1}&')`);
+    expect(new URL(page.url()).hash).toBe(hash.replace('99', String(at - 1)));
     const again = await open('bug.html', new URL(page.url()).hash);
     expect(await viewOf(again)).toEqual(await viewOf(page));
     const mad = await open('bug.html', '#at=999999999&sel=n9&msg=99999999');
@@ -275,10 +302,10 @@ describeInBrowser('the explorer', () => {
     expect(await tab('Message')).toContain('RequestVoteReply');
     expect(await tab('Logs')).toContain('match');
     expect(await panel.locator('.cell.entry').count()).toBeGreaterThan(0);
-    const properties = await tab('Rules');
+    const properties = await tab('Invariants');
     expect(properties.indexOf('Vote Once')).toBeLessThan(properties.indexOf('Election Safety'));
     expect(await panel.locator('.violated').count()).toBe(1);
-    expect(await tab('Causes')).toContain('sent what arrived');
+    expect(await tab('Causes')).toContain('sent the message');
     await panel.locator('.jumps .link').first().click();
     expect((await press(page)).at).toBeLessThan(leading + 1);
   });
@@ -307,11 +334,11 @@ describeInBrowser('the explorer', () => {
       expect(await page.locator('.row').count()).toBeLessThan(80);
       if (at > 0) expect(await page.locator(`#event-${at - 1}`).count()).toBe(1);
     }
-    await page.evaluate("document.querySelector('.canvas').scrollTop = 40000");
+    await page.evaluate("document.querySelector('.canvas').scrollTop = 60000");
     await press(page);
     // The list follows the diagram.
-    expect(await numberOf(page, "document.querySelector('.list').scrollTop")).toBe(40_000);
-    const first = Number(await page.locator('.row .number').first().textContent());
+    expect(await numberOf(page, "document.querySelector('.list').scrollTop")).toBe(60_000);
+    const first = Number((await page.locator('.row .number').first().textContent())!.slice(1));
     expect(first).toBeGreaterThan(1_500);
     expect(first).toBeLessThanOrEqual(2_000);
   });
@@ -353,7 +380,7 @@ describeInBrowser('the explorer', () => {
     expect(await middle(4_999)).toBeGreaterThan(top + 50);
   });
 
-  test('every pane can be reached on a telephone', async () => {
+  test('every pane can be reached on a phone', async () => {
     await expectReadable(browser, join(folder, 'logs.html'), [390, 'light'], async (page) => {
       for (const [name, part] of [
         ['Events', '.list'],
@@ -379,22 +406,23 @@ describeInBrowser('the explorer', () => {
 
   test('gives the command line and the link of the position', async () => {
     const page = await open('bug.html', '#at=42');
+    await until(page, "location.hash === '#event=41'");
     await page.getByRole('button', { name: 'Copy…' }).click();
     expect(await page.textContent('#copy')).toContain('raft-sim debug 2 --at 42');
-    expect(await page.textContent('#copy')).toContain('bug.html#at=42');
+    expect(await page.textContent('#copy')).toContain('bug.html#event=41');
   });
 
-  test('the rules that did not watch the run are named beside those that did', async () => {
+  test('lists disabled invariants, but not opt-in checks', async () => {
     const page = await open('terse.html');
     await openTab(page, 'invariants');
-    expect(await page.textContent('.side')).toContain('Unwatched: ');
+    expect(await page.textContent('.side')).toContain('Disabled: ');
     expect(await page.textContent('.side')).toContain('the peer does not say what its messages');
     const whole = await open('bug.html');
     await openTab(whole, 'invariants');
-    expect(await whole.textContent('.side')).not.toContain('Unwatched');
+    expect(await whole.textContent('.side')).not.toContain('Disabled');
   });
 
-  test.each(THEMES)('anybody can use it, in the %s theme', async (scheme) => {
+  test.each(THEMES)('passes the accessibility checks in the %s theme', async (scheme) => {
     const page = await open('bug.html', '#at=150&causes=1', scheme);
     expect(await page.getAttribute('html', 'data-theme')).toBe(scheme);
     await page.evaluate(axe.source);
@@ -402,6 +430,8 @@ describeInBrowser('the explorer', () => {
       const { violations } = await page.evaluate<AxeResults>(`axe.run('${part}')`);
       expect(violations.map(({ id, nodes }) => [id, nodes.map(({ html }) => html)])).toEqual([]);
     };
+    await check('html');
+    await press(page, 'y', 'p');
     await check('html');
     for (const tab of ['message', 'log', 'invariants', 'causes']) {
       await openTab(page, tab);
@@ -425,7 +455,7 @@ describeInBrowser('the explorer', () => {
     expect(await page.getAttribute('html', 'data-theme')).toBe('dark');
   });
 
-  test('what a peer says is shown and does nothing', async () => {
+  test("displays a peer's strings without executing them", async () => {
     const page = await open('hostile.html');
     const dialogs: string[] = [];
     page.on('dialog', (dialog) => {
@@ -451,8 +481,8 @@ describeInBrowser('the explorer', () => {
     expect(await page.locator('.row.selected').count()).toBe(1);
   });
 
-  test('what is not a run is told, and not shown', async () => {
-    const recording = recordingOf('calm', 1, { maxEvents: 20, peers: 3 });
+  test('reports a damaged payload', async () => {
+    const recording = recordScenario('calm', 1, { maxEvents: 20, peers: 3 });
     const html = await runPage(recording, { commands: [] });
     writeFileSync(join(folder, 'broken.html'), html.replace(/(id="run">).{40}/, '$1'));
     const context = await browser.newContext();

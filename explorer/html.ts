@@ -1,7 +1,10 @@
-/** What every page that is written here needs: texts that stay texts, and names for what may run or apply in it. */
+/** Escaping and Content Security Policy helpers for all generated pages. */
 import { createHash } from 'node:crypto';
 
-/** `text` as text or as the value of an attribute in double quotes. What a page would obey is shown as U+FFFD. */
+/**
+ * Escapes `text` for element content or a double-quoted attribute. Control and bidirectional
+ * formatting characters become U+FFFD.
+ */
 export function escapeHtml(text: string): string {
   return text
     .replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, '\u{fffd}')
@@ -12,7 +15,7 @@ export function escapeHtml(text: string): string {
     .replaceAll("'", '&#39;');
 }
 
-/** A content security policy's name for a script or a style. */
+/** Returns the Content Security Policy hash source of an inline script or style. */
 export function digest(text: string): string {
   return `sha256-${createHash('sha256').update(text).digest('base64')}`;
 }

@@ -1,4 +1,4 @@
-/** The explorer: a recorded run as one HTML page, which opens from disk and asks nobody for anything. */
+/** The explorer: renders a recorded run as one self-contained HTML page that works offline. */
 export { runPage } from './run-page.ts';
 export type { PageOptions } from './run-page.ts';
 export type { PageCode } from './code/engine-script.ts';

@@ -11,14 +11,14 @@ import { changesIn } from '../record/server.ts';
 import { describeEntry } from '../sim/node/clients.ts';
 import { decodeRun, unpackRun } from './decode.ts';
 import { packRun } from './payload.ts';
-import { zipped } from './columns/zip.ts';
+import { zip } from './columns/zip.ts';
 import type { ChangeData, LogData, RunData, ServerData } from './data/run-data.ts';
-import { HOSTILE, hostilePeer, recordingOf } from './testing.ts';
+import { HOSTILE, hostilePeer, recordScenario } from './testing.ts';
 import { terse } from '../test/peers/terse.ts';
 import { leading, sized } from '../test/tier.ts';
 import { ciTest } from '../test/tiered-test.ts';
 
-const encodeRun = (...args: Parameters<typeof packRun>): string => zipped(packRun(...args));
+const encodeRun = (...args: Parameters<typeof packRun>): string => zip(packRun(...args));
 
 const NOTHING = { story: [], commands: [] };
 
@@ -96,14 +96,14 @@ function wordsOfChanges(
 }
 
 test('has the rules that did not watch the run, and why', () => {
-  const recording = recordingOf('calm', 1, { maxEvents: 60, peer: terse });
+  const recording = recordScenario('calm', 1, { maxEvents: 60, peer: terse });
   const { unwatched } = runOf(recording);
   expect(unwatched).toEqual(recording.result.unwatched);
   expect(unwatched).toContainEqual({ name: 'Vote Once', why: 'nothing-claimed' });
 });
 
 describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers) => {
-  const recording = recordingOf(name, seed, {
+  const recording = recordScenario(name, seed, {
     ...(maxEvents === undefined ? {} : { maxEvents }),
     ...(peers === undefined ? {} : { peers }),
   });
@@ -253,7 +253,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
 
 describe('payload', () => {
   test('comes back through gzip and base64, with what is told beside it', async () => {
-    const recording = recordingOf('canary', 2);
+    const recording = recordScenario('canary', 2);
     const telling = {
       story: [{ event: 0, step: '1', node: 1, text: HOSTILE, state: '' }],
       commands: [{ label: 'Step', text: `step ${HOSTILE}` }],
@@ -267,13 +267,13 @@ describe('payload', () => {
   });
 
   test('is the same for the same run', () => {
-    const first = encodeRun(recordingOf('portfolio', 5), NOTHING);
-    expect(encodeRun(recordingOf('portfolio', 5), NOTHING)).toBe(first);
-    expect(encodeRun(recordingOf('portfolio', 6), NOTHING)).not.toBe(first);
+    const first = encodeRun(recordScenario('portfolio', 5), NOTHING);
+    expect(encodeRun(recordScenario('portfolio', 5), NOTHING)).toBe(first);
+    expect(encodeRun(recordScenario('portfolio', 6), NOTHING)).not.toBe(first);
   });
 
   ciTest('leaves hostile texts as they are', () => {
-    const recording = recordingOf('canary', 2, { peer: hostilePeer, maxEvents: 1_000 });
+    const recording = recordScenario('canary', 2, { peer: hostilePeer, maxEvents: 1_000 });
     const run = runOf(recording);
     expect(run.peer).toBe(`raft ${HOSTILE}`);
     expect(run.messages.length).toBeGreaterThan(20);
@@ -290,12 +290,12 @@ describe('payload', () => {
   test('cuts texts that nobody could read, and says so', () => {
     const long = 'x'.repeat(100_000);
     const peer = { ...hostilePeer, describe: () => long };
-    const run = runOf(recordingOf('calm', 1, { peer, maxEvents: 200 }));
+    const run = runOf(recordScenario('calm', 1, { peer, maxEvents: 200 }));
     expect(run.messages[0]!.says).toMatch(/^x{1000}\.\.\. \(100000 characters in all\)$/);
   });
 
   ciTest('is small', () => {
-    const recording = recordingOf('chaos', 1, {
+    const recording = recordScenario('chaos', 1, {
       maxEvents: sized({ check: 3_000, nightly: 9_000 }),
     });
     const bytes = encodeRun(recording, NOTHING).length;
@@ -303,7 +303,7 @@ describe('payload', () => {
   });
 
   test('of another version or damaged is refused', () => {
-    const bytes = packRun(recordingOf('canary', 2), NOTHING);
+    const bytes = packRun(recordScenario('canary', 2), NOTHING);
     const text = new TextDecoder('latin1').decode(bytes);
     const other = Uint8Array.from(text.replace('"version":3', '"version":2'), (c) =>
       c.charCodeAt(0),

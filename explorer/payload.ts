@@ -1,6 +1,6 @@
 /**
- * A recorded run as bytes for the explorer's page: columns (see pack.ts), which decode.ts turns back into what the page
- * reads. Nothing of Node: the page packs its own branches in the same way.
+ * Encodes a recorded run as the page's payload: columns (see columns/pack.ts) that decode.ts reads.
+ * It must not use Node, because the page's engine encodes branches with it.
  */
 import { conflictOf } from '../record/cause/conflict.ts';
 import { joinEvents } from '../record/lines/joined.ts';
@@ -17,19 +17,21 @@ import { formatSeed } from '../sim/random/choose.ts';
 import { allInvariants } from '../sim/check/invariants/index.ts';
 import { EntryPool } from './servers/log-track.ts';
 import { Packer } from './columns/pack.ts';
-import { PAYLOAD_VERSION, type RunHeader } from './run-header.ts';
-import type {
-  InvariantData,
-  LabelData,
-  RunData,
-  StretchData,
-  ViolationData,
+import {
+  PAYLOAD_VERSION,
+  type RunHeader,
+  type InvariantData,
+  type LabelData,
+  type RunData,
+  type StretchData,
+  type ViolationData,
 } from './data/run-data.ts';
 import { trackServers } from './servers/tracks.ts';
-import { jsonOf, shorten } from './data/shorten.ts';
+import { formatJson, shorten } from './data/shorten.ts';
 
-/** What is told of the run beside what happened in it. */
-export type Telling = Pick<RunData, 'story' | 'commands'> & Partial<Pick<RunData, 'opensAt'>>;
+/** What the page displays in addition to the recording. */
+export type RunAnnotations = Pick<RunData, 'story' | 'commands'> &
+  Partial<Pick<RunData, 'opensAt'>>;
 
 const SAYS_LENGTH = 1_000;
 const BODY_LENGTH = 4_000;
@@ -37,10 +39,10 @@ const BODY_LENGTH = 4_000;
 /** The payload before gzip. */
 export function packRun<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  telling: Telling,
+  annotations: RunAnnotations,
 ): Uint8Array {
   const packer = new Packer();
-  packer.json(headerOf(recording, telling));
+  packer.json(buildHeader(recording, annotations));
   packEvents(packer, recording);
   packMessages(packer, recording);
   const pool = new EntryPool();
@@ -50,9 +52,9 @@ export function packRun<S, M extends PeerMessage>(
   return packer.finish();
 }
 
-function headerOf<S, M extends PeerMessage>(
+function buildHeader<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { story, commands, opensAt = 'cause' }: Telling,
+  { story, commands, opensAt = 'cause' }: RunAnnotations,
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
@@ -64,26 +66,26 @@ function headerOf<S, M extends PeerMessage>(
     length,
     hash: result.hash,
     verdict: result.verdict,
-    violation: violationOf(recording),
+    violation: violationData(recording),
     conflict: conflictOf(recording),
     opensAt,
     timedFrom: timedFrom(recording),
-    invariants: invariantsOf(recording),
+    invariants: invariantData(recording),
     unwatched: result.unwatched,
     story,
     commands,
-    stretches: stretchesOf(recording),
+    stretches: stretchData(recording),
   };
 }
 
-/** The first event that a clock chose: decisions and walks have none before their heal phase. */
+/** Returns the first timed event. Decision lists and walks are untimed until their heal phase. */
 export function timedFrom<S, M extends PeerMessage>({ schedule, events }: Recording<S, M>): number {
   if (schedule.decisions === undefined && schedule.walk === undefined) return 0;
   const heal = events.findIndex(({ name }) => name === 'heal');
   return heal < 0 ? events.length : heal + 1;
 }
 
-function violationOf<S, M extends PeerMessage>({
+function violationData<S, M extends PeerMessage>({
   violation,
   violationAt,
 }: Recording<S, M>): ViolationData | null {
@@ -92,8 +94,8 @@ function violationOf<S, M extends PeerMessage>({
   return { property, kind, statement, source, message, drawing, node: peer, at: violationAt };
 }
 
-/** Those that the run was checked against. */
-function invariantsOf<S, M extends PeerMessage>({ result }: Recording<S, M>): InvariantData[] {
+/** Returns the invariants that the run was checked against. */
+function invariantData<S, M extends PeerMessage>({ result }: Recording<S, M>): InvariantData[] {
   return allInvariants
     .filter(({ name }) => Object.hasOwn(result.evaluations, name))
     .map(({ name, kind, statement, source }) => ({
@@ -106,7 +108,7 @@ function invariantsOf<S, M extends PeerMessage>({ result }: Recording<S, M>): In
     }));
 }
 
-function stretchesOf<S, M extends PeerMessage>(recording: Recording<S, M>): StretchData[] {
+function stretchData<S, M extends PeerMessage>(recording: Recording<S, M>): StretchData[] {
   return [...faultsOf(recording), ...downtimesOf(recording)].map(({ from, to, node, fault }) => ({
     from,
     to,
@@ -131,7 +133,7 @@ function packEvents<S, M extends PeerMessage>(packer: Packer, recording: Recordi
   ]);
   const { words, joined } = joinEvents(events);
   packer.texts(
-    // What arrived has its words with the message.
+    // A delivery takes its description from the message.
     events.map((event) =>
       event.message >= 0 ? null : shorten(words.get(event.number) ?? subjectOf(event), SAYS_LENGTH),
     ),
@@ -140,7 +142,7 @@ function packEvents<S, M extends PeerMessage>(packer: Packer, recording: Recordi
   const outcomes = events.map(({ number }) => cameOf(recording, number));
   packer.numbers(outcomes.map(({ length }) => length));
   packer.texts(outcomes.flat().map((text) => shorten(text, SAYS_LENGTH)));
-  const labels = events.map(({ number }) => changesOf(recording, number).flatMap(labelOf));
+  const labels = events.map(({ number }) => changesOf(recording, number).flatMap(labelData));
   packer.numbers(labels.map(({ length }) => length));
   packer.numbers(labels.flat().map(({ node }) => node));
   packer.texts(labels.flat().map(({ text }) => text));
@@ -148,7 +150,7 @@ function packEvents<S, M extends PeerMessage>(packer: Packer, recording: Recordi
   packer.numbers(events.flatMap(({ touches }) => touches.map(({ node }) => node)));
 }
 
-function labelOf(change: Change): LabelData[] {
+function labelData(change: Change): LabelData[] {
   const text = labelWords(change);
   return text === null ? [] : [{ node: change.node, text }];
 }
@@ -165,5 +167,5 @@ function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recor
   packer.texts(fates.map(({ outcome }) => outcome));
   packer.numbers(fates.map(({ overtaken }) => (overtaken ? 1 : 0)));
   packer.numbers(answersIn(recording));
-  packer.texts(messages.map(({ message }) => shorten(jsonOf(message, 2), BODY_LENGTH)));
+  packer.texts(messages.map(({ message }) => shorten(formatJson(message, 2), BODY_LENGTH)));
 }

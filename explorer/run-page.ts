@@ -1,47 +1,109 @@
-/** The page of one run: what is told of it, its payload, and the program that shows it. */
-import type { Recording } from '../record/recording.ts';
+/** Renders a run as one HTML file that contains its script, style and data and works offline. */
 import type { PeerMessage } from '../contract/peer.ts';
-import { formatSeed } from '../sim/random/choose.ts';
-import type { Story } from '../record/counterexample/story.ts';
-import { loadApp } from './bundle.ts';
-import { explorerPage } from './page.ts';
-import { packRun } from './payload.ts';
-import type { RunData } from './data/run-data.ts';
-import { storyOf } from './run-story.ts';
-import { engineScript, type PageCode } from './code/engine-script.ts';
-import { zipped } from './columns/zip.ts';
 import { argumentsOf } from '../lib/arguments.ts';
+import type { Story } from '../record/counterexample/story.ts';
+import type { Recording } from '../record/recording.ts';
+import { formatSeed } from '../sim/random/choose.ts';
+import { loadApp, type App } from './bundle.ts';
+import { engineScript, type PageCode, type EngineScript } from './code/engine-script.ts';
+import { zip } from './columns/zip.ts';
+import { counterexampleLines } from './counterexample.ts';
+import type { RunData } from './data/run-data.ts';
+import { digest, escapeHtml } from './html.ts';
+import { packRun } from './payload.ts';
 
-/** Longer runs would take more memory than there is: some 5 kB an event while the page is made. */
+/** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
 export const MOST_EVENTS = 1_000_000;
 
 export interface PageOptions {
   /** Command lines that lead to the run, which the page offers to copy. Default: none. */
   readonly commands?: RunData['commands'];
-  /** The story of the same schedule, if it has been told already. */
+  /** The counterexample of the same schedule, if it has already been computed. */
   readonly story?: Story | undefined;
   /** Where the page of a failing run opens. Default: at the cause. */
   readonly opensAt?: RunData['opensAt'];
-  /** The code to put into the page, so that it can run branches; `{}` for a built-in scenario. Default: none. */
+  /**
+   * The code to embed so that the page can run branches; `{}` for a built-in scenario. Default:
+   * none.
+   */
   readonly code?: PageCode | undefined;
 }
 
-/** The text of the file. The same run gives the same text with the same version of Node. */
+/** Returns the HTML of the page. It is deterministic for a given run and version of Node. */
 export async function runPage<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
 ): Promise<string> {
   argumentsOf('runPage').recording('recording', recording);
-  const payload = zipped(
-    packRun(recording, { story: storyOf(recording, story), commands, opensAt }),
+  const payload = zip(
+    packRun(recording, { story: counterexampleLines(recording, story), commands, opensAt }),
   );
   const [app, engine] = await Promise.all([loadApp(), engineScript(recording, code)]);
-  return explorerPage({ title: titleOf(recording), payload, app, engine });
+  return explorerPage({ title: pageTitle(recording), payload, app, engine });
 }
 
-/** `Election Safety broken: canary, seed 2, 5 servers`. */
-function titleOf<S, M extends PeerMessage>({ violation, schedule, size }: Recording<S, M>): string {
+/** `Election Safety violated: canary, seed 2, 5 servers`. */
+function pageTitle<S, M extends PeerMessage>({
+  violation,
+  schedule,
+  size,
+}: Recording<S, M>): string {
   const { scenario, seed } = schedule;
   const run = `${scenario}, seed ${formatSeed(seed)}, ${size} server${size === 1 ? '' : 's'}`;
-  return violation === null ? run : `${violation.property} broken: ${run}`;
+  return violation === null ? run : `${violation.property} violated: ${run}`;
+}
+
+export interface ExplorerPage {
+  readonly title: string;
+  /** The output of `packRun`, compressed. */
+  readonly payload: string;
+  readonly app: App;
+  readonly engine: EngineScript;
+}
+
+/**
+ * Assembles the HTML. Its Content Security Policy allows only the app's script and style, whatever
+ * strings the run contains. Throws Error if the app cannot be inlined safely.
+ */
+export function explorerPage({ title, payload, app, engine }: ExplorerPage): string {
+  const script = inline(app.script, 'script');
+  const style = inline(app.style, 'style');
+  const isLive = 'script' in engine;
+  const policy = [
+    `default-src 'none'`,
+    `script-src '${digest(script)}'${isLive && engine.hasWasm ? ` 'wasm-unsafe-eval'` : ''}`,
+    // Only the page's script can create a blob, and its worker inherits this policy.
+    ...(isLive ? ['worker-src blob:'] : []),
+    `style-src '${digest(style)}'`,
+    `base-uri 'none'`,
+    `form-action 'none'`,
+  ].join('; ');
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="referrer" content="no-referrer">
+<title>${escapeHtml(title)}</title>
+<style>${style}</style>
+</head>
+<body>
+<noscript>This page shows a run of raft-sim, ${escapeHtml(title)}. It needs JavaScript, but no network.</noscript>
+<div id="app"></div>
+<script type="application/octet-stream" id="run">${payload}</script>
+<script type="application/octet-stream" id="engine"${isLive ? `>${zip(engine.script)}` : ` data-why="${escapeHtml(engine.why)}">`}</script>
+<script type="module">${script}</script>
+</body>
+</html>
+`;
+}
+
+/** Checks that `code` contains nothing that would close its element or that the parser alters. */
+function inline(code: string, element: 'script' | 'style'): string {
+  const text = code.replaceAll('\r\n', '\n');
+  const danger = element === 'script' ? /<\/script|<!--|\r|\0/i : /<\/style|\r|\0/i;
+  const found = danger.exec(text);
+  if (found === null) return text;
+  throw new Error(`found ${JSON.stringify(found[0])} in the ${element} of the explorer's page`);
 }

@@ -1,12 +1,12 @@
-/** For tests: runs to put into pages, and a peer with malicious texts. */
+/** Test fixtures: recorded runs, and a peer with malicious strings. */
 import { Recording } from '../record/recording.ts';
 import { raft, type RaftMessage, type RaftState } from '../raft/index.ts';
 import type { Peer } from '../contract/peer.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 
-/** The run that `seed` draws, cut off after `maxEvents`. */
-export function recordingOf(
+/** Records the run that `seed` generates, truncated after `maxEvents`. */
+export function recordScenario(
   name: string,
   seed: number,
   options: { readonly maxEvents?: number; readonly peers?: number; readonly peer?: Peer } = {},

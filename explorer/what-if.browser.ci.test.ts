@@ -1,4 +1,4 @@
-/** Branches in a real browser, in pages that the built program has written. The stepper says what they must come to. */
+/** Branches in a real browser, in pages that the built program has written. The stepper gives the expected results. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
@@ -141,14 +141,15 @@ describeInBrowser('what if', () => {
     const target = [resolve('docs/bugs/overlapping-changes.json')];
     await explore(target, '#at=8&sel=n1&tab=what-if');
     await page.getByText('to change the cluster').click();
-    for (const part of await page.getByLabel('Part of').all()) await part.selectOption('outside');
-    await page.getByLabel('Part of n1').selectOption('voter');
-    await page.getByLabel('Part of n2').selectOption('learner');
+    for (const part of await page.getByLabel('Membership of').all())
+      await part.selectOption('outside');
+    await page.getByLabel('Membership of n1').selectOption('voter');
+    await page.getByLabel('Membership of n2').selectOption('learner');
     await depart('Reconfigure');
     expect([await saved()]).toEqual(stepped(target, 'g 7\nask n1 reconfigure n1 n2'));
   });
 
-  test("the user's peer runs, the user's rules judge, and a call into Node is no verdict", async () => {
+  test("the user's peer runs, the user's invariants are checked, and a call into Node is no violation", async () => {
     writeFileSync(join(folder, 'mine.ts'), CONFIG);
     await explore([...CALM, '--config', 'mine.ts'], '#at=60&sel=n1&tab=what-if');
     const script = gunzipSync(
@@ -157,7 +158,7 @@ describeInBrowser('what if', () => {
     expect([folder, resolve('.')].filter((path) => script.includes(path))).toEqual([]);
     await page.getByLabel('Command').fill('poison');
     await depart('Propose');
-    expect(await page.textContent('.headline')).toContain('No PoisonNow broken: It was poison.');
+    expect(await page.textContent('.headline')).toContain('No PoisonNow violated: It was poison.');
     await page.getByLabel('Command').fill('node');
     await page.getByRole('button', { name: 'Propose', exact: true }).click();
     expect(await page.textContent('.problem')).toContain('it uses node:fs');

@@ -1,22 +1,25 @@
-/** Bundles the glue of a hosted Raft, and the Raft itself, into one script for a realm of its own. */
+/**
+ * Bundles a hosted Raft and its adapter into one script for a realm, with substitutes for the Node
+ * modules that a realm lacks.
+ */
 import { SourceMap, type SourceMapPayload } from 'node:module';
-import { resolve } from 'node:path';
+import { resolve, isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Plugin } from 'esbuild';
 import { RaftSimError } from '../lib/errors.ts';
 import { tellOrigins } from '../lib/origins.ts';
 import type { GuestScript } from './realm/realm.ts';
-import { standIns, type Stubs } from './stand-ins.ts';
 
 const RUNS_SOURCES = import.meta.url.endsWith('.ts');
 const INSIDE = fileURLToPath(
   new URL(`realm/inside${RUNS_SOURCES ? '.ts' : '.js'}`, import.meta.url),
 );
 
-/** Behind the name of the entry in stacks: its lines are those of the bundle. */
+/** Appended to the entry's name in stack traces, whose line numbers refer to the bundle. */
 const IN_REALM = '.realm';
 
-/** Errors in the script then name the lines of the files that it was made of. */
-function rememberOrigins(path: string, text: string): void {
+/** Registers the script's source map, so that errors name the original files and lines. */
+function registerSourceMap(path: string, text: string): void {
   const [, encoded] = /\n\/\/# sourceMappingURL=data:application\/json;base64,(\S+)\s*$/.exec(
     text,
   )!;
@@ -33,28 +36,29 @@ function rememberOrigins(path: string, text: string): void {
 }
 
 /**
- * `stubs`: files that stand in for modules that a realm does not have, such as `fs` and `net`, by name. Throws RaftSimError
- * E_SYNTAX if a module is missing or does not parse.
+ * `stubs` replace modules that a realm lacks, such as `fs` and `net`. Throws RaftSimError E_SYNTAX
+ * if a module is missing or does not parse.
  */
 export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScript> {
   const { build } = await import('esbuild');
   try {
     const { outputFiles } = await build({
       stdin: {
-        // What is inside comes first: it replaces timers and chance before the guest can take hold of them.
+        // Import the realm runtime first, so that it replaces timers and randomness before the
+        // guest can capture them.
         contents: `import { connect } from ${JSON.stringify(INSIDE)};\nimport 'raft-sim:buffer';\nimport boot from ${JSON.stringify(entry)};\nconnect(boot);`,
         resolveDir: resolve(entry, '..'),
-        // Not the name of the entry, which would import itself then.
+        // This must differ from the entry's name, or the script would import itself.
         sourcefile: 'realm.js',
       },
-      plugins: [standIns(stubs, resolve(entry, '..'))],
+      plugins: [substituteModules(stubs, resolve(entry, '..'))],
       bundle: true,
       write: false,
       format: 'iife',
       platform: 'browser',
       mainFields: ['browser', 'module', 'main'],
       target: 'node20',
-      // Asynchronous functions make promises of realm/promises.ts then.
+      // Transpile async functions, so that they use the promises of realm/promises.ts.
       supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
       keepNames: true,
       define: { global: 'globalThis', __dirname: '"/"', __filename: '"/guest.js"' },
@@ -63,7 +67,7 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScr
     });
     const text = outputFiles[0]!.text;
     const path = `${entry}${IN_REALM}`;
-    rememberOrigins(path, text);
+    registerSourceMap(path, text);
     return { path, text };
   } catch (error) {
     const errors =
@@ -75,7 +79,59 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScr
     throw new RaftSimError('E_SYNTAX', {
       source: entry,
       found: [...texts].join('; '),
-      expected: 'a module that runs without Node; `stubs` stand in for what it lacks',
+      expected: 'a module that runs without Node; use `stubs` to replace missing modules',
     });
   }
 }
+
+/** Maps a module name to the file or package that replaces it, or to false for an empty module. */
+export type Stubs = Readonly<Record<string, string | false>>;
+
+/** The Node modules that have substitutes in realm/modules. */
+const SUBSTITUTED = ['assert', 'events', 'timers', 'util'];
+const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+const DIRECTORY = fileURLToPath(new URL('realm/modules', import.meta.url));
+
+/** Resolves modules to the user's stubs or our substitutes. Stubs are relative to `directory`. */
+const substituteModules = (stubs: Stubs, directory: string): Plugin => ({
+  name: 'stand-ins',
+  setup(build) {
+    build.onResolve({ filter: /^[^./]/ }, async ({ path, pluginData, ...from }) => {
+      if (pluginData === substituteModules || path.startsWith('raft-sim:') || isAbsolute(path))
+        return undefined;
+      const name = path.replace(/^node:/, '');
+      const stub = stubs[name];
+      if (stub === false) return { path: name, namespace: 'empty' };
+      const options = { ...from, pluginData: substituteModules };
+      if (stub !== undefined) {
+        const file = stub.startsWith('.') ? resolve(directory, stub) : stub;
+        return build.resolve(file, { ...options, resolveDir: directory });
+      }
+      if (name === path && !SUBSTITUTED.includes(name)) return undefined;
+      // Prefer an installed browser package of the same name.
+      const found = await build.resolve(name, options);
+      if (found.errors.length > 0 && SUBSTITUTED.includes(name))
+        return { path: name, namespace: 'ours' };
+      return name === path ? undefined : found;
+    });
+    build.onResolve({ filter: /^raft-sim:buffer$/ }, async () => {
+      const { path, errors } = await build.resolve('buffer/', {
+        kind: 'require-call',
+        resolveDir: directory,
+      });
+      return errors.length > 0
+        ? { path: 'buffer', namespace: 'empty' }
+        : { path, namespace: 'buffer' };
+    });
+    build.onLoad({ filter: /./, namespace: 'buffer' }, ({ path }) => ({
+      contents: `globalThis.Buffer = require(${JSON.stringify(path)}).Buffer;`,
+      resolveDir: directory,
+    }));
+    build.onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
+    build.onLoad({ filter: /./, namespace: 'ours' }, ({ path }) => ({
+      // As in Node, the module is its main function, if it has one.
+      contents: `const all = require('./${path}.${EXTENSION}'); module.exports = Object.assign(all.default ?? {}, all);`,
+      resolveDir: DIRECTORY,
+    }));
+  },
+});

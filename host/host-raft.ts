@@ -1,6 +1,7 @@
 /**
- * Hosts a Raft as it is, a class on timers, promises and emitters, as a peer: each server gets a JavaScript realm of its own, in
- * which time, chance and disk are the world's. To go back, the world gives a new realm the same inputs again.
+ * Adapts an unmodified JavaScript Raft, built on timers, promises and event emitters, to the peer
+ * interface. Each server runs in a separate realm whose time, randomness and disk are simulated. To
+ * rewind, the simulator replays the server's inputs into a new realm.
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,43 +16,48 @@ import {
   type RequestId,
   type StepResult,
 } from '../contract/index.ts';
-import { bundleGuest } from './bundle.ts';
-import { quickJsRealms } from './quickjs/quickjs-realm.ts';
+import { bundleGuest, type Stubs } from './bundle.ts';
+import { quickJsRealms } from './realm/quickjs-realm.ts';
 import { nodeRealms } from './realm/node-realm.ts';
-import type { Realm, Realms } from './realm/realm.ts';
-import type { Answer, Ask, Taken } from './realm/texts.ts';
-import type { Stubs } from './stand-ins.ts';
+import type { Realm, Realms, GuestOutput, GuestInput, TurnResult } from './realm/realm.ts';
 import type { Json, Shown } from './realm/runtime.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 export interface HostOptions {
-  /** The glue module, whose default export is a {@link Boot}: `new URL('./glue.ts', import.meta.url)`, or a path. */
+  /**
+   * The adapter module, whose default export is a {@link Boot}: `new URL('./adapter.ts',
+   * import.meta.url)`, or a path.
+   */
   readonly entry: string | URL;
-  /** For reports and files. Default: the name of the entry. */
+  /** The peer's name in reports and files. Default: the name of the entry. */
   readonly name?: string;
-  /** What stands in for modules that a realm does not have, such as `fs`, by name: files and packages, seen from the entry; false: nothing. */
+  /**
+   * Substitutes for modules that a realm lacks, such as `fs`, by module name. Each is a file or
+   * package resolved from the entry, or false for an empty module.
+   */
   readonly stubs?: Stubs;
   /**
-   * What runs the guest. Default: `node`, the engine of the simulator itself. `quickjs` (npm quickjs-wasi) is slower, but copies
-   * states, so that going back costs the same however long a server has run, and ends steps that never end.
+   * The JavaScript engine of the guest. Default: `node`. `quickjs` (npm quickjs-wasi) is slower,
+   * but it copies states, so that rewinding takes the same time however long a server has run, and
+   * it interrupts endless loops.
    */
   readonly engine?: 'node' | 'quickjs';
 }
 
-/** What the guest sent, if that says its `type`; otherwise of type `message`, with all of it in `body`. */
+/** The guest's message if it has a `type`. Otherwise the type is `message` and `body` holds it. */
 export interface HostedMessage extends PeerMessage {
   readonly body?: Json;
 }
 
-/** A server: its realm, and what the world needs to know of it. */
+/** A hosted server: its realm, and the state that the simulator keeps outside it. */
 export interface Hosted {
   readonly realm: Realm;
   shown: Shown;
-  /** What it has applied. */
+  /** The applied entries. */
   readonly log: LogEntry[];
   /** Commands that clients wait for. */
   readonly open: Map<string, RequestId>;
-  /** Writes so far. */
+  /** The number of writes so far. */
   token: number;
 }
 
@@ -59,11 +65,12 @@ type Images = NonNullable<Realms['images']>;
 type Result = StepResult<Hosted, HostedMessage>;
 
 /**
- * Throws RaftSimError E_SYNTAX if the glue, or what it imports, cannot be bundled, and E_USAGE if the engine is not installed.
+ * Creates a peer from an adapter module. Throws RaftSimError E_SYNTAX if the adapter or its
+ * imports cannot be bundled, and E_USAGE if the engine is not installed.
  *
  * @example
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
- * export default await hostRaft({ entry: new URL('./glue.ts', import.meta.url) });
+ * export default await hostRaft({ entry: new URL('./adapter.ts', import.meta.url) });
  */
 export async function hostRaft(options: HostOptions): Promise<Peer<Hosted, HostedMessage>> {
   argumentsOf('hostRaft').object('options', options);
@@ -79,16 +86,16 @@ export async function hostRaft(options: HostOptions): Promise<Peer<Hosted, Hoste
     needs: ['chance'],
     init(config, { blobs = {} }) {
       const realm = create(() => config.chance!.word());
-      const state: Hosted = { realm, shown: NOBODY, log: [], open: new Map(), token: 0 };
+      const state: Hosted = { realm, shown: INITIAL_VIEW, log: [], open: new Map(), token: 0 };
       const { id, peers } = config;
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what it finds is what it stored
+      // The blobs hold only the JSON values that the guest stored.
       const disk = blobs as Readonly<Record<string, Json>>;
       return run(config, state, { start: { id, peers, disk } });
     },
     step(config, state, input) {
       switch (input.type) {
         case 'message':
-          return run(config, state, { from: input.from, message: bodyOf(input.message) });
+          return run(config, state, { from: input.from, message: unwrapMessage(input.message) });
         case 'timer':
           return run(config, state, { timer: Number(input.timer) });
         case 'propose': {
@@ -103,13 +110,16 @@ export async function hostRaft(options: HostOptions): Promise<Peer<Hosted, Hoste
           return { state, effects: [] };
       }
     },
-    view: viewOf,
-    ...(images === undefined ? {} : pastOf(images)),
+    view: toView,
+    ...(images === undefined ? {} : saveAndRestore(images)),
   };
 }
 
-/** How states are copied. What is outside the realm is plain data. */
-function pastOf({ save, restore }: Images): Pick<Peer<Hosted, HostedMessage>, 'save' | 'restore'> {
+/** Implements `save` and `restore`. The state outside the realm is plain data. */
+function saveAndRestore({
+  save,
+  restore,
+}: Images): Pick<Peer<Hosted, HostedMessage>, 'save' | 'restore'> {
   return {
     save: ({ realm, shown, log, open, token }) => ({
       image: save(realm),
@@ -123,24 +133,24 @@ function pastOf({ save, restore }: Images): Pick<Peer<Hosted, HostedMessage>, 's
   };
 }
 
-const NOBODY: Shown = { role: 'follower', term: 0 };
+const INITIAL_VIEW: Shown = { role: 'follower', term: 0 };
 
-function run(config: PeerConfig, state: Hosted, ask: Ask): Result {
-  const { answers, shown }: Taken = state.realm.ask(ask);
+function run(config: PeerConfig, state: Hosted, ask: GuestInput): Result {
+  const { answers, shown }: TurnResult = state.realm.ask(ask);
   if (shown !== null) state.shown = shown;
-  return { state, effects: answers.flatMap((answer) => effectsOf(config, state, answer)) };
+  return { state, effects: answers.flatMap((answer) => toEffects(config, state, answer)) };
 }
 
-function effectsOf(
+function toEffects(
   { peers, id: own }: PeerConfig,
   state: Hosted,
-  answer: Answer,
+  answer: GuestOutput,
 ): Effect<HostedMessage>[] {
   if ('failed' in answer) throw Object.assign(new Error(answer.failed.message), answer.failed);
   if ('to' in answer) {
     const { to, message } = answer;
     if (to === own || !peers.includes(to)) return [];
-    return [{ type: 'send', to, message: messageOf(message), requires: state.token }];
+    return [{ type: 'send', to, message: wrapMessage(message), requires: state.token }];
   }
   if ('store' in answer) {
     state.token++;
@@ -152,29 +162,29 @@ function effectsOf(
     const us = answer.ms * 1_000;
     return [{ type: 'setTimer', timer, minUs: us, maxUs: us }];
   }
-  if ('refuses' in answer) return refuse(state, answer.refuses);
+  if ('refuses' in answer) return dropRequest(state, answer.refuses);
   return apply(state, answer.apply, answer.command);
 }
 
-/** Reports name a message by its `type`, and list its fields. */
-function messageOf(body: Json): HostedMessage {
+/** Wraps a message unless it has a `type`, by which reports name it. */
+function wrapMessage(body: Json): HostedMessage {
   const type = typeof body === 'object' && body !== null && 'type' in body ? body['type'] : '';
   const isNamed = typeof type === 'string' && type !== '' && type !== 'message';
   return isNamed ? (body as unknown as HostedMessage) : { type: 'message', body };
 }
 
-function bodyOf(message: HostedMessage): Json {
+function unwrapMessage(message: HostedMessage): Json {
   return message.type === 'message' ? message.body! : (message as unknown as Json);
 }
 
-function refuse({ open, shown }: Hosted, id: RequestId): Effect<HostedMessage>[] {
+function dropRequest({ open, shown }: Hosted, id: RequestId): Effect<HostedMessage>[] {
   for (const [command, request] of open) if (request === id) open.delete(command);
   return [{ type: 'requestDropped', id, leader: shown.leader ?? NONE }];
 }
 
-/** A command is applied; if a client waits for it here, this is the answer. */
+/** Records an applied command, and answers the client that waits for it on this server. */
 function apply({ log, open }: Hosted, index: number, command: Json): Effect<HostedMessage>[] {
-  // The terms of a guest's entries are its own business.
+  // The guest does not expose the terms of its entries.
   const entry: LogEntry = { term: 0, command };
   log[index - 1] = entry;
   const key = JSON.stringify(command);
@@ -184,8 +194,8 @@ function apply({ log, open }: Hosted, index: number, command: Json): Effect<Host
   return id === undefined ? [applied] : [{ type: 'proposalAccepted', id, index, term: 0 }, applied];
 }
 
-/** Its log is what it has applied: more is not known of it. */
-function viewOf({ shown, log }: Hosted): PeerView {
+/** The view's log holds only the applied entries, because the rest is not exposed. */
+function toView({ shown, log }: Hosted): PeerView {
   const { role, term, votedFor = NONE, leader = NONE } = shown;
   const lastIndex = log.length;
   return {

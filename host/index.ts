@@ -1,4 +1,4 @@
-/** `raft-sim/host`: Rafts as they are. */
+/** `raft-sim/host`: runs existing Rafts in a JavaScript realm, a process or WebAssembly. */
 export { hostRaft } from './host-raft.ts';
 export type { HostOptions } from './host-raft.ts';
 export { processPeer } from './process-peer.ts';

@@ -1,16 +1,16 @@
 /**
- * A Raft in any language, as a peer: each server is a process that reads lines of JSON and answers each with a line. It acts on
- * nothing else, so a run can be repeated. To go back, the world tells another process the same lines again.
+ * Adapts a Raft in any language to the peer interface. Each server is a process that answers every
+ * JSON line with one line and acts on nothing else, so runs are reproducible. To rewind, the
+ * simulator replays the lines to another process.
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Effect, Peer, PeerMessage } from '../contract/index.ts';
-import { inputLine, startLine } from './process/lines.ts';
-import { Programs } from './process/programs.ts';
-import { Server } from './process/server.ts';
+import { inputLine, startLine } from './process/protocol.ts';
+import { ProgramPool, Server } from './process/server.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
-/** What a peer in JavaScript may say of itself and its messages, for more rules, better coverage and clearer reports. */
+/** Optional peer metadata that enables more invariants, better coverage and clearer reports. */
 type Traits<M extends PeerMessage> = Pick<
   Peer<Server, M>,
   'kinds' | 'kind' | 'timer' | 'claims' | 'describe' | 'rules'
@@ -19,23 +19,29 @@ type Traits<M extends PeerMessage> = Pick<
 export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Traits<M> {
   /** The program and its arguments: `['python3', 'raft.py']`. */
   readonly command: readonly string[];
-  /** Where it runs. Default: the current folder. */
+  /** The working directory. Default: the current directory. */
   readonly directory?: string | URL;
-  /** Environment variables, besides those that there are. */
+  /** Environment variables in addition to the inherited ones. */
   readonly env?: Readonly<Record<string, string>>;
-  /** For reports and files. Default: the last word of the command, without folder and ending. */
+  /**
+   * The peer's name in reports and files. Default: the last word of the command, without its
+   * directory and extension.
+   */
   readonly name?: string;
   /**
-   * The program forgets everything when it reads another `init`, so that one process can serve many runs, which saves most of
-   * the time. Default: each start of a server is a new process.
+   * Set this if the program resets all its state on every `init`. One process can then serve many
+   * runs, which saves most of the time. By default, each server start spawns a process.
    */
   readonly startsOver?: boolean;
-  /** Seconds that an answer may take; the first one has 30 at least. A program that takes longer is killed. Default: 10. */
+  /**
+   * The timeout of an answer, in seconds, after which the program is killed. The first answer gets
+   * at least 30. Default: 10.
+   */
   readonly patienceS?: number;
 }
 
 /**
- * Throws RaftSimError E_USAGE if the command does not start.
+ * Creates a peer from a command. Throws RaftSimError E_USAGE if the command does not start.
  *
  * @example
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
@@ -53,9 +59,9 @@ export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): 
     ...traits
   } = options;
   const cwd = directory instanceof URL ? fileURLToPath(directory) : directory;
-  // Python would order its sets differently in each process.
+  // Without a fixed hash seed, Python orders its sets differently in each process.
   const variables = { ...process.env, PYTHONHASHSEED: '0', ...env };
-  const programs = new Programs({ command, cwd, env: variables, patienceS }, startsOver);
+  const programs = new ProgramPool({ command, cwd, env: variables, patienceS }, startsOver);
   return {
     ...traits,
     name: name ?? basename(command.at(-1) ?? '').replace(/\.[^.]*$/, ''),

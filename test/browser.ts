@@ -1,16 +1,16 @@
 /**
- * A real browser for tests of pages. EXPLORER_BROWSER, set to 1 or to the path of a Chromium, makes them mandatory; otherwise
- * they are skipped where there is none, with a note.
+ * Launches Chromium for tests of pages. The tests are skipped, with a warning, if it is not
+ * installed. Set EXPLORER_BROWSER to 1 or to the path of a Chromium to make them mandatory.
  */
 import { existsSync } from 'node:fs';
 import { describe } from '@jest/globals';
 import { chromium, type Browser } from 'playwright-core';
 
-const PLACES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
+const CHROMIUM_PATHS = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 const wanted = process.env['EXPLORER_BROWSER'] ?? '';
-const executable = wanted.includes('/') ? wanted : PLACES.find((path) => existsSync(path));
+const executable = wanted.includes('/') ? wanted : CHROMIUM_PATHS.find((path) => existsSync(path));
 
-/** `describe`, or what skips it where there is no browser. */
+/** Like `describe`, but skips the tests if there is no browser. */
 export function describeInBrowser(what: string, tests: () => void): void {
   const isMissing = executable === undefined && wanted === '';
   if (isMissing) console.warn(`no Chromium found: the tests of ${what} in a browser are skipped`);

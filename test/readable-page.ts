@@ -1,4 +1,4 @@
-/** What every page that is written here must be in a browser: whole on every screen, readable by everybody, and silent. */
+/** Checks that a generated page fits the screen, is accessible, and makes no requests or logs. */
 import { pathToFileURL } from 'node:url';
 import { expect } from '@jest/globals';
 import type { AxeResults } from 'axe-core';
@@ -6,7 +6,7 @@ import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { leading } from './tier.ts';
 
-/** Screens: a telephone, a large window, a small one; each light and dark. The most different ones come first. */
+/** A phone, a large window and a small one, in both themes. The most dissimilar come first. */
 const ALL = [
   [390, 'light'],
   [1400, 'dark'],
@@ -17,7 +17,7 @@ const ALL = [
 ] as const;
 export const SCREENS = leading(ALL, 1, 1);
 
-/** Opens the file at `path` and looks at it; `more` may look further. */
+/** Opens the file at `path` and checks it. `more` can add checks. */
 export async function expectReadable(
   browser: Browser,
   path: string,
@@ -26,12 +26,12 @@ export async function expectReadable(
 ): Promise<void> {
   const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme });
   const tab = await context.newPage();
-  const told: string[] = [];
-  tab.on('request', (request) => told.push(request.url()));
-  tab.on('console', (message) => told.push(message.text()));
+  const activity: string[] = [];
+  tab.on('request', (request) => activity.push(request.url()));
+  tab.on('console', (message) => activity.push(message.text()));
   const address = pathToFileURL(path).href;
   await tab.goto(address);
-  expect(told).toEqual([address]);
+  expect(activity).toEqual([address]);
   expect(await tab.evaluate<number>('document.documentElement.scrollWidth')).toBe(width);
   await more(tab);
   await tab.evaluate(axe.source);

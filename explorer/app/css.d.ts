@@ -1,2 +1,2 @@
-/** The bundler joins style sheets into one, beside the script. */
+/** The bundler combines imported style sheets into one file. */
 declare module '*.css' {}

@@ -1,4 +1,4 @@
-/** For tests: a run as small as a test wants it, with what is not given filled in. */
+/** Builds minimal runs for tests, with defaults for every omitted field. */
 import type {
   EventData,
   MessageData,
@@ -15,7 +15,7 @@ export interface FakeRun {
   readonly stretches?: readonly StretchData[];
   readonly violation?: Partial<ViolationData>;
   readonly conflict?: RunData['conflict'];
-  /** A server at a position, as far as it is not a fresh follower. */
+  /** Overrides the default state, which is that of a new follower. */
   readonly serverAt?: (node: number, position: number) => Partial<ServerData>;
   readonly isBefore?: (early: number, late: number) => boolean;
 }

@@ -1,15 +1,15 @@
-/** Entry point of the page: reads the run out of it and shows it. */
+/** The entry point of the page. It decodes the embedded run and renders it. */
 import { render } from 'preact';
 import { decodeRun } from '../decode.ts';
 import type { RunData } from '../data/run-data.ts';
 import { sceneOf } from './diagram/scene.ts';
 import { App } from './ui/app.tsx';
-import { applyTheme } from './ui/parts/theme.ts';
+import { applyTheme } from './ui/shared/hooks.ts';
 import type { View } from './model/view.ts';
 import './styles/index.css';
 
 declare global {
-  /** For tests and the curious: what is shown. */
+  /** The current run and view, for tests and the browser console. */
   var __explorer: { readonly run: RunData; readonly view: View } | undefined;
 }
 

@@ -1,9 +1,12 @@
-/** The simulator and the user's modules as one program for a browser. They share one copy of this library, as in Node. */
+/**
+ * Bundles the simulator and the user's modules into one browser program. As in Node, they share one
+ * copy of this library.
+ */
+import { createRequire, isBuiltin } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BuildFailure, Plugin } from 'esbuild';
 import { entryOf } from '../../project/config/library.ts';
-import { withoutNode } from './without-node.ts';
 
 /** The user's modules. With neither, the engine has the built-in scenarios and planted bugs. */
 export interface Sources {
@@ -13,19 +16,22 @@ export interface Sources {
   readonly peer?: { readonly path: string; readonly name: string } | undefined;
 }
 
-/** The program, which expects `RAFT_SIM_CARGO` and may await; or a sentence on why there is none. */
+/**
+ * Either the program, which expects the global `RAFT_SIM_INPUT` and may use top-level await, or the
+ * reason why bundling failed.
+ */
 export type Bundled =
   | { readonly program: string; readonly usesHost: boolean }
   | { readonly why: string };
 
-const ENDING = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 const engineFile = (name: string): string =>
-  fileURLToPath(new URL(`../engine/${name}.${ENDING}`, import.meta.url));
+  fileURLToPath(new URL(`../engine/${name}.${EXTENSION}`, import.meta.url));
 
-/** The pages of a campaign all have the same engine. */
+/** Cached by entry source, because all pages of a campaign have the same engine. */
 const known = new Map<string, Promise<Bundled>>();
 
-/** Bundles the same sources once in a process, as Node loads them once. */
+/** Bundles each set of sources once per process, just as Node loads them once. */
 export function bundleEngine({ config, peer }: Sources): Promise<Bundled> {
   const entry = [
     `import { serve } from ${quoted(engineFile('worker'))};`,
@@ -33,7 +39,7 @@ export function bundleEngine({ config, peer }: Sources): Promise<Bundled> {
     peer === undefined
       ? 'let peer;'
       : `import { ${JSON.stringify(peer.name)} as peer } from ${quoted(peer.path)};`,
-    'serve(RAFT_SIM_CARGO, config, peer);',
+    'serve(RAFT_SIM_INPUT, config, peer);',
   ].join('\n');
   if (!known.has(entry)) known.set(entry, bundle(entry));
   return known.get(entry)!;
@@ -51,32 +57,33 @@ async function bundle(contents: string): Promise<Bundled> {
       stdin: { contents, resolveDir: process.cwd() },
       bundle: true,
       write: false,
-      // Names stay, as errors and states show them. To restore them (`keepNames`) would slow down every closure.
+      // Identifiers are not minified, because errors and states display them. Restoring them with
+      // `keepNames` would slow down every closure.
       minifyWhitespace: true,
       minifySyntax: true,
       format: 'esm',
       platform: 'browser',
       target: 'es2022',
-      // Neither the folders nor the environment of this machine belong in a page.
+      // Keep this machine's paths and environment out of the page.
       define: { 'import.meta': '{"url":"file:///"}', 'process.env': '{}' },
-      plugins: [thisLibrary(() => (usesHost = true)), withoutNode],
+      plugins: [thisLibrary(() => (usesHost = true)), stubNodeModules],
       logLevel: 'silent',
     });
     return { program: outputFiles[0]!.text, usesHost };
   } catch (error) {
     const first = (error as Partial<BuildFailure>).errors?.[0];
     if (first === undefined) throw error;
-    // The other hosts are not among what a page's `raft-sim/host` exports.
+    // The browser version of `raft-sim/host` exports only `wasmPeer`.
     const isHosted = usesHost && /hostRaft|processPeer/.test(first.location?.lineText ?? '');
     return {
       why: isHosted
-        ? 'The peer runs in a realm or a process of its own, which a browser cannot give it.'
+        ? 'The peer runs in a realm or a process, which a browser cannot provide.'
         : `The code cannot be bundled for a browser: ${first.text}.`,
     };
   }
 }
 
-/** Leads imports of raft-sim to the copy that is running, and those of its hosts to what a page has of them. */
+/** Resolves raft-sim to the running copy, and `raft-sim/host` to its browser version. */
 function thisLibrary(onHost: () => void): Plugin {
   const host = entryOf('raft-sim/host');
   return {
@@ -84,10 +91,11 @@ function thisLibrary(onHost: () => void): Plugin {
     setup(build) {
       const filter = /^raft-sim(\/|$)|^file:|^[./].*host\/index\.[jt]s$/;
       build.onResolve({ filter }, ({ path, resolveDir, kind }) => {
-        const file = fileOf(path, resolveDir);
+        const file = resolveImport(path, resolveDir);
         if (file === null || (file === resolve(resolveDir, path) && file !== host))
           return undefined;
-        // By way of esbuild, which then reads in package.json that it may leave out what is unused.
+        // Resolve through esbuild, so that it reads `sideEffects` in package.json and drops unused
+        // code.
         if (file !== host) return build.resolve(file, { resolveDir, kind });
         onHost();
         return { path: engineFile('host') };
@@ -96,7 +104,39 @@ function thisLibrary(onHost: () => void): Plugin {
   };
 }
 
-function fileOf(path: string, folder: string): string | null {
+function resolveImport(path: string, folder: string): string | null {
   if (path.startsWith('file:')) return fileURLToPath(path);
   return path.startsWith('raft-sim') ? entryOf(path) : resolve(folder, path);
+}
+
+const NAMESPACE = 'node';
+
+/**
+ * Stubs Node's built-in modules, so that code that imports them (such as a configuration with a
+ * custom reporter) can be bundled. Calling a stub stops the engine. Merely throwing would not do,
+ * because the simulator would report the exception as a bug of the peer.
+ */
+const stubNodeModules: Plugin = {
+  name: 'without-node',
+  setup(build) {
+    build.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
+      isBuiltin(path) ? { path, namespace: NAMESPACE } : undefined,
+    );
+    build.onLoad({ filter: /./, namespace: NAMESPACE }, ({ path }) => ({
+      contents: stubSource(path),
+    }));
+  },
+};
+
+function stubSource(module: string): string {
+  const names = Object.keys(createRequire(import.meta.url)(module) as object);
+  return `function absent() {
+      const fatal = ${JSON.stringify(`it uses ${module}`)};
+      postMessage({ fatal });
+      throw new Error(fatal);
+    }
+    for (const name of ${JSON.stringify(names)}) {
+      Object.defineProperty(absent, name, { value: absent, enumerable: true });
+    }
+    module.exports = absent;`;
 }

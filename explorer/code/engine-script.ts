@@ -1,33 +1,33 @@
-/** The script of a page's worker: the engine, the user's code, and the schedule of the run. */
+/** Builds the script of a page's worker from the engine, the user's code and the run's schedule. */
 import { thisEngine } from '../../project/files/version.ts';
 import { originOf } from '../../project/config/under-test.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { loadedModules } from '../../host/wasm/loaded-modules.ts';
 import type { Recording } from '../../record/recording.ts';
-import type { Cargo } from '../data/cargo.ts';
+import type { EngineInput } from '../data/protocol.ts';
 import { bundleEngine, type Sources } from './bundle-engine.ts';
 
 /** The code that a page needs to run branches. */
 export interface PageCode extends Sources {
   /** Command lines that open a saved branch, which the page offers to copy. Default: none. */
-  readonly commands?: Cargo['commands'];
+  readonly commands?: EngineInput['commands'];
 }
 
-/** The script, or a sentence on why the page has only the recording. */
+/** Either the script, or the reason why the page has only the recording. */
 export type EngineScript =
   | { readonly script: string; readonly hasWasm: boolean }
   | { readonly why: string };
 
-/** The engine for the page of `recording`, which `code` must have produced: the page checks that as it opens. */
+/** Builds the engine for `recording`. The page verifies on load that `code` reproduces the run. */
 export async function engineScript<S, M extends PeerMessage>(
   { peer, schedule, canResume }: Recording<S, M>,
   code: PageCode | undefined,
 ): Promise<EngineScript> {
-  if (!canResume) return { why: 'A script drove this run, so it can be read but not resumed.' };
+  if (!canResume) return { why: 'A script drove this run, so it can be viewed but not branched.' };
   if (code === undefined) return { why: 'The page was written without code.' };
   const bundled = await bundleEngine(code);
   if ('why' in bundled) return bundled;
-  const cargo: Cargo = {
+  const input: EngineInput = {
     engine: thisEngine(),
     peer: originOf(peer),
     schedule,
@@ -36,9 +36,9 @@ export async function engineScript<S, M extends PeerMessage>(
   const modules = (bundled.usesHost ? [...loadedModules] : []).map(
     ([name, bytes]) => [name, Buffer.from(bytes).toString('base64')] as const,
   );
-  // A page from disk may start no module as a worker, and a plain script may await only in a function.
+  // A local file cannot start a module worker, and a classic script can await only in a function.
   const script = `'use strict';
-const RAFT_SIM_CARGO = ${literal(cargo)};
+const RAFT_SIM_INPUT = ${literal(input)};
 const RAFT_SIM_MODULES = ${literal(Object.fromEntries(modules))};
 (async () => {
 ${bundled.program}
@@ -46,7 +46,7 @@ ${bundled.program}
   return { script, hasWasm: modules.length > 0 };
 }
 
-/** Data stays data: it is parsed as JSON, never as code. */
+/** Embeds a value so that it is parsed as JSON, never as code. */
 function literal(value: unknown): string {
   return `JSON.parse(${JSON.stringify(JSON.stringify(value))})`;
 }

@@ -1,14 +1,14 @@
 /**
- * Writes columns of numbers and texts as bytes, which {@link ./unpack.ts} reads in the same order. What is alike stands
- * together, and of what changes little only the changes are written, so that gzip has an easy task with the rest.
+ * Serialises columns of numbers and strings, which unpack.ts reads in the same order. Similar
+ * values are stored together and slowly changing ones as deltas, so that gzip compresses them well.
  */
 
 /** How the numbers of a column are written. */
 export const ColumnKind = { Plain: 0, Deltas: 1, Floats: 2 } as const;
 
-/** Runs of digits that come back as they were when read as numbers; others (`007`, 20 digits) stay text. */
+/** Digit sequences that survive conversion to a number. Others (`007`, 20 digits) stay text. */
 const NUMBER = /(?<![0-9])(?:0|[1-9][0-9]{0,14})(?![0-9])/g;
-/** Stands for a number in a template, where no other number of one digit is left. */
+/** The placeholder for a number. It is unambiguous, since every lone digit has been replaced. */
 const SLOT = '1';
 const FIRST_SIZE = 1 << 16;
 
@@ -17,12 +17,11 @@ export class Packer {
   private length = 0;
   private readonly encoder = new TextEncoder();
 
-  /** All that was written. */
+  /** Returns everything written so far. */
   finish(): Uint8Array {
     return this.bytes.subarray(0, this.length);
   }
 
-  /** Plain data. */
   json(value: unknown): void {
     const bytes = this.encoder.encode(JSON.stringify(value));
     this.varint(bytes.length);
@@ -31,7 +30,7 @@ export class Packer {
     this.length += bytes.length;
   }
 
-  /** Any numbers; safe integers are short, by their size or by their distance to the one before. */
+  /** Writes any numbers. Integers are stored as varints, either directly or as deltas. */
   numbers(list: readonly number[]): void {
     this.varint(list.length);
     const kind = cheapest(list);
@@ -48,13 +47,13 @@ export class Packer {
   }
 
   /**
-   * Texts, or null where there is none. Equal ones are written once; of those that differ in numbers only, the words are
-   * written once.
+   * Writes strings or nulls. Equal strings are stored once, and strings that differ only in their
+   * numbers share a template.
    */
   texts(list: readonly (string | null)[]): void {
     const places = new Map<string, number>();
     const unique: string[] = [];
-    // 0: none, 1: a new one, 1 + d: the one that is d behind the newest.
+    // 0 is null, 1 is a new string, and 1 + d is the d-th most recent distinct string.
     this.numbers(
       list.map((text) => {
         if (text === null) return 0;
@@ -70,7 +69,7 @@ export class Packer {
 
   private templates(texts: readonly string[]): void {
     const places = new Map<string, number>();
-    /** By template, by slot: the numbers there. */
+    /** The numbers, indexed by template and slot. */
     const slots: number[][][] = [];
     const templateOf = texts.map((text) => {
       const found: number[] = [];
@@ -93,7 +92,7 @@ export class Packer {
     this.numbers(slots.flat(2));
   }
 
-  /** A non-negative safe integer, seven bits a byte. */
+  /** Writes a non-negative safe integer, seven bits per byte. */
   private varint(value: number): void {
     this.reserve(8);
     let rest = value;
@@ -140,7 +139,7 @@ function isShort(value: number): boolean {
   return Number.isSafeInteger(2 * value) && Number.isInteger(value) && !Object.is(value, -0);
 }
 
-/** 0, -1, 1, -2, ... as 0, 1, 2, 3, ... */
+/** Maps 0, -1, 1, -2, ... to 0, 1, 2, 3, ... */
 function zigzag(value: number): number {
   return value >= 0 ? 2 * value : -2 * value - 1;
 }

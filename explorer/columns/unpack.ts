@@ -1,7 +1,11 @@
-/** Reads what pack.ts has written, in the same order. Runs in browsers: nothing of Node, no DOM. */
+/**
+ * Reads what pack.ts and zip.ts write. It runs in the page and its worker, so it must not use Node
+ * or the DOM.
+ */
+import { countBelow } from '../../lib/ascending.ts';
 import { ColumnKind } from './pack.ts';
 
-/** What stands for a number in a template. */
+/** The placeholder for a number in a template. */
 const SLOT = /(?<![0-9])1(?![0-9])/;
 
 export class Unpacker {
@@ -14,7 +18,6 @@ export class Unpacker {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
-  /** Whether all has been read. */
   get isAtEnd(): boolean {
     return this.at === this.bytes.length;
   }
@@ -64,7 +67,7 @@ export class Unpacker {
     let value = byte - 128;
     let weight = 128;
     do {
-      // Past the end there is `undefined`, which ends this as well.
+      // Reading past the end yields `undefined`, which also ends the loop.
       byte = bytes[this.at++]!;
       value += (byte % 128) * weight;
       weight *= 128;
@@ -73,16 +76,16 @@ export class Unpacker {
   }
 }
 
-/** Texts that are put together when they are asked for. */
+/** A column of strings, each assembled from its template on demand. */
 export class TextColumn {
-  /** By place: which text; equal texts have equal ids. -1: none. */
+  /** The string ID of each row, or -1 for null. Equal strings have equal IDs. */
   readonly ids: Int32Array;
   private readonly parts: readonly (readonly string[])[];
-  /** By id: its template, and its place among those of the same template. */
+  /** For each ID, its template and its index among the strings of that template. */
   private readonly templateOf: Float64Array;
   private readonly placeOf: Uint32Array;
   private readonly numbers: Float64Array;
-  /** By template: where its numbers begin, and how many texts it has. */
+  /** For each template, the offset of its numbers and the count of its strings. */
   private readonly starts: Uint32Array;
   private readonly counts: Uint32Array;
 
@@ -109,17 +112,16 @@ export class TextColumn {
     }
   }
 
-  /** Number of places. */
+  /** The number of rows. */
   get length(): number {
     return this.ids.length;
   }
 
-  /** Number of different texts. */
+  /** The number of distinct strings. */
   get size(): number {
     return this.templateOf.length;
   }
 
-  /** The text at `place`; null: there is none. */
   at(place: number): string | null {
     const id = this.ids[place]!;
     return id < 0 ? null : this.text(id);
@@ -136,4 +138,44 @@ export class TextColumn {
     }
     return text;
   }
+}
+
+/** Converts list lengths to offsets into their concatenation, followed by the end offset. */
+export function toOffsets(lengths: Float64Array, first = 0): Uint32Array {
+  const list = new Uint32Array(lengths.length + 1);
+  list[0] = first;
+  for (let i = 0; i < lengths.length; i++) list[i + 1] = list[i]! + lengths[i]!;
+  return list;
+}
+
+/** Returns one of the lists concatenated in `all`. See {@link toOffsets}. */
+export function listAt(
+  all: Float64Array | Uint32Array,
+  begins: Uint32Array,
+  place: number,
+): number[] {
+  const list: number[] = [];
+  for (let i = begins[place]!; i < begins[place + 1]!; i++) list.push(all[i]!);
+  return list;
+}
+
+/** Counts the ascending integers in `numbers` that are at most the integer `limit`. */
+export function countUpTo(numbers: Float64Array, limit: number): number {
+  return countBelow(numbers, limit + 1);
+}
+
+/** Decodes base64 and decompresses gzip. Throws Error if the text is damaged. */
+export async function unzip(base64: string): Promise<Uint8Array<ArrayBuffer>> {
+  const stream = new Blob([decodeBase64(base64.trim())])
+    .stream()
+    .pipeThrough(new DecompressionStream('gzip'));
+  return new Uint8Array(await new Response(stream).arrayBuffer());
+}
+
+/** Decodes base64. It uses a plain loop, because the input can have millions of characters. */
+export function decodeBase64(base64: string): Uint8Array<ArrayBuffer> {
+  const binary = atob(base64);
+  const bytes = new Uint8Array(binary.length);
+  for (let i = 0; i < binary.length; i++) bytes[i] = binary.charCodeAt(i);
+  return bytes;
 }

@@ -1,13 +1,13 @@
-/** Bytes as a text that can stand in a page: gzip, then base64. */
+/** Encodes bytes for embedding in a page: gzip, then base64. */
 import { gzipSync } from 'node:zlib';
 
-/** Higher ones take several times as long for a hundredth less. */
+/** Higher levels take several times as long and save only about 1%. */
 const GZIP_LEVEL = 6;
-/** Where gzip says which system wrote it; 255: unknown. */
+/** The offset of the operating system field in the gzip header. 255 means unknown. */
 const GZIP_SYSTEM = 9;
 
-/** The same content gives the same text with the same version of Node, whose zlib it is. */
-export function zipped(content: Uint8Array | string): string {
+/** The result is deterministic for a given version of Node, which supplies zlib. */
+export function zip(content: Uint8Array | string): string {
   const bytes = gzipSync(content, { level: GZIP_LEVEL });
   bytes[GZIP_SYSTEM] = 255;
   return bytes.toString('base64');

@@ -1,9 +1,16 @@
-/** What the page and its engine say to each other. The engine is the simulator with the peer's code, in a worker. */
+/**
+ * The protocol between the page and its engine, a worker with the simulator and the peer's code.
+ */
 import type { WhatIf } from '../../debugger/branch.ts';
 import type { Pending } from '../../debugger/pending.ts';
 import type { Alignment } from '../../record/compare/align.ts';
+import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import type { RunData } from './run-data.ts';
 
-/** One departure from a run: at a position, another pending event (by its place in the list) or any other turn. */
+/**
+ * A departure from a run at a position: either another pending event, given by its index, or an
+ * injected action.
+ */
 export type Departure = { readonly position: number } & (
   | { readonly pick: number }
   | { readonly turn: WhatIf }
@@ -15,24 +22,24 @@ export interface Choices {
   readonly canReconfigure: boolean;
 }
 
-/** A branch that has been run and judged. */
+/** A branch that has been run and checked. */
 export interface Branched {
-  /** Its number; the run itself has 0. */
+  /** The number of the branch. The original run is 0. */
   readonly line: number;
-  /** `m7 is dropped`. */
+  /** A description such as `m7 is dropped`. */
   readonly text: string;
-  /** What `packRun` made of it. */
+  /** The output of `packRun`. */
   readonly bytes: Uint8Array;
   /** The position at which to show it. */
   readonly position: number;
   /** How many later decisions of its parent were no longer possible. */
   readonly skipped: number;
-  /** The parent's events (`a`) beside its own (`b`). */
+  /** The parent's events (`a`) aligned with the branch's (`b`). */
   readonly alignment: Alignment;
 }
 
 export interface EngineApi {
-  /** Executes the page's run again. */
+  /** Replays the page's run. */
   replay(): { readonly hash: string; readonly property: string | null };
   choices(line: number, position: number): Choices;
   branch(line: number, departure: Departure): Branched;
@@ -40,18 +47,26 @@ export interface EngineApi {
   save(line: number): { readonly name: string; readonly text: string };
 }
 
-export interface Question {
+export interface EngineRequest {
   readonly method: keyof EngineApi;
   readonly args: readonly unknown[];
 }
 
-/** Questions are answered in order. The first answer comes unasked, and says that the engine has started. */
-export type Answer =
+/**
+ * Requests are answered in order. An initial unsolicited response signals that the engine is up.
+ */
+export type EngineResponse =
   | { readonly value: unknown }
-  /** This question has no answer; others may. */
+  /** This request failed, but later ones may succeed. */
   | { readonly refused: string }
-  /** The code cannot run here, and nothing more that it says counts. */
+  /** The code cannot run in a browser. Ignore all later responses. */
   | { readonly fatal: string };
 
 /** The name of a branch's schedule file; `{hash}` stands for its hash. */
 export const BRANCH_FILE = 'branch-{hash}.json';
+
+/** The data that a page's engine starts with. */
+export interface EngineInput extends Omit<ScheduleFile, 'expect'> {
+  /** Command lines that open the schedule file of a branch. */
+  readonly commands: RunData['commands'];
+}

@@ -1,39 +1,39 @@
 /**
- * What the explorer's page knows of a run. Everything it shows is in here, so that it opens from disk, anywhere, for ever;
- * code is needed for branches only. Position k: events 0 .. k-1 have been executed.
+ * The page's model of a run. It holds everything that the page displays, so the page works offline
+ * and needs the peer's code only for branches. At position k, events 0 to k - 1 have been executed.
  */
 import type { Conflict } from '../../record/cause/conflict.ts';
 import type { Unwatched } from '../../record/format/rules.ts';
 
-/** One event; times in virtual microseconds. */
+/** One event. Times are in virtual microseconds. */
 export interface EventData {
   readonly number: number;
   readonly timeUs: number;
-  /** Whether a clock chose it. If not, its time only counts the decisions before it. */
+  /** Whether the event was scheduled by time. If not, `timeUs` only counts earlier decisions. */
   readonly isTimed: boolean;
-  /** `deliver`, `timer`, `crash`, ...: see record/recorder/run-event.ts. */
+  /** The kind of event, such as `deliver`, `timer` or `crash`. See `EventName`. */
   readonly name: string;
-  /** The server at which it happened; 0: the world's own. */
+  /** The server at which it happened, or 0 for none. */
   readonly node: number;
-  /** The sender of what arrived; 0: nothing did. */
+  /** The sender of the delivered message, or 0. */
   readonly from: number;
-  /** What arrived, as a place in `RunData.messages`; -1: nothing did. */
+  /** The delivered message, as an index into `RunData.messages`, or -1. */
   readonly message: number;
   /** `n2 <- n1`. */
   readonly who: string;
   /** `AppendEntries t3 prev 5/2 [6/3] c4`. */
   readonly what: string;
-  /** What it was about: the name of a timer, a command, a write; what else there is to say where it has no name. */
+  /** The timer, command or write concerned, or the full description if there is none. */
   readonly subject: string;
-  /** What became of servers, in the few words that a diagram has room for. */
+  /** Short labels of state changes, for the diagram. */
   readonly labels: readonly LabelData[];
-  /** What came of it: `BECOMES LEADER of t3`, `writes 6/3 c1.4 (w9)`, ... */
+  /** The effects, such as `writes 6/3 c1.4 (w9)`. */
   readonly outcome: readonly string[];
-  /** What kept it from its server, or null. */
+  /** Why the event did not reach its server, or null. */
   readonly note: string | null;
-  /** What each server that it changed looks like afterwards: ids. */
+  /** The IDs of the servers that it changed. */
   readonly touches: readonly number[];
-  /** Messages `firstSent .. endSent - 1` left in it. */
+  /** It sent the messages `firstSent` to `endSent - 1`. */
   readonly firstSent: number;
   readonly endSent: number;
 }
@@ -51,34 +51,36 @@ export interface MessageData {
   readonly kind: string;
   readonly says: string;
   readonly term: number;
-  /** The event in which it left; -1: as the run began. */
+  /** The event in which it was sent, or -1 for start-up. */
   readonly sentIn: number;
-  /** The events in which it arrived; empty: never. */
+  /** The events in which it arrived. Empty if it never did. */
   readonly arrivals: readonly number[];
-  /** See record/message-fate.ts. */
   readonly outcome: 'delivered' | 'discarded' | 'lost' | 'cut' | 'held-back' | 'in-flight';
   /** Whether a later message of its link arrived before it. */
   readonly overtaken: boolean;
-  /** Whether it answers yes (1) or no (-1), as far as its claims tell; else 0. */
+  /** 1 if its claims show a positive reply, -1 if they show a negative one, otherwise 0. */
   readonly answer: 1 | 0 | -1;
-  /** Its fields, as JSON with two spaces. */
+  /** Its fields as indented JSON. */
   readonly body: string;
 }
 
-/** A server at a position; of one that is down, what it was when it went down, which is lost but for its disk. */
+/**
+ * A server at a position. For a server that is down, this is its last state before the crash, of
+ * which only the durable part survives.
+ */
 export interface ServerData {
   readonly id: number;
   readonly up: boolean;
-  /** Counts its starts, from 1. */
+  /** The number of times it has started, from 1. */
   readonly incarnation: number;
   readonly role: 'follower' | 'candidate' | 'leader' | 'down';
   readonly term: number;
-  /** 0: nobody. */
+  /** 0 if it has not voted. */
   readonly votedFor: number;
   readonly leader: number;
   readonly commitIndex: number;
   readonly lastApplied: number;
-  /** Who decides as far as it knows, by ids; null: it does not say. */
+  /** The membership as this server knows it, or null if the peer does not expose it. */
   readonly configuration: {
     readonly voters: readonly number[];
     /** The old voters of a joint configuration. */
@@ -86,7 +88,7 @@ export interface ServerData {
     readonly learners: readonly number[];
   } | null;
   readonly log: LogData;
-  /** A leader's book-keeping: by server id, slot 0 unused; else null. */
+  /** A leader's replication progress, indexed by server ID (slot 0 is unused), otherwise null. */
   readonly progress:
     | readonly ({ readonly matchIndex: number; readonly nextIndex: number } | null)[]
     | null;
@@ -102,14 +104,17 @@ export interface LogData {
 /** One leaf of a server's state that an event changed. */
 export interface ChangeData {
   readonly node: number;
-  /** `term`, `log.6`, `state.votes`: see record/paths.ts. */
+  /** A path such as `term`, `log.6` or `state.votes`. */
   readonly path: string;
-  /** As text; null: was not there. */
+  /** The value as text, or null if it is absent. */
   readonly before: string | null;
   readonly after: string | null;
 }
 
-/** A fault, or the time for which a server was down: from one event to another (`to` may be the length of the run). */
+/**
+ * The range of events in which a fault was active or a server was down. `to` may be the length of
+ * the run.
+ */
 export interface StretchData {
   readonly from: number;
   readonly to: number;
@@ -124,14 +129,14 @@ export interface ViolationData {
   readonly statement: string;
   readonly source: string;
   readonly message: string;
-  /** Lines of a drawing that goes with it; mostly none. */
+  /** The lines of an optional ASCII illustration. */
   readonly drawing: readonly string[];
   readonly node: number;
-  /** The event that broke it; `RunData.length` if that was the run as a whole. */
+  /** The event in which it was detected, or `RunData.length` if it concerns the whole run. */
   readonly at: number;
 }
 
-/** An invariant and what became of it. */
+/** An invariant and its result. */
 export interface InvariantData {
   readonly name: string;
   readonly kind: string;
@@ -141,15 +146,15 @@ export interface InvariantData {
   readonly violated: boolean;
 }
 
-/** A step of a story, or a remark between steps. */
+/** A step of a counterexample, or a remark between steps. */
 export interface StoryLine {
-  /** -1: it is about no single event. */
+  /** -1 if the line is not about a single event. */
   readonly event: number;
-  /** The number of the step with its marks, `3*`; empty for a remark. */
+  /** The number of the step with its marks, such as `3*`. Empty for a remark. */
   readonly step: string;
   readonly node: number;
   readonly text: string;
-  /** Its server afterwards, in a few words. */
+  /** A summary of the server's state after the step. */
   readonly state: string;
 }
 
@@ -163,34 +168,64 @@ export interface RunData {
   readonly hash: string;
   readonly verdict: 'pass' | 'violation' | 'limit';
   readonly violation: ViolationData | null;
-  /** The facts that cannot both be; null: nothing broke. */
+  /** The conflicting facts, or null if there is no violation. */
   readonly conflict: Conflict | null;
   /** Where the page of a failing run opens. */
   readonly opensAt: 'cause' | 'detection';
-  /** The first event that a clock chose; `length`: none. */
+  /** The first timed event, or `length` if there is none. */
   readonly timedFrom: number;
   readonly invariants: readonly InvariantData[];
-  /** The rules that did not watch the run, and why. */
+  /** The invariants that were disabled, and why. */
   readonly unwatched: readonly Unwatched[];
-  /** The story of the violation, step by step; empty if there is none, or it is too long to read. */
+  /** The counterexample. Empty if there is no violation or it is too long to list. */
   readonly story: readonly StoryLine[];
-  /** Command lines that lead to the same position elsewhere: `{at}` stands for it. */
+  /** Command lines that open the run elsewhere. `{at}` stands for the current position. */
   readonly commands: readonly { readonly label: string; readonly text: string }[];
   readonly messages: readonly MessageData[];
   readonly stretches: readonly StretchData[];
   event(number: number): EventData;
-  /** Times and servers of all events, for those who go over all of them: words take much longer. */
+  /** The time and server of every event. For a full scan these are much faster than `event`. */
   readonly times: Float64Array;
   readonly nodes: Uint8Array;
-  /** Events, ascending, that the words of the one before tell as well: they share its row. */
+  /** The events that share the row and description of their predecessor, in ascending order. */
   readonly joined: ArrayLike<number>;
-  /** By place: the events at that server or that changed it, ascending; slot 0: the world's own. */
+  /**
+   * For each server, the events that happened at it or changed it, in ascending order. Slot 0 holds
+   * the events at no server.
+   */
   readonly histories: readonly (readonly number[])[];
   serverAt(node: number, position: number): ServerData;
-  /** The events, ascending, in which server `node` may have changed its role or term, or begun or ceased to run; no others did. */
+  /**
+   * Returns an ascending superset of the events that changed the role, term or running state of
+   * server `node`.
+   */
   turningPoints(node: number): readonly number[];
-  /** What event `number` changed, by server and path. */
+  /** Returns the changes of event `number`, by server and path. */
   changesIn(number: number): readonly ChangeData[];
-  /** Whether `early` could have had a part in `late`, or is the same event. */
+  /** Whether `early` happens before `late` in the causal order, or is the same event. */
   isBefore(early: number, late: number): boolean;
 }
+
+/** The version of the payload format. A page only reads payloads of its own version. */
+export const PAYLOAD_VERSION = 3;
+
+/** The JSON header of a payload. */
+export type RunHeader = Pick<
+  RunData,
+  | 'scenario'
+  | 'seed'
+  | 'peer'
+  | 'servers'
+  | 'length'
+  | 'hash'
+  | 'verdict'
+  | 'violation'
+  | 'conflict'
+  | 'opensAt'
+  | 'timedFrom'
+  | 'invariants'
+  | 'unwatched'
+  | 'story'
+  | 'commands'
+  | 'stretches'
+> & { readonly version: number };

@@ -1,13 +1,16 @@
-/** Texts of a run may be of any length, as peers choose messages, commands and states: a page cuts what nobody reads. */
+/** Formats values for the page. Peers choose their messages and states, so any size can occur. */
 
-/** `text`, or so much of it with a word on how long it was. */
+/** Truncates `text` to `limit` characters and notes its full length. */
 export function shorten(text: string, limit: number): string {
   if (text.length <= limit) return text;
   return `${text.slice(0, limit)}... (${text.length} characters in all)`;
 }
 
-/** Plain data as JSON with `indent` spaces; what JSON does not know is told apart: `9n`, `Map`, `Set`, `undefined`. */
-export function jsonOf(value: unknown, indent = 0): string {
+/**
+ * Formats a value as JSON, with readable forms for what JSON lacks: `9n`, `Map`, `Set` and
+ * `undefined`. Never throws.
+ */
+export function formatJson(value: unknown, indent = 0): string {
   try {
     return JSON.stringify(value, replace, indent) ?? String(value);
   } catch (error) {
@@ -20,13 +23,13 @@ function replace(this: unknown, _key: string, value: unknown): unknown {
     case 'bigint':
       return `${value}n`;
     case 'undefined':
-      // A field that is undefined is as good as none; in a list it has a place.
+      // An undefined field is omitted, but an array element must keep its position.
       return Array.isArray(this) ? '(undefined)' : undefined;
     case 'function':
     case 'symbol':
       return `(${typeof value})`;
     case 'number':
-      // JSON would make null of them.
+      // JSON would turn NaN and the infinities into null.
       return Number.isFinite(value) ? value : `(${value})`;
     default:
       if (value instanceof Map) return { Map: [...(value as Map<unknown, unknown>)] };

@@ -1,13 +1,12 @@
-/** What the page knows of a server in the shape in which servers are compared and asked about. */
+/** Adapts the page's server data to the shape that diffs and predicates use. */
 import type { LogView } from '../../contract/peer.ts';
 import type { Server } from '../../record/server.ts';
 import type { LogData, ServerData } from './run-data.ts';
 
 /**
- * A server as record/server.ts has it, without what surrounds the peer and what it keeps to itself. Its log and its
- * book-keeping are put together only if they are asked for.
+ * Omits the peer's private state and its environment. The log and the progress are computed lazily.
  */
-export function shownOf(server: ServerData): Partial<Server> {
+export function toServer(server: ServerData): Partial<Server> {
   const { up, incarnation, role, term, votedFor, leader, commitIndex, lastApplied } = server;
   if (role === 'down') return { up, incarnation };
   return {
@@ -20,7 +19,7 @@ export function shownOf(server: ServerData): Partial<Server> {
     commitIndex,
     lastApplied,
     get log(): LogView {
-      return viewOf(server.log);
+      return toLogView(server.log);
     },
     get progress(): ServerData['progress'] {
       return server.progress;
@@ -28,8 +27,8 @@ export function shownOf(server: ServerData): Partial<Server> {
   };
 }
 
-/** Entries have their commands in words. */
-function viewOf({ snapshotIndex, snapshotTerm, entries }: LogData): LogView {
+/** The commands of the entries are descriptions, not the original values. */
+function toLogView({ snapshotIndex, snapshotTerm, entries }: LogData): LogView {
   return {
     snapshotIndex,
     snapshotTerm,

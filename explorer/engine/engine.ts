@@ -1,43 +1,45 @@
-/** Answers the page's questions with the `Session` that the stepper has, so a branch is the same run in both. */
-import { expectationOf, recordRun } from '../../project/files/checkpointed-run.ts';
+/** Serves the page's requests with the stepper's `Session`, so both produce identical branches. */
 import type { Peer } from '../../contract/peer.ts';
 import { Session } from '../../debugger/session.ts';
+import { expectationOf, recordRun } from '../../project/files/checkpointed-run.ts';
+import { align, type Alignment } from '../../record/compare/align.ts';
+import { twinOf } from '../../record/compare/twin.ts';
+import { cameOf } from '../../record/format/events.ts';
+import type { Recording } from '../../record/recording.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import type { Cargo } from '../data/cargo.ts';
+import { counterexampleLines } from '../counterexample.ts';
 import {
   BRANCH_FILE,
+  type EngineInput,
   type Branched,
   type Choices,
   type Departure,
   type EngineApi,
 } from '../data/protocol.ts';
 import { packRun } from '../payload.ts';
-import { storyOf } from '../run-story.ts';
-import { twinOf } from '../../record/compare/twin.ts';
-import { besideParent } from './beside-parent.ts';
 
-/** To rehearse a run of more events would keep the reader waiting. */
-const MOST_REHEARSED = 10_000;
+/** Warming up on a longer run than this would keep the user waiting. */
+const MAX_WARM_UP_EVENTS = 10_000;
 
 export class Engine implements EngineApi {
   private readonly peer: Peer;
-  private readonly cargo: Cargo;
-  /** Made when it is needed: it keeps every state of the run, and most readers never branch. */
+  private readonly input: EngineInput;
+  /** Created lazily, because it keeps every state of the run and most users never branch. */
   private session: Session | null = null;
 
-  constructor(peer: Peer, cargo: Cargo) {
+  constructor(peer: Peer, input: EngineInput) {
     this.peer = peer;
-    this.cargo = cargo;
+    this.input = input;
   }
 
   replay(): ReturnType<EngineApi['replay']> {
-    const { hash, violation } = recordRun(this.peer, this.cargo.schedule).result;
+    const { hash, violation } = recordRun(this.peer, this.input.schedule).result;
     return { hash, property: violation?.property ?? null };
   }
 
   choices(line: number, position: number): Choices {
     const session = this.at(line, position);
-    // All its branches need that.
+    // Every branch needs the twin, so compute it while the user is choosing.
     twinOf(session.recording);
     const pending = session.enabled();
     return {
@@ -52,22 +54,22 @@ export class Engine implements EngineApi {
     const left = session.recording;
     const { number, recording, origin } =
       'pick' in departure ? session.choose(departure.pick) : session.inject(departure.turn);
-    const commands = this.cargo.commands.map(({ label, text }) => ({
+    const commands = this.input.commands.map(({ label, text }) => ({
       label,
       text: text.replace('{hash}', recording.result.hash),
     }));
     return {
       line: number,
       text: origin!.text,
-      bytes: packRun(recording, { story: storyOf(recording), commands }),
+      bytes: packRun(recording, { story: counterexampleLines(recording), commands }),
       position: Math.min(recording.length, origin!.here + 1),
       skipped: origin!.inapplicable.length,
-      alignment: besideParent(left, recording),
+      alignment: alignWithParent(left, recording),
     };
   }
 
   save(line: number): ReturnType<EngineApi['save']> {
-    const { engine, peer } = this.cargo;
+    const { engine, peer } = this.input;
     const { schedule } = this.at(line, 0).recording;
     const expect = expectationOf(recordRun(this.peer, schedule));
     const text = printScheduleFile({ engine, peer, schedule, expect });
@@ -75,23 +77,41 @@ export class Engine implements EngineApi {
   }
 
   /**
-   * Runs a branch that nobody sees. Much of the time of a first branch goes to the browser's compiler, which can do that work
-   * while the reader is still choosing.
+   * Runs a throwaway branch. JIT compilation dominates the time of the first branch, and can happen
+   * while the user is still choosing.
    */
-  rehearse(): void {
+  warmUp(): void {
     const { recording } = this.at(0, 0);
-    if (recording.length > MOST_REHEARSED) return;
+    if (recording.length > MAX_WARM_UP_EVENTS) return;
     const session = new Session(this.peer, recording.schedule, recording);
     session.seek(recording.length);
     const branch = session.inject({ kind: 'cut' }).recording;
     packRun(branch, { story: [], commands: [] });
-    besideParent(recording, branch);
+    alignWithParent(recording, branch);
   }
 
   private at(line: number, position: number): Session {
-    this.session ??= new Session(this.peer, this.cargo.schedule);
+    this.session ??= new Session(this.peer, this.input.schedule);
     this.session.switchTo(line);
     this.session.seek(position);
     return this.session;
   }
+}
+
+/** Aligns a branch with its parent, whose events are `a`. See {@link align}. */
+export function alignWithParent(parent: Recording, branch: Recording): Alignment {
+  return align(parent, branch, (a, x, b, y) => rowText(a, x) === rowText(b, y));
+}
+
+/**
+ * Returns the text of an event's row. Both runs use the same code, so a finer and slower comparison
+ * is unnecessary.
+ */
+function rowText(recording: Recording, number: number): string {
+  const { arrived, sent } = recording.events[number]!;
+  return [
+    arrived?.says,
+    ...cameOf(recording, number),
+    ...sent.map(({ to, says }) => `${to} ${says}`),
+  ].join('\n');
 }

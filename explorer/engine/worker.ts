@@ -1,36 +1,41 @@
-/** The engine in its worker, where it has no document and cannot hold up the page. See ../code/engine-script.ts. */
+/** The entry point of the worker, where the engine has no DOM access and cannot block the page. */
 import { projectOf, type Config } from '../../project/config/config.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import type { Cargo } from '../data/cargo.ts';
-import type { Answer, Question } from '../data/protocol.ts';
+import type { EngineInput, EngineResponse, EngineRequest } from '../data/protocol.ts';
 import { Engine } from './engine.ts';
 import { useProject } from '../../scenarios/project.ts';
 
-declare function postMessage(answer: Answer): void;
-declare function addEventListener(type: 'message', hear: (event: { data: Question }) => void): void;
+declare function postMessage(answer: EngineResponse): void;
+declare function addEventListener(
+  type: 'message',
+  listener: (event: { data: EngineRequest }) => void,
+): void;
 
-/** Puts under test what the command line had, and answers questions from then on. Throws Error if the scenario is unknown. */
+/**
+ * Sets up the same project as the command line, then serves requests. Throws Error if the scenario
+ * is unknown.
+ */
 export function serve(
-  cargo: Cargo,
+  input: EngineInput,
   config: Config = {},
   peer = config.peer as Peer | undefined,
 ): void {
   useProject(projectOf(config, peer));
-  const scenario = scenarioNamed(cargo.schedule.scenario);
-  if (scenario === undefined) throw new Error(`it lacks the scenario ${cargo.schedule.scenario}`);
-  const engine = new Engine(scenario.peer, cargo);
+  const scenario = scenarioNamed(input.schedule.scenario);
+  if (scenario === undefined) throw new Error(`it lacks the scenario ${input.schedule.scenario}`);
+  const engine = new Engine(scenario.peer, input);
   let isWarm = false;
   addEventListener('message', ({ data }) => {
     postMessage(answer(engine, data));
-    if (!isWarm && data.method === 'choices') engine.rehearse();
+    if (!isWarm && data.method === 'choices') engine.warmUp();
     isWarm ||= data.method !== 'replay';
   });
   postMessage({ value: null });
 }
 
-function answer(engine: Engine, { method, args }: Question): Answer {
+function answer(engine: Engine, { method, args }: EngineRequest): EngineResponse {
   try {
     return { value: Reflect.apply(engine[method], engine, args) };
   } catch (error) {

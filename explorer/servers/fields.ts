@@ -1,6 +1,15 @@
-/** What of a server is kept as numbers, in the order of its tracks. Shared by both sides of the payload. */
+/** The encoding of server state, shared by the writer and the reader of the payload. */
 
-/** Places of the tracks. */
+/** The encodings of a changed value. */
+export const ValueKind = {
+  None: 0,
+  Integer: 1,
+  Text: 2,
+  /** The value that the previous change of the same path produced. */
+  Known: 3,
+} as const;
+
+/** The index of each field's track. */
 export const Field = {
   Up: 0,
   Incarnation: 1,
@@ -10,11 +19,13 @@ export const Field = {
   Leader: 5,
   CommitIndex: 6,
   LastApplied: 7,
-  /** Of its configuration: three sets of servers, see {@link setCode}; the first is missing if it shows none. */
+  /**
+   * The configuration as three sets (see {@link encodeSet}). `Voters` is absent if there is none.
+   */
   Voters: 8,
   Outgoing: 9,
   Learners: 10,
-  /** Whether it keeps books on the others. */
+  /** Whether the server tracks replication progress. */
   HasProgress: 11,
 } as const;
 
@@ -23,30 +34,30 @@ export function trackCount(size: number): number {
   return Field.HasProgress + 1 + 2 * size;
 }
 
-/** The track of what a leader believes of server `id`: its match; behind it stands its next. */
+/** Returns the track of the matchIndex for server `id`. The next track holds its nextIndex. */
 export function progressTrack(id: number): number {
   return Field.HasProgress + 1 + 2 * (id - 1);
 }
 
-/** A number that may be missing, as a number: 0 is missing. */
-export function presentCode(value: number | undefined): number {
+/** Encodes an optional number, using 0 for absent. */
+export function encodeOptional(value: number | undefined): number {
   if (value === undefined) return 0;
   return value >= 0 ? value + 1 : value;
 }
 
-/** The number that {@link presentCode} stands for; null: it is missing. */
-export function presentValue(code: number): number | null {
+/** The inverse of {@link encodeOptional}. Returns null for absent. */
+export function decodeOptional(code: number): number | null {
   if (code === 0) return null;
   return code > 0 ? code - 1 : code;
 }
 
-/** A set of servers as a number, with a bit for each. */
-export function setCode(ids: readonly number[]): number {
+/** Encodes a set of server IDs as a bit mask. */
+export function encodeSet(ids: readonly number[]): number {
   return [...new Set(ids)].reduce((sum, id) => sum + 2 ** (id - 1), 0);
 }
 
-/** The set that {@link setCode} stands for, ascending. */
-export function setOf(code: number): number[] {
+/** The inverse of {@link encodeSet}. The IDs are in ascending order. */
+export function decodeSet(code: number): number[] {
   const ids: number[] = [];
   for (let id = 1, rest = code; rest > 0; id++, rest = Math.floor(rest / 2)) {
     if (rest % 2 === 1) ids.push(id);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { LogEntry, LogView } from '../../contract/peer.ts';
-import { LogReader, EntryTable } from './log-reader.ts';
+import { LogReader, EntryTable } from './reader.ts';
 import { EntryPool, LogTrack } from './log-track.ts';
 import { Packer } from '../columns/pack.ts';
 import type { LogData } from '../data/run-data.ts';

@@ -1,6 +1,7 @@
 /**
- * A server's log through the run, as versions that share what they have in common: each says how much it keeps of the
- * one before and what stands behind that. Compared entry by entry, as nothing else is known of anybody's log.
+ * Encodes the history of a server's log as versions. Each version records how much of its
+ * predecessor it keeps and which entries follow. Logs are compared entry by entry, because a peer
+ * under test may violate the Log Matching property.
  */
 import type { LogEntry, LogView } from '../../contract/peer.ts';
 import { describeEntry } from '../../sim/node/clients.ts';
@@ -8,16 +9,16 @@ import { sameEntry } from '../../sim/node/commands.ts';
 import type { Packer } from '../columns/pack.ts';
 import { shorten } from '../data/shorten.ts';
 
-/** A log is shown up to here: a peer that says it has more has lost its wits. */
-const MOST_ENTRIES = 1_000_000;
+/** Longer logs are truncated. A peer that reports more entries is certainly faulty. */
+const MAX_ENTRIES = 1_000_000;
 const COMMAND_LENGTH = 200;
-/** A log that has no entry where it says so. */
+/** The placeholder for an entry that a log should have but does not return. */
 const MISSING: LogEntry = { term: -1, command: 'missing' };
 
-/** The different entries of all logs of a run. */
+/** Interns the log entries of a run. */
 export class EntryPool {
   private readonly places = new Map<string, number>();
-  /** Logs pass on entries as they are: most are found by what they are, not by what they say. */
+  /** Logs share entry objects, so most entries are found by identity without being formatted. */
   private readonly known = new WeakMap<LogEntry, number>();
   private readonly terms: number[] = [];
   private readonly commands: string[] = [];
@@ -44,11 +45,11 @@ export class EntryPool {
   }
 }
 
-/** Of a longer common part, so much of the end is compared at once; the rest when a block of versions is complete. */
+/** Each version compares only the last `TAIL` entries. Every `BLOCK` versions, all are compared. */
 const TAIL = 512;
 const BLOCK = 64;
 
-/** A log as it was from a moment on. */
+/** A log as of a moment. */
 interface Version {
   readonly moment: number;
   readonly log: LogView;
@@ -58,14 +59,14 @@ export class LogTrack {
   private readonly moments: number[] = [];
   private readonly bases: number[] = [];
   private readonly baseTerms: number[] = [];
-  /** Up to which index each version is like the one before. */
+  /** The last index that each version shares with its predecessor. */
   private readonly kept: number[] = [];
   private readonly added: number[] = [];
   private readonly places: number[] = [];
   private readonly pool: EntryPool;
   private block: Version[] = [];
   private newest: LogView | null = null;
-  /** The newest version that is told, and the first one that is not. */
+  /** The contents of the newest encoded version. */
   private base = 0;
   private baseTerm = NaN;
   private entries: LogEntry[] = [];
@@ -74,7 +75,7 @@ export class LogTrack {
     this.pool = pool;
   }
 
-  /** The log as it is at `moment`. */
+  /** Records the log as of `moment`. */
   add(log: LogView, moment: number): void {
     if (log === this.newest) return;
     this.newest = log;
@@ -82,26 +83,26 @@ export class LogTrack {
     if (this.block.length === BLOCK) this.finish();
   }
 
-  /** Call it when all were added. */
+  /** Encodes the pending versions. Call it after the last `add`. */
   finish(): void {
     const { block, base, baseTerm, entries } = this;
     if (block.length === 0) return;
     this.block = [];
-    const told = this.moments.length;
+    const encoded = this.moments.length;
     const placed = this.places.length;
-    // Logs are compared entry by entry, and they are long: what was the same far before the end is taken to have
-    // stayed so from one version to the next, as long as it is the same in the last one.
+    // Comparing long logs in full is slow. Assume that entries far from the end did not change,
+    // verify that on the block's last version, and redo the block in full if it was wrong.
     const before = entries.slice();
-    for (const version of block) this.tell(version, TAIL);
-    if (this.isLike(block.at(-1)!.log)) return;
+    for (const version of block) this.encode(version, TAIL);
+    if (this.equalsNewest(block.at(-1)!.log)) return;
     for (const column of [this.moments, this.bases, this.baseTerms, this.kept, this.added]) {
-      column.length = told;
+      column.length = encoded;
     }
     this.places.length = placed;
     this.base = base;
     this.baseTerm = baseTerm;
     this.entries = before;
-    for (const version of block) this.tell(version, Infinity);
+    for (const version of block) this.encode(version, Infinity);
   }
 
   pack(packer: Packer): void {
@@ -113,7 +114,7 @@ export class LogTrack {
     packer.numbers(this.places);
   }
 
-  private tell({ moment, log }: Version, tail: number): void {
+  private encode({ moment, log }: Version, tail: number): void {
     const base = log.snapshotIndex;
     const last = lastIndexOf(log);
     const keep = this.commonWith(log, last, tail);
@@ -138,7 +139,7 @@ export class LogTrack {
     this.baseTerm = log.snapshotTerm;
   }
 
-  /** The last index up to which `log`, from its base on, is like the newest version. */
+  /** Returns the last index up to which `log`, from its snapshot on, equals the newest version. */
   private commonWith(log: LogView, last: number, tail: number): number {
     const { base, entries } = this;
     const from = log.snapshotIndex;
@@ -151,7 +152,7 @@ export class LogTrack {
     return this.commonWith(log, last, Infinity);
   }
 
-  private isLike(log: LogView): boolean {
+  private equalsNewest(log: LogView): boolean {
     const last = lastIndexOf(log);
     const end = this.base + this.entries.length;
     return (
@@ -168,5 +169,5 @@ export class LogTrack {
 }
 
 function lastIndexOf({ snapshotIndex, lastIndex }: LogView): number {
-  return Math.min(lastIndex, snapshotIndex + MOST_ENTRIES);
+  return Math.min(lastIndex, snapshotIndex + MAX_ENTRIES);
 }

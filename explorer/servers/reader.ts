@@ -1,17 +1,21 @@
-/** One server at any moment of the run, from its tracks (see server-tracks.ts). */
+/** Reconstructs a server's state and log at any position from its tracks (see tracks.ts). */
 import { ROLES } from '../../contract/peer.ts';
 import { diff } from '../../record/diff.ts';
 import { textOf } from '../../sim/node/values.ts';
+import { countUpTo, toOffsets, type Unpacker, type TextColumn } from '../columns/unpack.ts';
 import type { ChangeData, LogData, ServerData } from '../data/run-data.ts';
-import { shownOf } from '../data/shown-server.ts';
-import { LogReader, type EntryTable } from './log-reader.ts';
-import { countUpTo } from '../columns/search-columns.ts';
-import { OwnChanges } from './own-changes-reader.ts';
-import { Field, presentValue, progressTrack, setOf, trackCount } from './fields.ts';
-import type { Unpacker } from '../columns/unpack.ts';
+import { toServer } from '../data/shown-server.ts';
+import {
+  Field,
+  decodeOptional,
+  progressTrack,
+  decodeSet,
+  trackCount,
+  ValueKind,
+} from './fields.ts';
 
-/** So many changes of one event are told, the others are counted. */
-const MOST_CHANGES = 60;
+/** Further changes of one event are only counted. */
+const MAX_CHANGES = 60;
 
 interface Track {
   readonly moments: Float64Array;
@@ -25,7 +29,7 @@ export class ServerReader {
   private readonly events: Float64Array;
   private readonly tracks: readonly Track[];
   private readonly log: LogReader;
-  private readonly own: OwnChanges;
+  private readonly own: PrivateChangeReader;
 
   constructor(node: number, size: number, unpacker: Unpacker, entries: EntryTable) {
     this.node = node;
@@ -36,10 +40,10 @@ export class ServerReader {
       values: unpacker.numbers(),
     }));
     this.log = new LogReader(unpacker, entries);
-    this.own = new OwnChanges(unpacker);
+    this.own = new PrivateChangeReader(unpacker);
   }
 
-  /** Its log and its book-keeping are put together only if they are asked for. */
+  /** The log and the progress of the result are computed lazily. */
   at(position: number): ServerData {
     return this.atMoment(countUpTo(this.events, position - 1));
   }
@@ -67,23 +71,23 @@ export class ServerReader {
     };
   }
 
-  /** The events in which its role or term changed, or whether it runs, ascending. */
+  /** Returns the events that changed its role, term or running state, in ascending order. */
   turningPoints(): number[] {
     const moments = [Field.Up, Field.Role, Field.Term].flatMap((field) => [
       ...this.tracks[field]!.moments,
     ]);
-    // At moment 0 nothing has happened.
+    // Moment 0 is the initial state, which has no event.
     const later = [...new Set(moments)].filter((moment) => moment > 0);
     return later.sort((a, b) => a - b).map((moment) => this.events[moment - 1]!);
   }
 
-  /** What event `number` changed, which changed this server. */
+  /** Returns the changes of event `number`, which must have changed this server. */
   changesIn(number: number): ChangeData[] {
     const moment = countUpTo(this.events, number);
     const { node } = this;
-    const options = { most: MOST_CHANGES };
+    const options = { most: MAX_CHANGES };
     const [old, now] = [this.atMoment(moment - 1), this.atMoment(moment)];
-    const { leaves, more } = diff(shownOf(old), shownOf(now), options);
+    const { leaves, more } = diff(toServer(old), toServer(now), options);
     const changes = leaves.map(({ path, before, after }): ChangeData => ({
       node,
       path,
@@ -101,12 +105,12 @@ export class ServerReader {
   }
 
   private configurationAt(moment: number): ServerData['configuration'] {
-    const voters = presentValue(this.valueAt(Field.Voters, moment));
+    const voters = decodeOptional(this.valueAt(Field.Voters, moment));
     if (voters === null) return null;
     return {
-      voters: setOf(voters),
-      outgoing: setOf(this.valueAt(Field.Outgoing, moment)),
-      learners: setOf(this.valueAt(Field.Learners, moment)),
+      voters: decodeSet(voters),
+      outgoing: decodeSet(this.valueAt(Field.Outgoing, moment)),
+      learners: decodeSet(this.valueAt(Field.Learners, moment)),
     };
   }
 
@@ -114,24 +118,177 @@ export class ServerReader {
     if (this.valueAt(Field.HasProgress, moment) !== 1) return null;
     return Array.from({ length: this.size + 1 }, (_, id) => {
       if (id === 0) return null;
-      const matchIndex = presentValue(this.valueAt(progressTrack(id), moment));
-      const nextIndex = presentValue(this.valueAt(progressTrack(id) + 1, moment));
+      const matchIndex = decodeOptional(this.valueAt(progressTrack(id), moment));
+      const nextIndex = decodeOptional(this.valueAt(progressTrack(id) + 1, moment));
       return matchIndex === null || nextIndex === null ? null : { matchIndex, nextIndex };
     });
   }
 
-  /** What a track says at `moment`; 0 where it has not begun. */
+  /** Returns a track's value at `moment`, or 0 before its first value. */
   private valueAt(track: number, moment: number): number {
     const { moments, values } = this.tracks[track]!;
     return values[countUpTo(moments, moment) - 1] ?? 0;
   }
 }
 
-/** As the page's entries have their commands in words. */
+/** Like `textOf`, but for log entries whose commands are already descriptions. */
 function leafText(value: unknown): string | null {
   if (value === undefined) return null;
   const isEntry = typeof value === 'object' && value !== null && 'command' in value;
   if (!isEntry) return textOf(value);
   const { term, command } = value as LogData['entries'][number];
   return `t${term} ${command}`;
+}
+
+type Entry = LogData['entries'][number];
+
+/** The distinct log entries of a run. */
+export class EntryTable {
+  private readonly terms: Float64Array;
+  private readonly commands: TextColumn;
+  private readonly made: Entry[] = [];
+
+  constructor(unpacker: Unpacker) {
+    this.terms = unpacker.numbers();
+    this.commands = unpacker.texts();
+  }
+
+  at(place: number): Entry {
+    return (this.made[place] ??= {
+      term: this.terms[place]!,
+      command: this.commands.at(place)!,
+    });
+  }
+}
+
+const EMPTY: LogData = { snapshotIndex: 0, snapshotTerm: 0, entries: [] };
+
+/** Rebuilds the versions of one log (see log-track.ts) on demand. */
+export class LogReader {
+  private readonly moments: Float64Array;
+  private readonly bases: Float64Array;
+  private readonly baseTerms: Float64Array;
+  private readonly kept: Float64Array;
+  private readonly places: Float64Array;
+  private readonly firstPlace: Uint32Array;
+  private readonly entries: EntryTable;
+  private newest: { readonly version: number; readonly log: LogData } | null = null;
+
+  constructor(unpacker: Unpacker, entries: EntryTable) {
+    this.moments = unpacker.numbers();
+    this.bases = unpacker.numbers();
+    this.baseTerms = unpacker.numbers();
+    this.kept = unpacker.numbers();
+    this.firstPlace = toOffsets(unpacker.numbers());
+    this.places = unpacker.numbers();
+    this.entries = entries;
+  }
+
+  /** Returns the version that is current at `moment`, or -1. */
+  versionAt(moment: number): number {
+    return countUpTo(this.moments, moment) - 1;
+  }
+
+  /** Whether a version begins at `moment`. */
+  changesAt(moment: number): boolean {
+    const version = this.versionAt(moment);
+    return version >= 0 && this.moments[version] === moment;
+  }
+
+  /** Returns the last index that a version shares with its predecessor. */
+  keptBy(version: number): number {
+    return this.kept[version]!;
+  }
+
+  /** Consecutive calls for the same version return the same object. */
+  log(version: number): LogData {
+    if (version < 0) return EMPTY;
+    if (this.newest?.version === version) return this.newest.log;
+    const log = this.make(version);
+    this.newest = { version, log };
+    return log;
+  }
+
+  /** Fills the log from its end, taking the retained entries from successively older versions. */
+  private make(version: number): LogData {
+    const { kept, places, firstPlace, entries } = this;
+    const base = this.bases[version]!;
+    const count = firstPlace[version + 1]! - firstPlace[version]!;
+    let top = kept[version]! + count;
+    const list: Entry[] = Array.from({ length: Math.max(0, top - base) });
+    for (let v = version; v >= 0 && top > base; v--) {
+      const keep = kept[v]!;
+      for (let index = Math.max(keep, base) + 1; index <= top; index++) {
+        list[index - base - 1] = entries.at(places[firstPlace[v]! + index - keep - 1]!);
+      }
+      top = Math.min(top, keep);
+    }
+    return { snapshotIndex: base, snapshotTerm: this.baseTerms[version]!, entries: list };
+  }
+}
+
+/** Reads the changes of one server's private state (see private-state.ts). */
+class PrivateChangeReader {
+  private readonly firstChange: Uint32Array;
+  private readonly paths: TextColumn;
+  private readonly beforeKinds: Uint8Array;
+  private readonly afterKinds: Uint8Array;
+  /** Integers, or indices into `texts`. */
+  private readonly before: Float64Array;
+  private readonly after: Float64Array;
+  private readonly texts: TextColumn;
+
+  constructor(unpacker: Unpacker) {
+    this.firstChange = toOffsets(unpacker.numbers());
+    this.paths = unpacker.texts();
+    const kinds = unpacker.numbers();
+    const integers = unpacker.numbers();
+    this.texts = unpacker.texts();
+    const count = kinds.length;
+    this.beforeKinds = new Uint8Array(count);
+    this.afterKinds = new Uint8Array(count);
+    this.before = new Float64Array(count);
+    this.after = new Float64Array(count);
+    /** For each path, its latest value and its latest integer value. */
+    const newestKinds = new Uint8Array(this.paths.size);
+    const newest = new Float64Array(this.paths.size);
+    const counted = new Float64Array(this.paths.size);
+    let integer = 0;
+    let text = 0;
+    const read = (kind: number, path: number): number => {
+      if (kind === ValueKind.Text) return text++;
+      if (kind !== ValueKind.Integer) return 0;
+      counted[path]! += integers[integer++]!;
+      return counted[path]!;
+    };
+    for (let i = 0; i < count; i++) {
+      const path = this.paths.ids[i]!;
+      const was = kinds[i]! >> 2;
+      const isKnown = was === ValueKind.Known;
+      this.beforeKinds[i] = isKnown ? newestKinds[path]! : was;
+      this.before[i] = isKnown ? newest[path]! : read(was, path);
+      const is = kinds[i]! & 3;
+      newestKinds[path] = this.afterKinds[i] = is;
+      newest[path] = this.after[i] = read(is, path);
+    }
+  }
+
+  /** Returns the changes at `moment`, which is at least 1. `node` is this server's ID. */
+  at(node: number, moment: number): ChangeData[] {
+    const changes: ChangeData[] = [];
+    for (let i = this.firstChange[moment - 1]!; i < this.firstChange[moment]!; i++) {
+      changes.push({
+        node,
+        path: this.paths.at(i)!,
+        before: this.value(this.beforeKinds[i]!, this.before[i]!),
+        after: this.value(this.afterKinds[i]!, this.after[i]!),
+      });
+    }
+    return changes;
+  }
+
+  private value(kind: number, value: number): string | null {
+    if (kind === ValueKind.None) return null;
+    return kind === ValueKind.Integer ? String(value) : this.texts.at(value);
+  }
 }

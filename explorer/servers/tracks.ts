@@ -1,36 +1,37 @@
 /**
- * Each server as tracks: one for each thing that it shows of itself, with the moments at which that changed and what it
- * became. Moment 0 is the beginning, moment i is behind the i-th event that changed the server. So an event costs what it
- * changed, and what held at any moment is found by a binary search.
+ * Encodes each server's history as tracks. A track lists the moments at which one field changed,
+ * and its new values.
+ *
+ * Moment 0 is the initial state, and moment i follows the i-th event that changed the server. An
+ * event therefore costs space only for what it changed, and a binary search finds any value.
  */
 import { ROLES, type PeerMessage } from '../../contract/peer.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Touch } from '../../record/recorder/run-event.ts';
 import type { Packer } from '../columns/pack.ts';
-import { OwnChangeColumns } from './own-changes.ts';
-import { ownChanges } from './own-state.ts';
+import { PrivateChangeColumns, privateChanges } from './private-state.ts';
 import { LogTrack, type EntryPool } from './log-track.ts';
-import { presentCode, setCode, trackCount } from './fields.ts';
+import { encodeOptional, encodeSet, trackCount } from './fields.ts';
 
 interface Track {
   readonly moments: number[];
   readonly values: number[];
 }
 
-/** Follows one server through the run. */
-export class ServerTracks<S> {
+/** Records one server through the run. */
+class ServerTracks<S> {
   /** The event before each moment, from moment 1 on. */
   readonly events: number[] = [];
-  private readonly own = new OwnChangeColumns();
+  private readonly own = new PrivateChangeColumns();
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;
   private readonly size: number;
   private readonly ownStateIn: (touch: Touch<S>) => unknown;
   private newest: Touch<S>;
-  /** The peer's own state then. */
+  /** The peer's private state as of `newest`. */
   private state: unknown;
 
-  /** `ownStateIn`: as a recording has it. */
+  /** `ownStateIn` is the recording's method of that name. */
   constructor(
     beginning: Touch<S>,
     size: number,
@@ -46,17 +47,19 @@ export class ServerTracks<S> {
     this.note(beginning, 0);
   }
 
-  /** The server as event `number` left it. */
+  /** Records the server's state after event `number`. */
   add(touch: Touch<S>, number: number): void {
     const { state, newest } = this;
     this.events.push(number);
     if (touch.state !== newest.state) this.state = this.ownStateIn(touch);
     this.newest = touch;
-    this.own.add(ownChanges({ state, view: newest.view }, { state: this.state, view: touch.view }));
+    this.own.add(
+      privateChanges({ state, view: newest.view }, { state: this.state, view: touch.view }),
+    );
     this.note(touch, this.events.length);
   }
 
-  /** Call it when all were added. */
+  /** Call this after the last `add`. */
   finish(): void {
     this.log.finish();
   }
@@ -89,21 +92,21 @@ export class ServerTracks<S> {
     put(view.leader);
     put(view.commitIndex);
     put(view.lastApplied);
-    put(presentCode(configuration && setCode(configuration.voters)));
-    put(setCode(configuration?.outgoing ?? []));
-    put(setCode(configuration?.learners ?? []));
+    put(encodeOptional(configuration && encodeSet(configuration.voters)));
+    put(encodeSet(configuration?.outgoing ?? []));
+    put(encodeSet(configuration?.learners ?? []));
     put(progress === null ? 0 : 1);
     if (progress !== null) {
       for (let id = 1; id <= size; id++) {
-        put(presentCode(progress[id]?.matchIndex));
-        put(presentCode(progress[id]?.nextIndex));
+        put(encodeOptional(progress[id]?.matchIndex));
+        put(encodeOptional(progress[id]?.nextIndex));
       }
     }
     this.log.add(view.log, moment);
   }
 }
 
-/** The servers of a run, from their first states on. */
+/** Builds the tracks of all servers of a run. */
 export function trackServers<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   pool: EntryPool,

@@ -1,4 +1,4 @@
-/** A server whose code is a program: what it has been told, what it shows, and the log that it has written. */
+/** The state of a server that runs in a process, and the pool of such processes. */
 import {
   NONE,
   type Durable,
@@ -8,30 +8,35 @@ import {
 } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
-import { Misshapen, readAnswer, type Answer, type Shown } from './lines.ts';
-import type { Program } from './program.ts';
-import type { Programs } from './programs.ts';
+import { Program, type Command } from './program.ts';
+import { ShapeError, readAnswer, type Answer, type Shown } from './protocol.ts';
 
-const NOBODY: Shown = { role: 'follower', term: 0, votedFor: NONE, leader: NONE, commitIndex: 0 };
+const INITIAL_VIEW: Shown = {
+  role: 'follower',
+  term: 0,
+  votedFor: NONE,
+  leader: NONE,
+  commitIndex: 0,
+};
 
 export class Server {
   readonly log = new LogImage();
-  /** What the service has applied. */
+  /** The last index that the service has applied. */
   lastApplied = 0;
   readonly #id: PeerId;
-  readonly #programs: Programs;
-  /** All lines since its start. They bring another process to where this one is. */
-  readonly #told: string[] = [];
+  readonly #programs: ProgramPool;
+  /** Every input line since the start, for replay into another process. */
+  readonly #inputs: string[] = [];
   #answer = '';
-  #shown = NOBODY;
+  #shown = INITIAL_VIEW;
   #writes = 0;
 
-  constructor(id: PeerId, programs: Programs) {
+  constructor(id: PeerId, programs: ProgramPool) {
     this.#id = id;
     this.#programs = programs;
   }
 
-  /** It starts with this. */
+  /** Initialises the log from the durable state. */
   load({ snapshot, entries }: Durable): void {
     const { index, term } = snapshot ?? { index: 0, term: 0 };
     this.log.saveSnapshot(index, term);
@@ -39,11 +44,11 @@ export class Server {
     this.lastApplied = index;
   }
 
-  /** Tells it something; returns what it asks for. Throws ProgramError if it gives no answer that is one. */
+  /** Sends a line and returns the effects. Throws ProgramError if there is no valid answer. */
   tell(line: string): readonly Effect[] {
-    const program = this.#programs.of(this.#id, this) ?? this.#return();
+    const program = this.#programs.of(this.#id, this) ?? this.#replay();
     this.#answer = program.ask(line);
-    this.#told.push(line);
+    this.#inputs.push(line);
     const { effects, shown, writes } = this.#read(program, line);
     this.#shown = shown ?? this.#shown;
     this.#writes = writes;
@@ -56,17 +61,17 @@ export class Server {
     return { ...this.#shown, lastApplied, log, progress: null };
   }
 
-  /** Another run has taken its process. */
-  #return(): Program {
+  /** Replays the inputs into a new process, after another run has taken the old one. */
+  #replay(): Program {
     const program = this.#programs.again(this.#id, this);
     let answer = '';
-    for (const line of this.#told) answer = program.ask(line);
+    for (const line of this.#inputs) answer = program.ask(line);
     if (answer === this.#answer) return program;
     throw new RaftSimError('E_NONDETERMINISM', {
       source: `the program of n${this.#id}`,
-      found: 'another answer when it was told the same lines again',
-      expected: 'answers that depend on nothing but the lines',
-      hint: 'Take chance from `random`, read no clock, and sort what has no order, such as the keys of a map in Go.',
+      found: 'a different answer when the same input was replayed',
+      expected: 'answers that depend only on the input lines',
+      hint: 'Take randomness from `random`, read no clock, and sort unordered collections such as Go maps.',
     });
   }
 
@@ -75,7 +80,7 @@ export class Server {
     try {
       return readAnswer(text, this.#writes);
     } catch (error) {
-      if (error instanceof Misshapen) {
+      if (error instanceof ShapeError) {
         const { path, found, wanted } = error;
         throw program.fail(line, { kind: 'shape', path, found, wanted });
       }
@@ -84,7 +89,7 @@ export class Server {
     }
   }
 
-  /** What has the wrong shape here, the world refuses when it carries out the effect. */
+  /** Mirrors log writes. The simulator rejects a malformed effect when it executes it. */
   #write(effect: Effect): void {
     if (effect.type === 'appendEntries' && Array.isArray(effect.entries)) {
       this.log.append(effect.after, effect.entries, effect.entries.length);
@@ -92,5 +97,72 @@ export class Server {
       const { index, term } = effect.snapshot;
       this.log.saveSnapshot(index, term);
     }
+  }
+}
+
+/** Processes per server ID. With two, a pair of runs can alternate without evicting each other. */
+const SLOTS = 2;
+
+interface Slot {
+  readonly user: object;
+  readonly program: Program;
+}
+
+/**
+ * Assigns processes to servers. A peer is never notified of a crash or of the end of a run, so a
+ * starting server takes over its predecessor's process. An evicted server gets another process when
+ * it is next stepped.
+ */
+export class ProgramPool {
+  readonly #command: Command;
+  readonly #startsOver: boolean;
+  /** The slots of each server ID, most recently used first. */
+  readonly #slots = new Map<PeerId, Slot[]>();
+  #spare: Program | null;
+
+  /**
+   * `startsOver` allows a process to be reused for another server. Throws RaftSimError E_USAGE if
+   * the command does not start.
+   */
+  constructor(command: Command, startsOver: boolean) {
+    this.#command = command;
+    this.#startsOver = startsOver;
+    this.#spare = new Program(command);
+  }
+
+  /** Returns the process assigned to `user`, or null if it has been evicted. */
+  of(id: PeerId, user: object): Program | null {
+    const slots = this.#slots.get(id) ?? [];
+    if (slots[0]?.user !== user) slots.reverse();
+    return slots[0]?.user === user ? slots[0].program : null;
+  }
+
+  /** Assigns a process to a starting server. */
+  begin(id: PeerId, user: object): Program {
+    return this.#assign(id, user, 1);
+  }
+
+  /** Assigns a process to a server that was evicted. */
+  again(id: PeerId, user: object): Program {
+    return this.#assign(id, user, SLOTS);
+  }
+
+  #assign(id: PeerId, user: object, limit: number): Program {
+    const slots = this.#slots.get(id) ?? [];
+    const program = (slots.length >= limit ? this.#take(slots.pop()!) : null) ?? this.#start();
+    this.#slots.set(id, [{ user, program }, ...slots]);
+    return program;
+  }
+
+  #take({ program }: Slot): Program | null {
+    if (this.#startsOver && program.isOpen) return program;
+    program.stop();
+    return null;
+  }
+
+  #start(): Program {
+    const program = this.#spare ?? new Program(this.#command);
+    this.#spare = null;
+    return program;
   }
 }

@@ -1,7 +1,7 @@
-/** Calls with answers, for Rafts that are written for RPCs. On the wire they are messages like all others. */
+/** Request-reply calls for Rafts that use RPCs. On the network they are ordinary messages. */
 import type { Json } from './runtime.ts';
 
-/** A request and its answer have a number in common, which no other incarnation of the server uses. */
+/** A request and its reply share a number that no other incarnation of the server uses. */
 interface Request {
   readonly type: string;
   readonly call: number;
@@ -14,7 +14,6 @@ interface Reply {
   readonly reply: Json;
 }
 
-/** Who waits for an answer. */
 interface Caller {
   readonly done: (reply: Json) => void;
   readonly timer: unknown;
@@ -28,13 +27,13 @@ export class Calls {
   private readonly open = new Map<number, Caller>();
   private next: number | null = null;
 
-  /** `word`: random numbers, 0 .. 2^32-1. */
+  /** `word` supplies random numbers from 0 to 2^32 - 1. */
   constructor(send: (to: number, message: Json) => void, word: () => number) {
     this.send = send;
     this.word = word;
   }
 
-  /** Fulfilled with the answer; rejected if none has come in time. */
+  /** Resolves to the reply, or rejects on timeout. */
   readonly call = (to: number, request: Json, timeoutMs = TIMEOUT_MS): Promise<Json> => {
     this.next ??= this.word() * 2 ** 20;
     const call = this.next++;
@@ -49,7 +48,7 @@ export class Calls {
     });
   };
 
-  /** Whether the message belongs to a call. `answer` answers those of others. */
+  /** Handles a request or reply, and returns false for other messages. `answer` serves requests. */
   take(
     from: number,
     message: Json,
@@ -66,10 +65,14 @@ export class Calls {
     }
     if (answer === undefined || !('call' in message) || !('request' in message)) return false;
     const { type, call, request } = message as unknown as Request;
-    // What it throws or rejects is a finding about this server, like all that it throws.
+    // A throw or rejection is reported as a failure of this server, like any other.
     void Promise.resolve(answer(from, request)).then((reply) => {
-      const told: Reply = { type: `${type} reply`, replyTo: call, reply: (reply ?? null) as Json };
-      this.send(from, told as unknown as Json);
+      const response: Reply = {
+        type: `${type} reply`,
+        replyTo: call,
+        reply: (reply ?? null) as Json,
+      };
+      this.send(from, response as unknown as Json);
     });
     return true;
   }

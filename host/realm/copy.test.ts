@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { copyOf } from './copy.ts';
+import { copyJson } from './copy.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
@@ -29,7 +29,7 @@ ciTest('is the round trip through JSON, for anything', () => {
   fc.assert(
     fc.property(anything, (value) => {
       fc.pre(value !== undefined);
-      const found = outcome(() => copyOf(value));
+      const found = outcome(() => copyJson(value));
       expect(found).toEqual(outcome(() => roundTrip(value)));
       expect(JSON.stringify(found)).toBe(JSON.stringify(outcome(() => roundTrip(value))));
     }),
@@ -55,12 +55,12 @@ test.each([
   ],
   ['objects of another realm', runInNewContext('({ a: [1, { b: "c" }], d: new Date(0) })')],
 ])('%s', (_, value) => {
-  expect(JSON.stringify(copyOf(value))).toBe(JSON.stringify(value));
-  expect(copyOf(value)).toStrictEqual(roundTrip(value));
+  expect(JSON.stringify(copyJson(value))).toBe(JSON.stringify(value));
+  expect(copyJson(value)).toStrictEqual(roundTrip(value));
 });
 
 test('what holds itself is an error, as ever', () => {
   const ring: Record<string, unknown> = {};
   ring['next'] = { ring };
-  expect(() => copyOf(ring)).toThrow(/circular/i);
+  expect(() => copyJson(ring)).toThrow(/circular/i);
 });

@@ -1,58 +1,59 @@
 /**
- * What JSON makes of a value when it is written and read again, without the text between: several times as fast for the small
- * messages of a Raft. Both halves of a host use it, each with the objects of its own realm.
+ * The equivalent of `JSON.parse(JSON.stringify(value))` without the intermediate text, which is
+ * several times as fast for small messages. Both sides of the realm boundary use it to create
+ * objects of their own realm.
  */
 import type { Json } from './runtime.ts';
 
-/** Deeper values go by way of the text, which also finds those that hold themselves. */
-const MOST_LEVELS = 64;
+/** Deeper values fall back to `JSON.stringify`, which also detects cycles. */
+const MAX_DEPTH = 64;
 
 /** Throws what `JSON.stringify` throws. */
-export function copyOf(value: unknown, level = 0): Json {
+export function copyJson(value: unknown, level = 0): Json {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
-  // There is no -0 in JSON, and nothing that is not finite.
+  // JSON has no -0 and no non-finite numbers.
   if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : null;
-  if (typeof value === 'object' && level < MOST_LEVELS) {
-    if (Array.isArray(value)) return elementsOf(value, level + 1);
-    if (isPlain(value)) return fieldsOf(value as Readonly<Record<string, unknown>>, level + 1);
+  if (typeof value === 'object' && level < MAX_DEPTH) {
+    if (Array.isArray(value)) return copyArray(value, level + 1);
+    if (isPlain(value)) return copyObject(value as Readonly<Record<string, unknown>>, level + 1);
   }
-  return byText(value);
+  return copyViaText(value);
 }
 
-function byText(value: unknown): Json {
+function copyViaText(value: unknown): Json {
   return JSON.parse(JSON.stringify(value)) as Json;
 }
 
-function elementsOf(list: readonly unknown[], level: number): Json {
-  if ('toJSON' in list) return byText(list);
+function copyArray(list: readonly unknown[], level: number): Json {
+  if ('toJSON' in list) return copyViaText(list);
   const copy: Json[] = [];
   for (let i = 0; i < list.length; i++)
-    copy.push(isLeftOut(list[i]) ? null : copyOf(list[i], level));
+    copy.push(isOmitted(list[i]) ? null : copyJson(list[i], level));
   return copy;
 }
 
-function fieldsOf(value: Readonly<Record<string, unknown>>, level: number): Json {
+function copyObject(value: Readonly<Record<string, unknown>>, level: number): Json {
   const copy: Record<string, Json> = {};
   for (const key of Object.keys(value)) {
     const field = value[key];
-    if (isLeftOut(field)) {
-      if (key === 'toJSON') return byText(value);
+    if (isOmitted(field)) {
+      if (key === 'toJSON') return copyViaText(value);
     } else if (key === '__proto__') {
-      // Assigned, it would become what it is named for.
-      return byText(value);
-    } else copy[key] = copyOf(field, level);
+      // Assigning this key would set the prototype.
+      return copyViaText(value);
+    } else copy[key] = copyJson(field, level);
   }
   return copy;
 }
 
-function isLeftOut(value: unknown): boolean {
+function isOmitted(value: unknown): boolean {
   return value === undefined || typeof value === 'function' || typeof value === 'symbol';
 }
 
-/** That of the last object written with braces: there is one in each realm. */
+/** The prototype of the last plain object. Each realm has its own `Object.prototype`. */
 let lastParent: unknown = null;
 
-/** An object as written with braces, in whatever realm. */
+/** Whether `value` is a plain object of any realm. */
 function isPlain(value: object): boolean {
   const parent: unknown = Object.getPrototypeOf(value);
   if (parent === lastParent) return true;

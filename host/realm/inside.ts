@@ -1,20 +1,19 @@
 /**
- * The half of the host that runs inside a server's own JavaScript realm, in front of the guest's code. It puts timers, time and
- * chance of the world in the place of the usual ones. Only copies pass between the two halves, of what JSON can hold.
+ * The part of the host that runs inside a server's realm, before the guest's code. It replaces
+ * timers, clocks and randomness with simulated ones. Only copies of JSON values cross the realm
+ * boundary.
  */
 import type { Boot, Guest, Json, Runtime } from './runtime.ts';
-import { cryptoOf } from './crypto.ts';
+import { createCrypto, createDate, createProcess } from './globals.ts';
 import { Calls } from './calls.ts';
-import { copyOf } from './copy.ts';
-import { datesOf } from './dates.ts';
-import { processOf } from './process.ts';
-import { takeForsaken } from './promises.ts';
-import type { Answer, Ask, Start, Taken } from './texts.ts';
+import { copyJson } from './copy.ts';
+import { takeUnhandled } from './promises.ts';
+import type { GuestOutput, GuestInput, Start, TurnResult } from './realm.ts';
 
-/** What the half outside puts into the realm. */
+/** Supplies random numbers. The host defines this global. */
 declare const raftSimWord: () => number;
-/** Where a half outside that shares its objects leaves what happens next. */
-declare const raftSimDesk: { readonly ask: Ask };
+/** Holds the next input, for engines that share objects with the host. */
+declare const raftSimInbox: { readonly ask: GuestInput };
 
 type Callback = (...args: unknown[]) => unknown;
 
@@ -25,24 +24,24 @@ interface Handle {
 
 interface Timer {
   readonly run: () => unknown;
-  /** In milliseconds of this realm. */
+  /** The deadline, in milliseconds of this realm's clock. */
   readonly at: number;
-  /** null: it fires once. */
+  /** The interval, or null for a one-shot timer. */
   readonly every: number | null;
 }
 
-const own = globalThis as unknown as Record<string, unknown>;
-/** By the number that the world knows it by; a number is used again as soon as it is free. */
+const globals = globalThis as unknown as Record<string, unknown>;
+/** Keyed by the simulator's timer number. Numbers are reused as soon as they are free. */
 const timers = new Map<number, Timer>();
 const soon = new Map<object, () => unknown>();
 const stored = new Map<number, () => void>();
-let answers: Answer[] = [];
+let answers: GuestOutput[] = [];
 let guest: Guest;
-/** It moves when a timer fires. */
+/** The realm's clock, which advances only when a timer fires. */
 let nowMs = 0;
 let writes = 0;
 
-/** Runs the guest's code; what it throws is told outside. */
+/** Runs guest code and reports any exception to the host. */
 function attempt(run: () => unknown): unknown {
   try {
     return run();
@@ -63,11 +62,11 @@ function start(run: Callback, delay: unknown, every: boolean, args: unknown[]): 
   while (timers.has(number)) number++;
   timers.set(number, { run: () => run(...args), at: nowMs + ms, every: every ? ms : null });
   answers.push({ timer: number, ms });
-  return handleOf(number);
+  return createHandle(number);
 }
 
-/** What Node returns: an object, which can be taken for a number. */
-function handleOf(number: number): Handle {
+/** As in Node, a timer handle is an object that converts to a number. */
+function createHandle(number: number): Handle {
   const handle = { ref: () => handle, unref: () => handle, [Symbol.toPrimitive]: () => number };
   return handle;
 }
@@ -77,37 +76,37 @@ function stop(handle: unknown): void {
   if (timers.delete(number)) answers.push({ timer: number, ms: null });
 }
 
-own['setTimeout'] = (run: Callback, ms?: unknown, ...args: unknown[]) =>
+globals['setTimeout'] = (run: Callback, ms?: unknown, ...args: unknown[]) =>
   start(run, ms, false, args);
-own['setInterval'] = (run: Callback, ms?: unknown, ...args: unknown[]) =>
+globals['setInterval'] = (run: Callback, ms?: unknown, ...args: unknown[]) =>
   start(run, ms, true, args);
-own['clearTimeout'] = stop;
-own['clearInterval'] = stop;
-own['setImmediate'] = (run: Callback, ...args: unknown[]) => {
+globals['clearTimeout'] = stop;
+globals['clearInterval'] = stop;
+globals['setImmediate'] = (run: Callback, ...args: unknown[]) => {
   const handle = {};
   soon.set(handle, () => run(...args));
   return handle;
 };
-own['clearImmediate'] = (handle: object) => void soon.delete(handle);
-own['process'] = processOf(
+globals['clearImmediate'] = (handle: object) => void soon.delete(handle);
+globals['process'] = createProcess(
   () => nowMs,
   (run) => queueMicrotask(() => void attempt(run)),
 );
-own['queueMicrotask'] = (run: Callback) => void Promise.resolve().then(() => attempt(run));
-own['performance'] = { now: () => nowMs };
+globals['queueMicrotask'] = (run: Callback) => void Promise.resolve().then(() => attempt(run));
+globals['performance'] = { now: () => nowMs };
 const silent = (): void => undefined;
-own['console'] = { log: silent, info: silent, warn: silent, error: silent, debug: silent };
-// oxlint-disable-next-line unicorn/no-math-random -- this is the one that the world supplies
+globals['console'] = { log: silent, info: silent, warn: silent, error: silent, debug: silent };
+// oxlint-disable-next-line unicorn/no-math-random -- this installs the simulated source
 Math.random = () => raftSimWord() / 4_294_967_296;
-own['crypto'] = cryptoOf(() => raftSimWord());
-own['Date'] = datesOf(() => nowMs);
-// They show when memory is collected, and the machine's language and time. Packages do without them if they have to.
-for (const name of ['WeakRef', 'FinalizationRegistry', 'Intl']) delete own[name];
+globals['crypto'] = createCrypto(() => raftSimWord());
+globals['Date'] = createDate(() => nowMs);
+// These expose garbage collection and the machine's locale and time. Packages can do without them.
+for (const name of ['WeakRef', 'FinalizationRegistry', 'Intl']) delete globals[name];
 
 const send = (to: number, message: Json): void => void answers.push({ to, message });
 const calls = new Calls(send, () => raftSimWord());
 
-function runtimeOf({ id, peers, disk }: Start): Runtime {
+function createRuntime({ id, peers, disk }: Start): Runtime {
   return {
     id,
     peers,
@@ -123,9 +122,9 @@ function runtimeOf({ id, peers, disk }: Start): Runtime {
   };
 }
 
-/** Does one thing. Called by scripts of the other half, so that promises are settled when it returns. */
-function act(ask: Ask): void {
-  if ('start' in ask) attempt(() => (guest = boot(runtimeOf(ask.start))));
+/** Handles one input. The host calls it from a script, so promise jobs run before it resumes. */
+function act(ask: GuestInput): void {
+  if ('start' in ask) attempt(() => (guest = boot(createRuntime(ask.start))));
   else if ('from' in ask) attempt(() => receive(ask.from, ask.message));
   else if ('propose' in ask) {
     if (attempt(() => guest.propose(ask.propose)) === false) answers.push({ refuses: ask.id });
@@ -137,7 +136,7 @@ function act(ask: Ask): void {
     }
   } else if ('timer' in ask) fire(ask.timer);
   else {
-    // Each may stop those behind it; what it adds waits for the next turn.
+    // A callback may cancel later ones. Those that it adds wait for the next turn.
     const turn = [...soon];
     for (const [handle, run] of turn) if (soon.delete(handle)) attempt(run);
   }
@@ -160,9 +159,9 @@ function fire(number: number): void {
   attempt(timer.run);
 }
 
-/** What has come of it: answers in their order, and whether there is more to do at once. */
-function take(): Taken {
-  for (const reason of takeForsaken()) failed(reason);
+/** Returns the outputs so far, in order, and whether immediate callbacks are pending. */
+function take(): TurnResult {
+  for (const reason of takeUnhandled()) failed(reason);
   const all = answers;
   answers = [];
   return { answers: all, more: soon.size > 0, shown: guest?.show() ?? null };
@@ -170,14 +169,14 @@ function take(): Taken {
 
 let boot: Boot;
 
-/** Connects the guest's glue with the world. */
-export function connect(glue: Boot): void {
-  boot = glue;
-  own['raftSimAct'] = () => act(copyOf(raftSimDesk.ask) as unknown as Ask);
-  own['raftSimTake'] = take;
-  // For an engine that shares no objects.
-  own['raftSimTell'] = (text: string) => act(JSON.parse(text) as Ask);
-  own['raftSimTakeText'] = () => JSON.stringify(take());
+/** Connects the guest's adapter to the host. */
+export function connect(adapter: Boot): void {
+  boot = adapter;
+  globals['raftSimAct'] = () => act(copyJson(raftSimInbox.ask) as unknown as GuestInput);
+  globals['raftSimTake'] = take;
+  // For engines that share no objects with the host.
+  globals['raftSimTell'] = (text: string) => act(JSON.parse(text) as GuestInput);
+  globals['raftSimTakeText'] = () => JSON.stringify(take());
 }
 
 export type { Json };

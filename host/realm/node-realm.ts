@@ -1,43 +1,49 @@
 /**
- * A realm made by Node. Its promises are settled whenever it returns, so that one step of an asynchronous guest is one call here
- * (`microtaskMode` of node:vm). What is in it cannot be copied.
+ * Realms in node:vm contexts. With `microtaskMode`, promise jobs run before a script returns, so a
+ * step of an asynchronous guest is one synchronous call. Their state cannot be copied.
  *
- * It is no sandbox: only code that the user has named runs in it.
+ * This is not a security sandbox. Only code that the user has named runs in it.
  */
 import { createContext, Script, type Context } from 'node:vm';
-import { copyOf } from './copy.ts';
-import { askInTurns, type GuestScript, type Realm, type Realms } from './realm.ts';
-import type { Ask, Taken } from './texts.ts';
+import { copyJson } from './copy.ts';
+import {
+  askInTurns,
+  type GuestScript,
+  type Realm,
+  type Realms,
+  type GuestInput,
+  type TurnResult,
+} from './realm.ts';
 
 const ACT = new Script('raftSimAct()');
 const TAKE = new Script('raftSimTake');
 
 class NodeRealm implements Realm {
   private readonly context: Context;
-  private readonly desk: { ask: Ask | null } = { ask: null };
-  private readonly take: () => Taken;
+  private readonly inbox: { ask: GuestInput | null } = { ask: null };
+  private readonly take: () => TurnResult;
 
-  /** `word` supplies random numbers, 0 .. 2^32-1. */
+  /** `word` supplies random numbers from 0 to 2^32 - 1. */
   constructor(guest: Script, word: () => number) {
     this.context = createContext(
-      { raftSimWord: word, raftSimDesk: this.desk },
+      { raftSimWord: word, raftSimInbox: this.inbox },
       { microtaskMode: 'afterEvaluate' },
     );
     guest.runInContext(this.context);
-    this.take = TAKE.runInContext(this.context) as () => Taken;
+    this.take = TAKE.runInContext(this.context) as () => TurnResult;
   }
 
-  ask(ask: Ask): Taken {
+  ask(ask: GuestInput): TurnResult {
     return askInTurns((next) => {
-      this.desk.ask = next;
-      // Promises are settled behind a script only, not behind a function that is called from here.
+      this.inbox.ask = next;
+      // Promise jobs run only after a script, not after a direct function call.
       ACT.runInContext(this.context);
-      return copyOf(this.take()) as unknown as Taken;
+      return copyJson(this.take()) as unknown as TurnResult;
     }, ask);
   }
 }
 
-/** Realms in which the script runs. */
+/** Creates the realm factory. */
 export function nodeRealms({ text, path }: GuestScript): Realms {
   const guest = new Script(text, { filename: path });
   return { create: (word) => new NodeRealm(guest, word) };

@@ -1,12 +1,13 @@
 /**
- * Promises that tell when nobody looks after a rejection. Node does so too, but only when its event loop turns, long after the
- * step, and of no server in particular. The guest's asynchronous functions are translated to use these.
+ * Replaces `Promise` with a subclass that tracks unhandled rejections. Node reports them only when
+ * its event loop turns, long after the step and without naming a server. The guest's async
+ * functions are transpiled to use this class.
  */
 const Native = Promise;
 
-/** Rejected, and nobody has asked for that yet. */
-const forsaken = new Map<Promise<unknown>, unknown>();
-/** Whether a promise is being watched here, which does not count as looking after it. */
+/** Rejected promises without a handler, and their reasons. */
+const unhandled = new Map<Promise<unknown>, unknown>();
+/** True while the tracking handler is attached, which does not count as handling. */
 let isWatching = false;
 
 class Watched<T> extends Native<T> {
@@ -20,7 +21,7 @@ class Watched<T> extends Native<T> {
     super(start);
     isWatching = true;
     void super.then(undefined, (reason: unknown) => {
-      if (!this.#isHandled) forsaken.set(this, reason);
+      if (!this.#isHandled) unhandled.set(this, reason);
     });
     isWatching = false;
   }
@@ -31,16 +32,16 @@ class Watched<T> extends Native<T> {
     failed?: ((reason: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B> {
     this.#isHandled = true;
-    forsaken.delete(this);
+    unhandled.delete(this);
     return super.then(done, failed);
   }
 }
 
 globalThis.Promise = Watched;
 
-/** The reasons of rejections that nobody has looked after. Each is told once. */
-export function takeForsaken(): unknown[] {
-  const reasons = [...forsaken.values()];
-  forsaken.clear();
+/** Returns and clears the reasons of unhandled rejections. */
+export function takeUnhandled(): unknown[] {
+  const reasons = [...unhandled.values()];
+  unhandled.clear();
   return reasons;
 }

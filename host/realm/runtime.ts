@@ -1,7 +1,7 @@
-/** What a Raft that is hosted as it is sees of the world, and what the world asks of it: the few lines of glue between them. */
+/** The interface between the simulator and the adapter of a hosted Raft. */
 import type { PeerId, Role } from '../../contract/index.ts';
 
-/** Anything that JSON keeps. */
+/** A JSON value. */
 export type Json =
   | null
   | boolean
@@ -10,7 +10,10 @@ export type Json =
   | readonly Json[]
   | { readonly [key: string]: Json };
 
-/** The world, as one server sees it. Timers, `Date`, `Math.random` and `console` are the usual ones, in virtual time. */
+/**
+ * The services that the simulator provides to one server. The global timers, `Date` and
+ * `Math.random` work as usual, but are simulated. Output to `console` is discarded.
+ */
 export interface Runtime {
   /** This server. */
   readonly id: PeerId;
@@ -18,38 +21,40 @@ export interface Runtime {
   readonly peers: readonly PeerId[];
   /** What was durable when the server started, by key. */
   readonly disk: Readonly<Record<string, Json>>;
-  /** Sends a message, which may be lost, doubled or late. It leaves when all that was stored before is durable. */
+  /** Sends a message once all earlier writes are durable. It may be lost, duplicated or delayed. */
   readonly send: (to: PeerId, message: Json) => void;
   /**
-   * Asks another server, whose {@link Guest.answer} replies. Rejected if no answer has come within `timeoutMs` of virtual time
-   * (default: 1000), whichever of the two messages was lost.
+   * Calls {@link Guest.answer} on another server. Rejects if no reply arrives within `timeoutMs` of
+   * virtual time (default: 1000), whether the request or the reply was lost.
    */
   readonly call: (to: PeerId, request: Json, timeoutMs?: number) => Promise<Json>;
-  /** Stores a value. Fulfilled when it is durable; a crash before that may lose it. */
+  /** Stores a value and resolves when it is durable. A crash before then may lose it. */
   readonly store: (key: string, value: Json) => Promise<void>;
-  /** This server applies the command at `index`, the first one at 1, in order and without a gap. */
+  /** Reports that the command at `index` is applied. Indices start at 1 and must be consecutive. */
   readonly apply: (index: number, command: Json) => void;
 }
 
-/** What a server shows. */
+/** The state that a server reports. */
 export interface Shown {
   readonly role: Role;
   readonly term: number;
-  /** Whom it takes for the leader; left out: it knows none. */
+  /** The leader, if this server knows one. */
   readonly leader?: PeerId | undefined;
   readonly votedFor?: PeerId | undefined;
 }
 
-/** A server, as the glue presents it. What throws here, or rejects, is a finding about this server. */
+/** A server as its adapter presents it. An exception or rejection fails the run. */
 export interface Guest {
-  /** A message arrived. */
+  /** Handles a message. */
   receive(from: PeerId, message: Json): unknown;
-  /** Answers a call. For guests that call each other. */
+  /** Handles a {@link Runtime.call} and returns the reply. */
   answer?(from: PeerId, request: Json): unknown;
-  /** A client proposes a command. Return false if this server does not take it, as it does not lead. */
+  /**
+   * Handles a client's command. Return false to reject it because this server is not the leader.
+   */
   propose(command: Json): unknown;
   show(): Shown;
 }
 
-/** The default export of a glue module. */
+/** The default export of an adapter module. */
 export type Boot = (runtime: Runtime) => Guest;

@@ -1,2 +1,4 @@
-/** The modules that peers were made from, by the names of their files. A page has no files, so it takes these along. */
+/**
+ * The modules loaded so far, by file name. An explorer page embeds them, as it cannot read files.
+ */
 export const loadedModules = new Map<string, Uint8Array>();

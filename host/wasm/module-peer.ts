@@ -1,47 +1,49 @@
 /**
- * Hosts a Raft that is compiled to WebAssembly, from C, Rust, Zig or AssemblyScript. The module keeps the state of one server;
- * what happens to it and what it wants to be done cross as bytes, whose layout docs/webassembly.md describes.
+ * Adapts a Raft compiled to WebAssembly (from C, Rust, Zig or AssemblyScript) to the peer
+ * interface. An instance holds one server's state. Inputs and effects cross as bytes, in the layout
+ * that docs/adapters.md describes. This file also runs in browsers.
  */
 import type { LogEntry, OptionSpecs, Peer } from '../../contract/index.ts';
-import { KINDS } from './layout/codes.ts';
-import { readEffects, readEntry } from './layout/effects.ts';
-import { writeInput, writeStart } from './layout/inputs.ts';
 import {
+  KINDS,
+  readEffects,
+  readEntry,
+  writeInput,
+  writeStart,
   describeMessage,
   digestMessage,
+  readView,
   type Fields,
   type WasmMessage,
-} from './layout/messages.ts';
-import { Reader } from './layout/reader.ts';
-import { readView } from './layout/view.ts';
-import { Writer } from './layout/writer.ts';
-import type { Image } from './image.ts';
+} from './abi.ts';
+import { Reader, Writer } from './encoding.ts';
+import type { Image } from './machine.ts';
 import { loadProgram } from './module/program.ts';
-import { Servers, type Server } from './servers.ts';
+import { MachinePool, type Server } from './servers.ts';
 
 export interface WasmOptions {
   /** The file: `new URL('./raft.wasm', import.meta.url)`, or a path. */
   readonly module: string | URL;
-  /** For reports and files. Default: the name of the file. */
+  /** The peer's name in reports and files. Default: the name of the file. */
   readonly name?: string;
   /**
-   * What the numbers at the beginning of a message's body are, by its kind, for reports:
-   * `{ AppendEntries: ['prevIndex', 'prevTerm'] }`.
+   * For reports, the names of the numbers at the start of a message's body, by message kind: `{
+   * AppendEntries: ['prevIndex', 'prevTerm'] }`.
    */
   readonly fields?: Fields;
-  /** The module's own options, numbers or booleans. It gets their values in this order. */
+  /** The module's numeric or boolean options. It receives their values in this order. */
   readonly options?: OptionSpecs;
 }
 
-/** The peer that the module `bytes` is; `source` is the name of its file. Throws as {@link loadProgram}. */
-export function peerOfModule(
+/** Creates a peer from a module. `source` is its file name. Throws as {@link loadProgram}. */
+export function createModulePeer(
   source: string,
   bytes: Uint8Array,
   options: WasmOptions,
 ): Peer<Server, WasmMessage> {
   const { fields = {} } = options;
   const program = loadProgram(source, bytes);
-  const servers = new Servers(program);
+  const servers = new MachinePool(program);
   const writer = new Writer();
   const reader = new Reader(source);
   const entryAt = (state: Server, index: number): LogEntry => {

@@ -1,54 +1,57 @@
 /**
- * Servers share a few instances of their module, as processes share the memory of a machine. To make an instance costs far more
- * than hundreds of steps, and each run needs new servers; to write a state into an instance that exists is cheap.
+ * A pool of module instances that all servers share. Creating an instance costs more than hundreds
+ * of steps and every run needs new servers, whereas loading a state into an instance is cheap.
  *
- * So a server whose instance somebody else needs is copied out first, and written back when it takes its next step. Nobody can
- * tell, except for one case in which the copy is left out: the world replaces a server by another state of its own.
+ * A server is swapped out when another needs its instance, and swapped in for its next step. This
+ * is unobservable, with one exception: a state that the simulator replaces with another state of
+ * the same server is discarded without being saved.
  */
 import type { PeerConfig } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { Image } from './image.ts';
-import { Machine } from './machine.ts';
+import { Machine, type Image } from './machine.ts';
 import type { Program } from './module/program.ts';
 
-/** Enough for two runs of five servers side by side, such as the same one with and without recording. */
-const MOST_MACHINES = 10;
+/** Enough for two concurrent runs of five servers, such as one run with and without recording. */
+const MAX_MACHINES = 10;
 
-/** The state of a server, wherever it is. */
+/** The state of a server, either in an instance or swapped out. */
 export interface Server {
-  /** A server of a run has one, which tells it from all others. */
+  /** This object identifies a server within a run. */
   readonly config: PeerConfig;
-  /** Where it was last. Somebody else may be there now. */
-  place: Place | null;
-  /** Its state while it is nowhere. */
+  /** The slot that it last used, which may have another tenant by now. */
+  place: Slot | null;
+  /** Its state while it is swapped out. */
   image: Image | null;
 }
 
-interface Place {
+interface Slot {
   readonly machine: Machine;
   tenant: Server | null;
-  /** When it was used last. */
+  /** The value of the use counter at its last use. */
   used: number;
 }
 
-export class Servers {
+export class MachinePool {
   readonly #program: Program;
-  readonly #places: Place[] = [];
-  /** The memory with which the module begins, and the whole state. */
+  readonly #slots: Slot[] = [];
+  /** The module's initial memory and initial state. */
   readonly #memory: Uint8Array;
   readonly #start: Image;
   #uses = 0;
 
-  /** Throws a Trap if the module cannot even start. */
+  /** Throws Trap if the module fails to initialise. */
   constructor(program: Program) {
     this.#program = program;
     const machine = new Machine(program);
     this.#memory = machine.bytes.slice();
     this.#start = machine.save(this.#memory);
-    this.#places.push({ machine, tenant: null, used: 0 });
+    this.#slots.push({ machine, tenant: null, used: 0 });
   }
 
-  /** A server in the state `image`. Left out: as the module begins. The one before it with this configuration is gone. */
+  /**
+   * Creates a server in the state `image`, by default the initial one. It replaces any earlier
+   * server with the same configuration object.
+   */
   add(config: PeerConfig, image = this.#start): Server {
     return { config, place: null, image };
   }
@@ -58,7 +61,7 @@ export class Servers {
     return server.image ?? this.machineOf(server).save(this.#memory);
   }
 
-  /** The machine that holds `server`, until another server needs one. */
+  /** Returns the machine of `server`, which is valid until another server needs one. */
   machineOf(server: Server): Machine {
     let { place } = server;
     if (place === null || place.tenant !== server) {
@@ -74,15 +77,15 @@ export class Servers {
     return place.machine;
   }
 
-  #vacate(config: PeerConfig): Place {
-    const free = this.#places.find(({ tenant }) => tenant === null || tenant.config === config);
+  #vacate(config: PeerConfig): Slot {
+    const free = this.#slots.find(({ tenant }) => tenant === null || tenant.config === config);
     if (free !== undefined) return free;
-    if (this.#places.length < MOST_MACHINES) {
+    if (this.#slots.length < MAX_MACHINES) {
       const place = { machine: new Machine(this.#program), tenant: null, used: 0 };
-      this.#places.push(place);
+      this.#slots.push(place);
       return place;
     }
-    const place = this.#places.reduce((oldest, each) => (each.used < oldest.used ? each : oldest));
+    const place = this.#slots.reduce((oldest, each) => (each.used < oldest.used ? each : oldest));
     place.tenant!.image = place.machine.save(this.#memory);
     return place;
   }

@@ -11,7 +11,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { writeDown } from '../../sim/write-down.ts';
 import { sized } from '../../test/tier.ts';
-import { KIND_NAMES } from './layout/codes.ts';
+import { KIND_NAMES } from './abi.ts';
 import { wasmPeer } from './wasm-peer.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

@@ -1,21 +1,21 @@
-/** A peer from a file of WebAssembly. */
+/** Loads a WebAssembly peer from a file. */
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Peer } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
-import type { WasmMessage } from './layout/messages.ts';
+import type { WasmMessage } from './abi.ts';
 import { loadedModules } from './loaded-modules.ts';
-import { peerOfModule, type WasmOptions } from './module-peer.ts';
+import { createModulePeer, type WasmOptions } from './module-peer.ts';
 import type { Server } from './servers.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { WasmOptions };
 
 /**
- * Throws RaftSimError: E_FILE if the module cannot be read, E_SYNTAX if it is none, E_SCHEMA if it needs or does what no
- * server here can.
+ * Creates a peer from a WebAssembly file. Throws RaftSimError E_FILE if it cannot be read,
+ * E_SYNTAX if it is not a module, and E_SCHEMA if it uses an unsupported import or feature.
  *
  * @example
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
@@ -27,7 +27,7 @@ export async function wasmPeer(options: WasmOptions): Promise<Peer<Server, WasmM
   const path = module instanceof URL ? fileURLToPath(module) : module;
   const source = basename(path);
   const bytes = await read(path);
-  const peer = peerOfModule(source, bytes, options);
+  const peer = createModulePeer(source, bytes, options);
   loadedModules.set(source, bytes);
   return peer;
 }

@@ -1,4 +1,4 @@
-/** Servers that ask each other for their numbers, and apply the sum once all have answered. */
+/** A guest that calls the other servers and applies their replies once all calls have settled. */
 import type { Guest, Runtime } from '../../host/realm/runtime.ts';
 
 export default function boot({ id, peers, call, apply }: Runtime): Guest {

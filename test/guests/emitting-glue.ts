@@ -1,4 +1,4 @@
-/** The same glue in the style of older packages, on modules and timers as Node has them. */
+/** The adapter in the style of older packages, using Node's built-in modules and timer handles. */
 import assert from 'node:assert';
 import { EventEmitter } from 'node:events';
 import { clearTimeout, setTimeout } from 'node:timers';

@@ -1,4 +1,4 @@
-/** Guests whose promises are rejected, or that throw, when they are proposed a command. */
+/** A guest whose promise rejects when a command is proposed to the leader. */
 import type { Guest, Runtime } from '../../host/realm/runtime.ts';
 import glue from './glue.ts';
 

@@ -1,4 +1,4 @@
-/** The same glue by somebody who stores nothing, as the class leaves that to its user. */
+/** An adapter with a bug: it never persists the state that TimedRaft asks it to store. */
 import type { Guest, Runtime } from '../../host/realm/runtime.ts';
 import glue from './glue.ts';
 

@@ -1,4 +1,4 @@
-/** The glue between TimedRaft and the simulator. */
+/** The adapter between TimedRaft and the simulator. */
 import type { Guest, Json, Runtime } from '../../host/realm/runtime.ts';
 import { TimedRaft, type Stored } from './timed-raft.ts';
 

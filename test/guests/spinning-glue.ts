@@ -1,4 +1,4 @@
-/** The same class, by a glue that never comes back from a proposal. */
+/** An adapter that loops forever on a proposal. */
 import type { Guest, Runtime } from '../../host/index.ts';
 import boot from './glue.ts';
 

@@ -1,4 +1,4 @@
-/** The same class, presented as one that stands for election as it starts: it shows a term that no disk has seen. */
+/** An adapter that reports a term that is not durable, as if it started an election at boot. */
 import type { Guest, Runtime } from '../../host/realm/runtime.ts';
 import glue from './glue.ts';
 

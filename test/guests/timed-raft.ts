@@ -1,6 +1,6 @@
 /**
- * A Raft as people write them: a class on timers and promises that knows nothing of a simulator. It stores its whole state in
- * one record, and has no snapshots.
+ * A conventional Raft: a class built on timers and promises, unaware of the simulator. It stores
+ * its whole state in one record and has no snapshots.
  */
 export interface Store {
   save(record: Stored): Promise<void>;
@@ -14,7 +14,7 @@ export interface Stored {
 
 export interface Entry {
   readonly term: number;
-  /** null: begins a term. */
+  /** Null for the no-op entry that starts a term. */
   readonly value: unknown;
 }
 
@@ -119,7 +119,7 @@ export class TimedRaft {
     this.options.transmit(to, { type: 'append', term, index, before, entries, commit });
   }
 
-  /** Resolves to whether this server took the value. */
+  /** Returns whether this server accepted the value. */
   propose(value: unknown): boolean {
     if (this.role !== 'leader') return false;
     void this.add(value);
@@ -193,7 +193,7 @@ export class TimedRaft {
           this.next.set(from, match + 1);
           this.advance();
         } else {
-          // What it has too much, or does not have, is told by its length.
+          // A rejection carries the follower's log length, so the leader can skip back to it.
           const next = Math.min(this.next.get(from)! - 1, message.index + 1);
           this.next.set(from, Math.max((this.match.get(from) ?? 0) + 1, next));
         }

@@ -4,7 +4,7 @@ import { ROW } from '../model/rows.ts';
 import { diagramShapes, hitAt } from './diagram-shapes.ts';
 import { DIM } from './relation.ts';
 import { laneX, sceneOf, type Emphasis, type Scene } from './scene.ts';
-import type { HeadShape, LabelShape, LineShape, MarkShape, Shape } from '../canvas/shapes.ts';
+import type { HeadShape, LabelShape, LineShape, MarkShape, Shape } from './shapes.ts';
 
 const WINDOW = { top: 0, width: 1000, height: 400 };
 const CALM: Emphasis = { event: -1, message: -1, server: 0, causes: false };
@@ -46,6 +46,17 @@ const n2 = laneX(3, WINDOW.width, 2);
 const middleOf = (event: number): number => event * ROW + ROW / 2;
 
 describe('messages', () => {
+  test.each([
+    ['a whole message', 400, 8],
+    ['a folded message', 100, 7],
+  ])('names the sender of %s that was sent above the viewport', (_, height, arrival) => {
+    const scene = sceneOf(fakeRun(runWith({ arrivals: [arrival] })));
+    const textsAt = (top: number): string[] =>
+      texts(diagramShapes(scene, { ...WINDOW, top, height }, CALM));
+    expect(textsAt(4 * ROW)).toContain('from n1');
+    expect(textsAt(0)).not.toContain('from n1');
+  });
+
   test('a request is a solid arrow from its sending to its arrival, in the colour of its term', () => {
     const shapes = shapesOf(runWith({ arrivals: [8] }));
     const [line, ...others] = messageLines(shapes);
@@ -101,11 +112,11 @@ describe('messages', () => {
     expect(texts(shapes)).toContain(words);
   });
 
-  test('one that nobody heard ends in a cross at the lane', () => {
+  test('a discarded one ends in a cross at the lane', () => {
     const shapes = shapesOf(runWith({ outcome: 'discarded', arrivals: [8] }));
     expect(crosses(shapes)).toHaveLength(1);
     expect(Math.abs(crosses(shapes)[0]!.x - n2)).toBeLessThan(10);
-    expect(texts(shapes)).toContain('RequestVote t1 last 0/0 (unheard)');
+    expect(texts(shapes)).toContain('RequestVote t1 last 0/0 (discarded)');
   });
 
   test('one that was on its way as the run ended fades out', () => {

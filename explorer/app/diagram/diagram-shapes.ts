@@ -1,17 +1,14 @@
-/** The whole space-time diagram of a window, from the back to the front, and what is under the pointer. */
+/** Builds the space-time diagram of a viewport, back to front, and hit-tests it. */
 import { eventShapes } from './event-shapes.ts';
-import { backdropShapes, laneShapes } from './lane-shapes.ts';
-import { messageShapes } from './message-shapes.ts';
-import { rulerShapes } from './ruler-shapes.ts';
-import { Space } from '../canvas/label-space.ts';
+import { backdropShapes, laneShapes, rulerShapes } from './lane-shapes.ts';
+import { messageShapes, isLateCount } from './message-shapes.ts';
+import { LabelSpace, type LineShape, type Shape } from './shapes.ts';
 import { relationTo } from './relation.ts';
-import { laneX, type Emphasis, type Scene, type Window } from './scene.ts';
-import type { LineShape, Shape } from '../canvas/shapes.ts';
-import { isLateCount } from './late-messages.ts';
+import { laneX, type Emphasis, type Scene, type Viewport } from './scene.ts';
 
-export function diagramShapes(scene: Scene, window: Window, emphasis: Emphasis): Shape[] {
+export function diagramShapes(scene: Scene, window: Viewport, emphasis: Emphasis): Shape[] {
   const relate = relationTo(scene.run, emphasis.event, emphasis.causes);
-  const space = new Space();
+  const space = new LabelSpace();
   const events = eventShapes(scene, window, emphasis, relate, space);
   const shapes = [
     ...backdropShapes(scene, window, emphasis),
@@ -20,7 +17,7 @@ export function diagramShapes(scene: Scene, window: Window, emphasis: Emphasis):
     ...messageShapes(scene, window, emphasis, relate, space),
     ...events,
   ];
-  // The counts stay where they are while events scroll past beneath them.
+  // The counts are fixed in the viewport, so they go above the events that scroll past.
   return [...shapes.filter((shape) => !isLateCount(shape)), ...shapes.filter(isLateCount)];
 }
 
@@ -28,14 +25,17 @@ export type Hit =
   | { readonly kind: 'event'; readonly event: number }
   | { readonly kind: 'message'; readonly message: number };
 
-/** So near, in pixels, the pointer must be. */
+/** Hit radii, in pixels. */
 const NEAR_EVENT = 11;
 const NEAR_LINE = 5;
 
-/** What is at (`x`, `y`) of the window: an event's mark, a message, or else the event of the row; null behind the end. */
+/**
+ * Returns what is at (`x`, `y`) in the viewport: an event's mark, a message, or else the event of
+ * that row. Returns null below the last row.
+ */
 export function hitAt(
   scene: Scene,
-  window: Window,
+  window: Viewport,
   shapes: readonly Shape[],
   x: number,
   y: number,

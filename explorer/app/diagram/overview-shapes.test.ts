@@ -1,9 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { fakeRun } from '../fake-run.ts';
-import { overviewShapes } from './overview-shapes.ts';
+import { overviewShapes, Strip, stripLaneY, windowOnStrip } from './overview-shapes.ts';
 import { sceneOf } from './scene.ts';
-import type { Shape } from '../canvas/shapes.ts';
-import { Strip, stripLaneY, windowOnStrip } from './strip.ts';
+import type { Shape } from './shapes.ts';
 
 const WIDTH = 800;
 const roles = ['follower', 'candidate', 'leader', 'down'] as const;

@@ -1,9 +1,8 @@
-/** The whole run in a strip: what was sent and lost, who led when, who was down, where it broke. */
+/** Draws the overview of the whole run: messages, leaders, downtime and the violation. */
+import { durationText } from '../model/text.ts';
+import { pinShapes } from './lane-shapes.ts';
 import type { Scene } from './scene.ts';
-import { bandShape, labelShape, type Shape } from '../canvas/shapes.ts';
-import { BARS, LANE, Strip, TIMES, stripLaneY } from './strip.ts';
-import { durationText } from '../model/words.ts';
-import { pinShapes } from './ruler-shapes.ts';
+import { bandShape, labelShape, type Shape } from './shapes.ts';
 
 /** Width of a bar in pixels. */
 const BIN = 3;
@@ -26,36 +25,36 @@ export function overviewShapes(
   ];
 }
 
-/** What was sent, bar by bar, and how much of it never arrived. */
+/** Draws a histogram of sent messages, with the share that was dropped. */
 function messageBars({ run: { messages } }: Scene, strip: Strip): Shape[] {
-  const sent = new Float64Array(binsOf(strip));
-  const gone = new Float64Array(binsOf(strip));
+  const sent = new Float64Array(binCount(strip));
+  const gone = new Float64Array(binCount(strip));
   for (const { sentIn, outcome } of messages) {
     const bin = binOf(Math.max(0, sentIn), strip);
     sent[bin]!++;
     if (outcome !== 'delivered' && outcome !== 'in-flight') gone[bin]!++;
   }
-  const most = sent.reduce((a, b) => Math.max(a, b), 1);
+  const max = sent.reduce((a, b) => Math.max(a, b), 1);
   return [
-    ...bars(strip, sent, (count) => (count * BARS) / most, 'fault', 0.55),
-    ...bars(strip, gone, (count) => (count * BARS) / most, 'muted', 1),
+    ...bars(strip, sent, (count) => (count * BARS) / max, 'fault', 0.55),
+    ...bars(strip, gone, (count) => (count * BARS) / max, 'muted', 1),
   ];
 }
 
-/** Where the filter finds something: one among thousands must be seen as well. */
+/** Draws a histogram of filter matches. The minimum height keeps a single match visible. */
 function foundBars(strip: Strip, found: readonly number[]): Shape[] {
-  const counts = new Float64Array(binsOf(strip));
+  const counts = new Float64Array(binCount(strip));
   for (const number of found) counts[binOf(number, strip)]!++;
-  const most = counts.reduce((a, b) => Math.max(a, b), 1);
-  return bars(strip, counts, (count) => Math.max(3, (count * BARS) / most), 'accent', 1);
+  const max = counts.reduce((a, b) => Math.max(a, b), 1);
+  return bars(strip, counts, (count) => Math.max(3, (count * BARS) / max), 'accent', 1);
 }
 
-function binsOf(strip: Strip): number {
+function binCount(strip: Strip): number {
   return Math.max(1, Math.ceil(strip.width / BIN));
 }
 
 function binOf(number: number, strip: Strip): number {
-  const bins = binsOf(strip);
+  const bins = binCount(strip);
   return Math.min(bins - 1, Math.floor((number * bins) / Math.max(1, strip.length)));
 }
 
@@ -85,7 +84,7 @@ function networkFaults({ run }: Scene, strip: Strip): Shape[] {
   });
 }
 
-/** When a server led, ran for election, or was down. */
+/** Shows when a server was leader, candidate or down. */
 function laneBands({ lanes }: Scene, strip: Strip, server: number): Shape[] {
   const y = stripLaneY(server);
   const middle = y + LANE / 2;
@@ -99,7 +98,7 @@ function laneBands({ lanes }: Scene, strip: Strip, server: number): Shape[] {
     if (role === 'follower') continue;
     const x = strip.xOf(from);
     const width = Math.max(1, strip.xOf(to) - x);
-    // Of many short ones in a pixel, one is enough.
+    // Skip short spans that fall into a pixel that is already painted.
     if (x + width <= end) continue;
     end = Math.ceil(x + width);
     if (role === 'down') {
@@ -116,7 +115,7 @@ function laneBands({ lanes }: Scene, strip: Strip, server: number): Shape[] {
   return shapes;
 }
 
-/** Five times along the way: positions are by events, so that time runs at any speed. */
+/** Draws five time labels. The axis is linear in events, not in time. */
 function timeAxis({ run }: Scene, strip: Strip): Shape[] {
   if (run.length === 0) return [];
   const y = stripLaneY(run.servers + 1) + TIMES / 2 + 1;
@@ -141,4 +140,56 @@ function violationTick({ run }: Scene, strip: Strip): Shape[] {
     { kind: 'line', x1: x, y1: 0, x2: x, y2, ink: 'violation', width: 2, alpha: 1 },
     { kind: 'mark', x, y: 6, form: 'cross', size: 4, ink: 'violation', alpha: 1 },
   ];
+}
+
+/** The width reserved for server names. */
+const NAMES = 30;
+const RIGHT = 8;
+/** Heights in pixels: the histogram, a lane, a lane with its gap, and the time axis. */
+const BARS = 16;
+const LANE = 9;
+const PITCH = 11;
+const TIMES = 15;
+const LANES_TOP = BARS + 4;
+
+/** Converts between positions in the run and x coordinates in the overview. */
+export class Strip {
+  readonly left = NAMES;
+  readonly width: number;
+  readonly length: number;
+
+  /** `width` is the total width in pixels, and `length` the number of events. */
+  constructor(width: number, length: number) {
+    this.width = Math.max(1, width - NAMES - RIGHT);
+    this.length = length;
+  }
+
+  xOf(position: number): number {
+    return this.left + (this.width * position) / Math.max(1, this.length);
+  }
+
+  positionAt(x: number): number {
+    const share = Math.max(0, Math.min(1, (x - this.left) / this.width));
+    return Math.round(share * this.length);
+  }
+}
+
+/** The upper edge of a server's lane. */
+export function stripLaneY(server: number): number {
+  return LANES_TOP + (server - 1) * PITCH;
+}
+
+export function stripHeight(servers: number): number {
+  return stripLaneY(servers + 1) + TIMES;
+}
+
+/** Returns the horizontal extent of the diagram's viewport in the overview. */
+export function windowOnStrip(
+  { rows }: Scene,
+  strip: Strip,
+  top: number,
+  height: number,
+): [left: number, right: number] {
+  const end = Math.min(strip.length, rows.eventAt(top + height) + 1);
+  return [strip.xOf(rows.eventAt(top)), strip.xOf(end)];
 }

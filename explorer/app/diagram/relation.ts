@@ -1,23 +1,23 @@
-/** How events and messages stand to the selected event in time as Lamport has it (CACM 1978). */
+/** The happens-before relation (Lamport, CACM 1978) to the selected event, for highlighting. */
 import type { MessageData, RunData } from '../../data/run-data.ts';
-import type { Ink } from '../canvas/shapes.ts';
+import type { Ink } from './shapes.ts';
 
-/** `none`: nobody asks. */
+/** `none` means that highlighting is off, and `apart` that the events are concurrent. */
 export type Relation = 'none' | 'self' | 'past' | 'future' | 'apart';
 
-/** How much is left of what neither led to the selected event nor came of it. */
+/** The opacity of what is concurrent with the selected event. */
 export const DIM = 0.2;
 
-/** A judge of events. */
+/** Returns a function that classifies events by their relation to `selected`. */
 export function relationTo(
   run: RunData,
   selected: number,
   asked: boolean,
 ): (event: number) => Relation {
-  // What belongs to no server is in nobody's past.
+  // An event at no server is not part of the causal order.
   if (!asked || selected < 0 || run.event(selected).node === 0) return () => 'none';
   return (event) => {
-    // What left as the run began, or in an event that was not completed.
+    // The message was sent at start-up, or in an event that did not complete.
     if (event < 0 || event >= run.length) return 'apart';
     if (event === selected) return 'self';
     if (event < selected) return run.isBefore(event, selected) ? 'past' : 'apart';
@@ -39,7 +39,7 @@ export function relationOfMessage(
   return relation === 'self' || relation === 'future' ? 'future' : 'apart';
 }
 
-/** Null: its own. */
+/** Returns the highlight colour, or null to keep the normal colour. */
 export function inkOfRelation(relation: Relation): Ink | null {
   switch (relation) {
     case 'past':

@@ -1,4 +1,4 @@
-/** What led to an event and what came of it. */
+/** Finds the causes and effects of an event. */
 import type { RunData } from '../../data/run-data.ts';
 import { lastBelow, nextAbove } from './search.ts';
 
@@ -8,24 +8,24 @@ export interface Cause {
   readonly why: string;
 }
 
-/** The events from which `event` follows directly: what was sent to it, and what was before it at its server. */
+/** Returns the send of the message that `event` delivers, and the previous event at its server. */
 export function directCauses(run: RunData, event: number): Cause[] {
   const { node, message } = run.event(event);
   const causes: Cause[] = [];
   const sentIn = run.messages[message]?.sentIn ?? -1;
-  if (sentIn >= 0) causes.push({ event: sentIn, why: 'sent what arrived' });
+  if (sentIn >= 0) causes.push({ event: sentIn, why: 'sent the message' });
   const before = node > 0 ? lastBelow(run.histories[node]!, event) : -1;
   if (before >= 0 && before !== sentIn)
-    causes.push({ event: before, why: `before it at n${node}` });
+    causes.push({ event: before, why: `previous event at n${node}` });
   return causes;
 }
 
-/** The events that follow directly from `event`. */
+/** Returns the next event at the same server, and the arrivals of the messages sent in `event`. */
 export function directEffects(run: RunData, event: number): Cause[] {
   const { node, firstSent, endSent } = run.event(event);
   const effects: Cause[] = [];
   const after = node > 0 ? nextAbove(run.histories[node]!, event) : -1;
-  if (after >= 0) effects.push({ event: after, why: `after it at n${node}` });
+  if (after >= 0) effects.push({ event: after, why: `next event at n${node}` });
   for (let number = firstSent; number < endSent; number++) {
     const { arrivals, to } = run.messages[number]!;
     for (const arrival of arrivals) effects.push({ event: arrival, why: `arrives at n${to}` });
@@ -33,11 +33,11 @@ export function directEffects(run: RunData, event: number): Cause[] {
   return effects.sort((a, b) => a.event - b.event);
 }
 
-export interface Cone {
-  /** How many events could have had a part in it, and how many it could have had a part in; itself left out. */
+interface Cone {
+  /** The number of events in the causal past and future, excluding the event itself. */
   readonly past: number;
   readonly future: number;
-  /** By other servers: the newest event there that it could know of, and the first that could know of it; -1: none. */
+  /** For each other server, its last event in the past and its first in the future, or -1. */
   readonly borders: readonly {
     readonly node: number;
     readonly last: number;
@@ -45,8 +45,8 @@ export interface Cone {
   }[];
 }
 
-/** Looks at every event: a millisecond or two for 100,000. `nodes` are the servers of all events. */
-export function coneOf(run: RunData, nodes: ArrayLike<number>, event: number): Cone {
+/** Scans all events, which takes 1 to 2 ms per 100,000. `nodes` holds the server of each event. */
+export function causalCone(run: RunData, nodes: ArrayLike<number>, event: number): Cone {
   let past = 0;
   let future = 0;
   const last = new Int32Array(run.servers + 1).fill(-1);
@@ -69,12 +69,12 @@ export function coneOf(run: RunData, nodes: ArrayLike<number>, event: number): C
   return { past, future, borders };
 }
 
-const MOST_TURNS = 12;
+const MAX_PAST_EVENTS = 12;
 
-/** The events of `events`, which ascend, that could have had a part in `event`: the newest of them, newest first. */
-export function turningPoints(run: RunData, events: readonly number[], event: number): number[] {
+/** Returns the latest of the ascending `events` in the causal past of `event`, newest first. */
+export function latestInPast(run: RunData, events: readonly number[], event: number): number[] {
   const found: number[] = [];
-  for (let i = events.length - 1; i >= 0 && found.length < MOST_TURNS; i--) {
+  for (let i = events.length - 1; i >= 0 && found.length < MAX_PAST_EVENTS; i--) {
     const early = events[i]!;
     if (early < event && run.isBefore(early, event)) found.push(early);
   }

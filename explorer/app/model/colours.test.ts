@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { THEMES, colourOf, type Theme } from './colours.ts';
+import { THEMES, resolveInk, type Theme } from './colours.ts';
 
 /** Contrast of two colours as WCAG 2.2 defines it. */
 function contrastOf(one: string, other: string): number {
@@ -20,11 +20,11 @@ const themes: [name: string, theme: Theme][] = Object.entries(THEMES);
 describe.each(themes)('the %s theme', (_, theme) => {
   test('has texts that can be read', () => {
     const { panel, page, raised, selected, text, muted, accent, violation, violationWash } = theme;
-    for (const ground of [panel, page, raised, selected]) {
-      expect(contrastOf(text, ground)).toBeGreaterThanOrEqual(4.5);
+    for (const background of [panel, page, raised, selected]) {
+      expect(contrastOf(text, background)).toBeGreaterThanOrEqual(4.5);
     }
-    for (const ground of [panel, page, raised, selected]) {
-      expect(contrastOf(muted, ground)).toBeGreaterThanOrEqual(4.5);
+    for (const background of [panel, page, raised, selected]) {
+      expect(contrastOf(muted, background)).toBeGreaterThanOrEqual(4.5);
     }
     const { past, future, stale, dropped, added, removed } = theme;
     for (const ink of [accent, violation, past, future, stale, dropped, added, removed]) {
@@ -42,7 +42,7 @@ describe.each(themes)('the %s theme', (_, theme) => {
   });
 
   test('gives the ninth term the colour of the first', () => {
-    expect(colourOf(9, theme)).toBe(colourOf(1, theme));
-    expect(colourOf(9, theme)).not.toBe(colourOf(2, theme));
+    expect(resolveInk(9, theme)).toBe(resolveInk(1, theme));
+    expect(resolveInk(9, theme)).not.toBe(resolveInk(2, theme));
   });
 });

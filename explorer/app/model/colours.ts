@@ -1,7 +1,11 @@
 /**
- * Colours. Terms have the eight hues of Okabe and Ito, which people with any kind of colour vision tell apart, made lighter
- * or darker until they can be seen on the page; the number is always printed beside them. Red is for violations only.
+ * The colours of both themes.
+ *
+ * Terms use the eight colour-blind-safe hues of Okabe and Ito, adjusted in lightness for contrast,
+ * and the term number is always printed with the colour. Red is reserved for violations.
  */
+import type { RunData } from '../../data/run-data.ts';
+import type { Lanes } from './lanes.ts';
 
 export type ThemeName = 'light' | 'dark';
 
@@ -12,23 +16,23 @@ export interface Theme {
   readonly line: string;
   readonly text: string;
   readonly muted: string;
-  /** What is selected, and where the keyboard is. */
+  /** The selection and the keyboard focus. */
   readonly accent: string;
   readonly selected: string;
   readonly violation: string;
   readonly violationWash: string;
   readonly past: string;
   readonly future: string;
-  /** Messages that a later one was ahead of. */
+  /** Messages that a later one overtook. */
   readonly stale: string;
   readonly fault: string;
-  /** What was dropped. */
+  /** Dropped messages. */
   readonly dropped: string;
   readonly added: string;
   readonly removed: string;
-  /** The hues of terms: see account/hues.ts. */
+  /** The hues of terms: see {@link assignHues}. */
   readonly terms: readonly string[];
-  /** What can be read on `terms`. */
+  /** The text colour on each of `terms`. */
   readonly onTerms: readonly string[];
 }
 
@@ -80,9 +84,45 @@ export const THEMES: Readonly<Record<ThemeName, Theme>> = {
   },
 };
 
-/** A colour by its name, or one of the hues of terms. */
+/** A named colour, or a number that selects a term's hue. */
 export type Ink = Exclude<keyof Theme, 'terms' | 'onTerms'> | number;
 
-export function colourOf(ink: Ink, theme: Theme): string {
+export function resolveInk(ink: Ink, theme: Theme): string {
   return typeof ink === 'number' ? theme.terms[ink % theme.terms.length]! : theme[ink];
+}
+
+/** Indices into `Theme.terms`: orange, blue, green, purple, then the same in other shades. */
+const STRONG = [1, 5, 3, 7, 6, 2, 3, 7];
+const FAMILIES = 4;
+const QUIET = [0, 4];
+
+/**
+ * Maps a term to an index into `Theme.terms`.
+ *
+ * With term mod 8, rival leaders could both be blue. Instead, the strong hues rotate among the
+ * terms that had a leader, so that any four consecutive ones are distinct. Terms without a leader
+ * are grey or olive. The two terms of a conflict never share a hue family.
+ */
+export function assignHues({ conflict, servers }: RunData, lanes: Lanes): (term: number) => number {
+  const rivals = [conflict?.earlier, conflict?.later].flatMap((side) =>
+    side && side.node > 0 ? [lanes.at(side.node, side.event + 1).term] : [],
+  );
+  const terms = new Set(rivals);
+  for (let node = 1; node <= servers; node++) {
+    // The last election may still be won.
+    terms.add(lanes.of(node).at(-1)!.term);
+    for (const { role, term } of lanes.of(node)) if (role === 'leader') terms.add(term);
+  }
+  terms.delete(0);
+  const places = new Map<number, number>();
+  let next = 0;
+  for (const term of [...terms].sort((a, b) => a - b)) {
+    const rival = rivals.includes(term) ? places.get(Math.min(...rivals)) : undefined;
+    if (rival !== undefined && (next - rival) % FAMILIES === 0) next++;
+    places.set(term, next++);
+  }
+  return (term) => {
+    const place = places.get(term);
+    return place === undefined ? QUIET[term % QUIET.length]! : STRONG[place % STRONG.length]!;
+  };
 }

@@ -1,40 +1,42 @@
 /**
- * The language of the filter: terms apart by spaces, all of which must hold. A term is a text, `"a text"`, `/a regular
- * expression/`, a field and a value (`type:AppendEntries`, `node:n2`, `from:n1`, `kind:timer`, `msg:77`, `term:3`), or a
- * comparison with what a server shows, `n2.term>=3`. A minus in front turns a term round.
+ * Parses the event filter: space-separated terms, all of which must match.
+ *
+ * A term is a word, `"quoted text"`, a `/regular expression/`, a field with a value
+ * (`type:AppendEntries`, `node:n2`, `from:n1`, `kind:timer`, `msg:77`, `term:3`), or a comparison
+ * with a server's state (`n2.term>=3`). A leading minus negates a term.
  */
 import { parsePredicate, type Predicate } from '../../../record/predicates/predicate.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { SURROUNDINGS, valueAt } from '../../../record/paths.ts';
 import type { EventData, RunData } from '../../data/run-data.ts';
-import { shownOf } from '../../data/shown-server.ts';
-import { sentenceText } from './words.ts';
+import { toServer } from '../../data/shown-server.ts';
+import { sentenceText } from './text.ts';
 
-export type Test = (event: EventData, run: RunData) => boolean;
+type Test = (event: EventData, run: RunData) => boolean;
 
-export type Filter =
-  /** Nothing is asked for. */
+type Filter =
+  /** The filter is empty. */
   | { readonly kind: 'all' }
   | { readonly kind: 'some'; readonly test: Test }
   | { readonly kind: 'wrong'; readonly why: string };
 
-/** The fields, with what to say of them in a help text. */
+/** The fields with their descriptions, for the help dialog. */
 export const FIELDS: readonly (readonly [example: string, meaning: string])[] = [
-  ['type:AppendEntries', 'messages of that kind arrive or leave'],
+  ['type:AppendEntries', 'a message of that kind is sent or received'],
   ['node:n2', 'the event happens at n2 or changes it'],
   ['from:n1', 'a message from n1 arrives'],
   ['kind:timer', 'deliver, timer, persisted, crash, restart, propose, fault, …'],
-  ['msg:77', 'message 77 leaves or arrives'],
-  ['term:3', 'a message of term 3 arrives or leaves'],
+  ['msg:77', 'message 77 is sent or received'],
+  ['term:3', 'a message of term 3 is sent or received'],
   ['n2.term>=3', 'the state before the event: role==leader, log.6.term==2, up==false, …'],
-  ['is:dropped', 'a message leaves that never arrives, or arrives and is discarded'],
+  ['is:dropped', 'a sent message is dropped, or a received one discarded'],
 ];
 
 const TERM = /(-?)(?:([a-z]+):(?="|[^\s/]))?(?:"([^"]*)"|(\/(?:[^/\\]|\\.)+\/i?)(?=\s|$)|(\S+))/g;
 
-class WrongFilter extends Error {}
+class FilterError extends Error {}
 
-/** Never throws: what makes no sense comes back as `wrong`, with the reason in words. */
+/** Never throws. An invalid filter is returned as `wrong`, with the reason. */
 export function parseFilter(text: string, servers: number): Filter {
   const tests: Test[] = [];
   try {
@@ -44,11 +46,11 @@ export function parseFilter(text: string, servers: number): Filter {
           ? testExpression(expression)
           : field === undefined && word !== undefined && COMPARISON.test(word)
             ? testServer(word, servers)
-            : testOf(field, quoted ?? word ?? '', servers);
+            : testField(field, quoted ?? word ?? '', servers);
       tests.push(minus === '-' ? (event, run) => !test(event, run) : test);
     }
   } catch (error) {
-    if (error instanceof WrongFilter) return { kind: 'wrong', why: error.message };
+    if (error instanceof FilterError) return { kind: 'wrong', why: error.message };
     throw error;
   }
   if (tests.length === 0) return { kind: 'all' };
@@ -62,18 +64,18 @@ function testExpression(literal: string): Test {
   try {
     expression = new RegExp(literal.slice(1, end), literal.slice(end + 1));
   } catch {
-    throw new WrongFilter(`${literal} is not a regular expression`);
+    throw new FilterError(`${literal} is not a regular expression`);
   }
   return (event) => expression.test(sentenceText(event));
 }
 
 const COMPARISON = /^n\d{1,2}\.([\w.]+?)(?:[=!]=|[<>]=?)./;
 
-/** A comparison as predicates of the stepper have it, with what the page knows of servers. */
+/** Evaluates a comparison in the stepper's predicate syntax on the state that the page holds. */
 function testServer(text: string, servers: number): Test {
   const path = COMPARISON.exec(text)![1]!.split('.');
-  if (!isKept(path))
-    throw new WrongFilter(`the page does not have ${path.join('.')}: see raft-sim step`);
+  if (!isAvailable(path))
+    throw new FilterError(`the page does not have ${path.join('.')}; use raft-sim step`);
   const predicate = parseComparison(text, servers);
   return ({ number, timeUs, name, node, from }, run) =>
     predicate.matches({
@@ -84,12 +86,12 @@ function testServer(text: string, servers: number): Test {
       from,
       timer: '',
       message: null,
-      valueAt: (server, place) => valueAt(shownOf(run.serverAt(server, number)), place),
+      valueAt: (server, place) => valueAt(toServer(run.serverAt(server, number)), place),
       lacks: () => false,
     });
 }
 
-function isKept([first = '', ...rest]: readonly string[]): boolean {
+function isAvailable([first = '', ...rest]: readonly string[]): boolean {
   if (first === 'state' || SURROUNDINGS.includes(first)) return false;
   return first !== 'progress' || /^(?:n?\d+(?:\.(?:match|next)Index)?)?$/.test(rest.join('.'));
 }
@@ -99,11 +101,11 @@ function parseComparison(text: string, peers: number): Predicate {
     return parsePredicate(text, { messageKinds: [], peers }, 'filter');
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
-    throw new WrongFilter(`expected ${error.expected}. ${error.hint}`.trim());
+    throw new FilterError(`expected ${error.expected}. ${error.hint}`.trim());
   }
 }
 
-function testOf(field: string | undefined, value: string, servers: number): Test {
+function testField(field: string | undefined, value: string, servers: number): Test {
   switch (field) {
     case undefined:
       return testText(value);
@@ -113,11 +115,11 @@ function testOf(field: string | undefined, value: string, servers: number): Test
         someMessage(event, run, ({ kind }) => kind.toLowerCase().startsWith(wanted));
     }
     case 'node': {
-      const server = serverOf(value, servers);
+      const server = parseServer(value, servers);
       return ({ node, touches }) => node === server || touches.includes(server);
     }
     case 'from': {
-      const server = serverOf(value, servers);
+      const server = parseServer(value, servers);
       return ({ from, message }) => message >= 0 && from === server;
     }
     case 'kind': {
@@ -125,19 +127,19 @@ function testOf(field: string | undefined, value: string, servers: number): Test
       return ({ name }) => name.startsWith(wanted);
     }
     case 'msg': {
-      const wanted = numberOf(value);
+      const wanted = parseNumber(value);
       return ({ message, firstSent, endSent }) =>
         message === wanted || (firstSent <= wanted && wanted < endSent);
     }
     case 'term': {
-      const wanted = numberOf(value.replace(/^t/, ''));
+      const wanted = parseNumber(value.replace(/^t/, ''));
       return (event, run) => someMessage(event, run, ({ term }) => term === wanted);
     }
     case 'is':
-      if (value !== 'dropped') throw new WrongFilter(`is:${value}: only is:dropped is known`);
+      if (value !== 'dropped') throw new FilterError(`is:${value}: only is:dropped is supported`);
       return droppedIn;
     default:
-      // `prev:` and the like may well be meant as text.
+      // An unknown field such as `prev:` is probably meant as text.
       return testText(`${field}:${value}`);
   }
 }
@@ -166,14 +168,14 @@ function someMessage(
   return false;
 }
 
-function serverOf(value: string, servers: number): number {
+function parseServer(value: string, servers: number): number {
   if (value === 'world') return 0;
-  const server = numberOf(value.replace(/^n/, ''));
+  const server = parseNumber(value.replace(/^n/, ''));
   if (server >= 1 && server <= servers) return server;
-  throw new WrongFilter(`there is no n${server}: the servers are n1 to n${servers}`);
+  throw new FilterError(`there is no n${server}: the servers are n1 to n${servers}`);
 }
 
-function numberOf(value: string): number {
-  if (!/^\d{1,9}$/.test(value)) throw new WrongFilter(`${value} is not a number`);
+function parseNumber(value: string): number {
+  if (!/^\d{1,9}$/.test(value)) throw new FilterError(`${value} is not a number`);
   return Number(value);
 }

@@ -1,20 +1,21 @@
 /**
- * Which messages were on their way during any of a range of events: those sent there, those that arrive there, and those
- * that pass over it. A binary tree of the latest ends over messages in the order of their sending; `within` costs
- * O(found * log n).
+ * An index of the messages in flight during a range of events.
+ *
+ * It is a binary tree over the messages in send order, in which each node holds the latest arrival
+ * below it. `within` takes O(found * log n).
  */
 import type { MessageData } from '../../data/run-data.ts';
 
-/** So many events below its sending ends what never arrived, where it is drawn. */
+/** A message that never arrives is drawn as ending this many events after its send. */
 export const STUB = 1;
 
 export class Flights {
   private readonly starts: Int32Array;
-  /** Heap order: leaf i at `leaves + i`, inner node k over 2k and 2k + 1. */
+  /** In heap order: leaf i is at `leaves + i`, and node k has the children 2k and 2k + 1. */
   private readonly ends: Int32Array;
   private readonly leaves: number;
 
-  /** Of messages in the order of their sending. */
+  /** `messages` must be in send order. */
   constructor(messages: readonly Pick<MessageData, 'sentIn' | 'arrivals'>[]) {
     this.starts = Int32Array.from(messages, ({ sentIn }) => sentIn);
     this.leaves = 1;
@@ -28,7 +29,7 @@ export class Flights {
     }
   }
 
-  /** The messages on their way during events `first .. last`, ascending. */
+  /** Returns the messages in flight during events `first` to `last`, in ascending order. */
   within(first: number, last: number): number[] {
     const found: number[] = [];
     this.collect(1, 0, this.leaves, first, last, found);

@@ -1,4 +1,4 @@
-/** What keys do. The table is also the help page, so that neither can say what the other does not. */
+/** The key bindings. The help dialog is generated from the same table. */
 
 export type Command =
   | 'next'
@@ -33,12 +33,13 @@ export type Command =
   | 'filter'
   | 'causes'
   | 'next-tab'
-  | 'story'
+  | 'outcome'
+  | 'details'
   | 'theme'
   | 'help'
   | 'escape';
 
-export interface Binding {
+interface Binding {
   readonly keys: readonly string[];
   readonly command: Command;
   readonly meaning: string;
@@ -52,7 +53,7 @@ export const BINDINGS: readonly Binding[] = [
   { keys: [']'], command: 'to-arrival', meaning: 'follow the message to its arrival' },
   { keys: ['['], command: 'to-sending', meaning: 'follow the message back to its send' },
   { keys: ['x'], command: 'cause', meaning: 'the cause of the violation' },
-  { keys: ['X'], command: 'violation', meaning: 'where it was detected' },
+  { keys: ['X'], command: 'violation', meaning: 'where the violation was detected' },
   { keys: ['n'], command: 'next-disagreement', meaning: 'next index at which logs disagree' },
   {
     keys: ['N'],
@@ -71,44 +72,45 @@ export const BINDINGS: readonly Binding[] = [
   { keys: ['0'], command: 'zoom-back', meaning: 'zoom back to 100 %' },
   { keys: ['i'], command: 'what-if', meaning: 'what if something else happened here?' },
   { keys: ['u'], command: 'parent', meaning: 'from a branch back to its parent' },
-  { keys: ['r'], command: 'next-role', meaning: 'next change of a role' },
-  { keys: ['R'], command: 'previous-role', meaning: 'previous change of a role' },
+  { keys: ['r'], command: 'next-role', meaning: 'next role change' },
+  { keys: ['R'], command: 'previous-role', meaning: 'previous role change' },
   { keys: ['t'], command: 'next-term', meaning: 'next new term' },
   { keys: ['T'], command: 'previous-term', meaning: 'previous new term' },
   { keys: ['f'], command: 'next-match', meaning: 'next event that matches the filter' },
   { keys: ['F'], command: 'previous-match', meaning: 'previous event that matches the filter' },
   { keys: ['PageDown'], command: 'page-down', meaning: 'one page of events forwards' },
   { keys: ['PageUp'], command: 'page-up', meaning: 'one page of events back' },
-  { keys: ['Home'], command: 'first', meaning: 'the beginning' },
+  { keys: ['Home'], command: 'first', meaning: 'the start' },
   { keys: ['End'], command: 'last', meaning: 'the end' },
   {
     keys: ['g'],
     command: 'go-to',
-    meaning: 'go to a position (812), an event (#811) or a time (12.5s)',
+    meaning: 'go to an event (#811) or a time (12.5s)',
   },
   { keys: ['/'], command: 'filter', meaning: 'filter the events' },
   { keys: ['c'], command: 'causes', meaning: 'causal past and future, on or off' },
-  { keys: ['v'], command: 'next-tab', meaning: 'next panel on the right' },
-  { keys: ['y'], command: 'story', meaning: 'the card at the top, shown or hidden' },
+  { keys: ['v'], command: 'next-tab', meaning: 'next details panel' },
+  { keys: ['y'], command: 'outcome', meaning: 'expand or collapse the counterexample' },
+  { keys: ['p'], command: 'details', meaning: 'expand or collapse the details panel' },
   { keys: ['o'], command: 'theme', meaning: 'light or dark' },
-  { keys: ['?'], command: 'help', meaning: 'this page' },
-  { keys: ['Escape'], command: 'escape', meaning: 'close, or let go of what is selected' },
+  { keys: ['?'], command: 'help', meaning: 'this help' },
+  { keys: ['Escape'], command: 'escape', meaning: 'close, or clear the selection' },
 ];
 
 const COMMANDS: ReadonlyMap<string, Command> = new Map(
   BINDINGS.flatMap(({ keys, command }) => keys.map((key) => [key, command] as const)),
 );
 
-/** What is read of a KeyboardEvent. */
-export interface Key {
+/** The fields of a KeyboardEvent that are used. */
+interface Key {
   readonly key: string;
   readonly ctrlKey: boolean;
   readonly metaKey: boolean;
   readonly altKey: boolean;
 }
 
-/** What the key asks for: a command, a server (1 to 9), or nothing. */
-export function commandOf({ key, ctrlKey, metaKey, altKey }: Key): Command | number | null {
+/** Returns the command bound to a key, a server number (1 to 9), or null. */
+export function commandForKey({ key, ctrlKey, metaKey, altKey }: Key): Command | number | null {
   if (ctrlKey || metaKey || altKey) return null;
   if (/^[1-9]$/.test(key)) return Number(key);
   return COMMANDS.get(key) ?? null;

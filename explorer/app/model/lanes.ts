@@ -1,9 +1,9 @@
-/** What each server was, as stretches of the run: its role and term from one position to another. */
+/** The role, term and membership of each server over the course of a run. */
 import type { RunData, ServerData } from '../../data/run-data.ts';
 import { countBelow } from './search.ts';
 
-export interface Stretch {
-  /** Positions; `from` is one behind the event that brought it about, or 0. */
+export interface Span {
+  /** Positions. `from` is the position after the event that started the span, or 0. */
   readonly from: number;
   readonly to: number;
   readonly role: ServerData['role'];
@@ -11,20 +11,20 @@ export interface Stretch {
 }
 
 export class Lanes {
-  /** By server, from 1. */
-  private readonly stretches: readonly (readonly Stretch[])[];
+  /** Indexed by server, from 1. */
+  private readonly spans: readonly (readonly Span[])[];
   private readonly starts: readonly Float64Array[];
   /** The events in which a server's role changed, ascending. */
   readonly roleChanges: readonly number[];
-  /** The events in which a server came to a term that no server had been in before. */
+  /** The events in which a server reached a term higher than any before. */
   readonly newTerms: readonly number[];
 
   constructor(run: RunData) {
     const roles = new Set<number>();
     const terms: [term: number, event: number][] = [];
-    this.stretches = run.histories.map((_, node) => (node === 0 ? [] : stretchesOf(run, node)));
-    this.starts = this.stretches.map((list) => Float64Array.from(list, ({ from }) => from));
-    for (const list of this.stretches) {
+    this.spans = run.histories.map((_, node) => (node === 0 ? [] : computeSpans(run, node)));
+    this.starts = this.spans.map((list) => Float64Array.from(list, ({ from }) => from));
+    for (const list of this.spans) {
       list.forEach(({ from, role, term }, i) => {
         const before = list[i - 1];
         if (before === undefined) return;
@@ -33,28 +33,28 @@ export class Lanes {
       });
     }
     this.roleChanges = [...roles].sort((a, b) => a - b);
-    this.newTerms = firstOfEach(terms);
+    this.newTerms = findNewTerms(terms);
   }
 
-  /** The stretches of `node`, ascending. */
-  of(node: number): readonly Stretch[] {
-    return this.stretches[node]!;
+  /** Returns the spans of `node` in order. */
+  of(node: number): readonly Span[] {
+    return this.spans[node]!;
   }
 
-  /** The stretch of `node` at `position`. */
-  at(node: number, position: number): Stretch {
-    return this.stretches[node]![Math.max(0, countBelow(this.starts[node]!, position + 1) - 1)]!;
+  /** Returns the span of `node` at `position`. */
+  at(node: number, position: number): Span {
+    return this.spans[node]![Math.max(0, countBelow(this.starts[node]!, position + 1) - 1)]!;
   }
 
-  /** The stretches of `node` that positions `from .. to` fall into. */
-  within(node: number, from: number, to: number): readonly Stretch[] {
+  /** Returns the spans of `node` that overlap the positions `from` to `to`. */
+  within(node: number, from: number, to: number): readonly Span[] {
     const first = Math.max(0, countBelow(this.starts[node]!, from + 1) - 1);
-    return this.stretches[node]!.slice(first, countBelow(this.starts[node]!, to + 1));
+    return this.spans[node]!.slice(first, countBelow(this.starts[node]!, to + 1));
   }
 }
 
-function stretchesOf(run: RunData, node: number): Stretch[] {
-  const list: Stretch[] = [];
+function computeSpans(run: RunData, node: number): Span[] {
+  const list: Span[] = [];
   let { role, term } = run.serverAt(node, 0);
   let from = 0;
   for (const event of run.turningPoints(node)) {
@@ -68,13 +68,13 @@ function stretchesOf(run: RunData, node: number): Stretch[] {
   return list;
 }
 
-function firstOfEach(terms: readonly (readonly [term: number, event: number])[]): number[] {
+function findNewTerms(terms: readonly (readonly [term: number, event: number])[]): number[] {
   const first = new Map<number, number>();
   for (const [term, event] of terms) {
     const known = first.get(term);
     if (known === undefined || event < known) first.set(term, event);
   }
-  // Terms may be skipped, and one that is passed by comes late.
+  // A skipped term can first appear after a higher one, and then it is not new.
   let highest = -1;
   return [...first]
     .sort((a, b) => a[1] - b[1])
@@ -83,4 +83,20 @@ function firstOfEach(terms: readonly (readonly [term: number, event: number])[])
       highest = term;
       return [event];
     });
+}
+
+/**
+ * Returns a server's membership in its own configuration, or null if it is an ordinary voter or
+ * exposes no configuration.
+ */
+export function membershipOf({ id, configuration }: ServerData): string | null {
+  if (configuration === null) return null;
+  const { voters, outgoing, learners } = configuration;
+  const votesStill = outgoing.includes(id);
+  if (!voters.includes(id)) {
+    if (votesStill) return 'leaving';
+    return learners.includes(id) ? 'learner' : 'outside';
+  }
+  if (outgoing.length === 0) return null;
+  return votesStill ? 'joint' : 'joining';
 }

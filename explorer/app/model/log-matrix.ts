@@ -1,21 +1,21 @@
-/** The logs of all servers beside each other, index by index. */
+/** Compares the logs of all servers, index by index. */
 import type { RunData, ServerData } from '../../data/run-data.ts';
 
 export interface Cell {
   readonly kind: 'none' | 'snapshot' | 'entry';
-  /** Of an entry, or of the last one in a snapshot; else 0. */
+  /** The term of the entry or of a snapshot's last entry, otherwise 0. */
   readonly term: number;
   readonly command: string;
   readonly committed: boolean;
-  /** Whether the leader counts this server up to here, ... */
+  /** Whether this is the leader's matchIndex for the server. */
   readonly isMatch: boolean;
-  /** ... and whether it sends from here next. */
+  /** Whether this is the leader's nextIndex for the server. */
   readonly isNext: boolean;
 }
 
 export interface MatrixRow {
   readonly index: number;
-  /** By server, from 0. */
+  /** Indexed by server ID minus 1. */
   readonly cells: readonly Cell[];
   /** Whether two servers have different entries here. */
   readonly differs: boolean;
@@ -23,9 +23,9 @@ export interface MatrixRow {
 
 export interface LogMatrix {
   readonly servers: readonly ServerData[];
-  /** The leader of the highest term that is up, whose book-keeping is shown; 0: none. */
+  /** The running leader with the highest term, whose progress is displayed, or 0. */
   readonly leader: number;
-  /** The first index that anybody still has an entry for, and the last, with room for the next. */
+  /** The lowest and highest index that any server holds. */
   readonly first: number;
   readonly last: number;
 }
@@ -62,7 +62,10 @@ export function matrixRow({ servers, leader }: LogMatrix, index: number): Matrix
   return { index, cells, differs: disagree(cells) };
 }
 
-/** The nearest index after (1) or before (-1) `from` at which servers disagree, going round the ends; 0: there is none. */
+/**
+ * Returns the nearest index after (1) or before (-1) `from` at which the logs disagree, wrapping
+ * around. Returns 0 if there is none.
+ */
 export function nextDisagreement(matrix: LogMatrix, from: number, direction: 1 | -1): number {
   const all: number[] = [];
   for (let index = matrix.first; index <= matrix.last; index++) {
@@ -72,14 +75,14 @@ export function nextDisagreement(matrix: LogMatrix, from: number, direction: 1 |
   return all.find((index) => (index - from) * direction > 0) ?? all[0] ?? 0;
 }
 
-/** The last one in a snapshot is told by its term only. */
+/** The last entry of a snapshot is compared by its term only. */
 function disagree(cells: readonly Cell[]): boolean {
-  const told = cells.filter(
+  const known = cells.filter(
     ({ kind, term }) => kind === 'entry' || (kind === 'snapshot' && term > 0),
   );
-  const entries = told.filter(({ kind }) => kind === 'entry');
+  const entries = known.filter(({ kind }) => kind === 'entry');
   return (
-    told.some(({ term }) => term !== told[0]!.term) ||
+    known.some(({ term }) => term !== known[0]!.term) ||
     entries.some(({ command }) => command !== entries[0]!.command)
   );
 }

@@ -3,8 +3,8 @@ import { fakeRun } from '../fake-run.ts';
 import { Lanes } from './lanes.ts';
 import {
   followBack,
-  followOn,
-  parsePlace,
+  followForward,
+  parseGoTo,
   step,
   stepAtServer,
   stepRole,
@@ -77,22 +77,24 @@ describe('moves', () => {
 
   test('from an arrival to the sending and on to the same arrival', () => {
     expect(followBack(run, 4)).toEqual({ at: 1, message: 0 });
-    expect(followOn(run, 1, 0)).toEqual({ at: 4, message: 0 });
+    expect(followForward(run, 1, 0)).toEqual({ at: 4, message: 0 });
     // Without a preference, the first one.
-    expect(followOn(run, 1, -1)).toEqual({ at: 2, message: 1 });
-    expect(followOn(run, 5, -1)).toBeNull();
+    expect(followForward(run, 1, -1)).toEqual({ at: 2, message: 1 });
+    expect(followForward(run, 5, -1)).toBeNull();
     expect(followBack(run, 3)).toBeNull();
     expect(followBack(run, 0)).toBeNull();
   });
 
-  test('to what somebody types', () => {
-    expect(parsePlace(run, '3')).toBe(3);
-    expect(parsePlace(run, ' 1,000 ')).toBe(5);
-    expect(parsePlace(run, '#3')).toBe(4);
-    expect(parsePlace(run, '2ms')).toBe(3);
-    expect(parsePlace(run, '0.0025 s')).toBe(3);
-    expect(parsePlace(run, 'x')).toBeNull();
-    expect(parsePlace(run, '')).toBeNull();
+  test('to a typed event number or time', () => {
+    expect(parseGoTo(run, '3')).toBe(4);
+    expect(parseGoTo(run, '0')).toBe(1);
+    expect(parseGoTo(run, 'start')).toBe(0);
+    expect(parseGoTo(run, ' 1,000 ')).toBe(5);
+    expect(parseGoTo(run, '#3')).toBe(4);
+    expect(parseGoTo(run, '2ms')).toBe(3);
+    expect(parseGoTo(run, '0.0025 s')).toBe(3);
+    expect(parseGoTo(run, 'x')).toBeNull();
+    expect(parseGoTo(run, '')).toBeNull();
   });
 });
 

@@ -1,8 +1,9 @@
-/** Where to go from a position: each returns a position, or null if there is nothing in that direction. */
+/** Navigation through a run. Each move returns the new position, or null if there is none. */
 import type { RunData } from '../../data/run-data.ts';
 import type { Lanes } from './lanes.ts';
 import { includes, lastBelow, nextAbove } from './search.ts';
 import { violationPosition } from './view.ts';
+import { START } from './view.ts';
 
 /** Forwards or backwards in time. */
 export type Direction = 1 | -1;
@@ -10,12 +11,12 @@ export type Direction = 1 | -1;
 /** Events that share a row are passed in one step. */
 export function step({ length, joined }: RunData, at: number, by: number): number | null {
   let to = Math.max(0, Math.min(length, at + by));
-  // Position k is behind event k-1; behind the last one of a row nothing more of it is to come.
+  // Position k is after event k - 1. Continue to the last event of a shared row.
   while (to > 0 && to < length && includes(joined, to)) to += Math.sign(by);
   return to === at ? null : to;
 }
 
-/** To the nearest of `events`, which ascend, behind or before the selected one. */
+/** Moves to the nearest of the ascending `events` after or before the selected event. */
 export function stepAlong(
   events: ArrayLike<number>,
   at: number,
@@ -47,12 +48,12 @@ export function stepViolation(run: RunData, at: number): number | null {
   return to === at ? null : to;
 }
 
-export interface Followed {
+interface Followed {
   readonly at: number;
   readonly message: number;
 }
 
-/** To the event in which what arrived in the selected one was sent. */
+/** Moves to the event that sent the message delivered in the selected event. */
 export function followBack(run: RunData, at: number): Followed | null {
   if (at === 0) return null;
   const { message } = run.event(at - 1);
@@ -61,10 +62,10 @@ export function followBack(run: RunData, at: number): Followed | null {
 }
 
 /**
- * To where a message that was sent in the selected event arrives: `preferred` if it is one of them, else the one that is
- * there first.
+ * Moves to the arrival of a message sent in the selected event: of `preferred` if it is one of
+ * them, otherwise the earliest arrival.
  */
-export function followOn(run: RunData, at: number, preferred: number): Followed | null {
+export function followForward(run: RunData, at: number, preferred: number): Followed | null {
   if (at === 0) return null;
   const { firstSent, endSent } = run.event(at - 1);
   let best: Followed | null = null;
@@ -78,19 +79,22 @@ export function followOn(run: RunData, at: number, preferred: number): Followed 
   return best;
 }
 
-/** What somebody typed to go to: `812`, `#811` (an event), `12.5s`, `80ms`; null if it is none of these. */
-export function parsePlace(run: RunData, text: string): number | null {
-  const plain = /^\s*(#?)(\d[\d,]*)\s*$/.exec(text);
-  if (plain !== null) {
-    const number = Number(plain[2]!.replaceAll(',', '')) + (plain[1] === '#' ? 1 : 0);
-    return Math.min(run.length, number);
+/**
+ * Converts the text of the go-to box to a position. It accepts an event number (`811`, `#811`), a
+ * time (`12.5s`, `80ms`) or `start`, and returns null for anything else.
+ */
+export function parseGoTo(run: RunData, text: string): number | null {
+  if (text.trim() === START) return 0;
+  const event = /^\s*#?(\d[\d,]*)\s*$/.exec(text);
+  if (event !== null) {
+    return Math.min(run.length, Number(event[1]!.replaceAll(',', '')) + 1);
   }
   const time = /^\s*(\d+(?:\.\d+)?)\s*(s|ms)\s*$/.exec(text);
   if (time === null || run.timedFrom === run.length) return null;
   return eventsBy(run, Number(time[1]) * (time[2] === 's' ? 1_000_000 : 1_000));
 }
 
-/** How many events had happened by `timeUs`. */
+/** Returns the number of events up to and including `timeUs`. */
 function eventsBy(run: RunData, timeUs: number): number {
   let low = 0;
   let high = run.length;

@@ -1,4 +1,4 @@
-/** Binary search in lists that ascend. */
+/** Binary search in ascending lists. */
 import { countBelow } from '../../../lib/ascending.ts';
 
 export { countBelow };
@@ -18,7 +18,7 @@ export function includes(numbers: ArrayLike<number>, wanted: number): boolean {
   return numbers[countBelow(numbers, wanted)] === wanted;
 }
 
-/** Those of `numbers` from `first` to `last`. */
+/** Returns the `numbers` from `first` to `last`, inclusive. */
 export function between(numbers: readonly number[], first: number, last: number): number[] {
   return numbers.slice(countBelow(numbers, first), countBelow(numbers, last + 1));
 }

@@ -1,49 +1,54 @@
-/** The page: what is where, and what each part is told. */
+/** The root component: the layout of the page and the state that its components share. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { RunData } from '../../data/run-data.ts';
 import type { Scene } from '../diagram/scene.ts';
-import { useBranches } from '../live/use-branches.ts';
+import { countText, sentenceText } from '../model/text.ts';
 import { clampView, type View } from '../model/view.ts';
-import { Brief } from './brief/brief.tsx';
-import { commandsOf } from './parts/commands.ts';
-import { Diagram } from './diagram.tsx';
-import { EventList } from './event-list.tsx';
-import { FilterBar } from './filter-bar.tsx';
+import { Diagram, ZoomBar } from './diagram.tsx';
+import { EventList, FilterBar } from './event-list.tsx';
 import { Help } from './help.tsx';
+import { Outcome } from './outcome/outcome.tsx';
 import { Overview } from './overview.tsx';
-import { Panel } from './panels/panel.tsx';
-import { useTheme } from './parts/hooks.ts';
-import { Hues } from './parts/parts.tsx';
-import { Switch } from './parts/switch.tsx';
-import { useCamera } from './parts/use-camera.ts';
-import { useKeyboard } from './parts/use-keyboard.ts';
-import { useMatches } from './parts/use-matches.ts';
-import { useView } from './parts/use-view.ts';
-import { StatusLine } from './status-line.tsx';
-import { Tabs } from './tabs.tsx';
+import { Panel, Tabs } from './panels/tabs.tsx';
+import { useBranches } from './shared/branches.ts';
+import { useCamera } from './shared/camera.ts';
+import { createCommands, useKeyboard } from './shared/commands.ts';
+import { Hues, Switch } from './shared/components.tsx';
+import { useTheme, useMatches, useView } from './shared/hooks.ts';
 import { TopBar } from './top-bar.tsx';
-import { ZoomBar } from './zoom-bar.tsx';
 
-/** A narrow screen shows one of them at a time. */
+/** A narrow screen displays one pane at a time. */
 const PANES = { events: 'Events', diagram: 'Diagram', side: 'Details' };
 
+/** From this window width on, in pixels, the details panel leaves enough space for the diagram. */
+const WIDE = 1800;
+
 export function App({ trunk }: { readonly trunk: Scene }) {
-  const [asked, changeView] = useView(trunk.run);
+  const [requested, changeView] = useView(trunk.run);
   const [pane, setPane] = useState<keyof typeof PANES>('diagram');
+  const [detailsOpen, setDetailsOpen] = useState(requested.tab !== 'state' || innerWidth >= WIDE);
+  // A new link can name a tab while the page is open.
+  useEffect(() => setDetailsOpen((open) => open || requested.tab !== 'state'), [requested.tab]);
   const change = (part: Partial<View>): void => {
-    if (part.tab !== undefined) setPane('side');
+    if (part.tab !== undefined) {
+      setPane('side');
+      setDetailsOpen(true);
+    }
     changeView(part);
   };
-  const branches = useBranches(trunk, asked.branch, change);
-  const { scene, origin } = branches.line;
+  const branches = useBranches(trunk, requested.branch, change);
+  const { scene, origin } = branches.current;
   const { run } = scene;
-  const view = useMemo(() => clampView(asked, run), [asked, run]);
+  const view = useMemo(() => clampView(requested, run), [requested, run]);
   const { at, server, message, filter, tab } = view;
   const [theme, toggleTheme] = useTheme();
   const [help, setHelp] = useState(false);
-  const [brief, setBrief] = useState(true);
+  // The outcome starts collapsed, to leave the space to the diagram. A branch opens it.
+  const [outcomeOpen, setOutcomeOpen] = useState(false);
+  useEffect(() => setOutcomeOpen((open) => open || origin !== null), [origin]);
   const matches = useMatches(run, filter);
   const camera = useCamera(scene, at - 1, matches.found);
-  const place = useRef<HTMLInputElement>(null);
+  const goToInput = useRef<HTMLInputElement>(null);
   const filterInput = useRef<HTMLInputElement>(null);
   useEffect(() => {
     globalThis.__explorer = { run, view };
@@ -55,14 +60,15 @@ export function App({ trunk }: { readonly trunk: Scene }) {
   };
   const follow = (chosen: number): void =>
     change({ message: chosen === message ? -1 : chosen, tab: 'message' });
-  const commands = commandsOf({
+  const commands = createCommands({
     camera,
     view,
     change,
-    always: {
-      'go-to': () => place.current?.focus(),
+    pageCommands: {
+      'go-to': () => goToInput.current?.focus(),
       filter: () => filterInput.current?.select(),
-      story: () => setBrief(!brief),
+      outcome: () => setOutcomeOpen(!outcomeOpen),
+      details: () => setDetailsOpen(!detailsOpen),
       theme: toggleTheme,
       help: () => setHelp(true),
       parent: () => origin !== null && branches.show(origin.parent),
@@ -77,17 +83,17 @@ export function App({ trunk }: { readonly trunk: Scene }) {
         replay={branches.replay}
         at={at}
         theme={theme}
-        place={place}
+        place={goToInput}
         go={go}
         commands={commands}
       />
       <main class="stage">
-        <Brief branches={branches} at={at} open={brief} go={go} commands={commands} />
+        <Outcome branches={branches} at={at} open={outcomeOpen} go={go} commands={commands} />
         <Overview scene={scene} camera={camera} at={at} theme={theme} go={go} />
         <div class="panes">
           <Switch label="Pane" titles={PANES} value={pane} onChange={setPane} />
         </div>
-        <div class={`main shows-${pane}`}>
+        <div class={`main shows-${pane}${detailsOpen ? '' : ' collapsed'}`}>
           <section class="events" aria-label="Events">
             <FilterBar
               text={filter}
@@ -107,8 +113,13 @@ export function App({ trunk }: { readonly trunk: Scene }) {
             onMessage={follow}
             onServer={selectServer}
           />
-          <ZoomBar scene={camera.scene} range={view.range} commands={commands} />
-          <Tabs tab={tab} onTab={(next) => change({ tab: next })}>
+          <ZoomBar camera={camera} range={view.range} commands={commands} />
+          <Tabs
+            tab={tab}
+            open={detailsOpen}
+            onTab={(next) => change({ tab: next })}
+            onToggle={commands.details}
+          >
             <Panel branches={branches} view={view} go={go} onMessage={follow} commands={commands} />
           </Tabs>
         </div>
@@ -117,4 +128,22 @@ export function App({ trunk }: { readonly trunk: Scene }) {
       <Help open={help} theme={theme} onClose={() => setHelp(false)} />
     </Hues.Provider>
   );
+}
+
+/** Describes the selected event. Screen readers announce it when it changes. */
+function StatusLine({ run, at }: { readonly run: RunData; readonly at: number }) {
+  return (
+    <footer>
+      <p class="status" role="status" aria-live="polite">
+        {statusText(run, at)}
+      </p>
+    </footer>
+  );
+}
+
+function statusText(run: RunData, at: number): string {
+  const { length, violation } = run;
+  if (at === 0) return `Start of the run, before the first of ${countText(length)} events`;
+  const broken = violation?.at === at - 1 ? `VIOLATION of ${violation.property}: ` : '';
+  return `${broken}${sentenceText(run.event(at - 1))}`;
 }

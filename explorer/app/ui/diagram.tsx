@@ -1,16 +1,28 @@
-/** The space-time diagram: a canvas for the eye. All that it shows is in the list and the panels too. */
+/**
+ * The space-time diagram with its lane headers and zoom bar. Everything on the canvas is also
+ * available as text, in the list and the panels.
+ */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { THEMES, type ThemeName } from '../model/colours.ts';
+import type { ServerData } from '../../data/run-data.ts';
 import { diagramShapes, hitAt, type Hit } from '../diagram/diagram-shapes.ts';
-import { paint } from '../canvas/paint.ts';
-import type { Scene } from '../diagram/scene.ts';
-import { fateText, sentenceText } from '../model/words.ts';
-import type { Size } from './parts/hooks.ts';
-import { LaneHeads } from './parts/lane-heads.tsx';
-import { Scroller } from './parts/scroller.tsx';
-import { pixels } from './parts/pixels.ts';
-import type { View } from '../model/view.ts';
-import type { Camera } from './parts/use-camera.ts';
+import { paint } from '../diagram/paint.ts';
+import { hasRuler, laneSpacing, laneX, type Scene } from '../diagram/scene.ts';
+import { THEMES, type ThemeName } from '../model/colours.ts';
+import { membershipOf } from '../model/lanes.ts';
+import { rangeStats } from '../model/summary.ts';
+import {
+  deliveryText,
+  sentenceText,
+  ROLE_SIGNS,
+  countText,
+  counted,
+  durationText,
+} from '../model/text.ts';
+import type { View, Range } from '../model/view.ts';
+import type { Camera } from './shared/camera.ts';
+import type { Commands } from './shared/commands.ts';
+import { Scroller, pixels, Term } from './shared/components.tsx';
+import type { Size } from './shared/hooks.ts';
 
 interface Props {
   readonly camera: Camera;
@@ -21,9 +33,9 @@ interface Props {
   readonly onServer: (server: number) => void;
 }
 
-/** A pointer that moves further while it is down, in pixels, selects a range. */
+/** Dragging further than this, in pixels, selects a range. */
 const DRAG = 6;
-/** So many pixels of the wheel zoom by a factor of two. */
+/** This much wheel movement, in pixels, zooms by a factor of two. */
 const WHEEL = 200;
 
 export function Diagram({ camera, view, theme, change, onMessage, onServer }: Props) {
@@ -46,7 +58,7 @@ export function Diagram({ camera, view, theme, change, onMessage, onServer }: Pr
   const hitOf = (pointer: MouseEvent): Hit | null =>
     hitAt(scene, window, shapes, pointer.offsetX, pointer.offsetY);
   const press = ({ pointerType, pointerId, offsetY }: PointerEvent): void => {
-    // A finger scrolls.
+    // A touch drag scrolls instead of selecting.
     drag.current = pointerType === 'touch' ? null : { y: top + offsetY, hasMoved: false };
     canvas.current?.setPointerCapture(pointerId);
   };
@@ -86,7 +98,7 @@ export function Diagram({ camera, view, theme, change, onMessage, onServer }: Pr
         <canvas
           ref={canvas}
           role="img"
-          aria-label="Space-time diagram: a lane for each server, time downwards, messages as arrows. The list of events says the same in words."
+          aria-label="Space-time diagram: a lane for each server, time downwards, messages as arrows. The event list has the same information as text."
           style={pixels({ width: size.width, height: size.height })}
           class={hover?.hit.kind === 'message' ? 'pointing' : ''}
           onClick={choose}
@@ -112,7 +124,7 @@ export function Diagram({ camera, view, theme, change, onMessage, onServer }: Pr
 
 interface Hover {
   readonly hit: Hit;
-  /** The picture in which it was found; in another it means nothing. */
+  /** The shapes that were hit-tested. The hover is stale once they change. */
   readonly shapes: unknown;
   readonly x: number;
   readonly y: number;
@@ -127,7 +139,7 @@ function Tooltip({
   readonly scene: Scene;
   readonly size: Size;
 }) {
-  // On the side on which there is more room.
+  // Open towards the side with more space.
   const style = {
     ...(x < size.width / 2 ? pixels({ left: x + 14 }) : pixels({ right: size.width - x + 14 })),
     ...(y < size.height / 2 ? pixels({ top: y + 12 }) : pixels({ bottom: size.height - y + 12 })),
@@ -148,8 +160,125 @@ function Tooltip({
       </b>{' '}
       {message.says} <span class="muted">(message {message.number})</span>
       <br />
-      {message.sentIn < 0 ? 'sent as the run began' : `sent in #${message.sentIn}`},{' '}
-      {fateText(run, message)}
+      {message.sentIn < 0 ? 'sent at start-up' : `sent in #${message.sentIn}`},{' '}
+      {deliveryText(run, message)}
     </div>
   );
+}
+
+interface LaneHeadsProps {
+  readonly scene: Scene;
+  readonly at: number;
+  readonly selected: number;
+  readonly width: number;
+  readonly onServer: (server: number) => void;
+}
+
+/** Shows the name, role and term of each server above its lane. */
+function LaneHeads({ scene: { run }, at, selected, width, onServer }: LaneHeadsProps) {
+  if (width === 0) return <div class="lane-heads" />;
+  const spacing = laneSpacing(run.servers, width);
+  return (
+    <div class="lane-heads" role="group" aria-label="Servers">
+      {hasRuler(width) && run.timedFrom < run.length && <span class="unit">seconds</span>}
+      {Array.from({ length: run.servers }, (_, i) => (
+        <LaneHead
+          key={i}
+          server={run.serverAt(i + 1, at)}
+          isSelected={selected === i + 1}
+          left={laneX(run.servers, width, i + 1) - spacing / 2 + 1}
+          spacing={spacing}
+          onServer={onServer}
+        />
+      ))}
+    </div>
+  );
+}
+
+interface LaneHeadProps extends Pick<LaneHeadsProps, 'onServer'> {
+  readonly server: ServerData;
+  readonly isSelected: boolean;
+  readonly left: number;
+  readonly spacing: number;
+}
+
+function LaneHead({ server, isSelected, left, spacing, onServer }: LaneHeadProps) {
+  const { id, role, term, commitIndex } = server;
+  const membership = membershipOf(server);
+  const what = membership === null ? role : `${role} (${membership})`;
+  return (
+    <button
+      type="button"
+      class={`lane-head ${role}`}
+      aria-pressed={isSelected}
+      title={`n${id}: ${what} in term ${term}, commit index ${commitIndex}. Key ${id} selects it.`}
+      style={pixels({ left, width: spacing - 2 })}
+      onClick={() => onServer(id)}
+    >
+      <span class="name">
+        <span aria-hidden="true">{ROLE_SIGNS[role]}</span> n{id}
+        {membership !== null && (
+          <span class={`membership${spacing > 74 ? '' : ' unseen'}`}> {membership}</span>
+        )}
+      </span>
+      <span class="detail">
+        <span class={spacing > 84 ? '' : 'unseen'}>{role}</span> <Term term={term} />
+        {spacing > 120 && ` c${commitIndex}`}
+      </span>
+    </button>
+  );
+}
+
+interface ZoomBarProps {
+  readonly camera: Camera;
+  readonly range: Range | null;
+  readonly commands: Commands;
+}
+
+/** The zoom controls, and statistics of the selected range. */
+export function ZoomBar({ camera: { scene, scale }, range, commands }: ZoomBarProps) {
+  const words = useMemo(() => range && rangeText(scene, range), [scene.run, range]);
+  const percent = 100 * scale;
+  return (
+    <div class="zoom-bar">
+      {words === null ? (
+        <p class="muted hint">Drag in the diagram to select a range. W and S zoom, A and D pan.</p>
+      ) : (
+        <p title={words}>{words}</p>
+      )}
+      <div class="switch" role="group" aria-label="Zoom">
+        <button type="button" class="button" aria-label="Zoom out" onClick={commands['zoom-out']}>
+          −
+        </button>
+        <button
+          type="button"
+          class="button percent"
+          title="Back to 100 % (0)"
+          onClick={commands['zoom-back']}
+        >
+          {percent < 1 ? percent.toPrecision(1) : Math.round(percent)} %
+        </button>
+        <button type="button" class="button" aria-label="Zoom in" onClick={commands['zoom-in']}>
+          +
+        </button>
+      </div>
+      <button type="button" class="button" onClick={commands['zoom-to-fit']}>
+        {range === null ? 'Whole run' : 'Zoom to range'}
+      </button>
+      <button type="button" class="button" onClick={commands.help}>
+        Legend
+      </button>
+    </div>
+  );
+}
+
+function rangeText({ run, lanes }: Scene, range: Range): string {
+  const { durationUs, sent, lost, leaders, crashes } = rangeStats(run, lanes, range);
+  return [
+    `#${range[0]} to #${range[1]}`,
+    ...(durationUs === null ? [] : [durationText(durationUs)]),
+    `${counted(sent, 'message')}, ${countText(lost)} undelivered`,
+    counted(leaders.length, 'new leader'),
+    counted(crashes, 'crash', 'crashes'),
+  ].join(' · ');
 }

@@ -1,16 +1,15 @@
-/** The events as rows of text, one plain sentence each. Only the rows that can be seen are in the document. */
+/** The event list and its filter bar. Only the visible rows are in the document. */
+import type { RefObject } from 'preact';
 import type { EventData } from '../../data/run-data.ts';
 import { relationTo, type Relation } from '../diagram/relation.ts';
+import { LINE, labelledEvents, type Scene } from '../diagram/scene.ts';
 import { step } from '../model/moves.ts';
-import { LINE, wordedIn } from '../diagram/shown-events.ts';
+import { MIN_TEXT_PITCH, TALL_ROW } from '../model/rows.ts';
+import { countText, durationText, whoText, sentenceText } from '../model/text.ts';
 import type { View } from '../model/view.ts';
-import { WORDS_FROM } from '../model/zoom.ts';
-import type { Camera } from './parts/use-camera.ts';
-import type { Scene } from '../diagram/scene.ts';
-import { countText, durationText, whoText } from '../model/words.ts';
-import { Pin, Term } from './parts/parts.tsx';
-import { Scroller } from './parts/scroller.tsx';
-import { pixels } from './parts/pixels.ts';
+import type { Camera } from './shared/camera.ts';
+import { Pin, Term, Scroller, pixels } from './shared/components.tsx';
+import type { Matches } from './shared/hooks.ts';
 
 interface Props {
   readonly camera: Camera;
@@ -22,11 +21,11 @@ export function EventList({ camera: { scene, window, scrollTo }, view, change }:
   const { run, rows } = scene;
   const selected = view.at - 1;
   const relate = relationTo(run, selected, view.causes);
-  const isNear = rows.pitch >= WORDS_FROM;
+  const isNear = rows.pitch >= MIN_TEXT_PITCH;
   const height = isNear ? rows.pitch : LINE;
   const boxAt = (y: number) => pixels({ top: y - height / 2 - window.top, height });
-  // Of events that share a row, the first has the words.
-  const events = wordedIn(scene, window, selected).filter(
+  // The first of the events that share a row describes them all.
+  const events = labelledEvents(scene, window, selected).filter(
     (event, i, all) => i === 0 || rows.rowOf(event) !== rows.rowOf(all[i - 1]!),
   );
   const active = events.find((event) => rows.yOf(event) === rows.yOf(selected));
@@ -35,7 +34,7 @@ export function EventList({ camera: { scene, window, scrollTo }, view, change }:
     : [];
   return (
     <Scroller
-      class="list"
+      class={rows.pitch >= TALL_ROW - 1 ? 'list tall' : 'list'}
       role={events.length === 0 ? 'group' : 'listbox'}
       tabIndex={0}
       aria-label={`${countText(rows.only?.length ?? run.length)} events`}
@@ -80,7 +79,7 @@ function Row({ scene, event, box, selected, relation, go }: RowProps) {
   const broken = run.violation?.at === number;
   const classes = `row kind-${name} ${relation}${selected ? ' selected' : ''}${broken || pins.has(number) ? ' broken' : ''}`;
   return (
-    // The list box has the keyboard; a row only tells where it is.
+    // The list box holds the keyboard focus, so a row needs no key handler.
     <div
       id={`event-${number}`}
       class={classes}
@@ -88,6 +87,7 @@ function Row({ scene, event, box, selected, relation, go }: RowProps) {
       aria-selected={selected}
       aria-posinset={number + 1}
       aria-setsize={run.length}
+      title={sentenceText(event)}
       style={box}
       onClick={() => go(step(run, number, 1) ?? number + 1)}
     >
@@ -99,18 +99,65 @@ function Row({ scene, event, box, selected, relation, go }: RowProps) {
             <span class="unseen">Violation</span>{' '}
           </>
         )}
-        {number}
+        #{number}
       </span>{' '}
       {node === 0 ? (
         <span class="term none">·</span>
       ) : (
         <Term term={scene.lanes.at(node, number + 1).term} />
       )}
-      <span class="who">{whoText(event)}</span>
       <span class="words">
-        <span class="what">{what}</span>
-        {outcome.length > 0 && <span class="outcome"> {outcome.join('; ')}</span>}
+        <span class="who">{whoText(event)}</span> <span class="what">{what}</span>
+        {outcome.length > 0 && <span class="outcome">: {outcome.join('; ')}</span>}
       </span>
     </div>
   );
+}
+
+interface FilterBarProps {
+  readonly text: string;
+  readonly matches: Matches;
+  readonly length: number;
+  readonly input: RefObject<HTMLInputElement | null>;
+  readonly onText: (text: string) => void;
+  /** Called on Enter (next match) and Shift+Enter (previous match). */
+  readonly onStep: (direction: 1 | -1) => void;
+}
+
+export function FilterBar({
+  text,
+  matches: { found, seen, why },
+  length,
+  input,
+  onText,
+  onStep,
+}: FilterBarProps) {
+  const key = (event: KeyboardEvent): void => {
+    if (event.key === 'Enter') onStep(event.shiftKey ? -1 : 1);
+  };
+  return (
+    <div class="filter">
+      <input
+        ref={input}
+        type="search"
+        placeholder="Filter: text, /regex/, node:n2 …"
+        aria-label="Filter the events"
+        aria-invalid={why !== null}
+        aria-describedby="filter-result"
+        value={text}
+        spellcheck={false}
+        onInput={({ currentTarget }) => onText(currentTarget.value)}
+        onKeyDown={key}
+      />
+      <span id="filter-result" class={why === null ? 'muted' : 'wrong'}>
+        {why ?? resultText(found, seen, length)}
+      </span>
+    </div>
+  );
+}
+
+function resultText(found: readonly number[] | null, seen: number, length: number): string {
+  if (found === null) return `${countText(length)} events`;
+  const count = `${countText(found.length)} of ${countText(length)}`;
+  return seen < length ? `${count}, searching …` : count;
 }

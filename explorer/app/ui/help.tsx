@@ -1,12 +1,12 @@
-/** What the keys do, how to filter, and what the signs in the diagram mean. */
+/** The help dialog: legend, keys, filter syntax and notation. */
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { FIELDS } from '../model/filter.ts';
 import { BINDINGS } from '../model/keyboard.ts';
-import { paint } from '../canvas/paint.ts';
-import type { Shape } from '../canvas/shapes.ts';
+import { paint } from '../diagram/paint.ts';
+import type { Shape } from '../diagram/shapes.ts';
 import { LEGEND, SAMPLE } from '../diagram/legend.ts';
 import { THEMES, type ThemeName } from '../model/colours.ts';
-import { pixels } from './parts/pixels.ts';
+import { pixels } from './shared/components.tsx';
 
 interface Props {
   readonly open: boolean;
@@ -38,14 +38,16 @@ export function Help({ open, theme, onClose }: Props) {
             <div>
               <h2>Filter</h2>
               <dl>
-                <Entry term={['text', '"a text"', '/regex/']}>words of the event</Entry>
+                <Entry term={['text', '"a text"', '/regex/']}>
+                  text in the description of the event
+                </Entry>
                 {FIELDS.map(([example, meaning]) => (
                   <Entry key={example} term={[example]}>
                     {meaning}
                   </Entry>
                 ))}
                 <Entry term={['-kind:persisted']}>
-                  a minus leaves events out; all terms must hold
+                  a minus excludes events; all terms must match
                 </Entry>
               </dl>
               <h2>Notation</h2>
@@ -78,11 +80,11 @@ function Keys() {
 }
 
 const NOTATION = [
-  ['#12', 'event 12'],
+  ['#12', 'event 12, as in traces; the first is #0'],
   ['n2', 'server 2'],
   ['t3', 'term 3'],
   ['4/2', 'the entry at index 4, of term 2'],
-  ['prev 3/1', 'the entry before those that are sent'],
+  ['prev 3/1', 'the entry that precedes the sent entries'],
   ['c5', 'commit index 5'],
   ['c2.7', 'command 7 of client 2'],
   ['w8', 'write 8 of this server'],

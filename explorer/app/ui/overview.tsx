@@ -1,13 +1,13 @@
-/** The strip of the whole run: a slider along its positions. */
+/** The overview of the whole run, which also acts as a slider. */
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { THEMES, type ThemeName } from '../model/colours.ts';
-import { overviewShapes } from '../diagram/overview-shapes.ts';
-import { Strip, stripHeight, windowOnStrip } from '../diagram/strip.ts';
-import { paint } from '../canvas/paint.ts';
+import { overviewShapes, Strip, stripHeight, windowOnStrip } from '../diagram/overview-shapes.ts';
+import { paint } from '../diagram/paint.ts';
 import type { Scene } from '../diagram/scene.ts';
-import type { Camera } from './parts/use-camera.ts';
-import { useSize } from './parts/hooks.ts';
-import { pixels } from './parts/pixels.ts';
+import type { Camera } from './shared/camera.ts';
+import { useSize } from './shared/hooks.ts';
+import { pixels } from './shared/components.tsx';
+import { positionText } from '../model/text.ts';
 
 interface Props {
   readonly scene: Scene;
@@ -50,11 +50,11 @@ export function Overview({ scene, at, camera, theme, go }: Props) {
       class="overview"
       role="slider"
       tabIndex={0}
-      aria-label="Position in the whole run"
-      aria-valuemin={0}
-      aria-valuemax={run.length}
-      aria-valuenow={at}
-      aria-valuetext={`${at} of ${run.length}`}
+      aria-label="Overview of the whole run"
+      aria-valuemin={-1}
+      aria-valuemax={run.length - 1}
+      aria-valuenow={at - 1}
+      aria-valuetext={positionText(at)}
       style={pixels({ height: tall })}
       onPointerDown={drag}
       onPointerMove={drag}

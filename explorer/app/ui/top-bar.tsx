@@ -1,13 +1,16 @@
-/** What run this is, where in it we are, and how to get to the same place elsewhere. */
+/**
+ * The top bar: the identity of the run, the selected event, and commands that open it elsewhere.
+ */
 import type { RefObject } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { RunData } from '../../data/run-data.ts';
 import type { ThemeName } from '../model/colours.ts';
-import { parsePlace } from '../model/moves.ts';
-import { countText, counted } from '../model/words.ts';
-import { CopyButton } from './parts/parts.tsx';
-import type { Replay } from '../live/replay.ts';
-import type { Commands } from './parts/commands.ts';
+import { parseGoTo } from '../model/moves.ts';
+import { counted, positionText } from '../model/text.ts';
+import { CopyButton } from './shared/components.tsx';
+import type { Replay } from '../model/engine-client.ts';
+import type { Commands } from './shared/commands.ts';
+import { START } from '../model/view.ts';
 
 interface Props {
   readonly run: RunData;
@@ -41,15 +44,19 @@ export function TopBar({ run, replay, at, theme, place, go, commands }: Props) {
         {REPLAY[replay.kind]}
       </button>
       <div class="position">
-        <StepButton label="To the beginning" sign="⇤" disabled={at === 0} onClick={() => go(0)} />
+        <StepButton label="To the start" sign="⇤" disabled={at === 0} onClick={() => go(0)} />
         <StepButton
           label="Previous event"
           sign="←"
           disabled={at === 0}
           onClick={commands.previous}
         />
-        <Place run={run} at={at} place={place} go={go} />
-        <span class="of">/ {countText(run.length)}</span>
+        <GoToBox run={run} at={at} place={place} go={go} />
+        {run.length > 0 && (
+          <span class="of" title="The last event">
+            / #{run.length - 1}
+          </span>
+        )}
         <StepButton
           label="Next event"
           sign="→"
@@ -70,7 +77,7 @@ export function TopBar({ run, replay, at, theme, place, go, commands }: Props) {
       <button type="button" class="button" popovertarget="copy">
         Copy…
       </button>
-      <Copies run={run} at={at} />
+      <CopyPopover run={run} at={at} />
       <button
         type="button"
         class="button"
@@ -115,23 +122,24 @@ function StepButton({ label, sign, disabled, onClick }: StepButtonProps) {
   );
 }
 
-interface PlaceProps {
+interface GoToBoxProps {
   readonly run: RunData;
   readonly at: number;
   readonly place: RefObject<HTMLInputElement | null>;
   readonly go: (at: number) => void;
 }
 
-/** The position; whoever types another one goes there. */
-function Place({ run, at, place, go }: PlaceProps) {
-  const [text, setText] = useState(String(at));
-  useEffect(() => setText(String(at)), [at]);
-  const to = parsePlace(run, text);
+/** Displays the number of the selected event, and goes to the event or time that the user types. */
+function GoToBox({ run, at, place, go }: GoToBoxProps) {
+  const label = (position: number): string => (position === 0 ? START : `#${position - 1}`);
+  const [text, setText] = useState(label(at));
+  useEffect(() => setText(label(at)), [at]);
+  const to = parseGoTo(run, text);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     if (to === null) return;
     go(to);
-    setText(String(to));
+    setText(label(to));
     place.current?.blur();
   };
   return (
@@ -139,20 +147,20 @@ function Place({ run, at, place, go }: PlaceProps) {
       <input
         ref={place}
         class="place"
-        aria-label="Position: a number, an event such as #811, or a time such as 12.5s"
-        title="Go to (g): 812, #811, 12.5s, 80ms"
+        aria-label="Go to an event, such as #811, or a time, such as 12.5s"
+        title="Go to (g): #811, 12.5s, 80ms, start"
         aria-invalid={to === null}
         value={text}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
         onFocus={({ currentTarget }) => currentTarget.select()}
-        onBlur={() => setText(String(at))}
+        onBlur={() => setText(label(at))}
       />
     </form>
   );
 }
 
-/** Command lines and the link that lead to the same position. */
-function Copies({ run, at }: { readonly run: RunData; readonly at: number }) {
+/** Lists the command lines and the link that open the run at the selected event. */
+function CopyPopover({ run, at }: { readonly run: RunData; readonly at: number }) {
   const [link, setLink] = useState('');
   const list = run.commands.map(({ label, text }) => ({
     label,
@@ -160,7 +168,8 @@ function Copies({ run, at }: { readonly run: RunData; readonly at: number }) {
   }));
   return (
     <div id="copy" popover="auto" class="popover" onToggle={() => setLink(location.href)}>
-      <h2>The same position elsewhere</h2>
+      <h2>Open the run {positionText(at)}</h2>
+      {list.length > 0 && <p class="muted">A command names the next event, and stops before it.</p>}
       {[...list, { label: 'This page', text: link }].map(({ label, text }) => (
         <div class="copy" key={label}>
           <span>{label}</span>

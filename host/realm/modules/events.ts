@@ -7,10 +7,10 @@ interface Entry {
   readonly once: boolean;
 }
 
-/** By emitter and event, as whoever inherits from an emitter may not have called its constructor. */
+/** Listeners are stored outside the emitter, because a subclass may not call its constructor. */
 const all = new WeakMap<object, Map<Name, readonly Entry[]>>();
 
-/** A function, not a class: older packages call it on objects of their own. */
+/** This is a function rather than a class, because older packages use `EventEmitter.call(this)`. */
 export function EventEmitter(): void {}
 
 function entriesOf(emitter: object, name: Name): readonly Entry[] {

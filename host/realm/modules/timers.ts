@@ -1,4 +1,4 @@
-/** Node's `timers` for guests: the realm's own, as they are when they are called. */
+/** Node's `timers` for guests. Each function forwards to the realm's current global. */
 type Start = (run: () => unknown, ...rest: unknown[]) => unknown;
 type Stop = (handle: unknown) => void;
 

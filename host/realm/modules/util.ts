@@ -1,4 +1,4 @@
-/** Node's `util` for guests: how older classes inherit, and callbacks as promises. */
+/** The parts of Node's `util` that guests commonly need. */
 type Constructor = (this: unknown, ...args: never[]) => unknown;
 type Callback = (error: Error | null, value?: unknown) => void;
 
@@ -18,5 +18,5 @@ export const promisify =
       run(...args, finish);
     });
 
-/** Nobody would read the warning. */
+/** Omits the warning, since a guest's console output is discarded. */
 export const deprecate = <T>(run: T): T => run;

@@ -1,6 +1,9 @@
-/** Reads the binary format of WebAssembly as far as sections, which the host has to look into before it runs a module. */
+/**
+ * Reads the sections and export signatures of a WebAssembly binary, which the host inspects before
+ * it runs a module.
+ */
 
-/** By the names of the specification. Custom sections have the number 0. */
+/** Section IDs, named as in the specification. Custom sections have ID 0. */
 export const SECTION = {
   type: 1,
   import: 2,
@@ -13,17 +16,19 @@ export const SECTION = {
 
 export interface Section {
   readonly id: number;
-  /** Where its number stands. */
+  /** The offset of the section's ID byte. */
   readonly start: number;
-  /** Where its content begins, and where it ends. */
+  /** The start and end offsets of its content. */
   readonly from: number;
   readonly to: number;
 }
 
-/** The magic number, and the version. */
+/** The size of the magic number and the version. */
 const HEADER = 8;
 
-/** A place in the bytes of a module, which is valid: the engine has compiled it. */
+/**
+ * A read position in a module. It needs no bounds checks, as the engine has validated the bytes.
+ */
 export class Cursor {
   readonly bytes: Uint8Array;
   at: number;
@@ -37,7 +42,7 @@ export class Cursor {
     return this.bytes[this.at++]!;
   }
 
-  /** An unsigned number in LEB128, of up to 32 bits. */
+  /** Reads an unsigned LEB128 number of up to 32 bits. */
   count(): number {
     let value = 0;
     for (let shift = 0; ; shift += 7) {
@@ -47,7 +52,7 @@ export class Cursor {
     }
   }
 
-  /** A number in LEB128 of any length, whatever it is. */
+  /** Skips a LEB128 number of any length. */
   skipNumber(): void {
     while (this.byte() >= 0x80);
   }
@@ -59,7 +64,7 @@ export class Cursor {
   }
 }
 
-export function sectionsOf(bytes: Uint8Array): readonly Section[] {
+export function readSections(bytes: Uint8Array): readonly Section[] {
   const cursor = new Cursor(bytes, HEADER);
   const sections: Section[] = [];
   while (cursor.at < bytes.length) {
@@ -72,11 +77,63 @@ export function sectionsOf(bytes: Uint8Array): readonly Section[] {
   return sections;
 }
 
-/** A number in LEB128, unsigned. */
-export function counted(value: number): readonly number[] {
+/** Encodes an unsigned number in LEB128. */
+export function encodeLeb128(value: number): readonly number[] {
   const bytes: number[] = [];
   for (let left = value; ; left = Math.floor(left / 128)) {
     if (left < 128) return [...bytes, left];
     bytes.push((left % 128) + 128);
   }
+}
+
+const TYPES = new Map([
+  [0x7f, 'i32'],
+  [0x7e, 'i64'],
+  [0x7d, 'f32'],
+  [0x7c, 'f64'],
+  [0x7b, 'v128'],
+]);
+const FUNCTION_TYPE = 0x60;
+const FUNCTION = 0;
+
+/**
+ * Returns the signatures of the exported functions, such as `(i32, i32) -> i32`, which the
+ * JavaScript API does not expose. `bytes` must be a valid module that imports only functions.
+ */
+export function readSignatures(bytes: Uint8Array): ReadonlyMap<string, string> {
+  const sections = readSections(bytes);
+  const within = <T>(id: number, read: (cursor: Cursor) => T): readonly T[] => {
+    const section: Section | undefined = sections.find((each) => each.id === id);
+    if (section === undefined) return [];
+    const cursor = new Cursor(bytes, section.from);
+    return Array.from({ length: cursor.count() }, () => read(cursor));
+  };
+  const types = within(SECTION.type, readType);
+  const functions = [
+    ...within(SECTION.import, (cursor) => {
+      cursor.name();
+      cursor.name();
+      cursor.byte();
+      return cursor.count();
+    }),
+    ...within(SECTION.function, (cursor) => cursor.count()),
+  ];
+  const exported = within(SECTION.export, (cursor): readonly [string, string][] => {
+    const name = cursor.name();
+    const kind = cursor.byte();
+    const number = cursor.count();
+    return kind === FUNCTION ? [[name, types[functions[number]!]!]] : [];
+  });
+  return new Map(exported.flat());
+}
+
+function readType(cursor: Cursor): string {
+  // Other type forms belong to the GC proposal, and the host calls none of them.
+  if (cursor.byte() !== FUNCTION_TYPE) return 'unknown';
+  const list = (): string =>
+    Array.from({ length: cursor.count() }, () => TYPES.get(cursor.byte()) ?? 'a reference').join(
+      ', ',
+    );
+  const parameters = list();
+  return `(${parameters}) -> ${list() || 'nothing'}`;
 }

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { CODE, tinyModule } from '../testing/tiny-module.ts';
-import { SECTION, sectionsOf } from './binary.ts';
-import { forbiddenIn } from './instructions.ts';
+import { SECTION, readSections } from './binary.ts';
+import { findForbidden } from './instructions.ts';
 
 function found(bytes: Uint8Array): string | null {
-  return forbiddenIn(
+  return findForbidden(
     bytes,
-    sectionsOf(bytes).find(({ id }) => id === SECTION.code)!,
+    readSections(bytes).find(({ id }) => id === SECTION.code)!,
   );
 }
 

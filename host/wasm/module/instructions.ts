@@ -1,6 +1,6 @@
 /**
- * Walks over the instructions of a module, only to find those by which a state would be more than memory and globals, or
- * would differ from machine to machine.
+ * Scans a module for instructions that are nondeterministic, or that keep state outside the memory
+ * and the globals.
  */
 import { Cursor, type Section } from './binary.ts';
 
@@ -13,9 +13,12 @@ export type Forbidden =
   | 'computes with vectors of floating-point numbers'
   | 'uses an instruction that is not known here';
 
-/** How what follows an instruction is encoded. `n`: a number, `m`: a place in memory, `4`, `8`: bytes. */
+/**
+ * The operands of each opcode: `n` is a LEB128 number, `m` a memory argument, and `4` or `8` that
+ * many bytes.
+ */
 const OPERANDS = new Map<number, string>([
-  // Blocks have a type, which is a number as well.
+  // A block type is also encoded as a number.
   ...each([0x02, 0x03, 0x04], 'n'),
   ...each([0x0c, 0x0d, 0x10, 0x12, 0xd0, 0xd2], 'n'),
   ...each([0x11, 0x13], 'nn'),
@@ -28,7 +31,7 @@ const OPERANDS = new Map<number, string>([
   ...range(0x45, 0xc4, ''),
 ]);
 
-/** The same behind the prefix 0xfc: conversions, and what works on many bytes at once. */
+/** The same for the prefix 0xfc: saturating conversions and bulk memory operations. */
 const BULK_OPERANDS = new Map<number, string>([
   ...range(0, 7, ''),
   [8, 'nn'],
@@ -55,8 +58,8 @@ function range(from: number, to: number, operands: string): [number, string][] {
   );
 }
 
-/** The first thing in the code section that a module may not do; null: nothing. */
-export function forbiddenIn(bytes: Uint8Array, { from }: Section): Forbidden | null {
+/** Returns the first forbidden operation in the code section, or null. */
+export function findForbidden(bytes: Uint8Array, { from }: Section): Forbidden | null {
   const cursor = new Cursor(bytes, from);
   for (let functions = cursor.count(); functions > 0; functions--) {
     const size = cursor.count();
@@ -73,11 +76,11 @@ export function forbiddenIn(bytes: Uint8Array, { from }: Section): Forbidden | n
   return null;
 }
 
-/** Moves behind the instruction. Returns what makes it forbidden, or null. */
+/** Skips one instruction. Returns why it is forbidden, or null. */
 export function skipInstruction(cursor: Cursor): Forbidden | null {
   const code = cursor.byte();
   if (code === BRANCH_TABLE || code === BLOCK_OF_TYPES) {
-    // A branch table has a default besides.
+    // A branch table also has a default label.
     const labels = cursor.count() + (code === BRANCH_TABLE ? 1 : 0);
     for (let i = 0; i < labels; i++) cursor.skipNumber();
     return null;
@@ -96,7 +99,7 @@ function skipBulk(cursor: Cursor): Forbidden | null {
   return skipOperands(cursor, BULK_OPERANDS.get(code));
 }
 
-/** Vectors (SIMD): places in memory, constants, lanes. */
+/** Skips a SIMD instruction with its memory argument, constant or lane index. */
 function skipVector(cursor: Cursor): Forbidden | null {
   const code = cursor.count();
   if (code >= 0x100) return 'uses relaxed SIMD';
@@ -108,7 +111,10 @@ function skipVector(cursor: Cursor): Forbidden | null {
   return null;
 }
 
-/** Whether lanes of its result may be NaN, whose bits processors choose. What changes signs only is none of them. */
+/**
+ * Whether a lane of the result may be a NaN whose bits depend on the processor. Sign changes
+ * preserve the bits.
+ */
 function isFloating(code: number): boolean {
   const isRounding = [0x5e, 0x5f, 0x67, 0x68, 0x69, 0x6a, 0x74, 0x75, 0x7a, 0x94].includes(code);
   return isRounding || (code >= 0xe3 && code <= 0xeb) || (code >= 0xef && code <= 0xf7);

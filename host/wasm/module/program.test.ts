@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { errorOf } from '../../../test/error-of.ts';
 import { tinyModule, type Parts } from '../testing/tiny-module.ts';
-import { exposeGlobals } from './expose-globals.ts';
+import { exposeGlobals } from './rewrite.ts';
 import { loadProgram } from './program.ts';
 import { Instance, Module, type WasmGlobal } from './web-assembly.ts';
 

@@ -1,17 +1,15 @@
 /**
- * A module that has been compiled and looked through. What is accepted has a state that can be copied: one memory, and
- * globals that hold numbers. Whatever else a module could do is refused here, by name, before anything runs.
+ * Compiles and validates a module. An accepted module has a state that can be copied: one memory
+ * and numeric globals. Anything else is rejected, with a reason, before the module runs.
  */
 import { RaftSimError } from '../../../lib/errors.ts';
-import { Cursor, SECTION, sectionsOf } from './binary.ts';
-import { canonicalNans } from './canonical-nans.ts';
-import { exposeGlobals } from './expose-globals.ts';
-import { forbiddenIn } from './instructions.ts';
-import { signaturesOf } from './signatures.ts';
+import { Cursor, SECTION, readSections, readSignatures } from './binary.ts';
+import { canonicalNans, exposeGlobals } from './rewrite.ts';
+import { findForbidden } from './instructions.ts';
 import { Module, type WasmModule } from './web-assembly.ts';
 
 export interface Program {
-  /** The name of its file, for messages. */
+  /** The file name, for error messages. */
   readonly source: string;
   readonly module: WasmModule;
   /** The names under which its mutable globals are exported. */
@@ -29,28 +27,28 @@ const EXPORTS: Readonly<Record<string, string>> = {
   entry: '(i32) -> i32',
 };
 
-/** What the host offers, as `module.name`. */
-export const IMPORTS = ['raft_sim.fail', 'raft_sim.random', 'env.abort'] as const;
+/** The functions that the host provides, as `module.name`. */
+const IMPORTS = ['raft_sim.fail', 'raft_sim.random', 'env.abort'] as const;
 
 const SHARED = 2;
 const LARGE = 4;
 
-/** Throws RaftSimError: E_SYNTAX if this is no module, E_SCHEMA if it is one that cannot be hosted. */
+/** Throws RaftSimError E_SYNTAX if `bytes` is not a module, and E_SCHEMA if it cannot be hosted. */
 export function loadProgram(source: string, bytes: Uint8Array): Program {
   const module = compile(source, bytes);
   const imports = Module.imports(module).map((each) => `${each.module}.${each.name}`);
   checkImports(source, module);
   checkMemory(source, bytes);
   checkExports(source, module, bytes);
-  const code = sectionsOf(bytes).find(({ id }) => id === SECTION.code);
-  const forbidden = code === undefined ? null : forbiddenIn(bytes, code);
+  const code = readSections(bytes).find(({ id }) => id === SECTION.code);
+  const forbidden = code === undefined ? null : findForbidden(bytes, code);
   if (forbidden !== null) {
-    throw refused(source, 'code', `a module that ${forbidden}`, 'one whose state can be copied');
+    throw rejection(source, 'code', `a module that ${forbidden}`, 'one whose state can be copied');
   }
   const exposed = exposeGlobals(canonicalNans(bytes));
   if (exposed === null) {
     const expected = 'globals that hold numbers and start as constants';
-    throw refused(source, 'globals', 'one that cannot be copied', expected);
+    throw rejection(source, 'globals', 'one that cannot be copied', expected);
   }
   return {
     source,
@@ -76,43 +74,43 @@ function checkImports(source: string, module: WasmModule): void {
     if (isOffered) continue;
     const hint = from.startsWith('wasi')
       ? 'A server has no operating system here. Build for a target without one: clang --target=wasm32, wasm32-unknown-unknown in Rust, wasm32-freestanding in Zig.'
-      : 'Link it into the module, or leave out what needs it.';
+      : 'Link it into the module, or remove the code that needs it.';
     const expected = `no import but the functions ${IMPORTS.join(', ')}`;
-    throw refused(source, 'imports', `the ${kind} ${path}`, expected, hint);
+    throw rejection(source, 'imports', `the ${kind} ${path}`, expected, hint);
   }
 }
 
 function checkMemory(source: string, bytes: Uint8Array): void {
-  const section = sectionsOf(bytes).find(({ id }) => id === SECTION.memory);
+  const section = readSections(bytes).find(({ id }) => id === SECTION.memory);
   const cursor = new Cursor(bytes, section?.from);
   const memories = section === undefined ? 0 : cursor.count();
   const flags = memories === 1 ? cursor.byte() : 0;
   const expected = 'one memory of its own, with 32-bit addresses and for one thread';
-  if (memories !== 1) throw refused(source, 'memory', `${memories} memories`, expected);
-  if ((flags & SHARED) !== 0) throw refused(source, 'memory', 'one shared by threads', expected);
-  if ((flags & LARGE) !== 0) throw refused(source, 'memory', '64-bit addresses', expected);
+  if (memories !== 1) throw rejection(source, 'memory', `${memories} memories`, expected);
+  if ((flags & SHARED) !== 0) throw rejection(source, 'memory', 'one shared by threads', expected);
+  if ((flags & LARGE) !== 0) throw rejection(source, 'memory', '64-bit addresses', expected);
 }
 
 function checkExports(source: string, module: WasmModule, bytes: Uint8Array): void {
-  const hint = 'docs/webassembly.md lists what a module exports.';
+  const hint = 'docs/adapters.md lists what a module exports.';
   const exported = Module.exports(module);
   if (!exported.some(({ name, kind }) => name === 'memory' && kind === 'memory')) {
-    throw refused(source, 'exports', 'no memory', 'its memory, as `memory`', hint);
+    throw rejection(source, 'exports', 'no memory', 'its memory, as `memory`', hint);
   }
-  const signatures = signaturesOf(bytes);
+  const signatures = readSignatures(bytes);
   for (const [name, expected] of Object.entries(EXPORTS)) {
     const found = signatures.get(name);
     if (found === expected) continue;
-    throw refused(source, `exports.${name}`, found ?? 'nothing', `a function ${expected}`, hint);
+    throw rejection(source, `exports.${name}`, found ?? 'nothing', `a function ${expected}`, hint);
   }
 }
 
-function refused(
+function rejection(
   source: string,
   path: string,
   found: string,
   expected: string,
-  hint = 'docs/webassembly.md says what a module may do.',
+  hint = 'docs/adapters.md lists the restrictions on modules.',
 ): RaftSimError {
   return new RaftSimError('E_SCHEMA', { source, path, found, expected, hint });
 }

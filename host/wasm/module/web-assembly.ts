@@ -1,13 +1,15 @@
-/** The parts of the WebAssembly JavaScript API that the host uses: TypeScript knows it from browsers only. */
+/**
+ * Types for the parts of the WebAssembly API in use. TypeScript has them only in its DOM library.
+ */
 
 export interface WasmModule {
   readonly [Symbol.toStringTag]: string;
 }
 
 export interface WasmMemory {
-  /** Another one after the memory has grown. */
+  /** Replaced when the memory grows. */
   readonly buffer: ArrayBuffer;
-  /** By pages of 64 KiB. */
+  /** A page is 64 KiB. */
   grow(pages: number): number;
 }
 

@@ -1,5 +1,5 @@
-/** Writes small modules, each of which does one thing that a compiler seldom does. */
-import { counted, SECTION } from '../module/binary.ts';
+/** Assembles minimal modules for tests, to cover cases that compilers rarely emit. */
+import { encodeLeb128, SECTION } from '../module/binary.ts';
 
 export interface Parts {
   /** Functions without parameters, as `module.name`. */
@@ -7,9 +7,9 @@ export interface Parts {
   /** The limits of each memory. */
   readonly memories?: readonly (readonly number[])[];
   readonly globals?: readonly (readonly number[])[];
-  /** The instructions of `step`, which leave an address. */
+  /** The instructions of `step`, which must leave an address on the stack. */
   readonly step?: readonly number[];
-  /** Leaves this export out. */
+  /** An export to omit. */
   readonly without?: string;
 }
 
@@ -17,7 +17,7 @@ export const CODE = {
   unreachable: [0x00],
   /** Calls itself. */
   callStep: [0x41, 0, 0x41, 0, 0x10, 2],
-  /** A loop that ends in itself. */
+  /** An endless loop. */
   loop: [0x03, 0x40, 0x0c, 0, 0x0b, 0x41, 8],
   /** An access outside of the memory. */
   outside: [0x41, 0x7f, 0x28, 2, 0],
@@ -43,7 +43,10 @@ const TYPES = [
   [0x60, 2, I32, I32, 1, I32],
   [0x60, 0, 1, I32],
 ];
-/** By name: its type, and its instructions. Where it points there are zeros: no effects, a follower in term 0. */
+/**
+ * The type and instructions of each export. The returned address holds zeros, which mean no
+ * effects, or a follower in term 0.
+ */
 const FUNCTIONS = {
   buffer: [0, [0x41, ...signed(1_024)]],
   init: [1, CODE.return(8)],
@@ -79,7 +82,7 @@ export function tinyModule(parts: Parts = {}): Uint8Array {
       SECTION.code,
       NAMES.map((name) => {
         const code = name === 'step' ? (parts.step ?? FUNCTIONS.step[1]) : FUNCTIONS[name][1];
-        return [...counted(code.length + 2), 0, ...code, 0x0b];
+        return [...encodeLeb128(code.length + 2), 0, ...code, 0x0b];
       }),
     ),
     ...namesOf(functions),
@@ -88,23 +91,23 @@ export function tinyModule(parts: Parts = {}): Uint8Array {
 
 function section(id: number, items: readonly (readonly number[])[]): readonly number[] {
   if (items.length === 0) return [];
-  const content = [...counted(items.length), ...items.flat()];
-  return [id, ...counted(content.length), ...content];
+  const content = [...encodeLeb128(items.length), ...items.flat()];
+  return [id, ...encodeLeb128(content.length), ...content];
 }
 
-/** The section from which engines take the names in their stacks. */
+/** The name section, which engines use in stack traces. */
 function namesOf(functions: readonly { name: string; number: number }[]): readonly number[] {
   const names = functions.flatMap(({ name, number }) => [number, ...text(name)]);
   const content = [functions.length, ...names];
-  const all = [...text('name'), 1, ...counted(content.length), ...content];
-  return [0, ...counted(all.length), ...all];
+  const all = [...text('name'), 1, ...encodeLeb128(content.length), ...content];
+  return [0, ...encodeLeb128(all.length), ...all];
 }
 
 function text(value: string): readonly number[] {
   return [value.length, ...new TextEncoder().encode(value)];
 }
 
-/** A number in LEB128 with a sign, from 0 to 8191. */
+/** Encodes a number from 0 to 8191 in signed LEB128. */
 function signed(value: number): readonly number[] {
   return value < 64 ? [value] : [(value & 0x7f) | 0x80, value >> 7];
 }

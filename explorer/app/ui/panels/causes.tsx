@@ -1,15 +1,15 @@
-/** Where the selected event comes from and where it leads, as places to go to. */
+/** The Causes panel: links to the causal past and future of the selected event. */
 import { useMemo } from 'preact/hooks';
 import {
-  coneOf,
+  causalCone,
   directCauses,
   directEffects,
-  turningPoints,
+  latestInPast,
   type Cause,
 } from '../../model/causes.ts';
 import type { Scene } from '../../diagram/scene.ts';
-import { countText } from '../../model/words.ts';
-import { EventLink, EventWords } from '../parts/parts.tsx';
+import { countText } from '../../model/text.ts';
+import { EventLink, EventSummary } from '../shared/components.tsx';
 
 interface Props {
   readonly scene: Scene;
@@ -23,49 +23,49 @@ export function CausesPanel({ scene, at, shown, go, onShow }: Props) {
   const { run, lanes, nodes } = scene;
   const event = at - 1;
   const cone = useMemo(
-    () => (event < 0 || nodes[event] === 0 ? null : coneOf(run, nodes, event)),
+    () => (event < 0 || nodes[event] === 0 ? null : causalCone(run, nodes, event)),
     [run, nodes, event],
   );
-  if (event < 0) return <p class="muted">Select an event to see what led to it.</p>;
+  if (event < 0) return <p class="muted">Select an event to see its causes and effects.</p>;
   if (cone === null) {
     return (
       <p class="muted">
-        #{event} is the world’s own: it happened at no server, and is nobody’s past.
+        #{event} did not happen at a server, so it is not part of the causal order.
       </p>
     );
   }
   const rest = run.length - 1 - cone.past - cone.future;
-  const turns = turningPoints(run, lanes.roleChanges, event);
+  const turns = latestInPast(run, lanes.roleChanges, event);
   return (
     <>
       <label class="check">
         <input type="checkbox" checked={shown} onChange={onShow} />
-        Show it in the diagram <kbd>c</kbd>
+        Highlight in the diagram <kbd>c</kbd>
       </label>
       <ul class="cone">
         <li class="past">
-          <b>{countText(cone.past)}</b> events could have had a part in #{event}{' '}
+          <b>{countText(cone.past)}</b> events in the causal past of #{event}{' '}
           <span class="share">{share(cone.past, run.length)}</span>
         </li>
         <li class="future">
-          <b>{countText(cone.future)}</b> events it could have had a part in{' '}
+          <b>{countText(cone.future)}</b> events in its causal future{' '}
           <span class="share">{share(cone.future, run.length)}</span>
         </li>
         <li>
-          <b>{countText(rest)}</b> events neither knew of it nor were known to it{' '}
+          <b>{countText(rest)}</b> events concurrent with it{' '}
           <span class="share">{share(rest, run.length)}</span>
         </li>
       </ul>
       <Jumps title="Direct causes" list={directCauses(run, event)} scene={scene} go={go} />
       <Jumps title="Direct effects" list={directEffects(run, event)} scene={scene} go={go} />
       <Jumps
-        title="Changes of roles in its past"
+        title="Role changes in its past"
         list={turns.map((each) => ({ event: each, why: '' }))}
         scene={scene}
         go={go}
       />
       <Jumps
-        title="The latest events it could know of, at other servers"
+        title="Last event in its past, per server"
         list={cone.borders.flatMap(({ node, last }) =>
           last < 0 ? [] : [{ event: last, why: `n${node}` }],
         )}
@@ -73,7 +73,7 @@ export function CausesPanel({ scene, at, shown, go, onShow }: Props) {
         go={go}
       />
       <Jumps
-        title="The first events that could know of it, at other servers"
+        title="First event in its future, per server"
         list={cone.borders.flatMap(({ node, first }) =>
           first < 0 ? [] : [{ event: first, why: `n${node}` }],
         )}
@@ -103,7 +103,7 @@ function Jumps({ title, list, scene: { run }, go }: JumpsProps) {
       <ul class="jumps">
         {list.map(({ event, why }) => (
           <li key={`${event} ${why}`}>
-            <EventLink event={event} go={go} /> <EventWords event={run.event(event)} />
+            <EventLink event={event} go={go} /> <EventSummary event={run.event(event)} />
             {why !== '' && <em> {why}</em>}
           </li>
         ))}

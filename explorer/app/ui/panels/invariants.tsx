@@ -1,8 +1,8 @@
-/** The properties that were watched, and what became of them; those that were not, and why. */
+/** The Invariants panel: the result of each enabled invariant, and why others were disabled. */
 import type { InvariantData, RunData } from '../../../data/run-data.ts';
 import { describeUnwatched } from '../../../../record/format/rules.ts';
-import { countText } from '../../model/words.ts';
-import { EventLink } from '../parts/parts.tsx';
+import { countText } from '../../model/text.ts';
+import { EventLink } from '../shared/components.tsx';
 
 export function InvariantsPanel({
   run,
@@ -12,11 +12,13 @@ export function InvariantsPanel({
   readonly go: (at: number) => void;
 }) {
   const { violation } = run;
+  // Opt-in checks are off by default, so listing them would only be noise.
+  const disabled = run.unwatched.filter(({ why }) => why !== 'not-asked-for');
   const sorted = [...run.invariants].sort((a, b) => Number(b.violated) - Number(a.violated));
   return (
     <>
       <h2>
-        Properties <span class="muted">{sorted.length} watched in every event</span>
+        Invariants <span class="muted">{sorted.length} enabled</span>
       </h2>
       <ul class="invariants">
         {sorted.map((invariant) => (
@@ -30,9 +32,7 @@ export function InvariantsPanel({
           </Invariant>
         ))}
       </ul>
-      {run.unwatched.length > 0 && (
-        <p class="muted">Unwatched: {describeUnwatched(run.unwatched)}</p>
-      )}
+      {disabled.length > 0 && <p class="muted">Disabled: {describeUnwatched(disabled)}</p>}
     </>
   );
 }
@@ -51,7 +51,7 @@ function Invariant({
         <span class="sign">{violated ? '✖' : '✓'}</span>
         <b>{name}</b>
         <span class="muted">{kind}</span>
-        <span class="count">{violated ? 'broken' : `held ${countText(evaluations)} times`}</span>
+        <span class="count">{violated ? 'violated' : `held ${countText(evaluations)} times`}</span>
       </p>
       <p>
         {statement} <span class="muted">[{source}]</span>

@@ -1,4 +1,4 @@
-/** The logs of all servers at the cursor, the newest entries at the bottom. */
+/** The Logs panel: the logs of all servers after the selected event, newest entries last. */
 import { useContext, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { RunData } from '../../../data/run-data.ts';
 import {
@@ -9,21 +9,19 @@ import {
   type LogMatrix,
   type MatrixRow,
 } from '../../model/log-matrix.ts';
-import { ROLE_SIGNS } from '../parts/lane-heads.tsx';
-import { Scroller } from '../parts/scroller.tsx';
-import { pixels } from '../parts/pixels.ts';
+import { ROLE_SIGNS, positionText } from '../../model/text.ts';
+import { Scroller, pixels, Hues } from '../shared/components.tsx';
 import { clamp } from '../../model/view.ts';
-import type { Commands } from '../parts/commands.ts';
-import { Hues } from '../parts/parts.tsx';
+import type { Commands } from '../shared/commands.ts';
 
 const HEIGHT = 24;
 
 interface Props {
   readonly run: RunData;
   readonly at: number;
-  /** The server in focus; 0: none. */
+  /** The server in focus, or 0. */
   readonly server: number;
-  /** The index to open at; 0: the end. */
+  /** The index to scroll to, or 0 for the end. */
   readonly index: number;
   readonly commands: Commands;
 }
@@ -32,10 +30,10 @@ export function LogsPanel({ run, at, server, index, commands }: Props) {
   const matrix = useMemo(() => logMatrix(run, at), [run, at]);
   const [top, setTop] = useState(0);
   const [height, setHeight] = useState(0);
-  // One row more than there are entries: that is where what comes next will be.
+  // The extra row is for the nextIndex marker.
   const count = Math.max(0, matrix.last - matrix.first + 2);
   const end = Math.max(0, count * HEIGHT - height);
-  // The end of the logs is what most events are about.
+  // Most events concern the end of the logs.
   const aim =
     index === 0
       ? end
@@ -62,10 +60,10 @@ export function LogsPanel({ run, at, server, index, commands }: Props) {
     <>
       <div class="log-bar">
         <p>
-          {disputed > 0 && <b class="broken">The conflict is about index {disputed}. </b>}
+          {disputed > 0 && <b class="broken">The conflict is at index {disputed}. </b>}
           {disagree > 0
-            ? `Entries differ from ${disagree} on.`
-            : disputed === 0 && 'No two entries differ here.'}
+            ? `The logs diverge at index ${disagree}.`
+            : disputed === 0 && 'The logs agree.'}
         </p>
         {disagree > 0 && (
           <div class="switch">
@@ -93,7 +91,7 @@ export function LogsPanel({ run, at, server, index, commands }: Props) {
       <div
         class={run.servers > 5 ? 'logs many' : 'logs'}
         role="table"
-        aria-label={`Logs at position ${at}`}
+        aria-label={`Logs ${positionText(at)}`}
         aria-rowcount={count + 1}
       >
         <Head matrix={matrix} server={server} />
@@ -142,7 +140,7 @@ function Head({
 interface RowProps {
   readonly row: MatrixRow;
   readonly matrix: LogMatrix;
-  /** Further classes, each after a space. */
+  /** Extra CSS classes, each with a leading space. */
   readonly mark: string;
   readonly y: number;
   readonly server: number;
@@ -191,7 +189,7 @@ function Row({ row: { index, cells, differs }, matrix: { servers }, mark, y, ser
 function cellText({ kind, term, command, committed, isMatch, isNext }: Cell, id: number): string {
   const words =
     kind === 'none'
-      ? [`n${id} has nothing here`]
+      ? [`n${id} has no entry`]
       : [
           `n${id}: ${term > 0 ? `term ${term}, ` : ''}${command}`,
           committed ? 'committed' : 'not committed',
@@ -204,12 +202,12 @@ function cellText({ kind, term, command, committed, isMatch, isNext }: Cell, id:
 function Legend({ leader }: { readonly leader: number }) {
   return (
     <p class="legend muted">
-      <span class="sample committed" /> committed <span class="sample uncommitted" /> not yet{' '}
+      <span class="sample committed" /> committed <span class="sample uncommitted" /> uncommitted{' '}
       <span class="sample snapshot" /> in a snapshot <b>≠</b> servers disagree
       {leader > 0 && (
         <>
           {' '}
-          <b>◂</b>&nbsp;match, <b>▹</b>&nbsp;next index, as n{leader} has them
+          <b>◂</b>&nbsp;match, <b>▹</b>&nbsp;next index, according to n{leader}
         </>
       )}
     </p>

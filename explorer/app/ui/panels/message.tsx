@@ -1,26 +1,28 @@
-/** What arrived in the selected event, what left in it, and the message that is followed, if that is another one. */
+/**
+ * The Message panel: the messages received and sent in the selected event, and the followed one.
+ */
 import type { MessageData, RunData } from '../../../data/run-data.ts';
 import { isReply } from '../../../../record/replies.ts';
 import { formatMicros } from '../../../../record/format/format.ts';
-import { fateText } from '../../model/words.ts';
-import { EventLink, Term } from '../parts/parts.tsx';
+import { deliveryText } from '../../model/text.ts';
+import { EventLink, Term } from '../shared/components.tsx';
 
 interface Props {
   readonly run: RunData;
   readonly at: number;
-  /** The message that is followed; -1: none. */
+  /** The followed message, or -1. */
   readonly followed: number;
   readonly go: (at: number) => void;
   readonly onMessage: (message: number) => void;
 }
 
-const MOST = 40;
+const MAX_SENT = 40;
 
 export function MessagePanel({ run, at, followed, go, onMessage }: Props) {
   const event = at === 0 ? null : run.event(at - 1);
   const arrived = event?.message ?? -1;
   const first = event?.firstSent ?? 0;
-  const sent = run.messages.slice(first, Math.min(event?.endSent ?? 0, first + MOST));
+  const sent = run.messages.slice(first, Math.min(event?.endSent ?? 0, first + MAX_SENT));
   const elsewhere =
     followed >= 0 && followed !== arrived && !sent.some(({ number }) => number === followed);
   const cards = { run, go, onMessage, followed };
@@ -32,14 +34,14 @@ export function MessagePanel({ run, at, followed, go, onMessage }: Props) {
           <Card {...cards} message={run.messages[followed]!} open />
         </>
       )}
-      <h2>Arrived</h2>
+      <h2>Received</h2>
       {arrived < 0 ? (
-        <p class="muted">No message arrived here.</p>
+        <p class="muted">This event received no message.</p>
       ) : (
         <Card {...cards} message={run.messages[arrived]!} open />
       )}
       <h2>Sent {sent.length > 0 && <span class="muted">{(event?.endSent ?? 0) - first}</span>}</h2>
-      {sent.length === 0 && <p class="muted">No message left here.</p>}
+      {sent.length === 0 && <p class="muted">This event sent no message.</p>}
       {sent.map((message) => (
         <Card
           {...cards}
@@ -83,7 +85,7 @@ function Card({ run, message, open, followed, go, onMessage }: CardProps) {
             aria-pressed={number === followed}
             onClick={() => onMessage(number)}
           >
-            {number === followed ? 'followed' : 'follow it'}
+            {number === followed ? 'followed' : 'follow'}
           </button>
         </dd>
         <dt>sent</dt>
@@ -96,12 +98,12 @@ function Card({ run, message, open, followed, go, onMessage }: CardProps) {
           {arrivals.map((event, i) => (
             <span key={event}>
               {i > 0 && ', '}
-              <EventLink event={event} go={go} /> {timeOf(run, event)}
+              <EventLink event={event} go={go} /> {timeText(run, event)}
             </span>
           ))}
         </dd>
-        <dt>fate</dt>
-        <dd>{fateText(run, message)}</dd>
+        <dt>outcome</dt>
+        <dd>{deliveryText(run, message)}</dd>
       </dl>
       <pre tabIndex={0} aria-label="Fields of the message">
         {body}
@@ -110,7 +112,7 @@ function Card({ run, message, open, followed, go, onMessage }: CardProps) {
   );
 }
 
-function timeOf({ times, timedFrom }: RunData, event: number): string {
+function timeText({ times, timedFrom }: RunData, event: number): string {
   return event < timedFrom ? '' : formatMicros(times[event]!);
 }
 
@@ -123,11 +125,11 @@ function Sending({
   readonly sentIn: number;
   readonly go: (at: number) => void;
 }) {
-  if (sentIn < 0) return <>as the run began</>;
-  if (sentIn >= run.length) return <>in the last event, which was not completed</>;
+  if (sentIn < 0) return <>at start-up</>;
+  if (sentIn >= run.length) return <>in the last event, which did not complete</>;
   return (
     <>
-      <EventLink event={sentIn} go={go} /> {timeOf(run, sentIn)}
+      <EventLink event={sentIn} go={go} /> {timeText(run, sentIn)}
     </>
   );
 }

@@ -1,14 +1,13 @@
-/** What the selected event changed, then the cluster and the whole server as they are after it. */
-import type { EventData, RunData } from '../../../data/run-data.ts';
-import { Changes } from './changes.tsx';
-import { Cluster } from './cluster.tsx';
-import { whenText, whoText } from '../../model/words.ts';
-import { ServerCard } from './server-card.tsx';
+/** The State panel: what the selected event changed, and the state of the servers after it. */
+import { describeConfiguration } from '../../../../sim/node/clients.ts';
+import type { EventData, RunData, ChangeData, ServerData } from '../../../data/run-data.ts';
+import { whenText, whoText, counted, positionText, ROLE_SIGNS } from '../../model/text.ts';
+import { Term } from '../shared/components.tsx';
 
 interface Props {
   readonly run: RunData;
   readonly at: number;
-  /** The server in focus; 0: none. */
+  /** The server in focus, or 0. */
   readonly server: number;
 }
 
@@ -19,7 +18,7 @@ export function StatePanel({ run, at, server }: Props) {
   touched.sort((a, b) => Number(b === server) - Number(a === server) || a - b);
   return (
     <>
-      <Alarm run={run} at={at} />
+      <ViolationNotice run={run} at={at} />
       {at > 0 && <Sentence event={run.event(at - 1)} />}
       {touched.map((node) => (
         <Changes
@@ -36,15 +35,21 @@ export function StatePanel({ run, at, server }: Props) {
   );
 }
 
-/** What the selected event broke; of a step that was not completed, the event before it tells. */
-function Alarm({ run: { violation, length }, at }: { readonly run: RunData; readonly at: number }) {
+/** Reports the violation at its event or, if that event did not complete, at the one before. */
+function ViolationNotice({
+  run: { violation, length },
+  at,
+}: {
+  readonly run: RunData;
+  readonly at: number;
+}) {
   if (violation === null || at !== Math.min(length, violation.at + 1)) return null;
   const what =
     violation.at < length
-      ? 'This breaks'
+      ? 'This event violates'
       : violation.kind === 'liveness'
-        ? 'The run as a whole breaks'
-        : 'The next step was not completed and breaks';
+        ? 'The run as a whole violates'
+        : 'The next event did not complete, and violates';
   return (
     <p class="alarm">
       ✖ {what} {violation.property}: {violation.message}
@@ -52,7 +57,7 @@ function Alarm({ run: { violation, length }, at }: { readonly run: RunData; read
   );
 }
 
-/** The event in words, all of them. */
+/** Describes the event in full. */
 function Sentence({ event }: { readonly event: EventData }) {
   return (
     <div class="sentence">
@@ -69,7 +74,7 @@ function Sentence({ event }: { readonly event: EventData }) {
   );
 }
 
-/** What is wrong with the world at the moment. */
+/** Lists the active faults. */
 function Faults({ run: { stretches }, at }: { readonly run: RunData; readonly at: number }) {
   const faults = stretches.filter(
     ({ kind, from, to }) => kind === 'fault' && from < at && at <= to,
@@ -77,7 +82,7 @@ function Faults({ run: { stretches }, at }: { readonly run: RunData; readonly at
   if (faults.length === 0) return null;
   return (
     <>
-      <h2>Faults in effect</h2>
+      <h2>Active faults</h2>
       <ul>
         {faults.map(({ from, text }) => (
           <li key={`${from} ${text}`}>
@@ -86,5 +91,201 @@ function Faults({ run: { stretches }, at }: { readonly run: RunData; readonly at
         ))}
       </ul>
     </>
+  );
+}
+
+const INTERNAL_PATH = /^(state|progress|incarnation)(\.|$)/;
+const SERVERS = new Set(['votedFor', 'leader']);
+
+/** Lists an event's changes at one server. Implementation-specific state is collapsed. */
+function Changes({
+  node,
+  changes,
+}: {
+  readonly node: number;
+  readonly changes: readonly ChangeData[];
+}) {
+  const plain = changes.filter(({ path }) => !INTERNAL_PATH.test(path));
+  const own = changes.filter(({ path }) => INTERNAL_PATH.test(path));
+  return (
+    <>
+      <h2>Changed at n{node}</h2>
+      {plain.length > 0 && <Table changes={plain} />}
+      {own.length > 0 && (
+        <details class="bookkeeping" open={plain.length === 0 && own.length <= 3}>
+          <summary>{counted(own.length, 'change')} to internal state</summary>
+          <Table changes={own} />
+        </details>
+      )}
+    </>
+  );
+}
+
+function Table({ changes }: { readonly changes: readonly ChangeData[] }) {
+  return (
+    <table class="changes">
+      <tbody>
+        {changes.map(({ path, before, after }) => (
+          <tr key={path}>
+            <th scope="row">{path}</th>
+            <td class="values">
+              <span class="muted">{before === null ? 'new: ' : `${shown(path, before)} → `}</span>
+              <b>{after === null ? 'removed' : shown(path, after)}</b>
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function shown(path: string, value: string): string {
+  if (!SERVERS.has(path)) return value;
+  return value === '0' ? 'none' : `n${value}`;
+}
+
+/** Shows all servers at a position, one per row. */
+function Cluster({ run, at }: { readonly run: RunData; readonly at: number }) {
+  const servers = Array.from({ length: run.servers }, (_, i) => run.serverAt(i + 1, at));
+  return (
+    <table class="plain">
+      <caption>The cluster {positionText(at)}</caption>
+      <thead>
+        <tr>
+          {['server', 'term', 'vote', 'last entry', 'commit'].map((title) => (
+            <th key={title} scope="col">
+              {title}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {servers.map(({ id, role, term, votedFor, commitIndex, log }) => (
+          <tr key={id}>
+            <th scope="row">
+              <b>n{id}</b> {role}
+            </th>
+            <td>
+              <Term term={term} />
+            </td>
+            <td>{votedFor === 0 ? '–' : `n${votedFor}`}</td>
+            <td>
+              {log.snapshotIndex + log.entries.length}/
+              {log.entries.at(-1)?.term ?? log.snapshotTerm}
+            </td>
+            <td>{commitIndex}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** Shows the full state of one server. */
+function ServerCard({ server, at }: { readonly server: ServerData; readonly at: number }) {
+  const { id, role, term, votedFor, leader, commitIndex, lastApplied, configuration, log } = server;
+  const lastIndex = log.snapshotIndex + log.entries.length;
+  return (
+    <>
+      <h2>
+        n{id} <span class="muted">{positionText(at)}</span>
+      </h2>
+      <dl class="fields">
+        <dt>role</dt>
+        <dd>
+          {ROLE_SIGNS[role]} {role}
+        </dd>
+        <dt>term</dt>
+        <dd>
+          <Term term={term} />
+        </dd>
+        <dt>voted for</dt>
+        <dd>{named(votedFor)}</dd>
+        <dt>leader</dt>
+        <dd>{named(leader)}</dd>
+        <dt>commit index</dt>
+        <dd>{commitIndex}</dd>
+        <dt>last applied</dt>
+        <dd>{lastApplied}</dd>
+        <dt>snapshot</dt>
+        <dd>
+          {log.snapshotIndex === 0 ? '–' : `up to ${log.snapshotIndex}, t${log.snapshotTerm}`}
+        </dd>
+        <dt>config</dt>
+        <dd>{configuration === null ? '–' : describeConfiguration(configuration)}</dd>
+        <dt>log</dt>
+        <dd>{log.entries.length === 0 ? 'empty' : `${log.snapshotIndex + 1} … ${lastIndex}`}</dd>
+      </dl>
+      <Progress server={server} />
+      <Tail server={server} />
+    </>
+  );
+}
+
+function named(id: number): string {
+  return id === 0 ? '–' : `n${id}`;
+}
+
+/** Shows a leader's replication progress. */
+function Progress({ server: { id, progress } }: { readonly server: ServerData }) {
+  if (progress === null) return null;
+  return (
+    <table class="plain">
+      <caption>Replication progress according to n{id}</caption>
+      <thead>
+        <tr>
+          <th scope="col">server</th>
+          <th scope="col">match</th>
+          <th scope="col">next</th>
+        </tr>
+      </thead>
+      <tbody>
+        {progress.map((each, node) =>
+          each === null || node === 0 ? null : (
+            <tr key={node}>
+              <th scope="row">n{node}</th>
+              <td>{each.matchIndex}</td>
+              <td>{each.nextIndex}</td>
+            </tr>
+          ),
+        )}
+      </tbody>
+    </table>
+  );
+}
+
+const TAIL = 12;
+
+/** Shows the newest entries of a log. The Logs panel has all of them. */
+function Tail({ server: { log, commitIndex } }: { readonly server: ServerData }) {
+  const hidden = Math.max(0, log.entries.length - TAIL);
+  if (log.entries.length === 0) return null;
+  return (
+    <table class="plain">
+      <caption>{hidden === 0 ? 'Log' : `The last ${TAIL} entries of the log`}</caption>
+      <thead>
+        <tr>
+          <th scope="col">index</th>
+          <th scope="col">term</th>
+          <th scope="col">command</th>
+          <th scope="col">committed</th>
+        </tr>
+      </thead>
+      <tbody>
+        {log.entries.slice(hidden).map(({ term, command }, i) => {
+          const index = log.snapshotIndex + 1 + hidden + i;
+          return (
+            <tr key={index}>
+              <th scope="row">{index}</th>
+              <td>
+                <Term term={term} />
+              </td>
+              <td class="command">{command}</td>
+              <td>{index <= commitIndex ? 'yes' : '–'}</td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
   );
 }

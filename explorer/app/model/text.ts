@@ -1,0 +1,87 @@
+/** Text formatting shared across the page. Event descriptions come from record/format. */
+import { formatMicros } from '../../../record/format/format.ts';
+import type { EventData, ServerData, MessageData, RunData } from '../../data/run-data.ts';
+
+/** `148 ms`, `2.31 s`. */
+export function durationText(us: number): string {
+  if (us < 1_000) return `${us} µs`;
+  return us < 1_000_000 ? `${Math.round(us / 1_000)} ms` : `${(us / 1_000_000).toFixed(2)} s`;
+}
+
+/** `1,494`. */
+export function countText(count: number): string {
+  return String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/** `n2 ← n1`. */
+export function whoText({ who, node, from }: EventData): string {
+  return from > 0 ? `n${node} ← n${from}` : who;
+}
+
+/** Names a position by its last event: `after #811`, or `at the start`. */
+export function positionText(at: number): string {
+  return at === 0 ? 'at the start' : `after #${at - 1}`;
+}
+
+/** A symbol for each role, so that roles do not depend on colour alone. */
+export const ROLE_SIGNS: Readonly<Record<ServerData['role'], string>> = {
+  leader: '★',
+  candidate: '◌',
+  follower: '·',
+  down: '✕',
+};
+
+/** `#812 12.153200s`, or only the number if the event is not timed. */
+export function whenText({ number, timeUs, isTimed }: EventData): string {
+  return isTimed ? `#${number} ${formatMicros(timeUs)}` : `#${number}`;
+}
+
+/** `1 event`, `1,494 events`. */
+export function counted(count: number, one: string, many = `${one}s`): string {
+  return `${countText(count)} ${count === 1 ? one : many}`;
+}
+
+/** `#812 12.153200s n2 ← n1 AppendEntries t5 prev 3/4 [4/5] c3: writes 4/5 c1.7 (w9)`. */
+export function sentenceText(event: EventData): string {
+  return `${whenText(event)} ${eventText(event)}`;
+}
+
+/** The same without the number and the time. */
+export function eventText(event: EventData): string {
+  const head = `${whoText(event)} ${event.what}`;
+  return event.outcome.length === 0 ? head : `${head}: ${event.outcome.join('; ')}`;
+}
+
+/** Describes the delivery outcome of a message. */
+export function deliveryText(run: RunData, message: MessageData): string {
+  const { arrivals, outcome, overtaken } = message;
+  const words: string[] = [];
+  switch (outcome) {
+    case 'lost':
+      words.push('lost by the network');
+      break;
+    case 'cut':
+      words.push('cut off by a partition');
+      break;
+    case 'held-back':
+      words.push('held back by the adversary until the end');
+      break;
+    case 'in-flight':
+      words.push('still in flight when the run ended');
+      break;
+    case 'discarded':
+      words.push(`arrived but was discarded in ${eventsText(arrivals)}`);
+      break;
+    case 'delivered':
+      words.push(`arrived in ${eventsText(arrivals)}`);
+  }
+  const note = arrivals.map((number) => run.event(number).note).find((each) => each !== null);
+  if (note !== undefined) words.push(note);
+  if (overtaken) words.push('overtaken by a later one');
+  if (arrivals.length > 1) words.push('duplicated');
+  return words.join(', ');
+}
+
+function eventsText(numbers: readonly number[]): string {
+  return numbers.map((number) => `#${number}`).join(' and ');
+}

@@ -1,0 +1,67 @@
+import { describe, expect, test } from '@jest/globals';
+import { Recording } from '../record/recording.ts';
+import { scenarioNamed } from '../scenarios/index.ts';
+import { writeDown } from '../sim/write-down.ts';
+import { shrink } from '../search/shrink/shrink.ts';
+import { findDecisionEvents, counterexampleLines } from './counterexample.ts';
+import { recordScenario } from './testing.ts';
+import { leading } from '../test/tier.ts';
+
+describe('decisions as events', () => {
+  test.each(
+    leading(
+      [
+        ['portfolio', 1, 2_000],
+        ['portfolio', 2, 2_000],
+        ['chaos', 5, 2_000],
+        ['crashes', 6, 3_000],
+        ['canary', 3, 5_000],
+      ],
+      2,
+    ),
+  )('of %s, seed %d, each decision has its event', (name, seed, maxEvents) => {
+    const recording = recordScenario(name, seed, { maxEvents });
+    const { decisions, events } = recording;
+    const found = findDecisionEvents(recording, decisions);
+    expect(found).toHaveLength(decisions.length);
+    // The recorder's version: each event knows how many decisions preceded it.
+    const expected = decisions.map((_, i) =>
+      events.findLastIndex(({ number }) => recording.decidedAt(number) <= i),
+    );
+    expect(found).toEqual(expected);
+    expect(decisions.some(({ do: what }) => what === 'deliver')).toBe(true);
+  });
+
+  test('the run on the decisions of another has them in its own events', () => {
+    const drawn = recordScenario('canary', 2);
+    const { schedule } = writeDown(drawn.peer, drawn.schedule);
+    const decided = new Recording(drawn.peer, schedule);
+    const found = findDecisionEvents(decided, schedule.decisions!);
+    found.forEach((event, i) => {
+      const decision = schedule.decisions![i]!;
+      const node = decision.do === 'deliver' ? decision.to : decision.node;
+      expect(decided.events[event]!.node).toBe(node);
+    });
+  });
+});
+
+describe('story of a run', () => {
+  const peer = scenarioNamed('canary')!.peer;
+
+  test('none where nothing broke', () => {
+    expect(counterexampleLines(recordScenario('calm', 1, { maxEvents: 200 }))).toEqual([]);
+  });
+
+  test('of a short run, step by step', () => {
+    const { best } = shrink(peer, recordScenario('canary', 2).schedule, 300)!;
+    const recording = new Recording(peer, best.schedule);
+    const story = counterexampleLines(recording);
+    const steps = story.filter(({ step }) => step !== '');
+    expect(steps).toHaveLength(best.decisions.length);
+    for (const { event, node } of steps) expect(recording.events[event]!.node).toBe(node);
+  });
+
+  test('none of a run that is too long to read', () => {
+    expect(counterexampleLines(recordScenario('canary', 3))).toEqual([]);
+  });
+});

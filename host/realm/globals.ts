@@ -1,0 +1,95 @@
+/** Deterministic replacements for the globals `crypto`, `Date` and `process` in a realm. */
+
+interface Ids {
+  getRandomValues<T extends ArrayBufferView | null>(array: T): T;
+  randomUUID(): string;
+}
+
+/**
+ * Creates the subset of `crypto` that packages use for IDs. `word` supplies random numbers from 0
+ * to 2^32 - 1.
+ */
+export function createCrypto(word: () => number): Ids {
+  function getRandomValues<T extends ArrayBufferView | null>(array: T): T {
+    if (array === null) return array;
+    const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
+    for (let i = 0; i < bytes.length; i++) bytes[i] = word() >>> 24;
+    return array;
+  }
+  function randomUUID(): string {
+    const bytes = getRandomValues(new Uint8Array(16));
+    // Version 4, variant 1 (RFC 9562 §5.4).
+    bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+    bytes[8] = (bytes[8]! & 0x3f) | 0x80;
+    const digits = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    const [, a, b, c, d, e] = /(.{8})(.{4})(.{4})(.{4})(.{12})/.exec(digits)!;
+    return [a, b, c, d, e].join('-');
+  }
+  return { getRandomValues, randomUUID };
+}
+
+const PARTS = 'Date Day FullYear Hours Milliseconds Minutes Month Seconds'.split(' ');
+const TEXTS = 'String DateString TimeString LocaleString LocaleDateString LocaleTimeString'.split(
+  ' ',
+);
+
+/** Patches the realm's dates to use UTC, and returns a `Date` constructor on virtual time. */
+export function createDate(nowMs: () => number): DateConstructor {
+  const Native = Date;
+  const members = Native.prototype as unknown as Record<string, unknown>;
+  for (const part of PARTS) {
+    members[`get${part}`] = members[`getUTC${part}`];
+    // There is no setDay.
+    if (part !== 'Day') members[`set${part}`] = members[`setUTC${part}`];
+  }
+  for (const text of TEXTS) members[`to${text}`] = members['toUTCString'];
+  members['getTimezoneOffset'] = () => 0;
+  return new Proxy(Native, {
+    construct(target, args: number[]) {
+      const [year, month, ...rest] = args;
+      if (month !== undefined) return new target(Native.UTC(year!, month, ...rest));
+      return new target(args.length === 0 ? nowMs() : year!);
+    },
+    apply: () => new Native(nowMs()).toString(),
+    get: (target, key) => (key === 'now' ? nowMs : (Reflect.get(target, key) as unknown)),
+  });
+}
+
+type Callback = (...args: unknown[]) => unknown;
+
+const unsupported = (name: string) => (): never => {
+  throw new Error(`process.${name} was called; to end this server, throw an error`);
+};
+
+/**
+ * Creates the subset of Node's `process` that a simulated server can have. `soon` schedules a
+ * microtask.
+ */
+export function createProcess(nowMs: () => number, soon: (run: () => unknown) => void): object {
+  const hrtime = (): [number, number] => [
+    Math.floor(nowMs() / 1_000),
+    Math.round((nowMs() % 1_000) * 1e6),
+  ];
+  // A simulated server never receives signals or exit events.
+  const listen = (): object => process;
+  const process: object = {
+    env: {},
+    argv: [],
+    pid: 1,
+    platform: '',
+    version: '',
+    versions: {},
+    cwd: () => '/',
+    uptime: () => nowMs() / 1_000,
+    hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.round(nowMs() * 1e6)) }),
+    nextTick: (run: Callback, ...args: unknown[]) => soon(() => run(...args)),
+    on: listen,
+    once: listen,
+    off: listen,
+    removeListener: listen,
+    exit: unsupported('exit'),
+    abort: unsupported('abort'),
+    kill: unsupported('kill'),
+  };
+  return process;
+}
