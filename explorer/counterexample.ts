@@ -49,7 +49,9 @@ export function counterexampleLines<S, M extends PeerMessage>(
     };
   });
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
-  return [...steps, ...remarks(heal, healingWords(story)), ...remarks(-1, summaryOf(story))];
+  // The legend of the arrows applies only to the terminal's layout.
+  const summary = summaryOf(story).filter((text) => !text.includes('(->N)'));
+  return [...steps, ...remarks(heal, healingWords(story)), ...remarks(-1, summary)];
 }
 
 function remarks(event: number, texts: readonly string[]): StoryLine[] {

@@ -6,7 +6,7 @@ import { conflictOf } from '../record/cause/conflict.ts';
 import { joinEvents } from '../record/lines/joined.ts';
 import { cameOf, reasonOf, subjectOf } from '../record/format/events.ts';
 import { changesOf, type Change } from '../record/changes.ts';
-import { answersIn } from '../record/replies.ts';
+import { answersIn, isReply } from '../record/replies.ts';
 import { labelWords } from '../record/format/changes.ts';
 import { downtimesOf, faultsOf } from '../record/faults-in-time.ts';
 import { describeStretch } from '../record/format/notes.ts';
@@ -156,7 +156,10 @@ function labelData(change: Change): LabelData[] {
 }
 
 function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recording<S, M>): void {
-  const { messages } = recording;
+  const { messages, peer } = recording;
+  const meanings = new Map(peer.messageKinds.map((kind, i) => [kind, peer.meanings[i]]));
+  const kinds = [...new Set(messages.map(({ kind }) => kind))];
+  const replies = new Set(kinds.filter((kind) => isReply(kind, meanings.get(kind))));
   const fates = fatesOf(recording);
   packer.numbers(messages.map(({ from }) => from));
   packer.numbers(messages.map(({ to }) => to));
@@ -166,6 +169,7 @@ function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recor
   packer.texts(messages.map(({ fate }) => fate));
   packer.texts(fates.map(({ outcome }) => outcome));
   packer.numbers(fates.map(({ overtaken }) => (overtaken ? 1 : 0)));
+  packer.numbers(messages.map(({ kind }) => (replies.has(kind) ? 1 : 0)));
   packer.numbers(answersIn(recording));
   packer.texts(messages.map(({ message }) => shorten(formatJson(message, 2), BODY_LENGTH)));
 }

@@ -132,6 +132,7 @@ function fakeMessage(message: Partial<MessageData>, number: number): MessageData
     arrivals: [],
     outcome: 'delivered',
     overtaken: false,
+    isReply: message.kind?.endsWith('Reply') ?? false,
     answer: 0,
     body: '{}',
     ...message,

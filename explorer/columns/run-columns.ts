@@ -90,6 +90,7 @@ export class MessageColumns {
   readonly fates: TextColumn;
   readonly outcomes: TextColumn;
   readonly overtaken: Float64Array;
+  readonly replies: Float64Array;
   readonly answers: Float64Array;
   readonly bodies: TextColumn;
   /** The event in which each message was sent. */
@@ -108,6 +109,7 @@ export class MessageColumns {
     this.fates = unpacker.texts();
     this.outcomes = unpacker.texts();
     this.overtaken = unpacker.numbers();
+    this.replies = unpacker.numbers();
     this.answers = unpacker.numbers();
     this.bodies = unpacker.texts();
     this.events = events;
@@ -201,6 +203,10 @@ export class PackedMessage implements MessageData {
 
   get overtaken(): boolean {
     return this.#columns.overtaken[this.number] === 1;
+  }
+
+  get isReply(): boolean {
+    return this.#columns.replies[this.number] === 1;
   }
 
   get answer(): MessageData['answer'] {

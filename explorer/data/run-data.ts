@@ -58,6 +58,8 @@ export interface MessageData {
   readonly outcome: 'delivered' | 'discarded' | 'lost' | 'cut' | 'held-back' | 'in-flight';
   /** Whether a later message of its link arrived before it. */
   readonly overtaken: boolean;
+  /** Whether it answers another message, according to the peer's `kinds` or else its name. */
+  readonly isReply: boolean;
   /** 1 if its claims show a positive reply, -1 if they show a negative one, otherwise 0. */
   readonly answer: 1 | 0 | -1;
   /** Its fields as indented JSON. */
@@ -207,7 +209,7 @@ export interface RunData {
 }
 
 /** The version of the payload format. A page only reads payloads of its own version. */
-export const PAYLOAD_VERSION = 3;
+export const PAYLOAD_VERSION = 4;
 
 /** The JSON header of a payload. */
 export type RunHeader = Pick<

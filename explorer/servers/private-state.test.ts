@@ -95,7 +95,7 @@ describe('own changes', () => {
     expect(many).toHaveLength(41);
     expect(many.at(-1)).toBe('state: null -> "(and 60 more changes)"');
     expect(changes(of(10_000, 1), of(10_000, 2)).at(-1)).toBe(
-      'state: null -> "(the rest was not looked at)"',
+      'state: null -> "(the rest was not compared)"',
     );
   });
 

@@ -76,7 +76,10 @@ test('a page takes a WebAssembly peer along', () => {
 nightlyTest.each(HOSTS)('$host: its failure is one on every Node, and opens', (subject) => {
   const { host, peer, property } = subject;
   const folder = join(user.folder, host);
-  const file = join('failures', readdirSync(join(folder, 'failures'))[0]!);
+  const file = join(
+    'failures',
+    readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))!,
+  );
   const broken = expect.stringContaining(`VIOLATION of ${property}`);
 
   for (const major of ['20', '22', '24']) {

@@ -2,9 +2,9 @@
 import { eventShapes } from './event-shapes.ts';
 import { backdropShapes, laneShapes, rulerShapes } from './lane-shapes.ts';
 import { messageShapes, isLateCount } from './message-shapes.ts';
-import { LabelSpace, type LineShape, type Shape } from './shapes.ts';
 import { relationTo } from './relation.ts';
 import { laneX, type Emphasis, type Scene, type Viewport } from './scene.ts';
+import { LabelSpace, type LineShape, type Shape } from './shapes.ts';
 
 export function diagramShapes(scene: Scene, window: Viewport, emphasis: Emphasis): Shape[] {
   const relate = relationTo(scene.run, emphasis.event, emphasis.causes);

@@ -1,9 +1,9 @@
 /** The legend of the diagram and the overview. Samples use the diagram's own drawing code. */
-import { bandShape, labelShape, type Ink, type Shape } from './shapes.ts';
 import type { Span } from '../model/lanes.ts';
 import { eventMark } from './event-shapes.ts';
 import { spanShape, pinShapes } from './lane-shapes.ts';
 import { stubShapes, segmentShapes, type DrawnMessage } from './message-shapes.ts';
+import { bandShape, labelShape, type Ink, type Shape } from './shapes.ts';
 
 /** The size of a sample in pixels. */
 export const SAMPLE = { width: 56, height: 22 };
@@ -11,7 +11,7 @@ const [x, y] = [SAMPLE.width / 2, SAMPLE.height / 2];
 const BLUE = 5;
 const REQUEST: DrawnMessage = {
   number: 0,
-  kind: 'RequestVote',
+  isReply: false,
   outcome: 'delivered',
   overtaken: false,
 };
@@ -57,7 +57,7 @@ export const LEGEND: Readonly<Record<string, readonly (readonly [Shape[], string
   ],
   Messages: [
     [arrow({}), 'a request'],
-    [arrow({ kind: 'RequestVoteReply' }), 'a reply; + is positive, − negative'],
+    [arrow({ isReply: true }), 'a reply; + is positive, − negative'],
     [arrow({ outcome: 'lost' }), 'lost, cut off or held back; at a lane: discarded'],
     [arrow({ outcome: 'in-flight' }), 'still in flight when the run ends'],
     [arrow({}, BLUE, true), 'a duplicate'],

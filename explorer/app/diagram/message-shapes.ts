@@ -1,5 +1,4 @@
 /** Draws the messages of a viewport: their lines, delivery outcomes and labels. */
-import { isReply } from '../../../record/replies.ts';
 import type { MessageData } from '../../data/run-data.ts';
 import { MIN_MARK_PITCH, MIN_TEXT_PITCH, ROW } from '../model/rows.ts';
 import { DIM, inkOfRelation, relationOfMessage, type Relation } from './relation.ts';
@@ -123,7 +122,7 @@ export function stubShapes(
 }
 
 /** The fields that determine how a message is drawn. */
-export type DrawnMessage = Pick<MessageData, 'outcome' | 'kind' | 'number' | 'overtaken'>;
+export type DrawnMessage = Pick<MessageData, 'outcome' | 'isReply' | 'number' | 'overtaken'>;
 
 interface Style {
   readonly ink: Ink;
@@ -162,7 +161,7 @@ export function segmentShapes(
   style: Style,
   repeated: boolean,
 ): Shape[] {
-  const { outcome, kind, number, overtaken } = message;
+  const { outcome, isReply, number, overtaken } = message;
   const { ink, alpha, width, rank } = style;
   const stopped = outcome === 'lost' || outcome === 'cut' || outcome === 'held-back';
   const line: LineShape = {
@@ -180,8 +179,7 @@ export function segmentShapes(
   if (outcome !== 'delivered') {
     return [line, { kind: 'mark', x, y, form: 'cross', size: 4, ink: 'dropped', alpha }];
   }
-  const hollow = isReply(kind);
-  return [line, { kind: 'head', x, y, dx: x - x1, dy: y - y1, ink, hollow, alpha }];
+  return [line, { kind: 'head', x, y, dx: x - x1, dy: y - y1, ink, hollow: isReply, alpha }];
 }
 
 interface Segment {

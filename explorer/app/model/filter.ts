@@ -5,9 +5,9 @@
  * (`type:AppendEntries`, `node:n2`, `from:n1`, `kind:timer`, `msg:77`, `term:3`), or a comparison
  * with a server's state (`n2.term>=3`). A leading minus negates a term.
  */
-import { parsePredicate, type Predicate } from '../../../record/predicates/predicate.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { SURROUNDINGS, valueAt } from '../../../record/paths.ts';
+import { parsePredicate, type Predicate } from '../../../record/predicates/predicate.ts';
 import type { EventData, RunData } from '../../data/run-data.ts';
 import { toServer } from '../../data/shown-server.ts';
 import { sentenceText } from './text.ts';

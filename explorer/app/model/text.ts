@@ -36,11 +36,6 @@ export function whenText({ number, timeUs, isTimed }: EventData): string {
   return isTimed ? `#${number} ${formatMicros(timeUs)}` : `#${number}`;
 }
 
-/** `1 event`, `1,494 events`. */
-export function counted(count: number, one: string, many = `${one}s`): string {
-  return `${countText(count)} ${count === 1 ? one : many}`;
-}
-
 /** `#812 12.153200s n2 ← n1 AppendEntries t5 prev 3/4 [4/5] c3: writes 4/5 c1.7 (w9)`. */
 export function sentenceText(event: EventData): string {
   return `${whenText(event)} ${eventText(event)}`;

@@ -3,6 +3,7 @@
  * available as text, in the list and the panels.
  */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { plural } from '../../../record/format/format.ts';
 import type { ServerData } from '../../data/run-data.ts';
 import { diagramShapes, hitAt, type Hit } from '../diagram/diagram-shapes.ts';
 import { paint } from '../diagram/paint.ts';
@@ -10,14 +11,7 @@ import { hasRuler, laneSpacing, laneX, type Scene } from '../diagram/scene.ts';
 import { THEMES, type ThemeName } from '../model/colours.ts';
 import { membershipOf } from '../model/lanes.ts';
 import { rangeStats } from '../model/summary.ts';
-import {
-  deliveryText,
-  sentenceText,
-  ROLE_SIGNS,
-  countText,
-  counted,
-  durationText,
-} from '../model/text.ts';
+import { deliveryText, sentenceText, ROLE_SIGNS, countText, durationText } from '../model/text.ts';
 import type { View, Range } from '../model/view.ts';
 import type { Camera } from './shared/camera.ts';
 import type { Commands } from './shared/commands.ts';
@@ -277,8 +271,8 @@ function rangeText({ run, lanes }: Scene, range: Range): string {
   return [
     `#${range[0]} to #${range[1]}`,
     ...(durationUs === null ? [] : [durationText(durationUs)]),
-    `${counted(sent, 'message')}, ${countText(lost)} undelivered`,
-    counted(leaders.length, 'new leader'),
-    counted(crashes, 'crash', 'crashes'),
+    `${plural(sent, 'message')}, ${countText(lost)} undelivered`,
+    plural(leaders.length, 'new leader'),
+    plural(crashes, 'crash', 'crashes'),
   ].join(' · ');
 }

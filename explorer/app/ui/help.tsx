@@ -1,11 +1,11 @@
 /** The help dialog: legend, keys, filter syntax and notation. */
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { FIELDS } from '../model/filter.ts';
-import { BINDINGS } from '../model/keyboard.ts';
+import { LEGEND, SAMPLE } from '../diagram/legend.ts';
 import { paint } from '../diagram/paint.ts';
 import type { Shape } from '../diagram/shapes.ts';
-import { LEGEND, SAMPLE } from '../diagram/legend.ts';
 import { THEMES, type ThemeName } from '../model/colours.ts';
+import { FIELDS } from '../model/filter.ts';
+import { BINDINGS } from '../model/keyboard.ts';
 import { pixels } from './shared/components.tsx';
 
 interface Props {

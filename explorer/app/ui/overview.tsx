@@ -1,13 +1,13 @@
 /** The overview of the whole run, which also acts as a slider. */
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import { THEMES, type ThemeName } from '../model/colours.ts';
 import { overviewShapes, Strip, stripHeight, windowOnStrip } from '../diagram/overview-shapes.ts';
 import { paint } from '../diagram/paint.ts';
 import type { Scene } from '../diagram/scene.ts';
-import type { Camera } from './shared/camera.ts';
-import { useSize } from './shared/hooks.ts';
-import { pixels } from './shared/components.tsx';
+import { THEMES, type ThemeName } from '../model/colours.ts';
 import { positionText } from '../model/text.ts';
+import type { Camera } from './shared/camera.ts';
+import { pixels } from './shared/components.tsx';
+import { useSize } from './shared/hooks.ts';
 
 interface Props {
   readonly scene: Scene;

@@ -3,14 +3,15 @@
  */
 import type { RefObject } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { plural } from '../../../record/format/format.ts';
 import type { RunData } from '../../data/run-data.ts';
 import type { ThemeName } from '../model/colours.ts';
-import { parseGoTo } from '../model/moves.ts';
-import { counted, positionText } from '../model/text.ts';
-import { CopyButton } from './shared/components.tsx';
 import type { Replay } from '../model/engine-client.ts';
-import type { Commands } from './shared/commands.ts';
+import { parseGoTo } from '../model/moves.ts';
+import { positionText } from '../model/text.ts';
 import { START } from '../model/view.ts';
+import type { Commands } from './shared/commands.ts';
+import { CopyButton } from './shared/components.tsx';
 
 interface Props {
   readonly run: RunData;
@@ -72,7 +73,7 @@ export function TopBar({ run, replay, at, theme, place, go, commands }: Props) {
       </div>
       <span class="spring" />
       <span class="fact muted">
-        {counted(run.servers, 'server')}, peer {run.peer}, hash <code>{run.hash.slice(0, 8)}</code>
+        {plural(run.servers, 'server')}, peer {run.peer}, hash <code>{run.hash.slice(0, 8)}</code>
       </span>
       <button type="button" class="button" popovertarget="copy">
         Copy…

@@ -1,7 +1,7 @@
 /** The list of branches, and the event-by-event comparison of a branch with its parent. */
 import { useState } from 'preact/hooks';
+import { plural } from '../../../../record/format/format.ts';
 import type { RunData } from '../../../data/run-data.ts';
-import { counted } from '../../model/text.ts';
 import { branchTitle, type Branches, type Branch, type Origin } from '../shared/branches.ts';
 import { EventSummary, Verdict, pixels, Scroller } from '../shared/components.tsx';
 
@@ -68,7 +68,7 @@ export function outcomeText(
   const rest =
     skipped === 0
       ? ''
-      : ` ${counted(skipped, 'later decision was', 'later decisions were')} no longer possible.`;
+      : ` ${plural(skipped, 'later decision was', 'later decisions were')} no longer possible.`;
   if (violation !== null) {
     return `${before?.property === violation.property ? 'Still' : 'Now'} violated: ${violation.message}${rest}`;
   }
@@ -144,7 +144,7 @@ function Head({ of }: { readonly of: Branch }) {
   return (
     <p>
       <b>{branchTitle(of)}</b> <Verdict run={of.scene.run} />{' '}
-      <span class="muted">{counted(of.scene.run.length, 'event')}</span>
+      <span class="muted">{plural(of.scene.run.length, 'event')}</span>
     </p>
   );
 }

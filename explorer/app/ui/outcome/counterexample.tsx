@@ -4,10 +4,10 @@
  */
 import { useContext, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Conflict, Side } from '../../../../record/cause/conflict.ts';
+import { plural } from '../../../../record/format/format.ts';
 import type { ServerData } from '../../../data/run-data.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { outlineViolation } from '../../model/summary.ts';
-import { counted } from '../../model/text.ts';
 import { EventLink, EventSummary, Hues, Pin, Term } from '../shared/components.tsx';
 
 /** A fact longer than this many characters is styled as a paragraph rather than a heading. */
@@ -166,7 +166,7 @@ export function Steps({ scene: { run, landmarks, pins }, at, go }: StepsProps) {
         Steps{' '}
         <span class="muted">
           {isWhole
-            ? counted(lines.filter(({ step }) => step !== '').length, 'step')
+            ? plural(lines.filter(({ step }) => step !== '').length, 'step')
             : 'key events only'}
         </span>
       </h3>
@@ -181,11 +181,12 @@ export function Steps({ scene: { run, landmarks, pins }, at, go }: StepsProps) {
               <button type="button" aria-current={i === current} onClick={() => go(event + 1)}>
                 <span class="number">
                   <Pin sign={pins.get(event)} />#{event}
+                  {/* Only the marks: the step's own number would be a second number for the event. */}
+                  {step.replace(/^\d+/, '')}
                 </span>
                 <span class="text">
                   {node > 0 && <b>n{node}</b>} {text}
                 </span>
-                {step !== '' && <span class="muted step-label">step {step}</span>}
                 <span class="after muted">{state}</span>
               </button>
             )}

@@ -3,10 +3,11 @@
  * passing run, or the comparison of a branch with its parent.
  */
 import { useEffect, useState, useMemo } from 'preact/hooks';
+import { plural } from '../../../../record/format/format.ts';
 import type { RunData } from '../../../data/run-data.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { rangeStats } from '../../model/summary.ts';
-import { countText, counted, durationText } from '../../model/text.ts';
+import { countText, durationText } from '../../model/text.ts';
 import { causePosition, violationPosition } from '../../model/view.ts';
 import type { Branches } from '../shared/branches.ts';
 import type { Commands } from '../shared/commands.ts';
@@ -117,7 +118,7 @@ const MAX_LEADERS = 12;
 /** States how thoroughly a passing run was checked. */
 function checksText({ invariants, length }: RunData): string {
   const checks = invariants.reduce((sum, { evaluations }) => sum + evaluations, 0);
-  return `${counted(invariants.length, 'invariant')} held over ${counted(length, 'event')} (${counted(checks, 'check')}).`;
+  return `${plural(invariants.length, 'invariant')} held over ${plural(length, 'event')} (${plural(checks, 'check')}).`;
 }
 
 /** Statistics of a passing run. A pass means little unless the run exercised the cluster. */

@@ -1,5 +1,6 @@
 /** The Causes panel: links to the causal past and future of the selected event. */
 import { useMemo } from 'preact/hooks';
+import type { Scene } from '../../diagram/scene.ts';
 import {
   causalCone,
   directCauses,
@@ -7,7 +8,6 @@ import {
   latestInPast,
   type Cause,
 } from '../../model/causes.ts';
-import type { Scene } from '../../diagram/scene.ts';
 import { countText } from '../../model/text.ts';
 import { EventLink, EventSummary } from '../shared/components.tsx';
 

@@ -1,6 +1,6 @@
 /** The Invariants panel: the result of each enabled invariant, and why others were disabled. */
-import type { InvariantData, RunData } from '../../../data/run-data.ts';
 import { describeUnwatched } from '../../../../record/format/rules.ts';
+import type { InvariantData, RunData } from '../../../data/run-data.ts';
 import { countText } from '../../model/text.ts';
 import { EventLink } from '../shared/components.tsx';
 
@@ -12,8 +12,7 @@ export function InvariantsPanel({
   readonly go: (at: number) => void;
 }) {
   const { violation } = run;
-  // Opt-in checks are off by default, so listing them would only be noise.
-  const disabled = run.unwatched.filter(({ why }) => why !== 'not-asked-for');
+  const disabled = describeUnwatched(run.unwatched);
   const sorted = [...run.invariants].sort((a, b) => Number(b.violated) - Number(a.violated));
   return (
     <>
@@ -32,7 +31,7 @@ export function InvariantsPanel({
           </Invariant>
         ))}
       </ul>
-      {disabled.length > 0 && <p class="muted">Disabled: {describeUnwatched(disabled)}</p>}
+      {disabled !== '' && <p class="muted">Disabled: {disabled}</p>}
     </>
   );
 }

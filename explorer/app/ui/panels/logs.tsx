@@ -10,9 +10,9 @@ import {
   type MatrixRow,
 } from '../../model/log-matrix.ts';
 import { ROLE_SIGNS, positionText } from '../../model/text.ts';
-import { Scroller, pixels, Hues } from '../shared/components.tsx';
 import { clamp } from '../../model/view.ts';
 import type { Commands } from '../shared/commands.ts';
+import { Scroller, pixels, Hues } from '../shared/components.tsx';
 
 const HEIGHT = 24;
 

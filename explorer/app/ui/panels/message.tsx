@@ -1,9 +1,8 @@
 /**
  * The Message panel: the messages received and sent in the selected event, and the followed one.
  */
-import type { MessageData, RunData } from '../../../data/run-data.ts';
-import { isReply } from '../../../../record/replies.ts';
 import { formatMicros } from '../../../../record/format/format.ts';
+import type { MessageData, RunData } from '../../../data/run-data.ts';
 import { deliveryText } from '../../model/text.ts';
 import { EventLink, Term } from '../shared/components.tsx';
 
@@ -64,13 +63,13 @@ interface CardProps {
 }
 
 function Card({ run, message, open, followed, go, onMessage }: CardProps) {
-  const { number, from, to, kind, says, term, sentIn, arrivals, outcome, body } = message;
+  const { number, from, to, isReply, says, term, sentIn, arrivals, outcome, body } = message;
   return (
     <details class={`card${number === followed ? ' followed' : ''}`} open={open} key={number}>
       <summary>
         <Term term={term} />{' '}
         <b>
-          n{from} {isReply(kind) ? '⇢' : '→'} n{to}
+          n{from} {isReply ? '⇢' : '→'} n{to}
         </b>{' '}
         {says}
         {outcome !== 'delivered' && <span class="fate"> ✕ {outcome.replace('-', ' ')}</span>}

@@ -1,7 +1,8 @@
 /** The State panel: what the selected event changed, and the state of the servers after it. */
+import { plural } from '../../../../record/format/format.ts';
 import { describeConfiguration } from '../../../../sim/node/clients.ts';
 import type { EventData, RunData, ChangeData, ServerData } from '../../../data/run-data.ts';
-import { whenText, whoText, counted, positionText, ROLE_SIGNS } from '../../model/text.ts';
+import { whenText, whoText, positionText, ROLE_SIGNS } from '../../model/text.ts';
 import { Term } from '../shared/components.tsx';
 
 interface Props {
@@ -113,7 +114,7 @@ function Changes({
       {plain.length > 0 && <Table changes={plain} />}
       {own.length > 0 && (
         <details class="bookkeeping" open={plain.length === 0 && own.length <= 3}>
-          <summary>{counted(own.length, 'change')} to internal state</summary>
+          <summary>{plural(own.length, 'change')} to internal state</summary>
           <Table changes={own} />
         </details>
       )}
