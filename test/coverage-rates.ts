@@ -1,5 +1,5 @@
 /**
- * Measures how often a run of the chaos scenario reaches each situation and each cell. From these rates follows what a
+ * Measures how often a run of the chaos scenario reaches each coverage point and each cell. From these rates follows what a
  * campaign should reach (campaign/coverage/gaps.ts). A change of the simulator or the scenario that makes something too rare
  * shows as a gap; after an intended change, measure the rates again.
  *

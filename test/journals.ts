@@ -48,7 +48,10 @@ export async function halfWay(): Promise<FuzzState> {
   return states[1]!;
 }
 
-/** Writes the journal of a campaign in this state, owned by a process that has ended. Returns its path. */
+/**
+ * Writes the journal of a campaign in this state, owned by a process that has ended. Returns its
+ * path.
+ */
 export function cutOff(directory: string, state: FuzzState, asked = request): string {
   const journal = new Journal({
     directory,
@@ -69,7 +72,7 @@ function onError(error: RaftSimError): never {
   throw error;
 }
 
-/** Changes a field of a journal by hand. */
+/** Overwrites a field of a journal. */
 export function edit(path: string, steps: readonly string[], value: unknown): void {
   const file = JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown>;
   let parent = file;

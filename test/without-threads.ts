@@ -1,6 +1,6 @@
 /**
- * Makes campaigns in a test's process run their jobs in this thread, because worker threads cannot load sources that only
- * Jest translates. Import it before anything that uses campaigns.
+ * Makes campaigns in a test's process run their jobs in this thread, because worker threads cannot
+ * load sources that only Jest translates. Import it before anything that uses campaigns.
  */
 import { setImmediate as breathe } from 'node:timers/promises';
 import { jest } from '@jest/globals';
@@ -9,7 +9,10 @@ import type { Task } from '../campaign/engine/workers.ts';
 
 jest.mock('../campaign/engine/threads.ts', () => ({ createThreads }));
 
-/** Replaces the thread pool: performs each task as a worker does, and clones what would cross to the main thread. */
+/**
+ * Replaces the thread pool: performs each task as a worker does, and clones what would cross to the
+ * main thread.
+ */
 function createThreads(): Threads<Task, object> {
   return {
     async perform(task): Promise<object> {

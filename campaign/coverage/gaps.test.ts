@@ -154,7 +154,7 @@ describe('a journal', () => {
       ],
     ],
     ['with a count that is none', [['leader crash', -1]]],
-  ])('%s is refused', (_name, value) => {
+  ])('%s is rejected', (_name, value) => {
     const path = cutOff(temporaryFolder(), state);
     edit(path, ['done', 'totals', 'tally', 'cells'], value);
     const error = errorOf(() => openJournal(path));

@@ -25,7 +25,7 @@ export interface CampaignOptions {
    * Called after each result, but not after an error or a divergence, so that a resumed campaign
    * meets those again. `isUrgent` means that a failure was found and its file written.
    */
-  readonly onState?: (taken: EngineState, isUrgent: boolean) => void;
+  readonly onState?: (state: EngineState, isUrgent: boolean) => void;
 }
 
 /** The engine's share of the state of a campaign. The plan holds the rest. */
@@ -237,7 +237,7 @@ export interface OrderedWork<T, R extends object> {
 }
 
 /** Resolves when every task that was started has been processed. */
-export async function workInOrder<T, R extends object>(work: OrderedWork<T, R>): Promise<void> {
+async function workInOrder<T, R extends object>(work: OrderedWork<T, R>): Promise<void> {
   const dispatcher = new Dispatcher(work);
   await Promise.all(Array.from({ length: work.jobs * TASKS_PER_WORKER }, () => dispatcher.serve()));
 }

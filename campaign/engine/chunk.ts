@@ -199,7 +199,7 @@ function withRepeats<S extends FirstSeed, I extends RunId, F extends RunId, T>(
 export const NO_HASH = 'dead'.repeat(4);
 
 /** Lets a chunk complete without the runs that were lost with a worker, and records those. */
-export function chunkRecovery<I extends RunId, F extends RunId, T>({
+function chunkRecovery<I extends RunId, F extends RunId, T>({
   lose,
 }: Pick<ChunkedKind<FirstSeed, I, F, T>, 'lose'>): LostRunRecovery<Chunk<I>, ChunkResult<F, T>> {
   return {

@@ -12,7 +12,7 @@ const runs = fc.uniqueArray(fc.tuple(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n })
   minLength: 1,
 });
 
-test('parts in any order add up to the whole', () => {
+test('shards in any order add up to the whole', () => {
   fc.assert(
     fc.property(runs, fc.nat(), (all, cut) => {
       const at = cut % all.length;

@@ -60,7 +60,7 @@ interface Completed<T> {
 /** Runs a job. Whenever the worker is lost, retries without the run that was in progress. */
 async function complete<S, J, R extends object, T>(
   threads: Threads<Task, T>,
-  { recovery: without }: JobKind<S, J, R>,
+  { recovery }: JobKind<S, J, R>,
   task: Omit<Task, 'job'>,
   job: J,
   source: string,
@@ -70,22 +70,22 @@ async function complete<S, J, R extends object, T>(
     try {
       return { result: await threads.perform({ ...task, job: left }, source), lost };
     } catch (error) {
-      if (!(error instanceof WorkerLost) || error.run < 0 || without === undefined) throw error;
+      if (!(error instanceof WorkerLost) || error.run < 0 || recovery === undefined) throw error;
       const { run, loss } = error;
-      lost.push({ ...without.idAt(left, run), message: describeLoss(loss), isLost: true });
-      left = without.omit(left, run);
+      lost.push({ ...recovery.idAt(left, run), message: describeLoss(loss), isLost: true });
+      left = recovery.omit(left, run);
     }
   }
 }
 
 function withLost<S, J, R extends object>(
-  { recovery: without }: JobKind<S, J, R>,
+  { recovery }: JobKind<S, J, R>,
   job: J,
   result: R,
   lost: readonly LimitNote[],
   isMissing: boolean,
 ): R {
-  return lost.length === 0 ? result : without!.merge(job, result, lost, isMissing);
+  return lost.length === 0 ? result : recovery!.merge(job, result, lost, isMissing);
 }
 
 /** Runs jobs in the current thread, for campaigns too small to be worth starting threads. */

@@ -1,4 +1,4 @@
-/** Where runs part that should have been the same. */
+/** Where runs diverge that should have been the same. */
 import { randomInt } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { NONE } from '../../contract/peer.ts';
@@ -30,7 +30,7 @@ const moody: typeof raft = {
   },
 };
 
-test('a run that repeats parts nowhere', () => {
+test('a run that repeats has no divergence', () => {
   expect(partingIn(raft, schedule)).toBeNull();
 });
 

@@ -21,7 +21,10 @@ function decided(...decisions: readonly Decision[]): Schedule {
   return withDecisions(empty, decisions, false);
 }
 
-/** n1 is elected and sends heartbeats. Then n3 and n2 stand for the next term, in which n2 votes twice. */
+/**
+ * n1 is elected and sends heartbeats. Then n3 and n2 stand for the next term, in which n2 votes
+ * twice.
+ */
 const TWO_VOTES = decided(
   timeout(1),
   deliver('RequestVote', 1, 2),
@@ -46,7 +49,7 @@ function recorded(schedule: Schedule = TWO_VOTES, peer: Peer = doubleVote): Sche
 
 type RaftPeer = typeof raft;
 
-/** Saves its term and vote once more whenever a timer runs out. */
+/** Saves its term and vote once more whenever a timer fires. */
 function diligent(peer: RaftPeer): RaftPeer {
   return {
     ...peer,
@@ -153,19 +156,19 @@ describe('decisions replayed with code that has changed', () => {
 });
 
 describe('a decision that does not apply', () => {
-  test('is told with its place, its words and its reason (exit code 4)', () => {
+  test('is reported with its path, its description and its reason (exit code 4)', () => {
     const { result } = recordRun(raft, decided(timeout(1), timeout(2, 'heartbeat')));
     const error = errorOf(() => requireApplicable(result, 'x.json'));
     expect(error.code).toBe('E_INAPPLICABLE');
     expect(exitCodeFor(error)).toBe(4);
     expect(error.message).toBe(
-      'x.json: at decisions[1]: found "n2\'s heartbeat timer runs out", but n2\'s heartbeat timer ' +
+      'x.json: at decisions[1]: found "n2\'s heartbeat timer fires", but n2\'s heartbeat timer ' +
         'is not running, expected a decision that applies',
     );
     expect(error.hint).toContain('--lenient');
   });
 
-  test('is told with how many more there are', () => {
+  test('is reported with how many more there are', () => {
     const never = [1, 2, 3].map((nth) => deliver('Heartbeat', 1, 2, nth));
     const { result } = recordRun(raft, decided(...never));
     const error = errorOf(() => requireApplicable(result, 'x.json'));

@@ -39,7 +39,7 @@ function fileOf(changes: Partial<ScheduleFile> = {}): ScheduleFile {
 }
 
 describe('a replay', () => {
-  test('of what a file says comes to what the file says', () => {
+  test('of what a file says gives the recorded outcome', () => {
     const file = parseScheduleFile(printScheduleFile(fileOf()), 'x');
     expect(compare(file, replay(raft, file.schedule, 'x'), 'x')).toEqual({ kind: 'same' });
   });
@@ -84,7 +84,7 @@ describe('a replay', () => {
     expect(compare(gone, run, 'x')).toMatchObject({ kind: 'other-semantics', reproduced: false });
   });
 
-  test('of a peer that is not deterministic is refused', () => {
+  test('of a peer that is not deterministic is rejected', () => {
     let calls = 0;
     const moody: typeof raft = {
       ...raft,
@@ -110,7 +110,7 @@ describe('a replay', () => {
   });
 });
 
-test('two recordings part after the last checkpoint they share', () => {
+test('two recordings diverge after the last checkpoint they share', () => {
   expect(firstDifference([], [])).toEqual({ after: 0, before: null });
   expect(
     firstDifference(
@@ -338,7 +338,7 @@ describe('files of failures', () => {
       'E_SCHEMA',
       Buffer.from(printScheduleFile(fileOf({ peer: { name: 'paxos' } }))),
     ],
-  ])('with %s inside are refused when read', (_name, code, bytes) => {
+  ])('with %s inside are rejected when read', (_name, code, bytes) => {
     const path = join(directory, 'x.json');
     if (bytes !== null) writeFileSync(path, bytes);
     const error = errorOf(() => readSchedule(path));

@@ -1,4 +1,6 @@
-/** Runs one schedule twice, compares the two runs, and compares them with what its file recorded. */
+/**
+ * Runs one schedule twice, compares the two runs, and compares them with what its file recorded.
+ */
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { describeReason } from '../../record/format/reasons.ts';
 import { NONE, type Peer } from '../../contract/peer.ts';
@@ -47,7 +49,7 @@ export type Comparison =
 export type ChangedOutcome = 'same' | 'gone' | 'other';
 
 /**
- * Runs `schedule` twice; the first run is traced. Throws RaftSimError E_NONDETERMINISM if the runs differ.
+ * Runs `schedule` twice and traces the first run. Throws E_NONDETERMINISM if the runs differ.
  */
 export function replay(
   peer: Peer,

@@ -65,7 +65,10 @@ export interface ShrinkReport {
   readonly isEarlier: boolean;
 }
 
-/** Throws RaftSimError: E_USAGE if the schedule does not fail, E_WRITE if the result cannot be written. */
+/**
+ * Throws RaftSimError: E_USAGE if the schedule does not fail, E_WRITE if the result cannot be
+ * written.
+ */
 export async function shrinkFailure(
   request: ShrinkRequest,
   host: ShrinkHost,

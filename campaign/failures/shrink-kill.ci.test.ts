@@ -1,6 +1,6 @@
 /**
- * A shrink killed at a random moment leaves either no file or a complete one that reproduces its failure, and `--resume`
- * continues from there. KILLS=50 kills more often.
+ * A shrink killed at a random moment leaves either no file or a complete one that reproduces its
+ * failure, and `--resume` continues from there. KILLS=50 kills more often.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +29,10 @@ const signature = signatureOf(
   runSchedule(peer, { scenario: name, seed, ...draw(seed, 5) }).violation!,
 );
 
-/** The number of decisions in the file, whose run must repeat its recorded outcome and the first violation; null: no file. */
+/**
+ * The number of decisions in the file, whose run must repeat its recorded outcome and the first
+ * violation; null: no file.
+ */
 function examine(files: string): number | null {
   for (const each of readdirSync(files)) {
     if (each !== OUTPUT) expect(each).toMatch(/^\.small\.json\.[0-9]+\.tmp$/);

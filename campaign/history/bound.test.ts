@@ -23,7 +23,10 @@ describe('what is known of it', () => {
   });
 });
 
-/** How many of `histories` have a moment at which `bound` lies below the true share, with a look after every run. */
+/**
+ * How many of `histories` have a moment at which `bound` lies below the true share, checked after
+ * every run.
+ */
 function wrongOf(
   share: number,
   runs: number,
@@ -51,7 +54,7 @@ function wrongOf(
   return wrong / histories;
 }
 
-describe('whoever looks after every run is misled in one of twenty histories at most', () => {
+describe('checked after every run, the bound is wrong in at most 5 % of histories', () => {
   const histories = sized({ check: 100, nightly: 20_000 });
   // Three standard errors above what may be.
   const most = ERROR + 3 * Math.sqrt((ERROR * (1 - ERROR)) / histories);

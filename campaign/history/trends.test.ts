@@ -90,7 +90,7 @@ describe('a failure', () => {
     ]);
   });
 
-  test('is mended if luck is improbable, since the first version without it', () => {
+  test('is fixed if luck is improbable, since the first version without it', () => {
     const { failures } = trendOfDays(
       met,
       { first: 1, runs: 10_000, commit: NEW },
@@ -109,7 +109,7 @@ describe('a failure', () => {
     expect(failures[0]!.gone).toBeNull();
   });
 
-  test('that was met often is mended sooner', () => {
+  test('that was seen often is fixed sooner', () => {
     const nights = [0, 1, 2, 3].map((night) => ({
       ...met,
       first: 1 + night * 5_000,
@@ -121,14 +121,14 @@ describe('a failure', () => {
   });
 });
 
-test('scenarios are told apart, the latest first', () => {
+test('scenarios are kept apart, the latest first', () => {
   writeFakeResult(folder, { date: '2026-03-01', first: 1, runs: 1, scenario: 'chaos' });
   writeFakeResult(folder, { date: '2026-03-02', first: 1, runs: 1 });
   const { trends } = computeTrends(readHistory(folder));
   expect(trends.map(({ asked }) => asked.scenario)).toEqual(['portfolio', 'chaos']);
 });
 
-test('what cannot be read is told, and journals of campaigns that are not kept are passed over', () => {
+test('what cannot be read is reported, and journals of campaigns that are not kept are skipped', () => {
   const path = writeFakeResult(folder, { date: '2026-03-01', first: 1, runs: 1 });
   writeFileSync(join(folder, 'a.journal'), '{"format":"raft-sim/campaign","kind":"fuzz"}');
   writeFileSync(

@@ -105,7 +105,7 @@ export interface VersionResults {
 }
 
 /** Sorted by their latest result, because code may be reverted. `results` are oldest first. */
-export function versionsOf(results: readonly PastResult[]): readonly VersionResults[] {
+function versionsOf(results: readonly PastResult[]): readonly VersionResults[] {
   return groupBy(results, codeOf)
     .map((group) => ({ version: versionOf(group), results: group }))
     .toSorted((a, b) => a.results.at(-1)!.writtenMs - b.results.at(-1)!.writtenMs);
@@ -158,7 +158,7 @@ function failuresOutside(distinct: readonly PastResult[], all: readonly PastResu
 }
 
 /** The names of the coverage points that were reached. */
-export function reachedIn(results: readonly PastResult[]): readonly string[] {
+function reachedIn(results: readonly PastResult[]): readonly string[] {
   return namesIn(results).filter((name) =>
     results.some(({ totals }) => (totals.tally.situations[name] ?? 0) > 0),
   );
@@ -208,7 +208,7 @@ interface Occurrence extends Sighting {
 }
 
 /** `versions` are oldest first. The failures of the newest come first, fixed ones last. */
-export function failuresOf(versions: readonly VersionResults[]): readonly FailureTrend[] {
+function failuresOf(versions: readonly VersionResults[]): readonly FailureTrend[] {
   const seen = versions.flatMap((campaigns) => occurrencesIn(campaigns));
   return groupBy(withCurrentSignatures(seen), ({ signature }) => signature)
     .map((sightings) => failureOf(sightings, versions))
@@ -296,10 +296,7 @@ function measureAbsence(newer: readonly VersionResults[], before: number, times:
 }
 
 /** Groups are in the order of their first element. */
-export function groupBy<T>(
-  all: readonly T[],
-  keyOf: (one: T) => string,
-): readonly (readonly T[])[] {
+function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>();
   for (const one of all) {
     const key = keyOf(one);

@@ -1,6 +1,6 @@
 /**
  * The definition of a campaign kind that can be stored, sharded and merged. Each kind implements
- * {@link PartKind} in kinds/NAME/definition.ts. Reading, writing and merging journals is the same
+ * {@link CampaignKind} in kinds/NAME/definition.ts. Reading, writing and merging journals is the same
  * for all kinds, and is the rest of this folder.
  */
 import type { z } from 'zod';

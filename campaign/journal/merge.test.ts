@@ -1,4 +1,4 @@
-/** The law of merging: whoever does which part, in whatever order, killed and resumed or not, it is the campaign of one machine. */
+/** Merged shards equal the campaign of one machine, in any order and even if killed and resumed. */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
@@ -37,7 +37,10 @@ function asked(shard?: Shard): CampaignRequest {
   };
 }
 
-/** Does a part and leaves its result in `directory`. `stopAfter`: it is killed after so many chunks. */
+/**
+ * Does a shard and leaves its result in `directory`. `stopAfter`: it is killed after this many
+ * chunks.
+ */
 async function run(
   request: CampaignRequest,
   directory: string,
@@ -170,14 +173,14 @@ describe('results that are not those of one campaign', () => {
     expect(refusal(([, second]) => edit(second!, path, value))).toMatch(words);
   });
 
-  test('a part that is there twice', () => {
+  test('a shard that is there twice', () => {
     const words = refusal(([first], folder) => copyFileSync(first!, join(folder, 'copy.journal')));
     expect(words).toMatch(
       /copy\.journal: at request\.shard\.index: found [123], expected a different shard than that of .*0\.journal/,
     );
   });
 
-  test('a missing part, and one that was killed, are named', () => {
+  test('a missing shard, and one that was killed, are named', () => {
     const folder = temporaryFolder();
     mkdirSync(join(folder, 'one'));
     copyFileSync(files[0]!, join(folder, 'one', 'a.journal'));
@@ -187,7 +190,7 @@ describe('results that are not those of one campaign', () => {
     expect([missing, parts, state.lastSeed]).toEqual([[2, 3], 3, null]);
   });
 
-  test('a part in which a run did not repeat has no result', () => {
+  test('a shard in which a run did not repeat has no result', () => {
     const [file] = files;
     const { state, request } = parseJournal(readFileSync(file!, 'utf8'), file!, fuzzPart);
     const folder = temporaryFolder();

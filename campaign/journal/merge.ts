@@ -27,7 +27,9 @@ export function findResults(paths: readonly string[]): readonly string[] {
   throw new RaftSimError('E_FILE', { source, found: 'no journal', expected: RESULT });
 }
 
-/** The results below `path`, or the file itself. Throws RaftSimError E_FILE if it cannot be read. */
+/**
+ * The results below `path`, or the file itself. Throws RaftSimError E_FILE if it cannot be read.
+ */
 export function resultsAt(path: string): readonly string[] {
   try {
     if (!statSync(path).isDirectory()) return [path];

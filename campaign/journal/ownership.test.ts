@@ -19,7 +19,7 @@ beforeEach(() => {
   path = join(temporaryFolder(), 'campaign-00000000.journal');
 });
 
-test('the first one claims it, the others are told by whom', () => {
+test('the first one claims it, the others learn who did', () => {
   const first = claimJournal(path, DEAD);
   expect(first.rival).toBeNull();
   expect(claimJournal(path, DEAD).rival).toEqual(thisProcess());
@@ -41,14 +41,14 @@ test('a claim whose maker has died gives way, to one process again', () => {
   expect(readdirSync(join(path, '..'))).toEqual([]);
 });
 
-ciTest('whoever opens a journal owns it from then on', async () => {
+ciTest('the process that opens a journal becomes its owner', async () => {
   const journal = cutOff(temporaryFolder(), await halfWay());
   expect(openJournal(journal).corpus).toBe(corpus);
   expect(errorOf(() => openJournal(journal)).message).toContain(`as process ${process.pid}`);
   expect(readdirSync(join(journal, '..'))).toContain(basename(journal));
 });
 
-ciTest('of several at once, one goes on', async () => {
+ciTest('of several at once, one continues', async () => {
   const directory = temporaryFolder();
   const corpusOfNone = createHash('sha256').digest('hex').slice(0, 16);
   const asked = {
@@ -61,7 +61,7 @@ ciTest('of several at once, one goes on', async () => {
   const args = ['fuzz', '--resume', journal, '--regressions', temporaryFolder(), '--jobs', '1'];
   const ends = await Promise.all([1, 2, 3, 4].map(() => runProgramAlone(args)));
   expect(ends.filter(({ err }) => err.includes('raft-sim: resuming')).length).toBe(1);
-  // Whoever comes when the campaign is over finds no journal.
+  // A process that starts after the campaign ends finds no journal.
   const told = /found a campaign that is running, as process|ENOENT/;
   expect(ends.filter(({ code, err }) => code! >= 2 && told.test(err)).length).toBe(3);
 });

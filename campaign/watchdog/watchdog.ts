@@ -192,7 +192,9 @@ class WorkerWatchdog {
   }
 }
 
-/** Every job reads the resident size, at half the cost of processing its result, so it is cached. */
+/**
+ * Every job reads the resident size, at half the cost of processing its result, so it is cached.
+ */
 const CACHE_MS = 10;
 let reading = { mb: 0, atMs: -Infinity };
 

@@ -1,7 +1,6 @@
 /** The environment of a long-running command: a clock, graceful interruption and a progress bar. */
 import type { ExitCode } from './exit-codes.ts';
-import { nowMs } from './progress.ts';
-import { createProgress, type ProgressOptions } from './progress.ts';
+import { createProgress, nowMs, type ProgressOptions } from './progress.ts';
 import { catchSignals } from './signals.ts';
 import type { Terminal } from './terminal.ts';
 

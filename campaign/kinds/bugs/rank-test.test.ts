@@ -45,7 +45,7 @@ describe('the Mann-Whitney test', () => {
     expect(mannWhitney(c, [1, 2, 2, 3, 7, 9, 30, 50])).toBeCloseTo(1_036 / 12_870, 12);
   });
 
-  test('with hunts that were given up', () => {
+  test('with trials that were given up', () => {
     expect(mannWhitney([Infinity, Infinity], [Infinity, Infinity])).toBe(1);
     expect(mannWhitney([1, 2, Infinity], [3, Infinity, Infinity])).toBeCloseTo(
       mannWhitney([1, 2, 9], [3, 9, 9]),
@@ -93,7 +93,7 @@ describe('the Mann-Whitney test', () => {
 });
 
 describe('A12', () => {
-  test('by hand', () => {
+  test('a worked example', () => {
     expect(varghaDelaney([1, 2], [3, 4])).toBe(1);
     expect(varghaDelaney([3], [1, 2, 3, 4])).toBe(1.5 / 4);
     expect(varghaDelaney([Infinity], [Infinity])).toBe(0.5);
@@ -109,7 +109,7 @@ describe('A12', () => {
 });
 
 describe("Holm's correction", () => {
-  test('by hand', () => {
+  test('a worked example', () => {
     expect(holm([0.01, 0.04, 0.03, 0.005])).toEqual([0.03, 0.06, 0.06, 0.02]);
     expect(holm([0.5, 0.9])).toEqual([1, 1]);
     expect(holm([])).toEqual([]);

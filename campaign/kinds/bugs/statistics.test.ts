@@ -12,7 +12,7 @@ import {
 const events = fc.array(fc.integer({ min: 1, max: 300_000 }), { minLength: 1, maxLength: 40 });
 
 describe('means', () => {
-  test('of a few numbers, by hand', () => {
+  test('of a few numbers, a worked example', () => {
     expect(mean([1, 2, 6])).toBe(3);
     expect(geometricMean([1, 10, 100])).toBeCloseTo(10, 12);
   });
@@ -27,7 +27,7 @@ describe('means', () => {
 });
 
 describe('the median', () => {
-  test('is the number of events by which half of the hunts had found it', () => {
+  test('is the number of events by which half of the trials had found it', () => {
     expect(censoredMedian([50, 10, 30], 3)).toBe(30);
     expect(censoredMedian([10, 20, 30, 40], 4)).toBe(20);
     expect(censoredMedian([10, 20], 4)).toBe(20);
@@ -35,15 +35,15 @@ describe('the median', () => {
     expect(censoredMedian([], 1)).toBeNull();
   });
 
-  test('splits the hunts', () => {
+  test('splits the trials', () => {
     fc.assert(
       fc.property(events, fc.nat(40), (found, lost) => {
-        const hunts = found.length + lost;
-        const median = censoredMedian(found, hunts);
-        if (median === null) expect(2 * found.length).toBeLessThan(hunts);
+        const trials = found.length + lost;
+        const median = censoredMedian(found, trials);
+        if (median === null) expect(2 * found.length).toBeLessThan(trials);
         else {
-          expect(2 * found.filter((each) => each <= median).length).toBeGreaterThanOrEqual(hunts);
-          expect(2 * found.filter((each) => each < median).length).toBeLessThan(hunts);
+          expect(2 * found.filter((each) => each <= median).length).toBeGreaterThanOrEqual(trials);
+          expect(2 * found.filter((each) => each < median).length).toBeLessThan(trials);
         }
       }),
     );
@@ -57,8 +57,8 @@ describe("Wilson's interval", () => {
     [3, 10, 0.10779126741, 0.60322185254],
     [7, 30, 0.11792388144, 0.40928326158],
     [10, 10, 0.72246720014, 1],
-  ])('%i of %i', (found, hunts, low, high) => {
-    const interval = wilson(found, hunts);
+  ])('%i of %i', (found, trials, low, high) => {
+    const interval = wilson(found, trials);
     expect(interval.low).toBeCloseTo(low, 10);
     expect(interval.high).toBeCloseTo(high, 10);
   });

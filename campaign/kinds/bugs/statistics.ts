@@ -133,7 +133,10 @@ function doubledRanks(values: readonly number[]): number[] {
   return values.map((value) => ranks.get(value)!);
 }
 
-/** The share of all choices of `size` ranks whose sum lies at least `distance` from the expected one. */
+/**
+ * The share of all choices of `size` ranks whose sum lies at least `distance` from the expected
+ * one.
+ */
 function exact(ranks: readonly number[], size: number, distance: number): number {
   const most = total(ranks);
   // ways[k][s]: choices of k ranks with sum s.

@@ -214,7 +214,7 @@ export interface Ratio {
 type TrialCost = Pick<Trial, 'caught' | 'events'>;
 
 /** Compares a strategy's trials with the baseline's, per bug; null where either has none. */
-export function compareAll(
+function compareAll(
   trials: readonly (readonly TrialCost[])[],
   base: readonly (readonly TrialCost[])[],
 ): (BaselineComparison | null)[] {
@@ -243,7 +243,7 @@ export function restrictedMean(trials: readonly TrialCost[]): number {
 }
 
 /** Aggregates the comparisons of several bugs; null if there are none. */
-export function overallRatio(comparisons: readonly BaselineComparison[]): Ratio | null {
+function overallRatio(comparisons: readonly BaselineComparison[]): Ratio | null {
   if (comparisons.length === 0) return null;
   const ratios = comparisons.map(({ ratio }) => ratio);
   return {
@@ -254,10 +254,7 @@ export function overallRatio(comparisons: readonly BaselineComparison[]): Ratio 
 }
 
 /** Whether the strategy needs fewer or more events; null if the difference is not significant. */
-export function tendency({
-  pCorrected,
-  fewerEvents,
-}: BaselineComparison): 'better' | 'worse' | null {
+function tendency({ pCorrected, fewerEvents }: BaselineComparison): 'better' | 'worse' | null {
   if (pCorrected >= SIGNIFICANT) return null;
   return fewerEvents > 0.5 ? 'better' : 'worse';
 }

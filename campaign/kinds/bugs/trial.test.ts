@@ -53,7 +53,7 @@ function runOf(seed: bigint, peers: number, bug: TrialTarget = doubleVote): RunR
   return runSchedule(bug.peer, schedule, { invariants: allInvariants });
 }
 
-describe('a hunt', () => {
+describe('a trial', () => {
   ciTest('costs the events of its runs up to the violation', () => {
     for (const repetition of [0, 1, 2]) {
       const result = hunt(doubleVote, brief, conditions, { oracles: 'all', repetition });
@@ -105,7 +105,7 @@ describe('a hunt', () => {
     expect(result.runs).toBeGreaterThan(1);
   });
 
-  test('with end-to-end properties watched passes over local ones', () => {
+  test('with end-to-end invariants skips local ones', () => {
     const result = hunt(doubleVote, brief, conditions, { oracles: 'end-to-end', repetition: 0 });
     const { kind, seed, peers, position } = caughtOf(result);
     expect(kind).toBe('end-to-end');
@@ -161,7 +161,7 @@ describe('a hunt', () => {
   });
 });
 
-describe('the seeds of hunts', () => {
+describe('the seeds of trials', () => {
   const id = fc.record({
     series: fc.integer({ min: 1, max: MAX_SERIES }),
     repetition: fc.integer({ min: 0, max: MAX_REPEAT - 1 }),
@@ -176,7 +176,7 @@ describe('the seeds of hunts', () => {
   }: typeof id extends fc.Arbitrary<infer T> ? T : never): string =>
     formatSeed(trialSeed(series, repetition, bug, run));
 
-  test('are ordinary ones, and no two hunts for a bug share any, in whatever series', () => {
+  test('are ordinary ones, and no two trials for a bug share any, in whatever series', () => {
     fc.assert(
       fc.property(id, id, (a, b) => {
         expect(parseSeed(seedOf(a))).toBeDefined();

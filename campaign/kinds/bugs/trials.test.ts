@@ -20,7 +20,7 @@ const request: TrialRequest = {
   series: 1,
 };
 
-/** The result of a hunt that needs this many events. */
+/** The result of a trial that needs this many events. */
 function huntOf(id: TrialId, events: number, property = 'Vote Once'): Trial {
   const caught = { seed: 1n, peers: 3, property, kind: 'local', position: 1 };
   const found = events <= CAP;
@@ -34,7 +34,7 @@ function huntOf(id: TrialId, events: number, property = 'Vote Once'): Trial {
   };
 }
 
-/** Finishes the newest pending hunt first. */
+/** Finishes the newest pending trial first. */
 function workersFor(events: (id: TrialId) => number): Workers<TrialId, Trial> {
   return backwards((id) => huntOf(id, events(id)));
 }
@@ -49,15 +49,18 @@ function hunts(events: (id: TrialId) => number, jobs = 1, host: Host = {}): Prom
   return runTrials(request, jobs, { nowMs: () => 0, interrupt, onProgress }, workersFor(events));
 }
 
-/** 100, 200, ... events by repetition; half as many with uniform. End-to-end properties never find one of the bugs. */
+/**
+ * 100, 200, ... events by repetition; half as many with uniform. End-to-end properties never find
+ * one of the bugs.
+ */
 function eventsOf({ bug, strategy, oracles, repetition }: TrialId): number {
   if (bug === 'vote-of-any-term' && oracles === 'end-to-end') return Infinity;
   if (bug === 'double-vote' && strategy === 'slow' && repetition > 0) return CAP + 1;
   return 100 * (repetition + 1) * (strategy === 'slow' ? 2 : 1);
 }
 
-describe('hunts', () => {
-  test('come to the same with any number of workers, in whatever order they answer', async () => {
+describe('trials', () => {
+  test('give the same result with any number of workers, in whatever order they answer', async () => {
     const outcomes = await Promise.all([1, 2, 7].map((jobs) => hunts(eventsOf, jobs)));
     expect(outcomes[0]!.trials).toHaveLength(48);
     expect(outcomes[0]!.isComplete).toBe(true);
@@ -65,7 +68,7 @@ describe('hunts', () => {
     expect(outcomes[2]).toEqual(outcomes[0]);
   });
 
-  test('end when they are told to, with what there is, without a gap', async () => {
+  test('end when interrupted, with what there is, without a gap', async () => {
     const controller = new AbortController();
     const all = await hunts(eventsOf);
     const some = await hunts(eventsOf, 2, {
@@ -78,7 +81,7 @@ describe('hunts', () => {
     expect(some.trials.length).toBeGreaterThanOrEqual(10);
     expect(some.trials.length).toBeLessThan(16);
     expect(some.trials).toEqual(all.trials.slice(0, some.trials.length));
-    // Hunts take turns: no bug or strategy is more than one repetition ahead.
+    // Trials take turns: no bug or strategy is more than one repetition ahead.
     const [table] = summariseTrials(request, some.trials);
     const counts = table!.bugs.flatMap(({ cells }) => cells.map((cell) => cell?.hunts ?? 0));
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
@@ -95,7 +98,7 @@ describe('hunts', () => {
     expect(outcome.isComplete).toBe(false);
   });
 
-  test('tell how far they are', async () => {
+  test('report progress', async () => {
     const seen: Progress[] = [];
     const { trials: done } = await hunts(eventsOf, 2, { onProgress: (each) => seen.push(each) });
     expect(seen).toHaveLength(48);
@@ -110,7 +113,7 @@ describe('hunts', () => {
 });
 
 describe('the summary', () => {
-  test('of each bug with each strategy, by hand', async () => {
+  test('of each bug with each strategy, a worked example', async () => {
     const [all, endToEnd] = summariseTrials(request, (await hunts(eventsOf)).trials);
     const [slow, uniform] = all!.bugs[0]!.cells;
     // Found once, with 200 events; given up three times.
@@ -148,7 +151,7 @@ describe('the summary', () => {
     expect(all!.bestPerBug).toBeCloseTo(250, 9);
   });
 
-  test('tells better from worse only if chance does not explain it', async () => {
+  test('reports better or worse only if the difference is significant', async () => {
     const many = { ...request, oracles: ['all'] as const, repeat: 10 };
     const measured = async (factor: (bug: string) => number): Promise<Trial[]> => {
       const workers = workersFor(({ bug, strategy, repetition }) =>

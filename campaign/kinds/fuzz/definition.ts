@@ -228,7 +228,7 @@ function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck
   });
 }
 
-/** How many seeds {@link drawsOf} covers. */
+/** How many seeds {@link schedulesDigest} covers. */
 const DRAWS = 16n;
 
 /**
@@ -275,7 +275,9 @@ export function knownScenario(name: string, source: string): Scenario {
   });
 }
 
-/** Throws RaftSimError (E_SCHEMA) at a cell that the catalogue of the scenario's peer does not have. */
+/**
+ * Throws RaftSimError (E_SCHEMA) at a cell that the catalogue of the scenario's peer does not have.
+ */
 function checkCells(
   cells: Readonly<Record<string, number>>,
   { peer }: Scenario,
@@ -293,7 +295,10 @@ function checkCells(
   });
 }
 
-/** Throws RaftSimError E_DIVERGED if an invariant has been added or removed since the runs were done. */
+/**
+ * Throws RaftSimError E_DIVERGED if an invariant has been added or removed since the runs were
+ * done.
+ */
 function checkInvariants(
   { evaluations, events }: Totals,
   scenario: Scenario,

@@ -130,7 +130,7 @@ describe('the seeds of a campaign', () => {
 
 describe('a campaign', () => {
   ciTest(
-    'comes to the same with any number of workers, in whatever order they answer',
+    'gives the same result with any number of workers, in whatever order they answer',
     async () => {
       const request = { scenario: short('chaos'), spec: spec(1n, 22n) };
       const outcomes: FuzzOutcome[] = [];
@@ -290,7 +290,7 @@ describe('a campaign', () => {
 });
 
 describe('what a campaign has not tested', () => {
-  test('is told: faults, situations, invariants', async () => {
+  test('is reported: faults, situations, invariants', async () => {
     const scenario = short('chaos');
     const { totals } = await campaign({ scenario, spec: spec(1n, 1n) });
     const gaps = gapsOf(scenario, totals);
@@ -315,7 +315,7 @@ describe('what a campaign has not tested', () => {
     });
   });
 
-  test('includes a planted bug that nobody found', async () => {
+  test('includes a planted bug that was not found', async () => {
     const scenario = short('bug-double-vote', raft);
     const { totals } = await campaign({ scenario, spec: spec(1n, 2n) });
     expect(gapsOf(scenario, totals).plantedBugMissed).toBe(true);

@@ -5,6 +5,7 @@ import type { Violation } from '../../../sim/check/violation.ts';
 import {
   runCampaign,
   type CampaignHost,
+  type CampaignOptions,
   type Outcome,
   type EngineState,
 } from '../../engine/campaign.ts';
@@ -61,14 +62,14 @@ export async function runFuzz(
   const from = engineState(request.from ?? NOTHING_DONE);
   const onState = (engine: EngineState, isUrgent: boolean): void =>
     journal?.note(plan.state(engine), isUrgent);
-  const options = { jobs, timeMs, maxFailures, from, onTaken: onState };
+  const options: CampaignOptions = { jobs, timeMs, maxFailures, from, onState };
   const outcome = await runCampaign(plan, options, workers, host);
   const { lastSeed, totals, digest } = plan.sums;
   const { found } = plan;
   return { ...outcome, spec, lastSeed, totals, hash: digest.slice(0, 16), found };
 }
 
-/** Reruns a failing seed and builds its report. Throws as {@link investigate} does. */
+/** Reruns a failing seed and builds its report. Throws as {@link triage} does. */
 export function failureOf(
   scenario: Scenario,
   spec: FuzzSpec,

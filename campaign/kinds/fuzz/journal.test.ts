@@ -44,7 +44,7 @@ function essence({ failures: _failures, elapsedMs: _time, ...rest }: FuzzOutcome
 }
 
 describe('an interrupted campaign', () => {
-  ciTest('comes to the same end from wherever it goes on, with all its files', async () => {
+  ciTest('gives the same result wherever it resumes, with all its files', async () => {
     const states: FuzzState[] = [];
     const whole = await campaign((state) => states.push(state), directory);
     expect(whole.found).toHaveLength(whole.failures.length);
@@ -109,7 +109,7 @@ describe('a journal', () => {
     ['kind of file', 'format', 'raft-sim/schedule', 'E_FORMAT', 3],
     ['number of runs', 'done.totals.runs', 5, 'E_SCHEMA', 3],
     ['place in a chunk', 'done.lastSeed', '6', 'E_SCHEMA', 3],
-  ])('of another %s is refused', (_name, field, value, code, exitCode) => {
+  ])('of another %s is rejected', (_name, field, value, code, exitCode) => {
     const path = cutOff(directory, state);
     edit(path, field.split('.'), value);
     const error = errorOf(() => openJournal(path));
@@ -142,7 +142,7 @@ describe('a journal', () => {
     expect(hint).toContain(two);
   });
 
-  ciTest('however damaged, is read or refused with a reason', () => {
+  ciTest('however damaged, is read or rejected with a reason', () => {
     const path = cutOff(directory, state);
     const text = readFileSync(path, 'utf8');
     const pretty = JSON.stringify(JSON.parse(text), null, 1);
@@ -182,7 +182,7 @@ describe('a journal', () => {
     expect(existsSync(place)).toBe(false);
   });
 
-  test('that cannot be written is told once, and does not disturb the campaign', () => {
+  test('that cannot be written is reported once, and does not disturb the campaign', () => {
     writeFileSync(join(directory, 'file'), '');
     const errors: string[] = [];
     const journal = new Journal({

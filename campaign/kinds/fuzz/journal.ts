@@ -110,7 +110,7 @@ export function findJournal(directory: string): string {
 
 /**
  * Reads and verifies a journal, takes ownership of it, and restores missing failure files. Throws
- * RaftSimError: E_USAGE if the campaign is running, and those of reading, parsing and `checkFuzz`.
+ * RaftSimError: E_USAGE if the campaign is running, and those of reading, parsing and `verifyFuzzJournal`.
  */
 export function openJournal(path: string, kind = fuzzPart): ResumableCampaign {
   const file = parseJournal(readTextFile(path, JOURNAL), path, kind);

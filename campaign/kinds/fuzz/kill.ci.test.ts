@@ -1,6 +1,6 @@
 /**
- * Campaigns that are repeatedly killed at random moments end with the same result as an undisturbed one, and never lose or
- * tear a file. KILLS=50 kills more often.
+ * Campaigns that are repeatedly killed at random moments end with the same result as an undisturbed
+ * one, and never lose or tear a file. KILLS=50 kills more often.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -41,7 +41,10 @@ function printedIn({ out }: Ended): readonly string[] {
   return [...out.matchAll(/ replay failures\/(\S+\.json)/g)].map(([, name]) => name!);
 }
 
-/** Checks that every file is complete, except for temporary ones. Returns whether there is a journal. */
+/**
+ * Checks that every file is complete, except for temporary ones. Returns whether there is a
+ * journal.
+ */
 function examine(failures: string): boolean {
   let hasJournal = false;
   for (const name of filesIn(failures)) {

@@ -180,7 +180,7 @@ const SCENARIO = 'calm';
  * A lab service may take a snapshot in the middle of applying a batch, whereas the schedule takes
  * it afterwards. Throws RaftSimError E_TIMING if the outcome depends on this difference.
  */
-export function labScheduleFile(
+function labScheduleFile(
   peer: Peer,
   test: LabTest,
   seed: bigint,

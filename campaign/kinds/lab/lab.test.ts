@@ -107,7 +107,7 @@ describe('the runs of a campaign', () => {
 
 describe('a campaign of the lab', () => {
   ciTest(
-    'comes to the same with any number of workers, in whatever order they answer',
+    'gives the same result with any number of workers, in whatever order they answer',
     async () => {
       const outcomes: LabOutcome[] = [];
       for (const jobs of [1, 2, 5]) outcomes.push(await campaign({ spec: spec(1n, 9n), jobs }));
@@ -141,7 +141,7 @@ describe('a campaign of the lab', () => {
     expect(outcomes[1]).toEqual(outcomes[0]);
   });
 
-  ciTest('tells failures of the same kind once', async () => {
+  ciTest('reports failures of the same kind once', async () => {
     const { failures, furtherFailures, failed, endedBy } = await campaign({
       subject: doubleVote,
       spec: spec(1n, 60n, ['TestReElection2A']),
@@ -244,7 +244,7 @@ describe('a failure of the lab', () => {
   });
 
   ciTest(
-    'is told with the last events before it, and written as a schedule that replays',
+    'is reported with the last events before it, and written as a schedule that replays',
     async () => {
       const directory = join(temporaryFolder(), 'new', 'directory');
       const doubleVotes = await finding(doubleVote, 'TestFigure8Unreliable2C');
@@ -284,7 +284,7 @@ describe('a failure of the lab', () => {
     expect(recording.result.hash).toBe(run.hash);
   });
 
-  test('that a later check noticed is told with the events before it happened', async () => {
+  test('that a later check noticed is reported with the events before it happened', async () => {
     const found = await finding(mute);
     const report = { ...found.run.report, failedAtMs: 1_000 };
     const { lines } = await investigateLab(mute, { ...found, run: { ...found.run, report } }, null);
@@ -316,7 +316,7 @@ describe('a failure of the lab', () => {
   });
 });
 
-test('a trace tells what happens to servers, cables in one line, and changes nothing', async () => {
+test('a trace shows what happens to servers, cables in one line, and changes nothing', async () => {
   const subject = pureSubject(raft);
   const labTest = labTestNamed('TestPersist12C')!;
   const numbers: number[] = [];

@@ -220,7 +220,7 @@ export interface LabTestTotals extends Pick<LabTestSums, 'test' | 'runs' | 'fail
   readonly bytes: Spread | null;
 }
 
-export function testTotalsOf({ seconds, rpcs, bytes, ...counts }: LabTestSums): LabTestTotals {
+function testTotalsOf({ seconds, rpcs, bytes, ...counts }: LabTestSums): LabTestTotals {
   return {
     ...counts,
     seconds: spreadOf(seconds),
@@ -230,7 +230,7 @@ export function testTotalsOf({ seconds, rpcs, bytes, ...counts }: LabTestSums): 
 }
 
 /** Adds up the runs of one test, one by one. */
-export class LabTestCounter {
+class LabTestCounter {
   private readonly test: string;
   private runs = 0;
   private failed = 0;

@@ -56,7 +56,7 @@ function keeping(lines: string[]): Terminal {
   };
 }
 
-/** The report without the parts that differ from run to run. */
+/** The report without the lines that differ from run to run. */
 function timeless(report: string): string {
   return withoutSpeed(report).replaceAll(/^ {2}JSON .*$/gm, '');
 }
@@ -106,7 +106,7 @@ describe('raft-sim bugs', () => {
     expect(readdirSync(join(directory, 'new'))).toEqual(['two.json']);
   });
 
-  test('tells which bugs are missed (exit code 6), with both sets of properties', async () => {
+  test('reports which bugs are missed (exit code 6), with both sets of properties', async () => {
     const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1', '--cap', '40'];
     const { code, out } = await bugs(...args, '--oracles', 'both', '--peers', '3', '--series', '9');
     expect(out).toContain(
@@ -154,7 +154,7 @@ describe('raft-sim bugs', () => {
     await promisify(execFile)(FORMATTER, ['--check', page]);
   });
 
-  ciTest('writes them from parts as well', async () => {
+  ciTest('writes them from shards as well', async () => {
     mkdirSync(join(directory, 'docs'));
     const page = join(directory, 'docs', 'bug-finding.md');
     const asked = ['--strategy', 'uniform', '--cap', '1', '--repeat', '1'];
@@ -175,7 +175,7 @@ describe('raft-sim bugs', () => {
   });
 });
 
-describe('what is wrong on the command line is told (exit code 2)', () => {
+describe('what is wrong on the command line is reported (exit code 2)', () => {
   test.each([
     [['doubel-vote'], "Did you mean 'double-vote'?"],
     [['bug-doubel-vote'], "Did you mean 'double-vote'?"],

@@ -148,12 +148,12 @@ async function bugs(
   });
 }
 
-export const DEFAULT_CAP = 300_000;
+const DEFAULT_CAP = 300_000;
 /** Bounds the duration of one trial, which is a single job for a worker. */
-export const MAX_CAP = 5_000_000;
+const MAX_CAP = 5_000_000;
 
 /** The values of --oracles. */
-export const ORACLES: Readonly<Record<string, readonly OracleSet[]>> = {
+const ORACLES: Readonly<Record<string, readonly OracleSet[]>> = {
   all: ['all'],
   'end-to-end': ['end-to-end'],
   both: ['all', 'end-to-end'],
@@ -172,7 +172,7 @@ export interface BugsFlags extends RuleFlags, ShardFlags {
 }
 
 /** Throws RaftSimError E_USAGE if a bug is unknown. */
-export function toTrialRequest(words: readonly string[], flags: BugsFlags): TrialRequest {
+function toTrialRequest(words: readonly string[], flags: BugsFlags): TrialRequest {
   const { strategy, oracles, repeat, cap, peers, series, shard } = flags;
   return {
     bugs: parseBugs(words),
@@ -202,7 +202,7 @@ function parseBugs(words: readonly string[]): readonly string[] {
 }
 
 /** Parses comma-separated names and drops duplicates. Throws RaftSimError E_USAGE. */
-export function parseStrategies(text: string): readonly string[] {
+function parseStrategies(text: string): readonly string[] {
   const words = text.split(',');
   const names = allStrategies().map(({ name }) => name);
   for (const word of words) {
@@ -214,7 +214,7 @@ export function parseStrategies(text: string): readonly string[] {
 }
 
 /** The best strategy and the baseline if both are registered; otherwise all strategies. */
-export function defaultStrategies(): readonly string[] {
+function defaultStrategies(): readonly string[] {
   const preferred = ['portfolio', 'uniform'];
   const isThere = preferred.every((name) => strategyNamed(name) !== undefined);
   return isThere ? preferred : allStrategies().map(({ name }) => name);

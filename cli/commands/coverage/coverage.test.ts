@@ -124,7 +124,7 @@ describe('raft-sim coverage', () => {
   );
 
   ciTest(
-    'counts violations and goes on (exit code 1)',
+    'counts violations and continues (exit code 1)',
     async () => {
       const { code, out } = await coverage('--scenario', 'canary', '--seeds', '1..4');
       expect(code).toBe(1);
@@ -141,13 +141,13 @@ describe('raft-sim coverage', () => {
     [['--json', ''], 'the name of a file'],
     [['--html', 'x', '--json', './x'], 'another file'],
     [['--scenario', 'caos'], "Did you mean 'chaos'?"],
-  ])('refuses %j before it runs anything (exit code 2)', async (args, words) => {
+  ])('rejects %j before it runs anything (exit code 2)', async (args, words) => {
     const { code, out, err } = await coverage(...args);
     expect([code, out]).toEqual([2, '']);
     expect(err).toContain(words);
   });
 
-  test('tells before it runs anything if a file cannot be written (exit code 2)', async () => {
+  test('reports before it runs anything if a file cannot be written (exit code 2)', async () => {
     const { code, out, err } = await coverage('--html', '/dev/null/x/coverage.html');
     expect([code, out]).toEqual([2, '']);
     expect(err).toContain('E_WRITE');
@@ -182,7 +182,7 @@ describe('names that a peer chose', () => {
   });
 });
 
-test('counts take four characters, and marks tell what is missing from what cannot be', () => {
+test('counts take four characters, and marks distinguish missing from impossible', () => {
   expect([0, 999, 1_000, 3_999, 999_999, 1e6, 5.5e9].map(short)).toEqual([
     '0',
     '999',

@@ -89,7 +89,7 @@ export const COVERAGE_FORMAT = 'raft-sim/coverage';
 export const COVERAGE_VERSION = 2;
 
 /** Coverage as JSON: the count of every cell and coverage point. */
-export function coverageJson(outcome: FuzzOutcome, scenario: Scenario): string {
+function coverageJson(outcome: FuzzOutcome, scenario: Scenario): string {
   const { spec, lastSeed, totals } = outcome;
   const { peer } = scenario;
   const { cells, situations, faults } = totals.tally;

@@ -54,7 +54,7 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
-  test('refuses what it does not understand', async () => {
+  test('rejects what it does not understand', async () => {
     for (const line of ['007', '1 --limit 0', '1 --decisions x', 'x.json --peers 3']) {
       expect({ line, ...(await crash(line)) }).toMatchObject({ line, code: 2, out: '' });
     }
@@ -72,7 +72,7 @@ describe('raft-sim crash-points', () => {
     }
   });
 
-  ciTest('comes to the same with several workers', async () => {
+  ciTest('gives the same result with several workers', async () => {
     const line = `2 --scenario chaos --peers 3 --decisions 200 --limit ${POINTS}`;
     const [one, two] = await Promise.all([
       crash(line),

@@ -1,4 +1,4 @@
-/** The law for every kind of campaign: whatever the split, merge prints and writes what one machine would have. */
+/** For every campaign kind and every split, merge prints and writes what one machine would have. */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
@@ -15,7 +15,7 @@ import { ciTest } from '../../../test/tiered-test.ts';
 
 interface Campaign {
   readonly command: string;
-  /** What one machine must be told to look for as long as all parts do. */
+  /** Options that make one machine run as long as all shards together. */
   readonly alone?: string;
   /** What both write; FOLDER is a folder of their own. */
   readonly files?: string;
@@ -58,11 +58,11 @@ const parts = fc.integer({ min: 1, max: MOST_PARTS });
 const places = fc.array(fc.nat(), { minLength: MOST_PARTS, maxLength: MOST_PARTS });
 const BACKWARDS = Array.from({ length: MOST_PARTS }, (_, i) => 90 - i);
 
-/** After how many turns of the event loop each part is stopped, if it is not over by then. */
+/** After how many turns of the event loop each shard is stopped, if it is not over by then. */
 const turns = fc.array(fc.nat(20), { minLength: MOST_PARTS, maxLength: MOST_PARTS });
 const STOPS = Array.from({ length: MOST_PARTS }, (_, i) => i);
 
-/** Stops a part while it is at work, and starts it again with the same command. */
+/** Stops a shard while it is running, and starts it again with the same command. */
 async function runStopped(
   args: readonly string[],
   folder: string,
@@ -77,7 +77,7 @@ async function runStopped(
   if (isAtWork()) process.emit('SIGINT', 'SIGINT');
   const outcome = await running;
   if (outcome.code !== 130) return outcome;
-  // This process goes on; that of the part would have ended.
+  // This process continues; that of the shard would have ended.
   for (const name of readdirSync(folder).filter((each) => each.endsWith('.journal'))) {
     edit(join(folder, name), ['owner'], { pid: 2 ** 31, started: '' });
   }
@@ -108,7 +108,7 @@ async function told(words: string, results: string, written = ''): Promise<Told>
 
 describe.each(Object.entries(CAMPAIGNS))('%s', (_, { command, alone = '', files }) => {
   ciTest(
-    'in any number of parts, in any order, stopped and started again, is the whole',
+    'in any number of shards, in any order, stopped and started again, is the whole',
     async () => {
       const unsplit = temporaryFolder();
       const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);

@@ -1,4 +1,4 @@
-/** Parts of a campaign, and what merge prints of them. campaign/journal/merge.test.ts has the law. */
+/** What merge prints. campaign/journal/merge.test.ts tests the merging itself. */
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
@@ -18,7 +18,7 @@ beforeAll(async () => {
   for (const index of [3, 1]) await part(index);
 });
 
-test('a missing part is named', async () => {
+test('a missing shard is named', async () => {
   const { code, out } = await run('merge', results);
   expect(out).toContain('seeds from 1..30 in 2 of 3 shards: 20 runs');
   expect(out).toContain('Missing    shard 2 of 3');
@@ -35,7 +35,7 @@ test('the report is that of one machine', async () => {
   expect([merged.code, alone.code]).toEqual([1, 1]);
 });
 
-test('a part that is done again says what it came to', async () => {
+test('a shard that is done again reports its result', async () => {
   const { code, out, err } = await part(2);
   expect(err).toContain('resuming campaign-');
   expect(out).toContain('seeds 11..20 (shard 2 of 3): 10 runs');

@@ -156,7 +156,7 @@ const DAY_MS = 24 * 3_600_000;
 const HEIGHT = 40;
 
 /** The range of days to show, ending with the latest. */
-export function spanOf(days: readonly Day[]): { readonly first: string; readonly count: number } {
+function spanOf(days: readonly Day[]): { readonly first: string; readonly count: number } {
   const [start, end] = [days[0]!, days.at(-1)!].map(({ date }) => Date.parse(date));
   const all = Math.round((end! - start!) / DAY_MS) + 1;
   const count = Math.min(MAX_DAYS, Math.max(MIN_DAYS, all));
@@ -164,7 +164,7 @@ export function spanOf(days: readonly Day[]): { readonly first: string; readonly
 }
 
 /** Renders a figure whose caption has the value of the last day. */
-export function renderChart(days: readonly Day[], chart: Chart): string {
+function renderChart(days: readonly Day[], chart: Chart): string {
   const { title, valueOf, format, max } = chart;
   const { first, count } = spanOf(days);
   const shown = days.filter(({ date }) => date >= first);

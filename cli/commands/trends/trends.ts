@@ -85,7 +85,7 @@ export const TRENDS_FORMAT = 'raft-sim/trends';
 export const TRENDS_VERSION = 1;
 
 /** Trends as JSON. Seeds are strings, because they exceed the precision of JSON numbers. */
-export function trendsJson({ trends, unread }: Trends): string {
+function trendsJson({ trends, unread }: Trends): string {
   const file = {
     format: TRENDS_FORMAT,
     formatVersion: TRENDS_VERSION,

@@ -13,7 +13,7 @@ const MUTANTS = sized({ check: 25, nightly: 2_000 });
 
 const results = temporaryFolder();
 
-/** None of them finds anything wrong, so what merge says of the parts decides the exit code. */
+/** None of them finds anything wrong, so what merge says of the shards decides the exit code. */
 const CAMPAIGNS: Readonly<Record<string, string>> = {
   fuzz: 'fuzz --scenario calm --seeds 1..3 --peers 3',
   coverage: 'coverage --scenario calm --seeds 1..3 --peers 3',
@@ -31,7 +31,7 @@ beforeAll(async () => {
   }
 });
 
-/** Copies of some parts, in a folder of their own. */
+/** Copies of some shards, in a folder of their own. */
 function copiesOf(kind: string, parts: readonly number[] = [1, 2, 3]): readonly string[] {
   const folder = temporaryFolder();
   const paths = readdirSync(join(results, kind))
@@ -56,7 +56,7 @@ function copiesOf(kind: string, parts: readonly number[] = [1, 2, 3]): readonly 
 const merge = (paths: readonly string[]): Promise<Outcome> => run('merge', ...paths);
 
 describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
-  test('all parts pass, and a missing one is named (exit code 6)', async () => {
+  test('all shards pass, and a missing one is named (exit code 6)', async () => {
     const all = await merge(copiesOf(kind));
     expect([all.code, all.out]).toEqual([0, expect.not.stringContaining('Missing')]);
     const some = await merge(copiesOf(kind, [1, 3]));
@@ -67,7 +67,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     ['another version', 'engine.version', '9.9.9'],
     ['another semantics', 'engine.semantics', 99],
     ['another peer', 'peer.code', 'a'.repeat(16)],
-  ])('%s is refused (exit code 3)', async (_, field, value) => {
+  ])('%s is rejected (exit code 3)', async (_, field, value) => {
     const paths = copiesOf(kind);
     edit(paths[1]!, field.split('.'), value);
     const { code, out, err } = await merge(paths);
@@ -76,7 +76,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(err).toMatch(/, expected .*, as in .*1\.journal/);
   });
 
-  test('a part of another split is refused (exit code 3)', async () => {
+  test('a shard of another split is rejected (exit code 3)', async () => {
     const [first] = copiesOf(kind, [1]);
     const other = temporaryFolder();
     await run(...`${command} --shard 4/4 --results ${other}`.split(' '));
@@ -85,7 +85,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(code).toBe(3);
   });
 
-  test('a part that is there twice is refused (exit code 3)', async () => {
+  test('a shard that is there twice is rejected (exit code 3)', async () => {
     const [first, ...others] = copiesOf(kind);
     const folder = join(first!, '..', 'again');
     mkdirSync(folder);
@@ -95,7 +95,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(code).toBe(3);
   });
 
-  test('the parts of another kind are refused (exit code 3)', async () => {
+  test('the shards of another kind are rejected (exit code 3)', async () => {
     const other = KINDS.find((each) => each !== kind)!;
     const [first] = copiesOf(kind, [1]);
     const strange = join(first!, '..', '2.journal');
@@ -107,7 +107,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(code).toBe(3);
   });
 
-  ciTest('damaged results are read, or refused with a reason', async () => {
+  ciTest('damaged results are read, or rejected with a reason', async () => {
     const [path] = copiesOf(kind, [1]);
     const text = JSON.stringify(JSON.parse(readFileSync(path!, 'utf8')), null, 1);
     const codes = new Set<number>();
@@ -124,7 +124,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
   });
 });
 
-test('options of other kinds are refused (exit code 2)', async () => {
+test('options of other kinds are rejected (exit code 2)', async () => {
   const { code, err } = await run('merge', ...copiesOf('lab'), '--strict');
   expect(err).toContain('--strict: found "results of lab", expected those of fuzz or coverage');
   expect(code).toBe(2);
