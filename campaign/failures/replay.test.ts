@@ -348,7 +348,7 @@ describe('files of failures', () => {
   });
 
   test('must be files', () => {
-    expect(errorOf(() => readSchedule(directory)).message).toContain('found a directory');
+    expect(errorOf(() => readSchedule(directory)).message).toContain('it is a directory');
     expect(errorOf(() => readSchedule('/dev/zero')).message).toContain('found a device');
   });
 });

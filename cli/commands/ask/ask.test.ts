@@ -17,7 +17,9 @@ test('shows the first match, and the command that steps into it', async () => {
     '--seeds',
     '2',
   );
-  const [, event] = /First +#(\d+) .*BECOMES LEADER.*\n +#\d+ .*commits 1/.exec(out)!;
+  const [, event] = /First #(\d+) .*BECOMES LEADER.* #\d+ .*commits 1/.exec(
+    out.replaceAll(/\s+/g, ' '),
+  )!;
   expect(out).toContain(`step 2 --scenario canary --peers 5 --at ${event}`);
   expect([code, out]).toEqual([0, expect.stringContaining('Cut short  1 run')]);
 });

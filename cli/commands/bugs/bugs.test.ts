@@ -203,7 +203,7 @@ describe('what is wrong on the command line is reported (exit code 2)', () => {
     mkdirSync(join(directory, 'docs'));
     const none = await bugs('--update');
     expect(none.err).toMatch(
-      /docs\/bug-finding\.md: found ENOENT .*, expected the page with the tables/,
+      /docs\/bug-finding\.md: cannot read the page with the tables.*ENOENT/,
     );
     writeFileSync(join(directory, 'docs', 'bug-finding.md'), '# Another page');
     const other = await bugs('--update');

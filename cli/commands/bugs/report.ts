@@ -69,9 +69,6 @@ export function printBugs(
     );
   }
   const missed = missedBy(tables);
-  printMissing(terminal, missing);
-  out(`${label('Verdict')}${verdict(terminal, outcome, missed)}`);
-  if (error !== null) printError(terminal, error);
   printUnwatched(wrapping(terminal), unwatchedIn(request));
   const events = trials.reduce((sum, each) => sum + each.events, 0);
   const speed = `${perSecond(events, elapsedMs)} events/s`;
@@ -79,6 +76,9 @@ export function printBugs(
     `${label('Speed')}${formatDuration(elapsedMs)} with ${work}: ${plural(trials.length, 'trial')}, ${speed}`,
   );
   for (const table of tables) printSeconds(terminal, table, tables.length > 1);
+  printMissing(terminal, missing);
+  out(`${label('Verdict')}${verdict(terminal, outcome, missed)}`);
+  if (error !== null) printError(terminal, error);
   const isEnough = missed.length === 0 || request.shard !== undefined;
   return isComplete && isEnough ? ExitCode.Pass : ExitCode.Untested;
 }
