@@ -1,7 +1,7 @@
 /**
- * What-if: another run that is identical up to a position and then diverges. A branch is a schedule of decisions (see
- * sim/scheduler/decisions/): its parent's up to the position, the change, and then the parent's later decisions that still
- * apply. The parent never changes.
+ * A branch is a run that is identical to its parent up to a position and then diverges. It is a
+ * schedule of decisions: the parent's up to the position, the change, and then the parent's later
+ * decisions that still apply. The parent is never modified.
  */
 import { keyOf, type Arrival } from '../sim/scheduler/choice.ts';
 import { decisionsOf } from '../sim/scheduler/decisions/decision-order.ts';
@@ -36,17 +36,17 @@ export type WhatIf =
   /** The connection between two servers breaks. */
   | { readonly kind: 'disconnect'; readonly node: PeerId; readonly other: PeerId }
   | { readonly kind: 'propose'; readonly node: PeerId; readonly command: Command }
-  /** A client or an operator asks for anything else, which the peer must handle (`Peer.inputs`). */
+  /** A read, transfer or reconfiguration request, which the peer must handle (`Peer.inputs`). */
   | { readonly kind: 'ask'; readonly node: PeerId; readonly request: PeerRequest }
-  /** No message crosses between the two sides for this many decisions; null: for ever. */
+  /** No message crosses between the two sides for this many decisions, or permanently if null. */
   | { readonly kind: 'partition'; readonly side: readonly PeerId[]; readonly for: number | null }
-  /** Nothing happens after this position: the run ends, and the user continues it by choice. */
+  /** The run ends at this position, and the user continues it by choosing events. */
   | { readonly kind: 'cut' };
 
 /** @deprecated Use `WhatIf`. */
 export type Turn = WhatIf | SingleChoice;
 
-/** In words: `m7 is dropped`. */
+/** Describes a change: `m7 is dropped`. */
 export function describeWhatIf(turn: WhatIf | SingleChoice): string {
   argumentsOf('describeWhatIf').object('whatIf', turn);
   switch (turn.kind) {
@@ -78,15 +78,18 @@ export function describeWhatIf(turn: WhatIf | SingleChoice): string {
 }
 
 export interface BranchedSchedule {
-  /** Every decision in it can be carried out. */
+  /** Every decision in it applies. */
   readonly schedule: Schedule;
-  /** Decisions that could not be carried out: the change itself, which then comes first, and later ones of the parent. */
+  /**
+   * The decisions that did not apply: possibly the change itself, which then comes first, and later
+   * ones of the parent.
+   */
   readonly inapplicable: readonly Inapplicable[];
 }
 
 /**
- * The schedule of a branch that leaves `recording` at `position` (0 .. its length) by `whatIf`. Throws RangeError if the
- * message or server does not exist.
+ * Returns the schedule of a branch that diverges from `recording` at `position` (0 to its length)
+ * by `whatIf`. Throws RangeError if the message or server does not exist.
  */
 export function branchOff<S, M extends PeerMessage>(
   recording: Recording<S, M>,
@@ -101,7 +104,7 @@ export function branchOff<S, M extends PeerMessage>(
   const { schedule, decisions, violation, peer } = recording;
   const taken = recording.decidedAt(position);
   const { decidedBeforeHeal: heal } = recording;
-  // The heal phase runs by the clock; a branch that leaves its parent there runs without one.
+  // The heal phase is timed. A branch that diverges during it has no heal phase.
   const isHealed = violation === null || violation.kind === 'liveness';
   const heals = turn.kind === 'heal' || (heal >= taken && isHealed);
   const rest = decisions.slice(taken, heals ? heal : undefined);

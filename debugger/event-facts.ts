@@ -1,4 +1,4 @@
-/** What predicates may ask about an event of a recording, and how a debugger shows a server. */
+/** Adapts a recording for predicates and queries, and summarises a server for debuggers. */
 import type { LogView, PeerId, PeerMessage, PeerView, ProgressView, Us } from '../contract/peer.ts';
 import { describeEntry } from '../sim/node/clients.ts';
 import type { PredicateFacts, Vocabulary } from '../record/predicates/predicate.ts';
@@ -22,7 +22,7 @@ export function factsOf<S, M extends PeerMessage>(
   return new EventFacts(recording, recording.events[number]!);
 }
 
-/** A class, because a query over many runs makes millions of them. */
+/** A class rather than an object of closures, because a query over many runs creates millions. */
 class EventFacts<S, M extends PeerMessage> implements PredicateFacts {
   readonly number: number;
   readonly timeUs: Us;
@@ -58,7 +58,7 @@ class EventFacts<S, M extends PeerMessage> implements PredicateFacts {
   }
 }
 
-/** What temporal queries ask about `recording`. */
+/** Adapts `recording` for temporal queries. */
 export function timelineOf<S, M extends PeerMessage>(recording: Recording<S, M>): Timeline {
   const { events, schedule, result } = recording;
   const isTimed = schedule.decisions === undefined && schedule.walk === undefined;
@@ -119,7 +119,7 @@ function logLook(log: PeerView['log']): LogLook {
   return { snapshotIndex, snapshotTerm, lastIndex, lastTerm, newest };
 }
 
-/** The words that predicates about this run may use. */
+/** Returns the names that are valid in predicates about this run. */
 export function vocabularyOf<S, M extends PeerMessage>(recording: Recording<S, M>): Vocabulary {
   argumentsOf('vocabularyOf').recording('recording', recording);
   const { peer, size } = recording;

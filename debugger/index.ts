@@ -1,4 +1,4 @@
-/** The debugger: record a run, step through it in both directions, branch off, export it to other programs. */
+/** The debugger: record a run, step through it in both directions, branch it, and export it. */
 export type { BranchedSchedule, WhatIf } from './branch.ts';
 export { branchOff, describeWhatIf } from './branch.ts';
 export { Causality } from '../record/causality.ts';
@@ -19,9 +19,8 @@ export type { Pending } from './pending.ts';
 export { parsePredicate } from '../record/predicates/predicate.ts';
 export type { Predicate, PredicateFacts, Vocabulary } from '../record/predicates/predicate.ts';
 export { Recording } from '../record/recording.ts';
-export { RunEvent } from '../record/recorder/run-event.ts';
+export { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 export type { EventName, RunAnswer, RunCrash, Touch } from '../record/recorder/run-event.ts';
-export { RunMessage } from '../record/recorder/run-event.ts';
 export { placeAt, serverAt } from '../record/server.ts';
 export type { Server } from '../record/server.ts';
 export { Session } from './session.ts';

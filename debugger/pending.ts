@@ -1,7 +1,7 @@
 /**
- * Everything that could happen next at a position of a run: messages in flight (and lost ones: what if this one had
- * arrived?), timers, writes, services and restarts, and whatever does happen later in this run: duplicates, commands,
- * crashes, faults. The user can choose any of them.
+ * Lists everything that could happen next at a position of a run, for the user to choose from:
+ * messages in flight or lost, timers, writes, applies and restarts, and the duplicates, commands,
+ * crashes and faults that occur later in this run.
  */
 import type { PeerId, PeerMessage, Us } from '../contract/peer.ts';
 import { countBelow } from '../lib/ascending.ts';
@@ -19,8 +19,8 @@ import { arrival, type WhatIf } from './branch.ts';
 
 export interface Pending {
   /**
-   * How a branch makes it happen. An event that no server can notice, such as the start of a network fault, yields no
-   * decision.
+   * The change with which a branch makes it happen. An event that no server can notice, such as the
+   * start of a network fault, yields no decision.
    */
   readonly turn: WhatIf;
   /** @deprecated Use `turn`. Absent if the event is not a decision, such as a network fault. */
@@ -31,13 +31,13 @@ export interface Pending {
   readonly message: number;
   /** The event of this run in which it happens; -1 if it never does. */
   readonly happensIn: number;
-  /** When it is due by the clock; null if it has no due time. */
+  /** Its virtual due time, or null if it has none. */
   readonly dueUs: Us | null;
 }
 
 /**
- * Everything that could happen at `position`. First what does happen in this run, soonest first; then what never does, with
- * messages last, newest first.
+ * Returns everything that could happen at `position`. The events that do happen in this run come
+ * first, soonest first. The rest follow, with messages last, newest first.
  */
 export function pendingAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
@@ -50,7 +50,7 @@ export function pendingAt<S, M extends PeerMessage>(
     ...world.nodes.slice(1).flatMap((node) => localAt(recording, node, upcoming)),
     ...recording.messages
       .slice(0, sentBefore(recording, position))
-      // Connections let the next message arrive, and no other.
+      // On a connection, only the oldest message can arrive.
       .filter((message) => inFlight?.isNext(message) !== false)
       .flatMap((message) => arrivalAt(recording, message, world.nodes[message.to]!, position)),
     ...disconnects(world).map((decision): Pending => {
@@ -90,7 +90,7 @@ export function sentBefore<S, M extends PeerMessage>(
   return last + 1;
 }
 
-/** A message that a server can receive, for the first time or again, or that never arrives in this run. */
+/** Returns the entry for a message's next arrival, if it can still arrive. */
 function arrivalAt<S, M extends PeerMessage>(
   { events }: Recording<S, M>,
   message: RunMessage,
@@ -123,7 +123,10 @@ function arrivalAt<S, M extends PeerMessage>(
   ];
 }
 
-/** What a server can do by itself, and what this run does to it. */
+/**
+ * Returns a server's enabled local decisions, and its next proposal, request, crash and write
+ * failure in this run.
+ */
 function localAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   node: Node<S, M>,
@@ -153,7 +156,8 @@ function dueUsOf<S, M extends PeerMessage>({ timers }: Node<S, M>, timer: string
 }
 
 /**
- * Events that belong to no server: this run's next fault, its next client turn without effect, and the end of the faults.
+ * Returns the events that belong to no server: this run's next fault, its next client turn without
+ * effect, and the end of the faults.
  */
 function worldAt<S, M extends PeerMessage>(
   { events }: Recording<S, M>,
@@ -174,7 +178,10 @@ function worldAt<S, M extends PeerMessage>(
   return [...inVain, { ...heal, happensIn, dueUs: null }];
 }
 
-/** The next event in which each thing happens, by its key. A server's events after its next crash do not count. */
+/**
+ * Maps each decision key to the next event with that key, ignoring a server's events after its next
+ * crash.
+ */
 type Upcoming = ReadonlyMap<string, number>;
 
 function upcomingFrom<S, M extends PeerMessage>(
@@ -192,7 +199,7 @@ function upcomingFrom<S, M extends PeerMessage>(
   return upcoming;
 }
 
-/** The key of what happened in an event, unless a message arrived in it. */
+/** Returns the decision key of an event, or null for deliveries and other events without one. */
 function nameOf({ name, node, what, happened }: RunEvent): string | null {
   switch (name) {
     case 'disconnect': {

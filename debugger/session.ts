@@ -1,9 +1,9 @@
 /**
- * A walk through a run: forwards, backwards, and into branches. Every debugger of this project builds on it. A session holds
- * a recorded run (the trunk) and the branches made from it, and is at a position of one of them. Position k means that
- * events 0 .. k-1 have been executed; event k comes next.
+ * A debugging session, on which all the debuggers build. It holds a recorded run (the trunk) and
+ * its branches, and is at a position in one of them. At position k, events 0 to k-1 have been
+ * executed and event k comes next.
  *
- * No user interface, no clock, no I/O. Moving to any position is cheap, backwards as well as forwards.
+ * It has no user interface, clock or I/O. Moving to any position is cheap in both directions.
  */
 import type { Peer, PeerId, PeerMessage } from '../contract/peer.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
@@ -25,12 +25,12 @@ import { factsOf } from './event-facts.ts';
 import { pendingAt, type Pending } from './pending.ts';
 import { originOf, type ValueOrigin } from './why.ts';
 
-/** 1: to the next; -1: to the previous. */
+/** 1 is forwards and -1 backwards. */
 export type Direction = 1 | -1;
 
 /** A run of the session: the trunk or a branch. */
 export interface Line<S, M extends PeerMessage> {
-  /** Its place among the lines; 0 is the trunk. */
+  /** Its index in `Session.lines`; 0 is the trunk. */
   readonly number: number;
   readonly recording: Recording<S, M>;
   /** Where and how it left its parent; null for the trunk. */
@@ -39,12 +39,12 @@ export interface Line<S, M extends PeerMessage> {
 
 export interface BranchPoint {
   readonly parent: number;
-  /** Where the branch leaves its parent: the position in the parent, and the same one in the branch. */
+  /** Where the branch diverges: `position` in the parent, and `here` in the branch. */
   readonly position: number;
   readonly here: number;
   /** `m7 is dropped`. */
   readonly text: string;
-  /** The parent's later decisions that the branch could not carry out. */
+  /** The parent's later decisions that did not apply in the branch. */
   readonly inapplicable: readonly Inapplicable[];
 }
 
@@ -54,7 +54,7 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
   private current = 0;
   private at = 0;
 
-  /** Records the run of `schedule`, unless that has been done. Throws only on errors of the simulator itself. */
+  /** Records the run of `schedule`, unless `recording` is given. */
   constructor(peer: Peer<S, M>, schedule: ScheduleLike, recording = new Recording(peer, schedule)) {
     argumentsOf('Session').recording('recording', recording);
     this.all.push({ number: 0, recording, origin: null });
@@ -97,24 +97,30 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.seek(this.at + by);
   }
 
-  /** Moves until server `node` has taken `by` more events, or undone that many. Returns false if it has no more. */
+  /**
+   * Moves over the next `by` events of server `node`, or back if negative. Returns false if it has
+   * too few.
+   */
   stepNode(node: PeerId, by = 1): boolean {
     const history = this.recording.historyOf(node);
     const done = countBelow(history, this.at);
     const target = done + by;
     if (target < 0 || target > history.length) return false;
-    // Forwards, stop after the event; backwards, before it. Either way the event is next to the position.
+    // Stop after the event when moving forwards, and before it when moving backwards.
     this.seek(by > 0 ? history[target - 1]! + 1 : history[target]!);
     return true;
   }
 
-  /** Moves to just before the next event in `direction` where `predicate` holds. Returns false if there is none. */
+  /**
+   * Moves to just before the next event in `direction` that matches. Returns false if there is
+   * none.
+   */
   runUntil(predicate: Predicate, direction: Direction = 1): boolean {
     const { recording } = this;
     return this.find(direction, (number) => predicate.matches(factsOf(recording, number)));
   }
 
-  /** Moves to just before the event that breaks the property. Returns false if there is none in `direction`. */
+  /** Moves to just before the violating event. Returns false if there is none in `direction`. */
   toViolation(direction?: Direction): boolean {
     const { violationAt } = this.recording;
     const ahead = violationAt - this.at;
@@ -135,7 +141,10 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.find(direction, (number) => changesTerm(recording, number));
   }
 
-  /** Moves to just before the event in which `message` (a number) next arrives. Returns false if there is none. */
+  /**
+   * Moves to just before the next arrival of message number `message`. Returns false if there is
+   * none.
+   */
   toReceipt(message: number, direction: Direction = 1): boolean {
     const arrivals = this.recording.messages[message]?.arrivals ?? [];
     const ahead = arrivals.filter((number) => (number - this.at) * direction > 0);
@@ -145,7 +154,9 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
     return true;
   }
 
-  /** Moves to just before the event that sent `message`. Returns false if it was sent as the run began. */
+  /**
+   * Moves to just before the event that sent `message`. Returns false if it was sent at start-up.
+   */
   toSending(message: number): boolean {
     const sentIn = this.recording.messages[message]?.sentIn ?? -1;
     if (sentIn < 0) return false;
@@ -163,12 +174,18 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
     return false;
   }
 
-  /** Everything that could happen next. The first item is what does happen, if it can be chosen. */
+  /**
+   * Returns everything that could happen next. The first item is what does happen, if it can be
+   * chosen.
+   */
   enabled(): Pending[] {
     return pendingAt(this.recording, this.at);
   }
 
-  /** Branches off with item `place` of {@link enabled}. Throws RangeError if there is none, else as {@link inject}. */
+  /**
+   * Branches off with item `place` of {@link enabled}. Throws RangeError if there is no such item,
+   * and otherwise like {@link inject}.
+   */
   choose(place: number): Line<S, M> {
     const pending = this.enabled()[place];
     if (pending === undefined)
@@ -177,9 +194,9 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
   }
 
   /**
-   * Branches off by `turn`; the parent stays unchanged. Throws RaftSimError E_INAPPLICABLE if the change is not possible at
-   * this position (the server is down, the message answers an earlier incarnation), and RangeError as {@link branchOff}
-   * does.
+   * Branches off with the change `turn`, leaving the parent unchanged. Throws RaftSimError
+   * E_INAPPLICABLE if the change is not possible here (for example, the server is down), and
+   * RangeError like {@link branchOff}.
    */
   inject(turn: WhatIf | SingleChoice): Line<S, M> {
     return this.branch(upgradeTurn<WhatIf>(turn), describeWhatIf(turn));
@@ -187,7 +204,7 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
 
   private branch(turn: WhatIf, text: string): Line<S, M> {
     const { recording, number: parent } = this.line;
-    // Throws if no other order of events can be tried.
+    // Throws if the run is read-only.
     recording.worldAt(this.at);
     const taken = recording.decidedAt(this.at);
     const { schedule, inapplicable } = branchOff(recording, this.at, turn);
@@ -196,7 +213,7 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
       throw new RaftSimError('E_INAPPLICABLE', {
         source: text,
         found: `that ${describeReason(refused.reason)}`,
-        expected: `something that can happen at position ${this.at}`,
+        expected: `something that can happen ${describePosition(recording, this.at)}`,
       });
     }
     const branched = new Recording(recording.peer, schedule);
@@ -209,7 +226,10 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
     return line;
   }
 
-  /** Switches to another line. The position stays, or goes back to the fork when a branch returns to its parent. */
+  /**
+   * Switches to another line. The position is kept, or reset to the fork when returning from a
+   * branch to its parent.
+   */
   switchTo(number: number): Line<S, M> {
     const line = this.all[number];
     if (line === undefined) {
@@ -243,8 +263,10 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
   }
 }
 
-/** The events that people look for first: a server changes its role, or the cluster its term. */
-
+/** Names a position by the event that comes next: `before #812`, or `at the end`. */
+export function describePosition({ length }: { readonly length: number }, position: number): string {
+  return position < length ? `before #${position}` : 'at the end';
+}
 /** Whether event `number` changes a server's role; being down counts as a role. */
 export function changesRole<S, M extends PeerMessage>(
   recording: Recording<S, M>,
@@ -257,7 +279,7 @@ export function changesRole<S, M extends PeerMessage>(
 }
 
 /** Whether event `number` changes the highest term of all servers that are up. */
-export function changesTerm<S, M extends PeerMessage>(
+function changesTerm<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
 ): boolean {

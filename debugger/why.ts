@@ -1,6 +1,6 @@
 /**
- * Finds where a value comes from: the event that last set it, the message that caused that event, the event that sent this
- * message, and so on (dataflow as in Pernosco, at the level of the protocol).
+ * Finds where a value comes from: the event that last set it, and the event that sent the message
+ * which caused that. This is dataflow as in Pernosco, at the level of the protocol.
  */
 import type { PeerId, PeerMessage } from '../contract/peer.ts';
 import { causeOf } from '../record/causality.ts';
@@ -21,9 +21,9 @@ export interface ValueOrigin {
 }
 
 /**
- * The event before `position` that last changed the value at `path` (`['commitIndex']`, `['log', '6']`, see record/paths.ts)
- * of server `node`. State outside the peer (disk, timers) is not recorded, so finding its last change re-executes the run,
- * in the worst case all of it.
+ * Finds the last event before `position` that changed the value at `path` of server `node`
+ * (`['commitIndex']`, `['log', '6']`; see record/paths.ts). State outside the peer (disk, timers)
+ * is not recorded, so finding its last change re-executes the run, in the worst case all of it.
  */
 export function originOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,

@@ -1,9 +1,11 @@
 /**
- * Lays two runs side by side. Events are matched by what caused them, not by their numbers: "n2 gets the AppendEntries that n1
- * sent in this event" is the same in both runs, whatever else happened in between. So two runs that only order independent
- * events otherwise do not differ, and one more event does not shift all others.
+ * Aligns two runs for a side-by-side comparison. Events are matched by their cause rather than by
+ * number: "n2 receives the AppendEntries that n1 sent in this event" identifies the same event in
+ * both runs, whatever happened in between. Runs that merely order independent events differently
+ * therefore compare equal, and an extra event does not shift all later ones.
  *
- * Time is not compared, as peers do not see it. Nor are private states, which two versions of a peer may lay out differently.
+ * Time is not compared, because peers do not see it. Neither is private state, which two versions
+ * of a peer may lay out differently.
  */
 import { NONE } from '../contract/peer.ts';
 import { argumentsOf } from '../lib/arguments.ts';
@@ -14,24 +16,32 @@ import type { RunEvent } from './recorder/run-event.ts';
 import { Recording } from './recording.ts';
 import { shownBy } from './server.ts';
 
-/** An event of each run; -1: the other has no counterpart. */
+/**
+ * A pair of matched events, one from each run. An event without a counterpart is paired with -1.
+ */
 export interface Row {
   readonly a: number;
   readonly b: number;
-  /** Whether both exist, come at the same place in their server's history, and have the same outcome. */
+  /**
+   * Whether both events exist, follow the same event at their server, and have the same outcome.
+   */
   readonly same: boolean;
 }
 
 export interface Alignment {
-  /** In the order of the first run. Events that no server notices, such as the start of a partition, are left out. */
+  /**
+   * In the order of the first run. Events that no server notices, such as the start of a partition,
+   * are omitted.
+   */
   readonly rows: readonly Row[];
-  /** The place in `rows` of the first difference; -1: there is none. */
+  /** The index in `rows` of the first difference, or -1 if there is none. */
   readonly first: number;
 }
 
 /**
- * Matches the events of two runs, in linear time. `areAlike` says whether two matched events have the same outcome.
- * Beside a run on decisions, an event that holds several decisions has a row for each.
+ * Matches the events of two runs in linear time. `areAlike` decides whether two matched events
+ * have the same outcome. If either run is a list of decisions, an event that contains several
+ * decisions gets one row for each.
  *
  * @example
  * const { rows, first } = align(session.lines[0].recording, session.recording);
@@ -67,7 +77,7 @@ function match(a: Recording, b: Recording, areAlike: typeof haveSameOutcome): Al
   for (const [name, own] of left) {
     const other = right.get(name);
     if (other === undefined) {
-      // What the second run does instead comes first: it is why this event is missing there.
+      // List what the second run does instead first, because it explains the missing event.
       catchUp((order[matched + next]?.event ?? -1) + 1);
       rows.push({ a: own.event, b: -1, same: false });
       continue;
@@ -81,7 +91,10 @@ function match(a: Recording, b: Recording, areAlike: typeof haveSameOutcome): Al
   return { rows, first: rows.findIndex(({ same }) => !same) };
 }
 
-/** How the outcomes of event `x` of run `a` and event `y` of run `b` differ: at most `most` fields of views and effects. */
+/**
+ * Compares the outcomes of event `x` of run `a` and event `y` of run `b`. Returns at most `most`
+ * differing fields of views and effects.
+ */
 export function differencesOf(
   a: Recording,
   x: number,
@@ -101,7 +114,7 @@ function outcomeOf(recording: Recording, number: number): object {
   const { log, ...shown } = view === null ? { log: null } : shownBy(view);
   return {
     ...shown,
-    // The entries are among the writes.
+    // The entries are compared as part of the writes.
     log: log && {
       snapshotIndex: log.snapshotIndex,
       lastIndex: log.lastIndex,
@@ -117,20 +130,23 @@ function outcomeOf(recording: Recording, number: number): object {
   };
 }
 
-/** The state of a service follows from the log, and may be large. */
+/** Drops the service state of a snapshot: it follows from the log, and may be large. */
 function withoutState(effect: RunEvent['effects'][number]): object {
   if (!('snapshot' in effect)) return effect;
   const { index, term, configuration } = effect.snapshot;
   return { ...effect, snapshot: { index, term, configuration } };
 }
 
-/** An event, and the name of the one before it at its server. */
+/** An event, and the id of the previous event at its server. */
 interface Named {
   readonly event: number;
   readonly follows: number | undefined;
 }
 
-/** The events by name, in their order. A name is a number, the same in all runs that share `numbering`. */
+/**
+ * Returns the events by causal id, in order. Runs that share `numbering` give corresponding events
+ * the same id.
+ */
 function namesIn({ events }: Recording, numbering: Map<string, number>): Map<number, Named> {
   const named = new Map<number, Named>();
   const byEvent = new Map<number, number>();
@@ -158,11 +174,13 @@ function namesIn({ events }: Recording, numbering: Map<string, number>): Map<num
   return named;
 }
 
-/** By the clock a server may crash inside another event. On decisions each crash is an event of its own. */
-
 const twins = new WeakMap<Recording, Recording>();
 
-/** The same run on decisions, made once. The run itself if it is on decisions already, or can only be read. */
+/**
+ * Returns the same run as a list of decisions, cached. In a timed run a server can crash within
+ * another event; in the twin, each crash is a separate event. Returns `run` itself if it already
+ * consists of decisions or cannot be resumed.
+ */
 export function twinOf(run: Recording): Recording {
   const { peer, schedule, canResume } = run;
   if (schedule.decisions !== undefined || !canResume) return run;
@@ -176,8 +194,8 @@ export function twinOf(run: Recording): Recording {
   return twins.get(run)!;
 }
 
-/** The event of `run` that holds event `number` of `twin`; -1 for -1. */
-export function eventBehind(run: Recording, twin: Recording, number: number): number {
+/** Returns the event of `run` that contains event `number` of its `twin`, or -1 for -1. */
+function eventBehind(run: Recording, twin: Recording, number: number): number {
   if (twin === run || number < 0) return number;
   return run.positionAfter(twin.decidedAt(number + 1)) - 1;
 }

@@ -1,12 +1,23 @@
 /**
- * The causal past and future of an event (Lamport, CACM 1978): see happens-before.ts for what it says and what
- * it does not. What the world does by itself (a fault that strikes several servers, a pause that ends) belongs to nobody's
- * past; what it does to one server happens there.
+ * The happens-before relation (Lamport, CACM 1978). One event happens before another if it comes
+ * first at the same server (including crashes, writes and client requests), if it sends the message
+ * that the other receives, or by transitivity. The events of a server are totally ordered, so a
+ * causal past is one count per server: a vector clock (Fidge 1988, Mattern 1989).
+ *
+ * A server's behaviour depends only on its causal past, which is a consistent cut: a run of nothing
+ * but the past of some steps repeats those steps exactly. This does not mean that everything in the
+ * past was necessary (see counterexample/necessity.ts), nor that everything outside it is
+ * irrelevant to a violation. A cluster-wide invariant compares several servers, and two leaders of
+ * a term need never have heard of each other. Use the past of everything that the violation refers
+ * to (see counterexample/witnesses.ts).
+ *
+ * An event of the simulator itself, such as a fault that affects several servers or the end of a
+ * pause, is in no server's past. A fault that affects one server is an event of that server.
  */
 import type { PeerId } from '../contract/peer.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
-/** What is read of a recording. */
+/** The part of a recording that causality depends on. */
 export interface CausalRun {
   readonly events: readonly { readonly node: PeerId; readonly message: number }[];
   readonly messages: readonly { readonly sentIn: number }[];
@@ -14,53 +25,48 @@ export interface CausalRun {
   readonly size: number;
 }
 
-/** The event that sent what arrived in event `number`; -1: nothing did, or it left as the run began. */
+/**
+ * Returns the event that sent the message received in event `number`, or -1 if there is no message
+ * or it was sent at start-up.
+ */
 export function causeOf({ events, messages }: Omit<CausalRun, 'size'>, number: number): number {
   const message = events[number]?.message ?? -1;
   return message < 0 ? -1 : messages[message]!.sentIn;
 }
 
-/**
- * The causal past of what happened (Lamport, CACM 1978): what could have had a part in it. One thing happened before
- * another if it came first at the same server (its crashes, writes and clients' requests included), or was the sending of
- * the message whose arrival the other is, or if a chain of such steps leads from one to the other.
- *
- * Since all that happens at one server is in order, a past is told by one number a server: how much of what happened
- * there belongs to it (vector clocks; Fidge 1988, Mattern 1989).
- *
- * What it says: what a server does follows from its causal past alone. A run of nothing but the past of some steps takes
- * those steps just the same (it is a consistent cut). What it does not say: that everything in the past was needed (see
- * necessity.ts), nor that what lies outside had no part in a *violation*. A property of the whole cluster compares what
- * several servers did, and one server's deed is often outside the other's past: two leaders of a term need never have
- * heard of one another. So ask for the past of everything that the violation speaks of (see witnesses.ts).
- */
-
-/** What is read of a step: one decision and what followed at once, all at one server. */
+/** A decision and its immediate consequences, all at one server. */
 export interface CausalStep {
   readonly node: PeerId;
-  /** The step that sent the message which arrives here, from 0; -1: none does, or it was sent before the first step. */
+  /**
+   * The 0-based step that sent the message received here, or -1 if there is no message or it was
+   * sent before the first step.
+   */
   readonly cause: number;
 }
 
+/** The causal past of a set of steps. */
 export interface Cone {
-  /** By step: whether it is in the past. */
+  /** For each step, whether it is in the past. */
   readonly inside: readonly boolean[];
-  /** The steps that are not, from 0, ascending. */
+  /** The 0-based steps outside the past, ascending. */
   readonly outside: readonly number[];
-  /** Which part of all steps that is, 0..1; 0 if there are none. */
+  /** The fraction of steps outside the past, from 0 to 1; 0 if there are no steps. */
   readonly outsideShare: number;
 }
 
 /**
- * The vector clocks of all steps, made in O(steps * servers) and kept in one array: runs may be long, and the page of the
- * explorer asks as well.
+ * The vector clocks of all steps, computed in O(steps * servers). They share one typed array,
+ * because runs can be long and the explorer computes them in the browser.
  */
 export class Clocks {
   private readonly clocks: Uint32Array;
   private readonly nodes: ArrayLike<number>;
   private readonly width: number;
 
-  /** By step: where it was and what caused it, see {@link CausalStep}. `servers`: the highest server id. */
+  /**
+   * `nodes` and `causes` are indexed by step (see {@link CausalStep}). `servers` is the highest
+   * server id.
+   */
   constructor(nodes: ArrayLike<number>, causes: ArrayLike<number>, servers: number) {
     const width = servers + 1;
     this.width = width;
@@ -79,7 +85,9 @@ export class Clocks {
     }
   }
 
-  /** Slot p: how many of the first steps at server p are in the past of `step`, itself included. */
+  /**
+   * Returns the clock of `step`. Slot p counts the steps of server p in its past, including itself.
+   */
   of(step: number): Uint32Array {
     return this.clocks.subarray(step * this.width, (step + 1) * this.width);
   }
@@ -91,7 +99,7 @@ export class Clocks {
     return clocks[late * width + node]! >= clocks[early * width + node]!;
   }
 
-  /** The union of the pasts of `roots` (steps, from 0), the roots themselves included. */
+  /** Returns the union of the pasts of the 0-based steps `roots`, including the roots. */
   coneOf(roots: readonly number[]): Cone {
     const reach = new Uint32Array(this.width);
     for (const root of roots) merge(reach, this.of(root));
@@ -101,7 +109,7 @@ export class Clocks {
   }
 }
 
-/** The same of steps as a list. */
+/** Computes the vector clocks of a list of steps. */
 export function clocksOf(steps: readonly CausalStep[], servers: number): Clocks {
   return new Clocks(
     steps.map(({ node }) => node),
@@ -114,6 +122,7 @@ function merge(into: Uint32Array, other: Uint32Array): void {
   for (let i = 0; i < into.length; i++) if (other[i]! > into[i]!) into[i] = other[i]!;
 }
 
+/** The happens-before relation between the events of a recorded run. */
 export class Causality extends Clocks {
   private readonly causes: readonly number[];
 
@@ -133,17 +142,20 @@ export class Causality extends Clocks {
     return this.of(event);
   }
 
-  /** The event that sent what arrived in `event`; -1: nothing did, or it left as the run began. */
+  /**
+   * Returns the event that sent the message received in `event`, or -1 if there is no message or it
+   * was sent at start-up.
+   */
   causeOf(event: number): number {
     return this.causes[event]!;
   }
 
-  /** The events that could have had a part in `event`, itself included, ascending. */
+  /** Returns the events that could have influenced `event`, including itself, ascending. */
   pastOf(event: number): number[] {
     return [...this.causes.keys()].filter((early) => early <= event && this.isBefore(early, event));
   }
 
-  /** The events that `event` could have had a part in, itself included, ascending. */
+  /** Returns the events that `event` could have influenced, including itself, ascending. */
   futureOf(event: number): number[] {
     return [...this.causes.keys()].filter((late) => late >= event && this.isBefore(event, late));
   }

@@ -1,6 +1,6 @@
 /**
- * What an event made of a server, as data: what became of its role, its term and its commit, and what its peer wrote and
- * answered. Diagrams choose by codes; words/changes.ts puts them into words.
+ * The changes that an event made to a server, as data: role, term and commit index, and the peer's
+ * writes and other effects. Diagrams select changes by code; format/events.ts turns them into text.
  */
 import {
   NONE,
@@ -26,14 +26,14 @@ export type Change =
       readonly term: number;
       readonly votedFor: PeerId;
     }
-  /** `entersTerm`: the term began in this very event. */
+  /** `entersTerm` is set if the term began in this event. */
   | {
       readonly code: 'leads' | 'stands' | 'steps-down';
       readonly node: PeerId;
       readonly term: number;
       readonly entersTerm: boolean;
     }
-  /** Its role is as it was. */
+  /** A new term in the same role. */
   | { readonly code: 'stands-again' | 'enters'; readonly node: PeerId; readonly term: number }
   | {
       readonly code: 'commits';
@@ -42,7 +42,7 @@ export type Change =
       readonly last: number;
     }
   | { readonly code: 'takes-back-commit'; readonly node: PeerId; readonly to: number }
-  /** From now on it counts the votes of others, or sends its log to others. */
+  /** The server switches to another configuration for counting votes and replicating. */
   | {
       readonly code: 'reconfigures';
       readonly node: PeerId;
@@ -70,7 +70,7 @@ export type Change =
       readonly term: number;
       readonly token: number;
     }
-  /** `size`: in characters, bytes or records; of what is appended, if `appends`. */
+  /** `size` is in characters, bytes or records. If `appends`, it counts only the appended part. */
   | {
       readonly code: 'writes-blob';
       readonly node: PeerId;
@@ -102,7 +102,9 @@ export type Change =
 
 export type ChangeCode = Change['code'];
 
-/** What event `number`, which there must be, made of servers: first what became of them, then what its peer did. */
+/**
+ * Returns the changes made by event `number`, which must exist: state changes first, then effects.
+ */
 export function changesOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
@@ -116,7 +118,10 @@ export function changesOf<S, M extends PeerMessage>(
   return [...became, ...unsaid(became, effectChanges(node, lastIndex, effects))];
 }
 
-/** Whether event `number` changed a server's standing in this way, or cut its log. Far cheaper than {@link changesOf}. */
+/**
+ * Whether event `number` made a state change with this code, or truncated the log for `cuts-log`.
+ * Much cheaper than {@link changesOf}.
+ */
 export function hasChange<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
@@ -134,20 +139,20 @@ export function hasChange<S, M extends PeerMessage>(
   );
 }
 
-/** What is committed is handed over in the same step, so that would say it twice. */
+/** Drops the `applies` effects of a step that commits, since they would repeat the same range. */
 export function unsaid(became: readonly Change[], did: readonly Change[]): readonly Change[] {
   const commits = became.some(({ code }) => code === 'commits');
   return commits ? did.filter(({ code }) => code !== 'applies') : did;
 }
 
-/** What is compared of a server. */
+/** The part of a server's state that is compared. */
 export interface Standing {
   readonly up: boolean;
   readonly incarnation: number;
   readonly view: Pick<PeerView, 'role' | 'term' | 'votedFor' | 'commitIndex' | 'configuration'>;
 }
 
-/** What became of server `node`, in the order in which a reader cares. */
+/** Returns the state changes of server `node`, most important first. */
 export function standingChanges(node: PeerId, before: Standing, after: Standing): Change[] {
   if (!after.up) return [{ code: 'crashed', node }];
   const { role, term, votedFor, commitIndex, configuration } = after.view;
@@ -177,7 +182,10 @@ function isSameConfiguration(a: Configuration, b: Configuration | undefined): bo
 
 const ROLE_CODES = { leader: 'leads', candidate: 'stands', follower: 'steps-down' } as const;
 
-/** What the peer at `node`, whose log ended at `lastIndex`, answered, without messages and timers. */
+/**
+ * Converts the effects of server `node` to changes, ignoring messages and timers. `lastIndex` is
+ * where its log ended before.
+ */
 export function effectChanges<M extends PeerMessage>(
   node: PeerId,
   lastIndex: number,

@@ -1,12 +1,12 @@
 /**
- * What differs between two values, leaf by leaf: the one comparison behind the debugger's diffs, traces and the page.
- * Values that are the same object are never looked into, which makes comparing two states of a run cheap.
+ * Structural comparison of two values, shared by the debugger, traces and the explorer. Identical
+ * objects are skipped, which makes it cheap to compare two states of one run.
  */
 import type { LogView } from '../contract/peer.ts';
 import { sameEntry } from '../sim/node/commands.ts';
 import { childrenOf, DEPTH_LIMIT, isEntry, isLog, LOG_FIELDS, textOf } from '../sim/node/values.ts';
 
-/** One leaf that differs; undefined: it does not exist on that side. */
+/** A leaf that differs. A side is undefined if the leaf does not exist there. */
 export interface Difference {
   /** `term`, `log.6`, `state.votes`. */
   readonly path: string;
@@ -21,7 +21,7 @@ export interface DiffOptions {
   readonly compacted?: boolean;
   /** How many leaves to list; the rest are only counted. Default: all. */
   readonly most?: number;
-  /** How many values to compare at most. Default: all. */
+  /** The maximum number of values to compare. Default: no limit. */
   readonly mostVisits?: number;
   /** Whether to ignore the difference at a path. Default: none is ignored. */
   readonly skips?: (path: string, before: unknown, after: unknown) => boolean;
@@ -30,20 +30,26 @@ export interface DiffOptions {
 export interface Diff {
   /** In the order of the fields. */
   readonly leaves: readonly Difference[];
-  /** How many more there are. */
+  /** The number of differing leaves that are not listed. */
   readonly more: number;
   /** Whether the comparison stopped early, see `mostVisits`. */
   readonly isCut: boolean;
 }
 
-/** The leaves in which two values differ; equal values have none. A log is compared entry by entry, an entry is a leaf. */
+/**
+ * Returns the leaves in which two values differ. Logs are compared entry by entry, and an entry is
+ * a leaf.
+ */
 export function diff(before: unknown, after: unknown, options: DiffOptions = {}): Diff {
   const search = new Search(options);
   search.compare(before, after, '', 0);
   return search;
 }
 
-/** The same as texts, null where there is nothing. Leaves that read the same are left out. */
+/**
+ * Like {@link diff}, with values as text and null for a missing one. Leaves whose texts are equal
+ * are omitted.
+ */
 export function textDiff(
   before: unknown,
   after: unknown,
@@ -131,7 +137,7 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-/** Whether a value is compared by its parts. */
+/** Whether a value is compared field by field. */
 function isBranch(value: unknown): value is object {
   return isObject(value) && !isLog(value) && !isEntry(value);
 }

@@ -1,6 +1,7 @@
 /**
- * Where two runs of one schedule part. The schedule decides everything but what the code under test answers, so the first
- * answer that differs is where something else decided: a clock, chance, or state kept between runs.
+ * Finds where two runs of one schedule diverge. The schedule determines everything except the
+ * output of the code under test, so the first output that differs reveals nondeterminism: a clock,
+ * randomness, or state kept between runs.
  */
 import type { Effect, PeerId, PeerMessage, PeerView, Us } from '../contract/peer.ts';
 import type { Envelope } from '../sim/node/envelope.ts';
@@ -10,24 +11,24 @@ import type { Observer } from '../sim/world/observer.ts';
 import { diff, type Difference } from './diff.ts';
 import { textOf } from '../sim/node/values.ts';
 
-/** Plain data. */
+/** The first difference between two runs, as plain data. */
 export interface Parting {
-  /** The number of the event; 0 as well for what servers do as they start first. */
+  /** The event number. The servers' first start also counts as 0. */
   readonly event: number;
   readonly server: PeerId;
-  /** What the server was given: the type of an input, or `init`. `send`: a message left between two events. */
+  /** The type of the server's input, `init`, or `send` for a message sent between two events. */
   readonly input: string;
   /** What differs: `votedFor`, `state.timeoutUs`, `setTimer.minUs`. */
   readonly field: string;
-  /** Its value in the first run and in the second, in words; null: there was none. */
+  /** The field's value in each run as text, or null if it had none. */
   readonly first: string | null;
   readonly second: string | null;
 }
 
-/** Of later ones nothing is kept: runs that differ do so early, and each keeps a state. */
+/** Later outputs are not kept: runs that diverge do so early, and each output retains a state. */
 const MOST_ANSWERS = 50_000;
 
-/** What a server did, and with which values. */
+/** One step of a server and its output. */
 interface Answer {
   readonly event: number;
   readonly timeUs: Us;
@@ -38,7 +39,10 @@ interface Answer {
   readonly effects: readonly Effect[];
 }
 
-/** Pass it to a simulation as its observer, then {@link attach} the simulation before it runs. */
+/**
+ * Records the output of every step. Pass it to a simulation as its observer, then {@link attach}
+ * the simulation before it runs.
+ */
 export class AnswerLog<M extends PeerMessage = PeerMessage> implements Observer<M> {
   readonly answers: Answer[] = [];
   private world: { readonly nowUs: Us; readonly position: number } = { nowUs: 0, position: 0 };
@@ -53,13 +57,13 @@ export class AnswerLog<M extends PeerMessage = PeerMessage> implements Observer<
       server: node.id,
       input: input?.type ?? 'init',
       view: after,
-      // What such a state holds besides the view is how to come back to it.
+      // Apart from the view, a memento holds only the means to restore the state.
       state: state instanceof Memento ? null : state,
       effects,
     });
   }
 
-  /** Servers in the lab's own style send whenever they like. */
+  /** Lab-style servers can send at any time, not only in a step. */
   onSend({ from, to, message }: Envelope<M>): void {
     const effects = [{ type: 'send', to, message, requires: 0 }] as const;
     this.add({ server: from, input: 'send', view: null, state: null, effects });
@@ -74,13 +78,13 @@ export class AnswerLog<M extends PeerMessage = PeerMessage> implements Observer<
   }
 }
 
-/** The first answer in which two runs differ; null: they have the same ones. */
+/** Returns the first output in which two runs differ, or null if there is none. */
 export function partingOf(first: AnswerLog, second: AnswerLog): Parting | null {
   for (let i = 0; ; i++) {
     const [a, b] = [first.answers[i], second.answers[i]];
     const either = a ?? b;
     if (either === undefined) return null;
-    // Whoever threw has not answered.
+    // An output is missing if the peer threw.
     const found =
       a && b ? differenceOf(a, b) : { path: 'effects', before: a?.effects, after: b?.effects };
     if (found === null) continue;
@@ -95,7 +99,7 @@ function wordsOf(value: unknown): string | null {
 }
 
 function differenceOf(a: Answer, b: Answer): Difference | null {
-  // Only who acts between events, as in the lab, can do so at another time.
+  // Only servers that act between events, as in the lab, can differ in time.
   for (const path of ['timeUs', 'server', 'input'] as const) {
     if (a[path] !== b[path]) return { path, before: a[path], after: b[path] };
   }

@@ -1,20 +1,23 @@
-/** The faults of a run as stretches of it: when each began and ended, and whom it struck. */
+/** The faults and downtimes of a run, as intervals of events. */
 import type { PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
 import type { Recording } from './recording.ts';
 
-/** A fault, or the time for which a server was down. */
+/** The interval of a fault, or of a server's downtime. */
 export interface Stretch {
-  /** The event in which it began, and the one in which it ended; the length of the run if it did not. */
+  /** The events in which it began and ended. `to` is the length of the run if it never ended. */
   readonly from: number;
   readonly to: number;
-  /** The server concerned; NONE: the network or more than one. */
+  /** The affected server, or NONE for the network or several servers. */
   readonly node: PeerId;
-  /** null: the server is down. */
+  /** Null for a downtime. */
   readonly fault: Fault | null;
 }
 
-/** Faults of the timeline and strikes of adversaries that lasted, as they were told, by their beginnings. */
+/**
+ * Returns the faults that took effect, whether scheduled or caused by an adversary, ordered by
+ * their start.
+ */
 export function faultsOf<S, M extends PeerMessage>({ events, length }: Recording<S, M>): Stretch[] {
   const stretches: Stretch[] = [];
   const open = new Map<Fault, Stretch>();
@@ -36,7 +39,7 @@ export function faultsOf<S, M extends PeerMessage>({ events, length }: Recording
   return stretches.sort((a, b) => a.from - b.from || a.to - b.to);
 }
 
-/** When each server was down, as stretches. */
+/** Returns the intervals in which servers were down. */
 export function downtimesOf<S, M extends PeerMessage>(recording: Recording<S, M>): Stretch[] {
   const stretches: Stretch[] = [];
   for (let node = 1; node <= recording.size; node++) {

@@ -1,24 +1,27 @@
-/** What became of each message: the whole run is known, so nothing need be guessed. */
+/** Determines the delivery outcome of each message from the complete run. */
 import type { PeerId, PeerMessage } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 import type { RunMessage } from './recorder/run-event.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /**
- * `lost`: by chance, or with the connection that carried it; `cut`: by a partition; `held-back`: by an adversary, which never let it go; `discarded`: it arrived
- * where nobody was who could hear it; `in-flight`: it was on its way when the run ended.
+ * - `lost`: dropped at random, or with its connection.
+ * - `cut`: blocked by a partition.
+ * - `held-back`: never released by an adversary.
+ * - `discarded`: it arrived when the server or incarnation that it was meant for was not running.
+ * - `in-flight`: still in flight when the run ended.
  */
 export type MessageOutcome = 'delivered' | 'discarded' | 'lost' | 'cut' | 'held-back' | 'in-flight';
 
 export interface MessageFate {
   readonly outcome: MessageOutcome;
-  /** How often it arrived beyond the first time. */
+  /** The number of arrivals after the first. */
   readonly repeats: number;
-  /** Whether a message that left later on the same link arrived before it first did. */
+  /** Whether a later message on the same link arrived before its first arrival. */
   readonly overtaken: boolean;
 }
 
-/** By message. */
+/** Returns the outcome of every message, indexed by message number. */
 export function fatesOf<S, M extends PeerMessage>(recording: Recording<S, M>): MessageFate[] {
   argumentsOf('fatesOf').recording('recording', recording);
   const overtaken = overtakenIn(recording);
@@ -44,7 +47,7 @@ function outcomeOf<S, M extends PeerMessage>(
   return fate === 'lost' || fate === 'cut' || fate === 'held-back' ? fate : 'in-flight';
 }
 
-/** By pair of servers: the last event in which their connection broke. */
+/** Maps each pair of servers to the last event in which their connection broke. */
 function lastBreaksIn<S, M extends PeerMessage>({
   events,
 }: Recording<S, M>): ReadonlyMap<string, number> {
@@ -61,14 +64,14 @@ function pairOf(one: PeerId, other: PeerId): string {
   return one < other ? `${one} ${other}` : `${other} ${one}`;
 }
 
-/** The messages that a later one of their link was ahead of when they arrived. */
+/** Returns the messages that arrived after a later message on the same link. */
 function overtakenIn<S, M extends PeerMessage>({
   events,
   messages,
   size,
 }: Recording<S, M>): ReadonlySet<number> {
   const overtaken = new Set<number>();
-  /** By link: the newest message that has arrived. */
+  /** For each link, the newest message that has arrived. */
   const newest = new Int32Array((size + 1) * (size + 1)).fill(-1);
   for (const { message, from, node, number } of events) {
     if (message < 0) continue;

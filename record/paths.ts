@@ -1,14 +1,14 @@
 /**
- * Names of places: `log.6.term`, `progress.n2.matchIndex`, `disk.votedFor`, `state.votes`. Whoever asks about a server
- * (commands of the stepper, predicates, the page) reads and checks them here.
+ * Paths name the fields of a server: `log.6.term`, `progress.n2.matchIndex`, `disk.votedFor`,
+ * `state.votes`. The stepper, predicates and the explorer all resolve and validate them here.
  */
 import { childrenOf, isLog, LOG_FIELDS } from '../sim/node/values.ts';
 
 export type Path = readonly string[];
 
 /**
- * What stands at `path` in a value; undefined if nothing does, or a function. A log is asked for an entry by its index,
- * and `n2` in a list means place 2.
+ * Returns the value at `path`, or undefined if there is none or it is a function. In a log, a
+ * number selects the entry with that index. In an array, `n2` means index 2.
  */
 export function valueAt(value: unknown, path: Path): unknown {
   let at = value;
@@ -17,8 +17,9 @@ export function valueAt(value: unknown, path: Path): unknown {
 }
 
 /**
- * Whether `path` leads to where this value can have nothing: a field that a record lacks, or one of a number. Of lists,
- * maps, and what is not there itself nobody can tell.
+ * Whether `path` cannot exist in `value`: it names a field that an object lacks, or a field of a
+ * primitive. False for a missing member of an array, map, set or log, and for anything below null
+ * or undefined, since these may exist at another time.
  */
 export function lacks(value: unknown, path: Path): boolean {
   let at = value;
@@ -50,12 +51,12 @@ function childOf(value: unknown, name: string): unknown {
 const INDEX = /^[0-9]{1,9}$/;
 
 /**
- * What stands at a place of a server. `open`: whatever a peer puts there, if anything. `whole`: a value with parts, which
- * have names of their own.
+ * The type of a server's field. `open` is anything that the peer defines, or nothing. `whole` is a
+ * compound value whose fields have their own paths.
  */
 export type PlaceType = 'number' | 'time' | 'role' | 'peer' | 'boolean' | 'open' | 'whole';
 
-/** What can stand below a place: by name, at any number (`#`), at any name (`*`). */
+/** The schema below a path. The key `#` matches any number, and `*` any name. */
 type Shape = Exclude<PlaceType, 'whole'> | { readonly [name: string]: Shape };
 
 const LOG = {
@@ -66,7 +67,7 @@ const LOG = {
   '#': { term: 'number', command: 'open' },
 } as const;
 
-/** A server, see server.ts. */
+/** The schema of a server; see server.ts. */
 const SERVER: Shape = {
   role: 'role',
   term: 'number',
@@ -92,13 +93,16 @@ const SERVER: Shape = {
   state: 'open',
 };
 
-/** What a server is made of, by name. */
+/** The top-level fields of a server. */
 export const SERVER_FIELDS: readonly string[] = Object.keys(SERVER);
 
-/** The parts of a server that the world keeps around its peer. */
+/** The fields that the simulator maintains, rather than the peer. */
 export const SURROUNDINGS: readonly string[] = ['paused', 'timers', 'disk', 'service', 'waiting'];
 
-/** What `path` of a server can lead to, or which names there are at the first one that leads nowhere. */
+/**
+ * Returns the type at `path`. For an invalid path, returns its valid prefix and the names that
+ * could follow.
+ */
 export function placeOf(
   path: Path,
 ): { readonly type: PlaceType } | { readonly below: Path; readonly names: readonly string[] } {

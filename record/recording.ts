@@ -1,6 +1,6 @@
 /**
- * A recorded run: what a debugger walks over. Position k means that events 0 .. k-1 have been executed and event k comes
- * next; positions go from 0 to `length`.
+ * A recorded run, which the debuggers navigate. At position k, events 0 to k-1 have been executed
+ * and event k comes next. Positions range from 0 to `length`.
  */
 import type { Peer, PeerId, PeerMessage, PeerView } from '../contract/peer.ts';
 import { countBelow } from '../lib/ascending.ts';
@@ -25,17 +25,22 @@ import { TimeTravel } from './recorder/time-travel.ts';
 import { Portraits } from './state-copies.ts';
 
 export interface RecordingOptions<S = unknown, M extends PeerMessage = PeerMessage> {
-  /** Whether to freeze everything that crosses the seam, so that no peer can change the past. Default: true. */
+  /**
+   * Whether to freeze everything that crosses the peer interface, so that a peer cannot alter
+   * recorded states. Default: true.
+   */
   readonly strict?: boolean;
-  /** A run that is over, if something beside the schedule decided it. Default: the schedule is run. */
+  /**
+   * A finished run, for runs that the schedule alone does not determine. Default: run the schedule.
+   */
   readonly run?: KeptRun<S, M>;
 }
 
-/** What is kept of a run that is over. */
+/** The data of a finished run. */
 export interface KeptRun<S, M extends PeerMessage> {
   readonly keeper: Keeper<S, M>;
   readonly result: RunResult;
-  /** The way to any position; null: the run can only be read. */
+  /** Reaches any position. Null if the run is read-only. */
   readonly travel: TimeTravel<S, M> | null;
 }
 
@@ -55,7 +60,10 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     portraits?: Portraits<unknown, M>;
   } = {};
 
-  /** Runs `schedule` to its end and keeps all of it. Deterministic; throws only on errors of the simulator itself. */
+  /**
+   * Runs `schedule` to its end and records all of it. Deterministic. Throws RaftSimError if the
+   * peer or schedule is invalid; a violation is a result, not an error.
+   */
   constructor(
     given: Peer<S, M>,
     givenSchedule: ScheduleLike,
@@ -89,8 +97,8 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   }
 
   /**
-   * The event that broke the property; `length` if no event did so, but the run as a whole (liveness); -1 if nothing broke, or
-   * if it broke before the first event.
+   * The violating event. It is `length` for a liveness violation, and -1 if there is no violation
+   * or it occurred before the first event.
    */
   get violationAt(): number {
     if (this.violation === null) return -1;
@@ -102,17 +110,17 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.decided.decisions;
   }
 
-  /** How many of them came before the heal phase; -1: there was none. */
+  /** The number of decisions before the heal phase, or -1 if there was no heal phase. */
   get decidedBeforeHeal(): number {
     return this.decided.beforeHeal;
   }
 
-  /** How many of them had been taken at `position`. */
+  /** Returns the number of decisions taken before `position`. */
   decidedAt(position: number): number {
     return this.decided.counts[position] ?? this.decisions.length;
   }
 
-  /** The first position at which `count` of them have been taken. */
+  /** Returns the first position at which `count` decisions have been taken. */
   positionAfter(count: number): number {
     return countBelow(this.decided.counts, count);
   }
@@ -121,7 +129,10 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     return (this.known.decided ??= decidedRunOf(this.peer, this.events, this.keeper));
   }
 
-  /** The events that happened at server `node` or changed it, ascending; for NONE: those that belong to no server. */
+  /**
+   * Returns the events that happened at server `node` or changed it, ascending. For NONE, returns
+   * the events that belong to no server.
+   */
   historyOf(node: PeerId): readonly number[] {
     return this.histories[node]?.events ?? [];
   }
@@ -141,29 +152,40 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     return states[countBelow(numbers, position) - 1]!;
   }
 
-  /** What server `node` shows of itself at `position`; null while it is down. */
+  /** Returns the view of server `node` at `position`, or null while it is down. */
   viewAt(node: PeerId, position: number): PeerView | null {
     const { up, view } = this.touchAt(node, position);
     return up ? view : null;
   }
 
-  /** What the peer itself kept as its state then. Of a mutable state, a copy of its fields. */
+  /**
+   * Returns the peer's private state in a touch. For a mutable state, returns a copy of its fields.
+   */
   ownStateIn({ state }: Touch<S>): unknown {
     if (!(state instanceof Memento)) return state;
     return (this.known.portraits ??= new Portraits<unknown, M>(this.peer)).of(state);
   }
 
-  /** Whether the run can be taken up again at any position; else it can only be read, and has no {@link worldAt}. */
+  /**
+   * Whether the run can be resumed at any position. If not, it is read-only and {@link worldAt}
+   * throws.
+   */
   get canResume(): boolean {
     return this.travel !== null;
   }
 
-  /** The whole world at `position`; see {@link TimeTravel.at}. Throws RaftSimError E_USAGE unless {@link canResume}. */
+  /**
+   * Returns the simulation at `position`; see {@link TimeTravel.at}. Throws RaftSimError E_USAGE
+   * unless {@link canResume}.
+   */
   worldAt(position: number): Simulation<S, M> {
     return this.way.at(position);
   }
 
-  /** The positions of all checkpoints, ascending: going forwards from them is cheap. Throws as {@link worldAt}. */
+  /**
+   * The positions of all checkpoints, ascending; moving forwards from them is cheap. Throws like
+   * {@link worldAt}.
+   */
   get checkpoints(): readonly number[] {
     return this.way.starts;
   }
@@ -174,7 +196,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
       source: this.schedule.scenario,
       found: 'a run that a script drove, which can be read but not resumed',
       expected: 'the run of a schedule',
-      hint: 'What servers showed, sent and wrote is there; disks, timers and other outcomes are not.',
+      hint: 'Views, messages and writes are recorded; disks, timers and branches are not.',
     });
   }
 }
@@ -193,18 +215,23 @@ function keptRun<S, M extends PeerMessage>(
   return { keeper, result: summarise(simulation), travel };
 }
 
-/** A run seen from each server: the events that concern it, and its state between them. */
-
+/** The events that concern one server, and its states between them. */
 export interface ServerHistory<S> {
   /** The events at the server or that changed it, ascending. */
   readonly events: readonly number[];
-  /** The events that changed the server, and its state after each: two lists of equal length, so that one can be searched. */
+  /**
+   * The events that changed the server, and its state after each, as parallel arrays for binary
+   * search.
+   */
   readonly numbers: readonly number[];
   readonly states: readonly Touch<S>[];
 }
 
-/** By server id, starting from the states in `beginning`; slot 0 holds the events that belong to no server. */
-export function historiesOf<S, M extends PeerMessage>(
+/**
+ * Returns the history of each server by id, starting from the states in `beginning`. Slot 0 holds
+ * the events that belong to no server.
+ */
+function historiesOf<S, M extends PeerMessage>(
   beginning: readonly Touch<S>[],
   events: readonly RunEvent<S, M>[],
 ): readonly ServerHistory<S>[] {
@@ -222,17 +249,16 @@ export function historiesOf<S, M extends PeerMessage>(
   return histories;
 }
 
-/** Writes a recorded run down as decisions, so that other schedules can branch off from it. */
-
 export interface DecidedRun {
   readonly decisions: readonly Decision[];
-  /** By event: how many of them had been taken before it. */
+  /** For each event, the number of decisions taken before it. */
   readonly counts: readonly number[];
-  /** How many of them came before the heal phase; -1: there was none. */
+  /** The number of decisions before the heal phase, or -1 if there was no heal phase. */
   readonly beforeHeal: number;
 }
 
-export function decidedRunOf<S, M extends PeerMessage>(
+/** Converts a recorded run to decisions, so that other schedules can branch off from it. */
+function decidedRunOf<S, M extends PeerMessage>(
   peer: Described<M>,
   events: readonly RunEvent<S, M>[],
   source: RecorderSource,

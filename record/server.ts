@@ -1,6 +1,6 @@
 /**
- * A server at a position, with everything that surrounds it: the one shape in which servers are shown, compared and asked
- * about. Fields are named by paths, see paths.ts.
+ * A server at a position of a run, with its disk, timers and service. Servers are displayed,
+ * compared and queried in this one shape. paths.ts names its fields.
  */
 import type { LogView, PeerId, PeerMessage, PeerView, Us } from '../contract/peer.ts';
 import { sizeOf } from '../sim/node/blobs.ts';
@@ -11,8 +11,8 @@ import type { Recording } from './recording.ts';
 import type { Touch } from './recorder/run-event.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
-/** What a peer shows of itself. */
-export const VIEW_FIELDS = [
+/** The fields of a peer's view. */
+const VIEW_FIELDS = [
   'role',
   'term',
   'votedFor',
@@ -25,13 +25,13 @@ export const VIEW_FIELDS = [
 
 export type Shown = Pick<PeerView, (typeof VIEW_FIELDS)[number]>;
 
-/** What the world keeps around a peer; it changes without the peer's doing. */
+/** The state that the simulator keeps for a server. It can change without a step of the peer. */
 export interface Surroundings {
-  /** Whether a fault has stopped the process for a while. */
+  /** Whether a fault has paused the process. */
   readonly paused: boolean;
   /** When each running timer is due. */
   readonly timers: Readonly<Record<string, Us>>;
-  /** What would survive a crash, and how many writes would not for sure. */
+  /** The durable state, and the number of writes that a crash could lose. */
   readonly disk: {
     readonly term: number;
     readonly votedFor: PeerId;
@@ -41,16 +41,19 @@ export interface Surroundings {
     readonly blobs?: Readonly<Record<string, number>>;
   };
   readonly service: { readonly appliedIndex: number; readonly busy: boolean };
-  /** Messages that leave once a write is durable: `n2 RequestVoteReply t3 granted (w7)`. */
+  /** The messages that wait for a write: `n2 RequestVoteReply t3 granted (w7)`. */
   readonly waiting: readonly string[];
 }
 
-/** What the peer shows is missing while it is down; what surrounds it, in a run that can only be read. */
+/**
+ * The view's fields are absent while the server is down, and the surroundings are absent in a
+ * read-only run.
+ */
 export interface Server extends Partial<Surroundings>, Partial<Shown> {
   readonly up: boolean;
-  /** Counts its starts, from 1. */
+  /** The number of times that it has started. */
   readonly incarnation: number;
-  /** What the peer keeps to itself. */
+  /** The peer's private state. */
   readonly state?: Readonly<Record<string, unknown>>;
 }
 
@@ -67,14 +70,17 @@ export function serverAt<S, M extends PeerMessage>(
   const server = glimpseAt(recording, node, position);
   const { disk } = server;
   if (disk === undefined) return server;
-  // The world's own is changed as the run goes on.
+  // Copy the log, because the simulator's own changes as the run moves.
   return {
     ...server,
     disk: { ...disk, log: recording.worldAt(position).nodes[node]!.disk.log.clone() },
   };
 }
 
-/** The same, but valid only until somebody goes to another position. */
+/**
+ * Like {@link serverAt} without the copy, so it is valid only until the run moves to another
+ * position.
+ */
 function glimpseAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   node: PeerId,
@@ -84,14 +90,14 @@ function glimpseAt<S, M extends PeerMessage>(
   const hidden = state === undefined ? {} : { state };
   if (!recording.canResume) return { up, ...kept, ...hidden };
   const { paused, ...around } = surroundingsOf(recording, recording.worldAt(position).nodes[node]!);
-  // In the order in which it is read.
+  // The fields are in display order.
   return { up, paused, ...kept, ...around, ...hidden };
 }
 
 /**
- * The value at `path` of server `node` at `position`, or undefined; valid only until somebody goes to another position.
- * The recording holds the peer's state, so reading it costs next to nothing; for what surrounds the peer, the run is executed
- * again.
+ * Returns the value at `path` of server `node` at `position`, or undefined. It is valid only until
+ * the run moves to another position. Reading the peer's state is cheap, because the recording holds
+ * it; reading the surroundings executes part of the run again.
  */
 export function placeAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
@@ -121,7 +127,7 @@ export function lacksAt<S, M extends PeerMessage>(
   return lacks(partAt(recording, node, position, first), rest);
 }
 
-/** The part of a server that has this name; of its own state all. */
+/** Returns a top-level field of a server. `state` includes the fields that the view also shows. */
 function partAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   node: PeerId,
@@ -137,7 +143,7 @@ function partAt<S, M extends PeerMessage>(
   return valueAt(keptOf(recording, touch), [name]);
 }
 
-/** What a recording keeps of a server: all but its surroundings. */
+/** The recorded fields of a server, which exclude its surroundings. */
 function keptOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   touch: Touch<S>,
@@ -148,7 +154,7 @@ function keptOf<S, M extends PeerMessage>(
   return { up, incarnation, ...shownBy(view), state: hiddenIn({ state, view }) };
 }
 
-/** What event `number` changed, by server; servers that it did not change are left out. */
+/** Returns the changes that event `number` made, for each server that it changed. */
 export function changesIn<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
@@ -193,18 +199,24 @@ function surroundingsOf<S, M extends PeerMessage>(
   };
 }
 
-/** Without what else a peer's view may hold. */
+/** Returns the standard fields of a view, without any that the peer added. */
 export function shownBy(view: PeerView): Shown {
   const { role, term, votedFor, leader, commitIndex, lastApplied, log, progress } = view;
   return { role, term, votedFor, leader, commitIndex, lastApplied, log, progress };
 }
 
-/** Whether that is what a service keeps in a snapshot: the digest beside it tells whether it has changed. */
+/**
+ * Whether `path` is the service state in a snapshot. Diffs skip it, because its digest shows
+ * whether it changed.
+ */
 export function isServiceState(path: string): boolean {
   return path.endsWith('snapshot.data.state');
 }
 
-/** Whether the view tells the same of field `name` as the state does, so that it need not be told twice. */
+/**
+ * Whether field `name` has the same value in the view and the state, so that it need not be shown
+ * twice.
+ */
 export function isShown({ state, view }: StateShown, name: string): boolean {
   const fields = state as Readonly<Record<string, unknown>>;
   return (
@@ -213,13 +225,13 @@ export function isShown({ state, view }: StateShown, name: string): boolean {
   );
 }
 
-/** A peer's own state, and what it shows of it. */
+/** A peer's private state and its view. */
 export interface StateShown {
   readonly state: unknown;
   readonly view: PeerView;
 }
 
-/** What a state has beyond its view. */
+/** Returns the fields of a state that its view does not show. */
 function hiddenIn(shown: StateShown): Readonly<Record<string, unknown>> {
   const { state } = shown;
   if (typeof state !== 'object' || state === null) return { value: state };

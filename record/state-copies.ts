@@ -1,7 +1,7 @@
 /**
- * Mutable states of a recorded run as they were: copies of their fields, for people to read. What a class hides in private
- * fields is not among them. Such a state exists only while the peer is in it, so the recording has its own peer and takes it
- * to where somebody looks.
+ * Copies the past states of a mutable peer for display, without their private class fields. A
+ * mutable state exists only while the peer is in it, so the recording replays a separate instance
+ * of the peer to the requested moment.
  */
 import type { PeerMessage } from '../contract/peer.ts';
 import type { CompletePeer } from '../sim/peer/complete-peer.ts';
@@ -10,16 +10,19 @@ import type { Moment } from '../sim/peer/mutable/moment.ts';
 import { RememberedPeer, type Memento } from '../sim/peer/mutable/remembered-peer.ts';
 import { isEntry, isLog } from '../sim/node/values.ts';
 
-/** Who goes back once goes on doing so: so many portraits are made on the way to one. */
+/**
+ * One step back is usually followed by more, so this many states up to the requested one are
+ * copied.
+ */
 const ON_THE_WAY = 32;
-/** So many are kept; enough for the way of each server. */
+/** The cache size, which is enough for one such batch per server. */
 const MOST = 512;
-/** Longer arrays of bytes are memory, which nobody reads. */
+/** Longer byte arrays are raw memory, and only their size is shown. */
 const MOST_BYTES = 256;
 
 export class Portraits<S, M extends PeerMessage> {
   private readonly peer: RememberedPeer<S, M>;
-  /** The newest last. */
+  /** The cache, oldest first. */
   private readonly known = new Map<Moment<M>, unknown>();
 
   constructor(peer: CompletePeer<S, M>) {
@@ -29,7 +32,7 @@ export class Portraits<S, M extends PeerMessage> {
   of({ moment, view }: Memento<S, M>): unknown {
     if (!this.known.has(moment)) {
       const way = [moment];
-      // Who goes forwards finds the moment before among the known ones.
+      // When stepping forwards, the previous moment is already cached.
       for (let at = moment.before; at !== null && !this.known.has(at); at = at.before) {
         if (way.push(at) === ON_THE_WAY) break;
       }
@@ -38,7 +41,7 @@ export class Portraits<S, M extends PeerMessage> {
     }
     const portrait = this.known.get(moment);
     const { log } = portrait as { readonly log?: unknown };
-    // A log that the peer shows as it is need not be told twice: see `isShown`.
+    // Reuse the view's log if it is equal, so that it is not shown twice; see `isShown`.
     const isShown = log instanceof CapturedLog && CapturedLog.of(log, view.log) === view.log;
     return isShown ? { ...(portrait as object), log: view.log } : portrait;
   }
@@ -53,7 +56,10 @@ export class Portraits<S, M extends PeerMessage> {
   }
 }
 
-/** A copy without functions and classes. `copies` has those made so far, as objects may refer to each other. */
+/**
+ * Copies a value without functions or prototypes. `copies` maps the objects copied so far, to
+ * preserve sharing and cycles.
+ */
 function copyOf(value: unknown, copies: Map<object, unknown>): unknown {
   if (typeof value !== 'object' || value === null || isEntry(value)) return value;
   const known = copies.get(value);

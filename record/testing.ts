@@ -1,4 +1,4 @@
-/** Runs for tests of the debugger. */
+/** Sample runs for tests. */
 import type { Peer } from '../contract/peer.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
@@ -8,7 +8,7 @@ export interface SomeRun {
   readonly schedule: Schedule;
 }
 
-/** The run that a seed draws in a scenario, cut off after `most` events. */
+/** Generates the run of a seed in a scenario, limited to `most` events. */
 export function drawn(scenario: string, low: number, peers = 5, most = Infinity): SomeRun {
   const found = scenarioNamed(scenario);
   if (found === undefined) throw new Error(`no scenario '${scenario}'`);
@@ -20,7 +20,7 @@ export function drawn(scenario: string, low: number, peers = 5, most = Infinity)
   return { peer, schedule: { scenario, seed, ...rest, config: { ...config, limits } } };
 }
 
-/** A walk, runs by the clock with faults, with snapshots, on connections, and runs that break something, the peer's contract included. */
+/** Walks and timed runs, with faults, snapshots and connections, both passing and failing. */
 export const SOME_RUNS: readonly (readonly [
   scenario: string,
   seed: number,

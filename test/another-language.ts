@@ -1,4 +1,6 @@
-/** Translates every text made for people, to expose code that parses the sentences of another module. */
+/**
+ * Scrambles all human-readable text, to expose code that parses the sentences of another module.
+ */
 import { jest } from '@jest/globals';
 import type { Peer } from '../contract/peer.ts';
 import type { Property } from '../sim/check/violation.ts';
@@ -15,7 +17,7 @@ export function foreign(text: string): string {
   });
 }
 
-/** The result of `run` while all texts are translated. */
+/** Calls `run` with all text scrambled. */
 export function abroad<T>(run: () => T): T {
   isAbroad = true;
   try {
@@ -36,7 +38,7 @@ function translated(told: unknown): unknown {
   return Object.fromEntries(Object.entries(told).map(([name, each]) => [name, translated(each)]));
 }
 
-/** Replaces a module by one whose functions return texts in the current language. */
+/** Mocks a module so that the text its functions return is scrambled while that is enabled. */
 function letModuleSpeak(path: string): void {
   jest.mock(path, () =>
     Object.fromEntries(
@@ -52,18 +54,15 @@ function letModuleSpeak(path: string): void {
 
 letModuleSpeak('../record/format/notes.ts');
 letModuleSpeak('../record/format/events.ts');
-letModuleSpeak('../record/format/events.ts');
 letModuleSpeak('../record/format/format.ts');
-letModuleSpeak('../record/format/notes.ts');
-letModuleSpeak('../record/format/steps.ts');
 letModuleSpeak('../record/format/steps.ts');
 
-/** A peer whose descriptions are in the current language. */
+/** Wraps a peer so that its descriptions can be scrambled. */
 export function letPeerSpeak(peer: Peer): Peer {
   return { ...peer, describe: (message) => spokenNow(peer.describe!(message)) };
 }
 
-/** Translates the words of all breaches of a property from now on. */
+/** Patches a property so that its violation messages can be scrambled. */
 export function letSpeak({ breaches }: Property): void {
   for (const breach of Object.values(breaches)) {
     const words = breach.words.bind(breach);

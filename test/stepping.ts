@@ -1,4 +1,4 @@
-/** The stepper in this process, driven as from a pipe. */
+/** Runs the stepper in this process, with commands as if from a pipe. */
 import { Readable } from 'node:stream';
 import { step, type StepOptions } from '../cli/commands/step/step.ts';
 import type { ExitCode } from '../cli/terminal/exit-codes.ts';
@@ -6,7 +6,7 @@ import type { Terminal } from '../cli/terminal/terminal.ts';
 import { drawn } from '../record/testing.ts';
 import type { RuleChoice } from '../sim/schedule/config.ts';
 
-/** Executes these stepper commands on the run that a seed draws; returns the output. */
+/** Executes stepper commands on the run of a seed, and returns the output. */
 export async function stepThrough(...of: Parameters<typeof stepSession>): Promise<string[]> {
   return (await stepSession(...of)).lines;
 }

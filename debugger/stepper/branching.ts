@@ -8,9 +8,8 @@ import {
 } from '../../contract/peer.ts';
 import { plural } from '../../record/format/format.ts';
 import type { WhatIf } from '../branch.ts';
-import type { BranchPoint, Line, Session } from '../session.ts';
+import { describePosition, type BranchPoint, type Line, type Session } from '../session.ts';
 import {
-  describePosition,
   fitted,
   messageIn,
   numberAt,
@@ -57,7 +56,7 @@ function describeOrigin<S, M extends PeerMessage>(
   return `${text} (${describePosition(lines[parent]!.recording, position)} of branch ${parent})`;
 }
 
-/** Lists what could happen next. Unless `all` is set, it prints one screen, one line per entry. */
+/** Lists what could happen next. Unless `all` is set, the list is cut to one screen. */
 function listPending<S, M extends PeerMessage>(
   { session, io }: Stepping<S, M>,
   all: boolean,
@@ -65,7 +64,7 @@ function listPending<S, M extends PeerMessage>(
   const pending = session.enabled();
   const shown = all ? pending : pending.slice(0, SCREEN_LINES - 2);
   shown.forEach(({ text, happensIn, dueUs }, place) => {
-    // What does happen in this run is sorted first.
+    // The events that do happen in this run are sorted first.
     if (happensIn < 0 && (place === 0 || shown[place - 1]!.happensIn >= 0)) {
       io.out('possible, but not in this run:', 'dim');
     }
@@ -194,7 +193,7 @@ export const BRANCHING: readonly StepperCommand[] = [
     run: (stepping, args) => {
       const { size, events } = stepping.session.recording;
       const node = serverIn('ask', args[0], size);
-      // No other request of this run has this name.
+      // The event count makes the request id unique in this run.
       inject(stepping, {
         kind: 'ask',
         node,
@@ -268,10 +267,8 @@ export const BRANCHING: readonly StepperCommand[] = [
   },
 ];
 
-/** What the command `ask` asks a server for. */
-
 /** Parses `n2 read`, `n2 transfer n3`, `n2 reconfigure n1,n2 n3`. Throws RaftSimError E_USAGE. */
-export function requestIn(args: readonly string[], size: number, id: RequestId): PeerRequest {
+function requestIn(args: readonly string[], size: number, id: RequestId): PeerRequest {
   const [, type, first, second] = args;
   const listed = (text: string): PeerId[] =>
     text.split(',').map((each) => serverIn('ask', each, size));

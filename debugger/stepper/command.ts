@@ -1,4 +1,4 @@
-/** Defines a command of the stepper, and parses its arguments. */
+/** The interface of a stepper command, and the parsers for command arguments. */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { didYouMean, RaftSimError } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
@@ -6,10 +6,11 @@ import { placeOf, type Path } from '../../record/paths.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Session } from '../session.ts';
 
-/** Where the stepper prints, and what it may ask of its caller. */
+/** The output and file operations that the stepper needs from its host. */
 export interface StepperIo<S = unknown, M extends PeerMessage = PeerMessage> {
   /**
-   * Prints a line. Text from peers and files may contain anything, so the implementation must sanitise it for its target.
+   * Prints a line. Text from peers and files may contain anything, so the implementation must
+   * sanitise it.
    */
   out(line: string, style?: 'bold' | 'dim' | 'red' | 'green' | 'cyan'): void;
   /** Writes a run as a schedule file; returns the path. Throws RaftSimError. */
@@ -17,7 +18,7 @@ export interface StepperIo<S = unknown, M extends PeerMessage = PeerMessage> {
   /** Writes a run in another format; returns the path. Throws RaftSimError. */
   export(recording: Recording<S, M>, format: string, path: string | undefined): string;
   readonly exportFormats: readonly string[];
-  /** The number of characters that fit into a line; Infinity if lines may have any length. */
+  /** The line width in characters, or Infinity. */
   readonly width: number;
 }
 
@@ -47,12 +48,12 @@ export function refuse(command: string, found: string, expected: string, hint = 
   throw new RaftSimError('E_USAGE', { source: command, found, expected, hint });
 }
 
-/** Truncates a line to `width` behind a word, for lists that people scan. */
+/** Truncates a line to `width` at a word boundary. */
 export function fitted(line: string, width: number): string {
   return line.length <= width ? line : `${wrap(line, width - 2)[0]} …`;
 }
 
-/** The integer at `args[at]`; `otherwise` if there is none. */
+/** Parses the integer at `args[at]`, or returns `otherwise` if the argument is missing. */
 export function numberAt(
   command: string,
   args: readonly string[],
@@ -128,15 +129,7 @@ const EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['step', "Use 'next', or 'goto step N' for step N of a counterexample."],
 ]);
 
-/** Names a position by the event that comes next: `before #812`, or `at the end`. */
-export function describePosition(
-  { length }: { readonly length: number },
-  position: number,
-): string {
-  return position < length ? `before #${position}` : 'at the end';
-}
-
-/** Like {@link numberAt} for the first argument, but also accepts `#812`. */
+/** Like {@link parseNumber} for the first argument, but also accepts `#812`. */
 export function parseEventNumber(
   command: string,
   args: readonly string[],
@@ -147,7 +140,7 @@ export function parseEventNumber(
   return numberAt(command, plain, 0, expected, otherwise);
 }
 
-/** The command of this name; throws with a suggestion if there is none. */
+/** Finds a command by name. Throws RaftSimError E_USAGE with a suggestion if there is none. */
 export function commandNamed(commands: readonly StepperCommand[], name: string): StepperCommand {
   const found = commands.find(({ names }) => names.includes(name));
   if (found !== undefined) return found;

@@ -1,6 +1,7 @@
 /**
- * One event per line, in fixed columns that are easy to scan: number, time, one column per server (role and term after the
- * event, filled only for the servers involved), then who, what and the result. Modelled on the trace of TigerBeetle's VOPR.
+ * Formats an event as one line of fixed columns: number, time, one column per server (role and term
+ * after the event, shown only for the servers involved), then who, what and the outcome. Modelled
+ * on the trace of TigerBeetle's VOPR.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
 import { formatMicros } from '../../record/format/format.ts';
@@ -21,7 +22,7 @@ export function roleMark<S, M extends PeerMessage>(
   return view === null ? ROLE_MARKS.down : `${ROLE_MARKS[view.role]}${view.term}`;
 }
 
-/** Columns for all servers leave no room for words in a narrower window: there only the server of the event has one. */
+/** Below this width, only the event's own server gets a column, to leave space for the text. */
 const WIDE = 110;
 
 /** The heading of {@link eventLine}. */

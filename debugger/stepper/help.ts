@@ -1,4 +1,6 @@
-/** All commands of the stepper, and the help about them: an overview that fits a screen, and more on what is asked for. */
+/**
+ * The table of all stepper commands, and their help: a one-screen overview, and details on request.
+ */
 import { COLUMNS, wrap, wrapRow } from '../../lib/wrap.ts';
 import { PREDICATE_HELP } from '../../record/predicates/predicate.ts';
 import { BRANCHING } from './branching.ts';
@@ -45,17 +47,17 @@ const GROUPS: readonly (readonly [string, readonly StepperCommand[]])[] = [
 
 export const ALL_COMMANDS: readonly StepperCommand[] = GROUPS.flatMap(([, commands]) => commands);
 
-/** What a command is called and takes, and what it does. */
+/** Formats a command's names, arguments and description. */
 function explained({ names, usage, help }: StepperCommand, width: number): string[] {
   const head = `  ${names.join(', ')} ${usage}`.padEnd(34);
   return wrapRow(`${head} `, help, width);
 }
 
-/** Every command by name, and how to read what they print. */
+/** Lists all commands, followed by a legend for their output. */
 function overview(width: number): string[] {
   const groups = GROUPS.flatMap(([title, commands]) => {
     const all = commands.map(({ names, usage }) => `${names.join(', ')} ${usage}`.trimEnd());
-    // A command stays on one line with what it takes.
+    // Keep each command on one line with its arguments.
     const text = all.map((each) => each.replaceAll(' ', NO_BREAK)).join('; ');
     return wrapRow(title.padEnd(9), text, width).map((line) => line.replaceAll(NO_BREAK, ' '));
   });

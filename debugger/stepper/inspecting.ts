@@ -1,7 +1,8 @@
-/** Commands that print something and change nothing. */
+/** The stepper commands that inspect the run without moving. */
 import type { PeerMessage, PeerView, PeerId } from '../../contract/peer.ts';
 import { COLUMNS } from '../../lib/wrap.ts';
 import { describeCause, printSides, conflictOf } from '../../record/cause/conflict.ts';
+import { plural } from '../../record/format/format.ts';
 import { describeUnwatched } from '../../record/format/checks.ts';
 import { sentenceOf } from '../../record/format/events.ts';
 import { fatesOf } from '../../record/message-fate.ts';
@@ -26,7 +27,7 @@ import { eventLine, headLine, roleMark } from './event-line.ts';
 
 const AROUND = 8;
 
-/** The event that a command refers to: the one in its argument, or the last one. */
+/** Parses the event argument of a command, which defaults to the last executed event. */
 function eventIn<S, M extends PeerMessage>(
   command: string,
   { position, recording }: Session<S, M>,
@@ -111,7 +112,7 @@ export const SHOWING: readonly StepperCommand[] = [
   {
     names: ['m', 'message'],
     usage: 'm77',
-    help: 'a message: its content, where it was sent, its fate',
+    help: 'a message: its content, where it was sent, and whether it arrives',
     run: printMessage,
   },
   {
@@ -141,7 +142,7 @@ export const SHOWING: readonly StepperCommand[] = [
   {
     names: ['w', 'watch'],
     usage: '[n2.FIELD]',
-    help: 'show the field after every move; again: stop; without a field: list them',
+    help: 'toggle showing the field after every move; without a field, list them',
     run: (stepping, args) => {
       const { session, io, watched } = stepping;
       const [field] = args;
@@ -191,14 +192,14 @@ function configurationWords(view: PeerView | null, size: number): string[] {
   return isPlain ? [] : [`config ${describeConfiguration(configuration)}`];
 }
 
-/** What surrounds a peer; nothing in a run that can only be read. */
+/** Describes a server's disk, waiting messages and timers; empty in a read-only run. */
 function aroundWords({ disk, timers = {}, waiting = [], paused }: Server): string[] {
   if (disk === undefined) return [];
   return [
     `disk t${disk.term} vote ${nameOf(disk.votedFor)} last ${disk.log.lastIndex}/${disk.log.lastTerm}`,
     ...Object.entries(disk.blobs ?? {}).map(([key, size]) => `blob ${key} (${size})`),
-    ...(disk.unfinishedWrites > 0 ? [`${disk.unfinishedWrites} unfinished writes`] : []),
-    ...(waiting.length > 0 ? [`${waiting.length} messages wait for a write`] : []),
+    ...(disk.unfinishedWrites > 0 ? [plural(disk.unfinishedWrites, 'unfinished write')] : []),
+    ...(waiting.length > 0 ? [`${plural(waiting.length, 'message waits', 'messages wait')} for a write`] : []),
     ...(paused === true ? ['PAUSED'] : []),
     `timers ${Object.keys(timers).join(', ') || 'none'}`,
   ];
@@ -208,16 +209,14 @@ function nameOf(id: number | undefined): string {
   return id === undefined || id === 0 ? 'none' : `n${id}`;
 }
 
-/** Prints a single thing for the showing commands: a field, a message, the origin of a value, a causal past. */
-
 /** The number of log entries listed. */
 const LISTED = 30;
 /** The number of causes printed in a chain. */
 const CHAIN = 12;
-/** The number of events printed of a past or a future. */
+/** The number of events printed from a causal past or future. */
 const REACH = 16;
 
-export function printField<S, M extends PeerMessage>(
+function printField<S, M extends PeerMessage>(
   { session, io }: Stepping<S, M>,
   args: readonly string[],
 ): void {
@@ -245,7 +244,7 @@ export function printField<S, M extends PeerMessage>(
   }
 }
 
-export function printMessage<S, M extends PeerMessage>(
+function printMessage<S, M extends PeerMessage>(
   { session, io }: Stepping<S, M>,
   args: readonly string[],
 ): void {
@@ -263,12 +262,12 @@ export function printMessage<S, M extends PeerMessage>(
   io.out(
     `  arrives ${arrivals.length === 0 ? 'never' : `in ${arrivals.map((at) => `#${at}`).join(', ')}`}`,
   );
-  // The only place at a terminal where a long message can be read to its end.
+  // Do not truncate, because no other command shows a long message in full.
   for (const [key, value] of Object.entries(message))
     io.out(`  ${key}: ${textOf(value, Infinity)}`);
 }
 
-export function printWhy<S, M extends PeerMessage>(
+function printWhy<S, M extends PeerMessage>(
   { session, io }: Stepping<S, M>,
   args: readonly string[],
 ): void {
@@ -297,7 +296,10 @@ export function printWhy<S, M extends PeerMessage>(
   printNext(session, io, node, path);
 }
 
-/** Just before a violation one asks for what it will have done. */
+/**
+ * Mentions the next event if it changes the field. Just before a violation, that is usually what
+ * the user is asking about.
+ */
 function printNext<S, M extends PeerMessage>(
   { recording, position }: Stepping<S, M>['session'],
   io: Stepping<S, M>['io'],
@@ -310,7 +312,7 @@ function printNext<S, M extends PeerMessage>(
   io.out(`  #${event}, which comes next, makes it ${after ?? 'nothing'}: 'next' executes it`);
 }
 
-export function printReach<S, M extends PeerMessage>(
+function printReach<S, M extends PeerMessage>(
   { session, io }: Stepping<S, M>,
   event: number,
   reach: readonly number[],
@@ -325,7 +327,7 @@ export function printReach<S, M extends PeerMessage>(
     io.out(fitted(`   ${eventLine(recording, number, io.width)}`, io.width));
 }
 
-/** The two facts that cannot both be, and the step that led to them. */
+/** Prints the two contradicting facts and their cause. */
 export function printConflict<S, M extends PeerMessage>({ session, io }: Stepping<S, M>): void {
   const conflict = conflictOf(session.recording);
   if (conflict === null || session.recording.violation?.kind === 'liveness') return;
@@ -334,22 +336,21 @@ export function printConflict<S, M extends PeerMessage>({ session, io }: Steppin
   if (cause !== null) io.out(`  Cause: ${cause}`);
 }
 
-/**
- * The logs of all servers side by side: terms by index, what is committed, and what a leader believes about its followers.
- */
-
+/** The width of a cell of the log matrix. */
 const CELL = 6;
-/** What stands around the cells. */
+/** The width of the text to the left and right of the cells. */
 const MARGIN = 26;
 
-/** How many entries fit beside each other into `width` characters. */
-export function entriesWithin(width: number): number {
+/** Returns how many cells fit into `width` characters. */
+function entriesWithin(width: number): number {
   return Math.max(1, Math.floor((width - MARGIN) / CELL));
 }
 
 /**
- * The newest `width` indices at `position`. A cell is the term of an entry, in parentheses if its server does not know it to
- * be committed. `s` means that a snapshot covers the index; `!` after a term, that servers hold different terms there.
+ * Formats the newest `width` indices of all logs side by side, with each leader's view of its
+ * followers. A cell is the term of an entry, in parentheses if its server does not know it to be
+ * committed. `s` means that a snapshot covers the index, and `!` that servers hold different terms
+ * there.
  */
 export function logMatrix<S, M extends PeerMessage>(
   recording: Recording<S, M>,

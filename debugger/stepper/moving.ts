@@ -18,7 +18,7 @@ import { printConflict } from './inspecting.ts';
 
 const HOW_MANY = 'a number of events';
 
-/** Performs `move` and prints where it led; `false` from it means that there was nowhere to go. */
+/** Performs `move` and prints the new position, or prints `nothing` if `move` returns false. */
 function go<S, M extends PeerMessage>(
   stepping: Stepping<S, M>,
   move: () => unknown,

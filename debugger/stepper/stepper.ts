@@ -1,15 +1,14 @@
 /**
- * The terminal stepper: reads commands, applies them to a session, prints lines. It knows nothing of the terminal, which
- * cli/commands/step/step.ts passes in.
+ * The command-line stepper: it executes commands on a session and prints lines. The host supplies
+ * the terminal through {@link StepperIo}.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
 import { SERVER_FIELDS } from '../../record/paths.ts';
 import { placeAt } from '../../record/server.ts';
-import type { Session } from '../session.ts';
+import { describePosition, type Session } from '../session.ts';
 import { textOf } from '../../sim/node/values.ts';
 import {
   commandNamed,
-  describePosition,
   fieldIn,
   fitted,
   type StepperIo,
@@ -50,7 +49,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
     commandNamed(ALL_COMMANDS, name).run(this, args);
   }
 
-  /** Completions for a line, with the part that they complete. */
+  /** Returns the completions for a line, and the word that they complete. */
   complete(text: string): [string[], string] {
     const words = text.trimStart().split(/\s+/);
     const last = words.at(-1) ?? '';
@@ -82,7 +81,10 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
     this.showMove(-1);
   }
 
-  /** Prints the events that the last move covered (none if `from` is -1), the watched fields, and the next event. */
+  /**
+   * Prints the events covered by a move from position `from` (none if -1), the watched fields, and
+   * the next event.
+   */
   showMove(from: number): void {
     const { session, io } = this;
     const { recording, position } = session;
@@ -119,7 +121,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
   private showEvent(mark: string, number: number): void {
     const { recording } = this.session;
     const line = mark + eventLine(recording, number, this.io.width);
-    // People want to read the next event in full.
+    // The next event is never truncated.
     const isNext = number === this.session.position;
     const isViolation = number === recording.violationAt;
     this.io.out(isNext ? line : fitted(line, this.io.width), isViolation ? 'red' : undefined);

@@ -1,7 +1,8 @@
 /**
- * A run of servers in the lab's own style as text, one line an act. Such servers poll, so most events are pauses that end,
- * and nothing comes of most of those: only what does come is told, with the position at which it happened. Left out are also
- * refused commands, state that is stored again unchanged, and calls on their way: they are told when they arrive or get lost.
+ * Prints a run of lab-style servers as text, one line per {@link LabEvent}. Such servers poll, so
+ * most simulator events are wake-ups without effect. Only the effects are printed, under the number
+ * of the event in which they happen. Rejected commands and unchanged stored state are omitted, and
+ * a call is printed when it arrives or is lost.
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { changeWords } from '../../record/format/events.ts';
@@ -15,7 +16,7 @@ import type { LabCommand, StartResult } from '../api/api.ts';
 import type { Act, Call, OpenCall } from './act.ts';
 import { brief, plainIn } from './brief.ts';
 
-/** Receives each line, with the position and the time of what it tells. */
+/** Receives each line, with its event number and virtual time. */
 export type ActSink = (position: number, line: string, timeUs: number) => void;
 
 interface Clock {
@@ -27,12 +28,12 @@ export class ActTrace implements Observer {
   private readonly sink: ActSink;
   private world: Clock = { nowUs: 0, position: 0 };
   private readonly calls = new Map<number, Call>();
-  /** By server: what it stored last. */
+  /** The state that each server stored last. */
   private readonly stored = new Map<PeerId, Uint8Array>();
   private readonly cables = new Cables(({ number, timeUs }, words) =>
     this.write({ position: number, nowUs: timeUs }, 'world', words),
   );
-  /** A command that a server is looking at, and what it does meanwhile. */
+  /** The command of a running `start` call, and the lines held back until it returns. */
   private offer: { readonly command: LabCommand; readonly meanwhile: [string, string][] } | null =
     null;
 
@@ -53,7 +54,7 @@ export class ActTrace implements Observer {
     else if (act.kind !== 'store' || this.isNew(act)) this.say(placeOf(act), actWords(act));
   };
 
-  /** Who leads, and who enters a new term. */
+  /** Prints changes of leadership and term. */
   onStep({ node, input, before, after }: Step): void {
     if (input === null || (before.role === after.role && before.term === after.term)) return;
     // These peers report only whether they lead, so a candidate looks like a follower.
@@ -107,7 +108,7 @@ export class ActTrace implements Observer {
   }
 }
 
-/** `n2 <- n1`, `n2 -> n1`, `n2`. */
+/** `n2 <- n1`, `n2 <- client` or `n2`. */
 function placeOf(act: Act): string {
   const self = `n${act.server}`;
   switch (act.kind) {
@@ -120,7 +121,10 @@ function placeOf(act: Act): string {
   }
 }
 
-/** `applies 3: 102`, `stores 84 bytes: {...}`; null: there is nothing to tell yet. */
+/**
+ * Describes an event: `applies 3: 102`, `stores 84 bytes: {...}`. Returns null for kinds that get
+ * no line of their own.
+ */
 function actWords(act: Act): string | null {
   switch (act.kind) {
     case 'start':
@@ -155,7 +159,7 @@ function offerWords(command: unknown, { index, term }: StartResult): string {
   return `start(${brief(command)}) returns index ${index} in term ${term}`;
 }
 
-/** `n2 has been in requestVote for 4.7 s, called by n1`. */
+/** `n2 has not returned from requestVote for 4.700 s, called by n1`. */
 export function openCallWords({ server, from, method, forMs }: OpenCall): string {
   const seconds = (forMs / 1000).toFixed(3);
   const outside = method === 'snapshot' ? 'its service' : 'a client';

@@ -1,6 +1,7 @@
 /**
- * What servers in the lab's own style do, as seen from outside, in the order in which it happens. Their code runs between
- * the events of a simulation too, so no list of events shows all of this. Traces tell acts, rules judge them.
+ * The externally visible actions of lab-style servers, in order. Their code also runs between the
+ * events of a simulation, so those events do not show everything. Traces print these actions, and
+ * the lab's invariants check them.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import type { Fate } from '../../sim/network/network.ts';
@@ -8,12 +9,12 @@ import type { ApplyMsg, LabCommand, StartResult } from '../api/api.ts';
 
 /** A call between two servers, which may be the same one. */
 export interface Call {
-  /** Its number in the run, from 0. */
+  /** Its 0-based number in the run. */
   readonly call: number;
   readonly from: PeerId;
   readonly to: PeerId;
   readonly method: string;
-  /** A copy of what the caller gave. */
+  /** A copy of the caller's arguments. */
   readonly args: unknown;
 }
 
@@ -21,13 +22,13 @@ export type Act =
   /** `make` is about to build the server. */
   | { readonly kind: 'start'; readonly server: PeerId }
   | { readonly kind: 'kill'; readonly server: PeerId }
-  /** The test offers a command. */
+  /** The test calls `start` with a command. */
   | { readonly kind: 'offer'; readonly server: PeerId; readonly command: LabCommand }
-  /** What `start` returned for it. */
+  /** That `start` call returns. */
   | { readonly kind: 'answer'; readonly server: PeerId; readonly result: StartResult }
-  /** A call leaves its caller. */
+  /** A call is sent. */
   | ({ readonly kind: 'call'; readonly server: PeerId } & Call)
-  /** A call, or its reply, did not get through. */
+  /** A call or its reply is lost. */
   | {
       readonly kind: 'lose';
       readonly server: PeerId;
@@ -39,23 +40,26 @@ export type Act =
   | ({ readonly kind: 'handle'; readonly server: PeerId } & Call)
   /** The handler has returned. */
   | ({ readonly kind: 'return'; readonly server: PeerId; readonly reply: unknown } & Call)
-  /** The caller goes on, with null if the call failed. */
+  /** The caller resumes. `reply` is null if the call failed. */
   | ({ readonly kind: 'resume'; readonly server: PeerId; readonly reply: unknown } & Call)
-  /** The persister takes Raft state, and a snapshot unless that is null. */
+  /** The persister stores Raft state, and a snapshot unless that is null. */
   | {
       readonly kind: 'store';
       readonly server: PeerId;
       readonly state: Uint8Array;
       readonly snapshot: Uint8Array | null;
     }
-  /** The service takes a message from the `applyCh`. If it is its author's own, nobody sees whether it switches to a snapshot. */
+  /**
+   * The service takes a message from the `applyCh`. `isOwn` marks a custom service, whose switch to
+   * a snapshot cannot be observed.
+   */
   | {
       readonly kind: 'apply';
       readonly server: PeerId;
       readonly message: ApplyMsg;
       readonly isOwn: boolean;
     }
-  /** The service switches to the snapshot that it was handed: `condInstallSnapshot` agreed. */
+  /** The service switches to a snapshot, because `condInstallSnapshot` returned true. */
   | { readonly kind: 'install'; readonly server: PeerId; readonly index: number }
   /** The service calls `snapshot(index, data)`. */
   | {
@@ -69,10 +73,10 @@ export type ActListener = (act: Act) => void;
 
 /** A handler that has not returned when the run ends. */
 export interface OpenCall {
-  /** The server whose handler it is. */
+  /** The server that runs the handler. */
   readonly server: PeerId;
   readonly from: PeerId;
   readonly method: string;
-  /** For how long it has been at work. */
+  /** How long it has been running. */
   readonly forMs: number;
 }

@@ -1,11 +1,11 @@
-/** Plain data in a few words, for traces: `{term: 2, entries: [{term: 2, command: 103}], leaderCommit: 1}`. */
+/** Abbreviates plain data for traces: `{term: 2, entries: [{term: 2, command: 103}]}`. */
 
 const LONGEST_TEXT = 24;
 const LONGEST = 160;
-/** Longer lists are told by their ends. */
+/** Longer lists show only their first and last item. */
 const ITEMS = 4;
 
-/** `value` on one line, without what would make that long. */
+/** Formats `value` on one line, shortening long strings and lists. */
 export function brief(value: unknown): string {
   const text = told(value);
   return text.length <= LONGEST ? text : `${text.slice(0, LONGEST - 3)}...`;
@@ -29,7 +29,7 @@ function listed(list: readonly unknown[]): string {
   return `[${told(list[0])}, ... ${told(list.at(-1))}] (${list.length})`;
 }
 
-/** What `bytes` hold if that is plain data in JSON; undefined: something else. */
+/** Parses `bytes` as UTF-8 JSON. Returns undefined if they are something else. */
 export function plainIn(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as unknown;

@@ -1,6 +1,7 @@
 /**
- * From the event at which a rule noticed to the events that matter: the two facts that cannot both be, and the step that went
- * wrong first. Page, stepper, reports, stories and editors all open with this.
+ * Traces a violation from the event that detected it back to the events that matter: the two facts
+ * that contradict each other, and the first step that went wrong. The explorer, the stepper,
+ * reports, counterexamples and editors all open with this.
  */
 import { NONE } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -14,26 +15,35 @@ import { eventsOf, type Side } from './references.ts';
 
 export type { Misstep, Side };
 
-/** Plain data. Events are numbered as in the recording; its length stands for the end of the run. */
+/**
+ * The explanation of a violation, as plain data. Events are numbered as in the recording, whose
+ * length stands for the end of the run.
+ */
 export interface Conflict {
-  /** null: the later fact is wrong by itself, as when a peer throws. */
+  /** Null if the later fact is wrong by itself, as when a peer throws. */
   readonly earlier: Side | null;
   readonly later: Side;
-  /** The first step towards the conflict that broke another rule of Raft; null if none is known to. */
+  /**
+   * The first step leading to the conflict that deviates from the Raft specification, or null if
+   * none is known.
+   */
   readonly misstep: Misstep | null;
-  /** Where to start looking: the misstep, else the later fact. If the cluster does not recover: the end of the faults. */
+  /**
+   * The event to look at first: the misstep if there is one, otherwise the later fact. For a
+   * liveness violation, the end of the faults.
+   */
   readonly cause: number;
-  /** Where the rule noticed. */
+  /** The event in which the check failed. */
   readonly detection: number;
-  /** The log index in dispute; null: none is. */
+  /** The disputed log index, or null. */
   readonly index: number | null;
 }
 
 const known = new WeakMap<Recording, Conflict>();
 
 /**
- * The conflict that ended a run; null if nothing broke. A run that was judged end to end only is repeated once with the local
- * rules, which notice sooner.
+ * Returns the conflict that ended a run, or null if there is no violation. A run that had only
+ * end-to-end checks is repeated once with the local invariants, which fail earlier.
  *
  * @example
  * const { earlier, later, cause } = conflictOf(new Recording(peer, schedule))!;
@@ -88,7 +98,7 @@ function offenceOf(recording: Recording, violation: Violation, detection: number
   return { event: detection, node: violation.peer, ...side, text: words };
 }
 
-/** The sentence of a violation without its full stop. */
+/** The message of a violation without its full stop. */
 function clauseOf({ message }: Violation): string {
   return message.replace(/\.$/, '');
 }
@@ -103,7 +113,7 @@ function firstMisstep(recording: Recording, sides: readonly number[]): Misstep |
   return local;
 }
 
-/** What the local rules would have found, had they watched. */
+/** Returns the violation that the local invariants would have found had they been enabled. */
 function localBreachIn(recording: Recording): Misstep | null {
   const stricter = withLocalRules(recording);
   if (stricter === recording) return null;
@@ -112,7 +122,10 @@ function localBreachIn(recording: Recording): Misstep | null {
   return { ...side, text: clauseOf(violation), rule: violation.property };
 }
 
-/** A failing run up to the first local rule that it breaks, if those did not watch it. Else the run itself. */
+/**
+ * Repeats a failing run with the local invariants enabled, up to the first that fails. Returns
+ * `recording` itself if they were already enabled or none fails.
+ */
 export function withLocalRules(recording: Recording): Recording {
   const { peer, schedule, canResume, violation } = recording;
   const { checks, ...config } = schedule.config;
@@ -121,15 +134,16 @@ export function withLocalRules(recording: Recording): Recording {
   return stricter.violation?.kind === 'local' && stricter.length > 0 ? stricter : recording;
 }
 
-/** A conflict as text: the two facts side by side, each below the event that made it. */
-
-/** What an event is called: `#184`, or `step 3` in a story. */
+/** Names an event: `#184`, or `step 3` in a counterexample. */
 export type NameEvent = (event: number) => string;
 
 const NUMBERED: NameEvent = (event) => `#${event}`;
 const BAR = ' | ';
 
-/** The two facts in lines of at most `width` characters; none if there is one fact only. */
+/**
+ * Prints the two facts side by side, each below its event, in lines of at most `width` characters.
+ * Returns no lines if there is only one fact.
+ */
 export function printSides({ earlier, later }: Conflict, width: number, name = NUMBERED): string[] {
   if (earlier === null) return [];
   const column = Math.max(1, (width - BAR.length) >> 1);
@@ -144,7 +158,10 @@ export function printSides({ earlier, later }: Conflict, width: number, name = N
   );
 }
 
-/** Where to start looking, and why; null if that is simply where the rule noticed. */
+/**
+ * Says where to start looking and why. Returns null if that is simply the event in which the check
+ * failed.
+ */
 export function describeCause(conflict: Conflict, name = NUMBERED): string | null {
   const { misstep, later, cause, detection } = conflict;
   if (misstep !== null) return printable(`${name(cause)}: ${misstep.text} [${misstep.rule}]`);

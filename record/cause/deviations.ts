@@ -1,6 +1,7 @@
 /**
- * Departures from figure 2 of the Raft paper that no invariant judges, because a variant of Raft may get away with them. They
- * never fail a run. But once a promise has broken, the first one in its causal past is the best place to start looking.
+ * Deviations from figure 2 of the Raft paper that no invariant checks, because a variant of Raft
+ * may be safe despite them. They never fail a run. But once an invariant is violated, the first
+ * deviation in its causal past is the best place to start looking.
  */
 import { NONE, type PeerView } from '../../contract/peer.ts';
 import { electorateOf, isQuorum } from '../../sim/check/quorum.ts';
@@ -10,9 +11,9 @@ import type { RunEvent } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import { decidedIn, type Side } from './references.ts';
 
-/** A step that broke a rule of Raft. */
+/** A step that deviates from the Raft specification. */
 export interface Misstep extends Side {
-  /** The rule, or where it is written: `Vote Once`, `Raft §5.4.1`. */
+  /** The name or source of the requirement: `Vote Once`, `Raft §5.4.1`. */
   readonly rule: string;
 }
 
@@ -24,7 +25,7 @@ interface Look {
   readonly after: PeerView;
 }
 
-/** Each says what the server did wrong, without its name; false: nothing. */
+/** Each function describes what the server did wrong, without naming it, or returns false. */
 const AUDITS: readonly (readonly [rule: string, audit: (look: Look) => string | false])[] = [
   ['Raft §5.1', obeysOlderTerm],
   ['Raft §5.2', forgetsVote],
@@ -34,7 +35,9 @@ const AUDITS: readonly (readonly [rule: string, audit: (look: Look) => string | 
   ['Raft §5.4.2', commitsByCounting],
 ];
 
-/** How event `number` departs from Raft; null if it does not, as far as views and messages show. */
+/**
+ * Returns how event `number` deviates from Raft, or null if views and messages show no deviation.
+ */
 export function misstepIn(recording: Recording, number: number): Misstep | null {
   const event = recording.events[number]!;
   const { node } = event;
@@ -56,7 +59,7 @@ function obeysOlderTerm({ event: { arrived, effects }, before, after }: Look): s
 }
 
 function forgetsVote({ event, before: { term, votedFor }, after }: Look): string | false {
-  // A vote that the disk refuses was never given.
+  // A vote that could not be written was never granted.
   if (event.name === 'refused' || after.term !== term || after.votedFor !== NONE) return false;
   return votedFor !== NONE && `forgot its vote for n${votedFor} within term ${term}`;
 }
@@ -65,7 +68,7 @@ function leadsWithoutMajority({ recording, event, before, after }: Look): string
   if (before.role === 'leader' || after.role !== 'leader') return false;
   const { node, number } = event;
   const claimed = recording.messages.filter(({ vote }) => vote !== NONE);
-  // Nobody can count the votes of a peer whose messages claim none.
+  // Votes cannot be counted if the peer's messages claim none.
   if (claimed.length === 0) return false;
   const received = claimed.filter(
     ({ vote, term, arrivals }) =>
@@ -102,7 +105,7 @@ function commitsByCounting({ recording, before, after }: Look): string | false {
   if (role !== 'leader' || commitIndex <= before.commitIndex) return false;
   const entryTerm = log.entryAt(commitIndex)?.term ?? term;
   if (entryTerm === term) return false;
-  // The paper allows it for an entry that every server holds.
+  // The paper allows this for an entry that every server holds.
   const voters = electorateOf(after.configuration ?? bootstrapOf(recording.schedule.config));
   if (voters.every((id) => (progress?.[id]?.matchIndex ?? 0) >= commitIndex)) return false;
   return `committed entry ${commitIndex} of term ${entryTerm} as leader of term ${term}, before any entry of its own term`;

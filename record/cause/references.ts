@@ -1,4 +1,4 @@
-/** Finds the events of a run that a finding refers to, and says what happened there. */
+/** Resolves the references of a finding to the events of a run, and describes those events. */
 import {
   NONE,
   type Effect,
@@ -13,10 +13,10 @@ import { describeCommand } from '../../sim/node/clients.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 
-/** A fact of a run, and the event that made it. */
+/** A fact about a run, and the event that established it. */
 export interface Side {
   readonly event: number;
-  /** The server that did it; NONE: the world. */
+  /** The server that acted, or NONE for the simulator. */
   readonly node: PeerId;
   /** A main clause: `n1 was elected leader of term 2`. */
   readonly text: string;
@@ -29,7 +29,7 @@ interface Deed {
   readonly effects: readonly Effect[];
 }
 
-/** The words for a deed, without its subject, if it is the one that is looked for. */
+/** Describes the step, without its subject, if it is the one being searched for. */
 type Recognise = (deed: Deed) => string | false | undefined;
 
 const REACHED = {
@@ -38,7 +38,10 @@ const REACHED = {
   lastApplied: 'applied its log up to',
 } as const;
 
-/** The events that `reference` means in a finding made at event `found`, ascending. None if the run does not show them. */
+/**
+ * Returns the events that `reference` denotes in a finding made at event `found`, ascending. The
+ * list is empty if the run does not show them.
+ */
 export function eventsOf(recording: Recording, reference: Reference, found: number): Side[] {
   const server = 'server' in reference ? reference.server : null;
   const numbers = server === null ? recording.events.keys() : recording.historyOf(server);
@@ -150,7 +153,10 @@ export function eventsOf(recording: Recording, reference: Reference, found: numb
   }
 }
 
-/** The event in which a peer asked to send `message`. One that waits for a write leaves later. */
+/**
+ * Returns the event in which the peer asked to send `message`. A message that waits for a write is
+ * sent in a later event.
+ */
 export function decidedIn(recording: Recording, { from, sentIn, message }: RunMessage): number {
   const asks = (event: number): boolean =>
     event <= sentIn &&
@@ -164,7 +170,7 @@ function sideOf(event: number, node: PeerId, words: string): Side {
   return { event, node, text: `n${node} ${words}` };
 }
 
-/** The first of `events` in which `server`, or any if that is null, does what is looked for. */
+/** Finds the first of `events` in which `server` (any server if null) takes a matching step. */
 function findDeed(
   recording: Recording,
   server: PeerId | null,
@@ -183,7 +189,9 @@ function findDeed(
   return [];
 }
 
-/** The first word of each server that it holds the log up to `index`. */
+/**
+ * Returns each server's first acknowledgement of the log up to `index`, in its latest such term.
+ */
 function acknowledgements(
   messages: readonly RunMessage[],
   { index, from, to }: Extract<Reference, { kind: 'acknowledgements' }>,
@@ -198,18 +206,23 @@ function acknowledgements(
   return [...found.values()];
 }
 
-/** When clients were answered. Runs on decisions have no clients that would say so, so it is read off the servers. */
-
+/**
+ * A response to a client. Runs of decisions have no clients, so responses are derived from the
+ * servers' events.
+ */
 export interface Answer {
   readonly event: number;
   readonly node: PeerId;
   /** The name of the command or read: `c3.9`. */
   readonly request: string;
-  /** The answer shows the log up to here. */
+  /** The response reflects the log up to this index. */
   readonly index: number;
 }
 
-/** All answers in their order. A server answers a command when it applies the entry that it accepted for it. */
+/**
+ * Yields all responses in order. A server responds to a command when it applies the entry that it
+ * accepted for it.
+ */
 export function* answersIn(recording: Recording): Generator<Answer> {
   let open: (Omit<Answer, 'event'> & { readonly term: number })[] = [];
   for (const { number: event, node, name, asides, effects } of recording.events) {
@@ -236,10 +249,8 @@ export function* answersIn(recording: Recording): Generator<Answer> {
   }
 }
 
-/** Recognises the effects that findings refer to, and has the words for them. */
-
 /** `wrote 2/3 no-op after term 2`, if the effects wrote an entry of this index and term to what is now `log`. */
-export function firstWriteWords(
+function firstWriteWords(
   effects: readonly Effect[],
   log: LogView,
   { index, term }: Extract<Reference, { kind: 'first-write' }>,
@@ -250,7 +261,7 @@ export function firstWriteWords(
   return `wrote ${entryWords(index, entry)}${previous === 0 ? '' : ` after term ${previous}`}`;
 }
 
-/** What an effect wrote, if that is what `of` asks for. */
+/** Describes what an effect wrote, if it is of the kind `of`. */
 export function writeWords(
   effect: Effect,
   of: Extract<Reference, { kind: 'last-write' }>['of'],
@@ -278,13 +289,13 @@ function writtenAt(effect: Effect, index: number): LogEntry | undefined {
   return effect.type === 'appendEntries' ? effect.entries[index - effect.after - 1] : undefined;
 }
 
-/** The last index that an effect hands to the service; -1: none. */
-export function handedUpTo(effect: Effect): number {
+/** Returns the last index that an effect passes to the service, or -1. */
+function handedUpTo(effect: Effect): number {
   if (effect.type === 'apply') return effect.first + effect.entries.length - 1;
   return effect.type === 'applySnapshot' ? effect.snapshot.index : -1;
 }
 
 /** `5/2 c1.7`, or `entry 5` if the log does not show it. */
-export function entryWords(index: number, entry: LogEntry | undefined): string {
+function entryWords(index: number, entry: LogEntry | undefined): string {
   return entry === undefined ? `entry ${index}` : entryName(entryFact(index, entry));
 }

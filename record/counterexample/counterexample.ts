@@ -1,8 +1,9 @@
 /**
- * A run on decisions as a story: what happened, in plain words and in order, what became of every message, what of it
- * mattered, and how the property broke. Plain data: print/ puts it on paper.
+ * A counterexample is a run explained step by step: what happened, what became of each message,
+ * which steps mattered, and how the invariant was violated. It is plain data; print.ts and
+ * mermaid.ts render it.
  *
- * Texts may hold what a peer says of its messages: whoever prints them makes them safe for where they go.
+ * The text can include a peer's own description of its messages, so renderers must escape it.
  */
 import { votersOnly } from '../../contract/index.ts';
 import type { Configuration, Peer, PeerId, PeerMessage, Role, Us } from '../../contract/peer.ts';
@@ -20,7 +21,7 @@ import { stepChanges, stepWords, type RecordedStep, type SentMessage } from '../
 
 export interface StoryHeader {
   readonly scenario: string;
-  /** What broke; null if nothing did. */
+  /** Null if the run passed. */
   readonly violation: Violation | null;
   readonly servers: number;
   readonly decisions: number;
@@ -28,7 +29,7 @@ export interface StoryHeader {
   readonly proposals: number;
   /** Number of messages sent. */
   readonly messages: number;
-  /** The cluster's first configuration, if that matters; else null. */
+  /** The initial configuration, or null if all servers vote throughout. */
   readonly begins: Configuration | null;
 }
 
@@ -36,9 +37,9 @@ export interface StoryHeader {
 export interface StoryState {
   readonly role: Role | 'down';
   readonly term: number;
-  /** NONE: no vote in this term. */
+  /** NONE if it has not voted in this term. */
   readonly vote: PeerId;
-  /** The terms of its log, see {@link compactLog}; of a server that is down, what its disk holds. */
+  /** The terms of its log (see {@link compactLog}), or of its disk while it is down. */
   readonly log: string;
   /** null while it is down. */
   readonly commit: number | null;
@@ -49,13 +50,13 @@ export interface StoryMessage {
   readonly to: PeerId;
   /** One of the peer's `messageKinds`. */
   readonly kind: string;
-  /** What it says, in the peer's words. */
+  /** The peer's description of the message. */
   readonly says: string;
-  /** Number of the step in which it left, from 1; 0: before the first. */
+  /** The 1-based step that sent it, or 0 if it was sent before the first step. */
   readonly sentIn: number;
-  /** Numbers of the steps in which it arrived; empty: never. */
+  /** The steps in which it arrived; empty if it never did. */
   readonly arrivesIn: readonly number[];
-  /** Whether it was necessary that it does not arrive; null: it arrives, or nothing happens behind its sending. */
+  /** Whether the violation depends on its loss. Null if it arrives, or is sent in the last step. */
   readonly loss: Verdict | null;
 }
 
@@ -67,17 +68,17 @@ export interface StoryStep {
   /** What happened, without its subject. */
   readonly what: string;
   readonly state: StoryState;
-  /** Of `what`, that which changed the server: role, log, commit. */
+  /** The clauses of `what` that changed the server's role, log or commit index. */
   readonly changes: readonly string[];
-  /** The message that arrives, as a place in `messages`; -1: none. */
+  /** The index in `messages` of the message received, or -1. */
   readonly arrival: number;
-  /** Messages that leave, as places in `messages`. */
+  /** The indices in `messages` of the messages sent. */
   readonly sends: readonly number[];
   /** Whether the violation depends on it. */
   readonly necessary: Verdict;
-  /** Of a crash that lost writes: whether the violation depends on that. */
+  /** For a crash that lost writes, whether the violation depends on that loss. */
   readonly lostWrites: Verdict | null;
-  /** Whether it is in the causal past that the story asks for, see `Story.past`; true if there is none. */
+  /** Whether the step is in the causal past named by `past`; true if there is none. */
   readonly inPast: boolean;
 }
 
@@ -88,29 +89,34 @@ export interface StoryReference {
   readonly text: string;
 }
 
-/** The time behind the last decision, which goes by the clock and is not told step by step. */
+/** The heal phase after the last decision. It is timed, and is not listed step by step. */
 export interface StoryHealing {
   readonly forUs: Us;
-  /** Who crashes for good as it begins; the others run. */
+  /** The servers that fail permanently when it begins. All others run. */
   readonly lost: readonly PeerId[];
-  /** If no leader lasts: what servers tell each other in vain, most first. */
+  /**
+   * If there is no stable leader, the messages that servers keep exchanging, most frequent first.
+   */
   readonly exchanges: readonly Exchange[];
 }
 
 export interface Story {
   readonly header: StoryHeader;
-  /** What cannot both be; its events are numbers of steps. */
+  /** The contradicting facts, with step numbers in place of event numbers. */
   readonly conflict: Conflict | null;
   readonly steps: readonly StoryStep[];
-  /** All that were sent, in that order. */
+  /** All messages, in the order they were sent. */
   readonly messages: readonly StoryMessage[];
   /** Earlier steps that the finding refers to. */
   readonly references: readonly StoryReference[];
-  /** Whose causal past `inPast` is, and which part of the steps (0..1) lies outside; null: not asked, nothing broke. */
+  /**
+   * Which causal past `inPast` refers to, and the fraction of steps outside it. Null if there is no
+   * safety violation.
+   */
   readonly past: { readonly of: 'violation' | 'last step'; readonly outsideShare: number } | null;
-  /** What followed the decisions if the faults then stopped and the cluster should have recovered; else null. */
+  /** The heal phase, or null if the run has none. */
   readonly healing: StoryHealing | null;
-  /** Runs that were spent on what was necessary; 0: not asked. */
+  /** The number of runs spent on the necessity analysis; 0 if there was none. */
   readonly necessityRuns: number;
 }
 
@@ -120,8 +126,8 @@ export interface StoryOptions {
 }
 
 /**
- * Runs `schedule` (a few times) and tells it. Throws if `necessity` belongs to a schedule of another length, otherwise only
- * on errors of the simulator itself.
+ * Builds the counterexample of `schedule`, running it a few times. Throws if `necessity` belongs to
+ * a schedule of another length, and otherwise only on internal errors of the simulator.
  */
 export function tellStory<S, M extends PeerMessage>(
   peer: Peer<S, M>,
@@ -174,7 +180,7 @@ function healingOf({ settled, aftermath }: RunRecord): StoryHealing {
   };
 }
 
-/** Two servers that refuse each other, and what they ask for. */
+/** Enough for the requests and rejections of two servers that block each other. */
 const MOST_EXCHANGES = 4;
 
 function headerOf({ settled, servers, messages }: RunRecord): StoryHeader {
@@ -191,7 +197,7 @@ function headerOf({ settled, servers, messages }: RunRecord): StoryHeader {
   };
 }
 
-/** Where nothing changes and everybody votes, there is nothing to say. */
+/** Returns the initial configuration, or null if all servers vote and that never changes. */
 function beginningOf(
   { bootstrap, peers }: SimulationConfig,
   decisions: readonly Decision[],
@@ -212,7 +218,7 @@ function stateOf({ after, down }: RecordedStep): StoryState {
   return { role, term, vote: votedFor, log: compactLog(log), commit: commitIndex };
 }
 
-/** By step: the message that arrives there. */
+/** Maps each step to the message that it receives. */
 function arrivalsOf({ messages }: RunRecord): Map<number, number> {
   const arrivals = new Map<number, number>();
   messages.forEach(({ arrivedIn }, place) =>

@@ -1,18 +1,19 @@
-/** A story as a Mermaid sequence diagram, for places that draw them, such as comments on GitHub. */
+/** Renders a counterexample as a Mermaid sequence diagram, for example for a GitHub comment. */
 import { mermaidText } from '../format/mermaid-text.ts';
 import { isNecessary } from './necessity.ts';
 import { healingWords, lostWriteReason, plainCounts } from './summary.ts';
 import type { Story, StoryStep } from './counterexample.ts';
 
-/** Mermaid refuses longer texts (`maxTextSize`) and more arrows (`maxEdges`); it counts the text as drawn. */
+/** Mermaid rejects longer texts (`maxTextSize`, counted as drawn) and more arrows (`maxEdges`). */
 const MAX_CHARACTERS = 50_000;
 const MAX_ARROWS = 500;
-/** Left free for what stands around the steps. */
+/** Characters reserved for the header and footer. */
 const RESERVED = 4_000;
 
 /**
- * The text of a `sequenceDiagram`, without a code fence: a message is drawn where it arrives, one that never does only if
- * that was necessary, a state only where it changes. A story too long for Mermaid loses its first steps and says so.
+ * Returns a `sequenceDiagram` without a code fence. A message is drawn where it arrives, a lost
+ * message only if the violation depends on the loss, and a state only where it changes. If the
+ * diagram is too long for Mermaid, its first steps are replaced by a note.
  */
 export function printMermaid(story: Story): string {
   const { servers, violation, scenario } = story.header;
@@ -36,7 +37,7 @@ export function printMermaid(story: Story): string {
   ].join('\n');
 }
 
-/** As many of the last steps as there is room for. */
+/** Renders as many of the last steps as fit. */
 function newest(story: Story): { readonly lines: string[]; readonly omitted: number } {
   const kept: string[][] = [];
   let characters = 0;
@@ -53,7 +54,7 @@ function newest(story: Story): { readonly lines: string[]; readonly omitted: num
 
 interface StepLines {
   readonly lines: string[];
-  /** How many of them are messages. */
+  /** How many of the lines are messages. */
   readonly arrows: number;
 }
 
@@ -67,7 +68,7 @@ function stepLines(story: Story, step: StoryStep): StepLines {
     const { from, to, says } = message;
     arrows++;
     lines.push(`  n${from}->>n${to}: ${mermaidText(`${number}. ${says}`)}`);
-    // What it says is on the arrow.
+    // The arrow already shows the message.
     const after = outcome(step);
     if (after !== '') lines.push(`  Note over n${node}: ${mermaidText(after)}`);
   } else {
@@ -86,7 +87,7 @@ function stepLines(story: Story, step: StoryStep): StepLines {
   return { lines, arrows };
 }
 
-/** What a message changed at its receiver; empty if only its answer shows it. */
+/** Describes what a message changed at its receiver; empty if it only caused a reply. */
 function outcome({ changes, number }: StoryStep): string {
   return changes.length === 0 ? '' : `${number}. ${changes.join(', ')}`;
 }

@@ -1,10 +1,11 @@
 /**
- * What in a failing run mattered: each part is changed by itself, the run is repeated, and one sees whether the same
- * property still breaks in the same way. That is a counterfactual test of cause ("but for it, would this have
- * happened?"; Lewis 1973, Halpern and Pearl 2005), of one part at a time: of two parts that stand in for one another
- * neither is necessary.
+ * Finds which parts of a failing run matter. Each part is changed on its own and the run is
+ * repeated, to see whether the same violation still occurs. This is the counterfactual ("but for")
+ * test of causation (Lewis 1973; Halpern and Pearl 2005). It tests one part at a time, so of two
+ * parts that can substitute for each other, neither is necessary.
  *
- * Runs on decisions answer it exactly, since leaving one out moves nothing else: what then no longer applies is passed over.
+ * The test is exact for runs of decisions: removing one decision moves no other, and those that no
+ * longer apply are skipped.
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
@@ -17,30 +18,39 @@ import type { SentMessage } from '../format/steps.ts';
 import { settle } from './settle.ts';
 
 /**
- * `needed`: with the change nothing breaks. `other`: something else does, or the same property in another way; so for this
- * violation it was needed. `harmless`: the same breaks all the same. `impossible`: the change cannot be made (a message
- * cannot reach a server that is down). `unknown`: the budget was spent before.
+ * The result of changing one part of the run:
+ * - `needed`: there is no violation.
+ * - `other`: there is a different violation, so the part was needed for this one.
+ * - `harmless`: the same violation occurs.
+ * - `impossible`: the change cannot be made (a message cannot reach a server that is down).
+ * - `unknown`: the budget ran out first.
  */
 export type Verdict = 'needed' | 'other' | 'harmless' | 'impossible' | 'unknown';
 
-/** Whether the violation depends on what the verdict is about. */
+/** Whether the violation depends on the part that has this verdict. */
 export function isNecessary(verdict: Verdict | null): boolean {
   return verdict === 'needed' || verdict === 'other';
 }
 
 export interface Necessity {
-  /** Runs used, those that the questions were asked of not counted. */
+  /** The number of modified runs. */
   readonly runs: number;
-  /** Whether every question was answered. */
+  /** Whether every part was tested. */
   readonly complete: boolean;
-  /** By decision of the settled schedule: whether it is necessary. A crash is left out together with the restart behind it. */
+  /**
+   * The verdict for each decision of the normalised schedule. A crash is removed together with the
+   * restart after it.
+   */
   readonly decisions: readonly Verdict[];
   /**
-   * By place among all messages of the run, for those that never arrive and were not sent by the last step: whether that
-   * is necessary. The change is that it arrives at once; so what is necessary is its loss, or its delay.
+   * The verdicts for messages that never arrive and were not sent in the last step, by message
+   * index. The change is an immediate delivery, so it is the loss or the delay that is necessary.
    */
   readonly losses: ReadonlyMap<number, Verdict>;
-  /** By decision, for crashes that lose writes: whether that is necessary. The change is that all of them reach the disk. */
+  /**
+   * The verdicts for crashes that lose writes, by decision. The change is that all the writes reach
+   * the disk.
+   */
   readonly lostWrites: ReadonlyMap<number, Verdict>;
 }
 
@@ -49,15 +59,15 @@ interface Question {
   /** The decision at which it is made. */
   readonly at: number;
   readonly changed: () => Decision[];
-  /** Where in the changed list lies what must apply for the change to have been made; -1: nowhere. */
+  /** The index of the decision that must apply for the change to take effect, or -1. */
   readonly crucial: number;
   readonly answer: (verdict: Verdict) => void;
 }
 
 /**
- * Asks of every decision, lost message and lost write of `schedule` whether it was necessary, from the violation
- * backwards, with at most `maxRuns` runs. The verdicts refer to the schedule as {@link settle} gives it. If nothing
- * breaks, nothing is asked and every verdict is `unknown`.
+ * Tests every decision, lost message and lost write of `schedule`, from the violation backwards, in
+ * at most `maxRuns` runs. The verdicts refer to the schedule as {@link normalise} returns it. If
+ * there is no violation, nothing is tested and every verdict is `unknown`.
  */
 export function findNecessity<S, M extends PeerMessage>(
   peer: Peer<S, M>,
@@ -105,7 +115,10 @@ function aboutDecisions({ settled }: RunRecord, verdicts: Verdict[]): Question[]
   }));
 }
 
-/** The restart that belongs to the crash at `at`; -1 if it is no crash or the server stays down. */
+/**
+ * Returns the restart that follows the crash at `at`, or -1 if that is not a crash or the server
+ * stays down.
+ */
 function restartAfter(decisions: readonly Decision[], at: number): number {
   const crash = decisions[at]!;
   if (crash.do !== 'crash') return -1;
@@ -114,7 +127,7 @@ function restartAfter(decisions: readonly Decision[], at: number): number {
   );
 }
 
-/** Which messages never arrive although something happens behind them, by place. */
+/** Returns the indices of the messages that are sent before the last step and never arrive. */
 export function lostMessages({ messages, steps }: RunRecord): number[] {
   const last = steps.length - 1;
   return messages.flatMap(({ arrivedIn, sentIn }, place) =>

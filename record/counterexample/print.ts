@@ -1,7 +1,4 @@
-/**
- * A story as text: one line a step in columns of fixed width, more where the words need them. It fits a terminal, also where
- * a report sets it in by two columns.
- */
+/** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { describeCause, printSides } from '../cause/conflict.ts';
@@ -10,7 +7,7 @@ import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
 import { healingWords, lostWriteReason, neededLosses, plainCounts, summaryOf } from './summary.ts';
 
-/** Which parts of the text may be set off; `text` is complete without. */
+/** Highlights a part of the text. The output must be complete without it. */
 export type StoryStyle = (part: 'broken' | 'reference' | 'lost' | 'faint', text: string) => string;
 
 /** Reports indent a counterexample by this many columns. */
@@ -18,14 +15,14 @@ const MARGIN = 2;
 const MIN_WIDTH = 30;
 const MAX_WIDTH = 160;
 const LOG_WIDTH = 12;
-/** A step can span several events, so steps have their own numbers, never written with `#`. */
+/** A step can span several events, so steps are numbered separately and never with `#`. */
 const STEPS_HEADING = "Steps (in the stepper, 'goto step N' finds the event of step N):";
 /** If less is left for the text of a step, the server's state moves to a line of its own. */
 const MIN_TEXT_WIDTH = 24;
 
 /**
- * Returns the lines of a counterexample. They fit a terminal of `columns` columns (at least 30), even
- * if the caller indents them by two. `style` may add only what takes no space, such as colours.
+ * Returns the lines of a counterexample. They fit a terminal of `columns` columns (at least 30),
+ * even if the caller indents them by two. `style` may add only zero-width text, such as colours.
  */
 export function printStory(
   story: Story,
@@ -83,7 +80,7 @@ function conflictLines({ conflict }: Story, width: number): string[] {
 }
 
 interface Layout {
-  /** Characters before what happens. */
+  /** The column at which the text of a step begins. */
   readonly indent: number;
   readonly number: number;
   readonly mark: number;
@@ -155,7 +152,7 @@ const termOf = ({ term }: StoryState): string => `t${term}`;
 const voteOf = ({ vote }: StoryState): string => (vote === 0 ? '-' : `n${vote}`);
 const commitOf = ({ commit }: StoryState): string => (commit === null ? '-' : `c${commit}`);
 
-/** A line that belongs to the step above it. */
+/** Formats a remark below a step. */
 function asideLines(
   { indent, width }: Layout,
   mark: string,
@@ -172,7 +169,7 @@ function breaks({ header: { violation }, steps }: Story, { number }: StoryStep):
   return violation !== null && violation.kind !== 'liveness' && number === steps.length;
 }
 
-/** Marks are for what differs: if every step is necessary, none is marked. */
+/** Returns the marker of each step. If every step is necessary, none gets a `*`. */
 function markOf({ steps }: Story): (step: StoryStep) => string {
   const all = steps.every(({ necessary }) => isNecessary(necessary));
   return ({ necessary, inPast }) => {
@@ -191,7 +188,7 @@ function endLines(story: Story, style: StoryStyle, width: number): string[] {
     lines.push(...foldDrawing(violation.drawing ?? [], width - 2).map((line) => `  ${line}`));
   }
   for (const { step, text } of story.references) {
-    // The story has opened with it.
+    // The conflict at the top already shows it.
     if (step === story.conflict?.earlier?.event) continue;
     lines.push(...wrap(`Step ${step}: ${text}.`, width).map((line) => style('reference', line)));
   }
@@ -213,7 +210,10 @@ function foldDrawing(drawing: readonly string[], width: number): string[] {
 
 const FENCE = '```';
 
-/** The two blocks in lines, without a heading. Nothing that a peer says of its messages can end a block. */
+/**
+ * Returns a diagram and the text as two fenced blocks, for pull request comments and web pages. A
+ * peer's description of its messages cannot close a block.
+ */
 export function printMarkdown(story: Story): string[] {
   return [
     `${FENCE}mermaid`,

@@ -1,6 +1,6 @@
 /**
- * A recorded run on decisions, told by what each of them did. A decision and what follows at once (writes and services that
- * take no time) are one step; what follows the last decision by the clock is none.
+ * Records a run of decisions and groups its events into steps. A step is one decision plus the
+ * writes and applies that follow it in zero time. The timed heal phase has no steps.
  */
 import {
   NONE,
@@ -26,7 +26,7 @@ import type {
 } from '../format/steps.ts';
 import type { Settled } from './settle.ts';
 
-/** What a server had under way. */
+/** A server's view, with its unfinished writes and waiting messages. */
 interface Look {
   readonly view: PeerView;
   readonly down: Stored | null;
@@ -36,8 +36,8 @@ interface Look {
 }
 
 /**
- * Records the run of what was settled, and tells what each decision did. Nothing is frozen: the run has to come out as it
- * did when it was settled.
+ * Records a normalised run and collects what each decision did. Nothing is frozen, because the run
+ * must behave exactly as it did during normalisation.
  */
 export function recordRun<S, M extends PeerMessage>(
   given: Peer<S, M>,
@@ -48,7 +48,7 @@ export function recordRun<S, M extends PeerMessage>(
   const events = decidedEvents(recording.events);
   const isHealed = events.length < recording.length;
   const last = settled.decisions.length - 1;
-  /** The k-th decision happens k steps of time into the run. A run that never recovered broke in none of them. */
+  /** The k-th decision happens at time k * STEP_US. Heal-phase events map to the last step. */
   const stepOf = (event: number): number => {
     if (event < 0) return -1;
     return event < events.length ? events[event]!.timeUs / STEP_US - 1 : last;
@@ -88,7 +88,7 @@ export function recordRun<S, M extends PeerMessage>(
       before: before.view,
       after: after.view,
       down: after.down,
-      // Others may be told of a connection that broke.
+      // The other end of a broken connection may have effects too; they are excluded.
       effects: own.flatMap((event) => (event.node === node ? event.effects : [])),
       sent: sent[step]!,
       waiting: after.waiting.filter((_, i) => !before.held.includes(after.held[i]!)),
@@ -123,7 +123,7 @@ function exchangesIn<M extends PeerMessage>(
     });
 }
 
-/** Those before the faults stop: what follows goes by the clock. */
+/** Returns the events before the heal phase. */
 function decidedEvents<S, M extends PeerMessage>(
   events: readonly RunEvent<S, M>[],
 ): readonly RunEvent<S, M>[] {
@@ -131,7 +131,7 @@ function decidedEvents<S, M extends PeerMessage>(
   return healedAt < 0 ? events : events.slice(0, healedAt);
 }
 
-/** The writes of an event reach the disk together, under the number of the last one. */
+/** The writes of an event become durable together, under the token of the last one. */
 function noteWrites(groups: Map<number, WriteGroup>, { effects }: RunEvent): void {
   const writes = effects.filter(isWrite);
   const newest = writes.at(-1);
@@ -139,7 +139,7 @@ function noteWrites(groups: Map<number, WriteGroup>, { effects }: RunEvent): voi
   groups.set(newest.token, { token: newest.token, effects: writes });
 }
 
-/** What is under way at a server; what it wrote as it started is in no group. */
+/** Captures a server's state. The writes that it made at start-up belong to no group. */
 function lookAt<S, M extends PeerMessage>(
   peer: CompletePeer<S, M>,
   node: Node<S, M>,
@@ -156,7 +156,7 @@ function lookAt<S, M extends PeerMessage>(
   return { view, down: null, held: held.slice(), waiting, writes };
 }
 
-/** What a message says, and what its sender claims by it. */
+/** Returns a message's description and its sender's claims. */
 function tell<S, M extends PeerMessage>(
   peer: CompletePeer<S, M>,
   from: PeerId,
@@ -167,17 +167,17 @@ function tell<S, M extends PeerMessage>(
   return { from, to, says: peer.describe(message), term, vote, match };
 }
 
-/** Messages of one kind from one server, which arrived. */
+/** The delivered messages of one kind from one server. */
 export interface Exchange {
   readonly from: PeerId;
   readonly to: readonly PeerId[];
-  /** The last one. */
+  /** The description of the last one. */
   readonly says: string;
   readonly count: number;
 }
 
 export interface RunRecord {
-  /** What arrived after the faults had stopped, most first. */
+  /** The messages delivered in the heal phase, most frequent first. */
   readonly aftermath: readonly Exchange[];
   readonly settled: Settled;
   readonly recording: Recording;

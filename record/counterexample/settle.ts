@@ -1,4 +1,7 @@
-/** Any schedule as one of decisions in which every decision applies: what a story is told of, and what is left out of it. */
+/**
+ * Normalises a schedule to a list of decisions that all apply. These decisions are the steps of its
+ * counterexample.
+ */
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
@@ -11,9 +14,12 @@ import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
 
 export interface Settled {
-  /** The run as decisions, by the names that they have in it. */
+  /** The run as a schedule of decisions, with messages named as they are in that run. */
   readonly schedule: Schedule;
-  /** The decisions of `schedule`; the last one breaks the property, unless that is one of liveness. */
+  /**
+   * The decisions of `schedule`. The last one causes the violation, unless it is a liveness
+   * violation.
+   */
   readonly decisions: readonly Decision[];
   /** Whether a heal phase follows the decisions. */
   readonly heals: boolean;
@@ -21,8 +27,8 @@ export interface Settled {
 }
 
 /**
- * Runs `schedule` (once or twice) and gives it as decisions without those that were passed over or came after the
- * violation. Settling what is settled changes nothing.
+ * Runs `schedule` once or twice and returns it as decisions, without those that were skipped or
+ * came after the violation. Idempotent.
  */
 export function settle<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Schedule): Settled {
   if (schedule.decisions === undefined) return settle(peer, writeDown(peer, schedule).schedule);
@@ -30,7 +36,7 @@ export function settle<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Sch
   const simulation = simulate<S, M>({ peer, ...schedule, observer: watch });
   simulation.run();
   const { violation } = simulation;
-  // A heal phase that breaks another property is part of the story: it is written down as well.
+  // A safety violation in the heal phase needs steps, so that phase is converted to decisions too.
   if (watch.healed && violation !== null && violation.kind !== 'liveness') {
     return settle(peer, writeDown(peer, schedule).schedule);
   }
@@ -44,7 +50,7 @@ export function settle<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Sch
 export function stepEvents<S, M extends PeerMessage>(recording: Recording<S, M>): number[] {
   const { events, schedule, violation } = recording;
   const heal = events.findIndex(({ name }) => name === 'heal');
-  // As in `settle`, the heal phase has steps only if a safety violation occurs in it.
+  // As in `normalise`, the heal phase has steps only if a safety violation occurs in it.
   const hasHealSteps = heal >= 0 && violation !== null && violation.kind !== 'liveness';
   const end = heal < 0 || hasHealSteps ? events.length : heal;
   if (schedule.decisions === undefined || hasHealSteps) {

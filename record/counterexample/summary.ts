@@ -1,4 +1,4 @@
-/** What a story says besides its steps: how large it is, why losses mattered, what its marks mean. */
+/** The text around the steps of a counterexample: its size, why losses mattered, and the legend. */
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import { isNecessary, type Verdict } from './necessity.ts';
 import type { Exchange } from './record.ts';
@@ -17,7 +17,7 @@ export function plainCounts({ header }: Story): string {
   ].join(', ');
 }
 
-/** The messages of a step whose loss is necessary, those together that say the same, with the reason. */
+/** Explains the necessary losses among the messages that a step sends, grouping equal messages. */
 export function neededLosses({ messages }: Story, { sends }: StoryStep): string[] {
   const groups = new Map<string, { readonly first: StoryMessage; readonly to: string[] }>();
   for (const place of sends) {
@@ -34,18 +34,21 @@ export function neededLosses({ messages }: Story, { sends }: StoryStep): string[
   });
 }
 
-/** Why the writes that a crash lost matter; null if it lost none or they do not. */
+/**
+ * Explains why the writes lost in a crash matter. Returns null if none were lost or they do not
+ * matter.
+ */
 export function lostWriteReason({ lostWrites }: StoryStep): string | null {
   if (!isNecessary(lostWrites)) return null;
   return `had the unfinished writes reached the disk, ${otherwise(lostWrites)}`;
 }
 
-/** What would have happened but for something necessary. */
+/** Describes what would have happened without a necessary part. */
 function otherwise(verdict: Verdict | null): string {
-  return verdict === 'other' ? 'another check would have failed' : 'no check would have failed';
+  return verdict === 'other' ? 'the violation would have been different' : 'no check would have failed';
 }
 
-/** What there is to say behind the end, a sentence or two an item. */
+/** Returns the closing remarks, one or two sentences each. */
 export function summaryOf(story: Story): string[] {
   const { messages } = story;
   const legend =
@@ -113,7 +116,7 @@ function pastSummary({ past, steps, header }: Story): string[] {
   ];
 }
 
-/** What happens behind the last decision, in sentences; none if the run ends with it. */
+/** Describes the heal phase in sentences; empty if there is none. */
 export function healingWords({ healing, steps }: Story): string[] {
   if (healing === null) return [];
   const { forUs, lost, exchanges } = healing;

@@ -1,4 +1,4 @@
-/** Helpers shared by the tests of stories and others. */
+/** Test helpers for building counterexamples. */
 import type { Peer } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';

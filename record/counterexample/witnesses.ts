@@ -1,6 +1,7 @@
 /**
- * What else a violation speaks of: the earlier steps that its finding refers to, such as the election of the other leader
- * of a term. They are what a reader looks for next, and their causal pasts belong to the violation's.
+ * Witnesses are the earlier steps that a violation refers to, such as the election of the other
+ * leader of a term. A reader looks for them next, and their causal pasts are part of the
+ * violation's.
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -22,13 +23,14 @@ export interface Witness {
 export interface Witnesses {
   readonly witnesses: readonly Witness[];
   /**
-   * Steps whose causal pasts hold all that the violation compares: a run of nothing else breaks the property too. Null if
-   * no such steps are known, because the property speaks of what is missing somewhere or of the whole run.
+   * Steps whose causal pasts contain everything that the check compares, so that a run of only
+   * those pasts also violates it. Null if none are known, because the check concerns something
+   * missing or the whole run.
    */
   readonly roots: readonly number[] | null;
 }
 
-/** The steps that the violation of `record` refers to; none if nothing broke. */
+/** Returns the steps that the violation of `record` refers to; none if there is no violation. */
 export function findWitnesses(record: RunRecord): Witnesses {
   const { violation } = record.settled;
   const last = record.steps.length - 1;
@@ -41,7 +43,7 @@ export function findWitnesses(record: RunRecord): Witnesses {
       ({ step }, at, all) => step < last && all.findIndex((each) => each.step === step) === at,
     )
     .toSorted((a, b) => a.step - b.step);
-  // What a server holds now is decided by all that happened there.
+  // A server's current state depends on all of its steps.
   const newest = refersTo.flatMap((reference) =>
     reference.kind === 'held-by'
       ? record.steps.findLastIndex(({ node }) => node === reference.server)
@@ -52,7 +54,10 @@ export function findWitnesses(record: RunRecord): Witnesses {
   return { witnesses, roots: isKnown ? [last, ...found] : null };
 }
 
-/** The conflict of `record` with numbers of steps, from 1, in place of events; null if no step broke anything. */
+/**
+ * Returns the conflict of `record` with 1-based step numbers in place of event numbers, or null if
+ * no step caused a violation.
+ */
 export function conflictBySteps({ recording, stepOf, steps }: RunRecord): Conflict | null {
   const conflict = steps.length === 0 ? null : conflictOf(recording);
   if (conflict === null || recording.violation?.kind === 'liveness') return null;
@@ -68,17 +73,16 @@ export function conflictBySteps({ recording, stepOf, steps }: RunRecord): Confli
   };
 }
 
-/** The causal past of a violation, and the run that is left of a schedule without everything else. */
-
 export interface ViolationPast extends Cone {
   /**
-   * `violation`: the past of all that the violation compares; the rest had no part in it. `last step`: of the step that
-   * broke the property only, as it is not known what else is compared; what lies outside may still have mattered.
+   * `violation`: the past of everything that the check compares; the other steps are irrelevant.
+   * `last step`: the past of the violating step only, because it is unknown what else is compared;
+   * the other steps may still matter.
    */
   readonly of: 'violation' | 'last step';
 }
 
-/** The past of the violation of a run; null if nothing broke, or if it is the run as a whole that did (liveness). */
+/** Returns the causal past of the violation, or null if there is no safety violation. */
 export function pastOfViolation(record: RunRecord, { roots }: Witnesses): ViolationPast | null {
   const { violation } = record.settled;
   const last = record.steps.length - 1;
@@ -88,9 +92,9 @@ export function pastOfViolation(record: RunRecord, { roots }: Witnesses): Violat
 }
 
 /**
- * `schedule` without the decisions that cannot have had a part in its violation: often a good part of a long run, for two
- * runs of it. Null if nothing breaks or nothing can be left out. The result still has to be run: with less of it done,
- * another property may break first.
+ * Removes the decisions outside the causal past of the violation. This takes two runs and often
+ * removes much of a long schedule. Returns null if there is no violation or nothing to remove. The
+ * caller must run the result, because another check may now fail first.
  */
 export function withoutUnrelated<S, M extends PeerMessage>(
   peer: Peer<S, M>,

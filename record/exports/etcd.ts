@@ -1,8 +1,9 @@
 /**
- * A run in the format of etcd/raft's traces (state_trace.go), which its TLA+ specification reads (tla/Traceetcdraft.tla).
- * The specification knows steps that our servers take at once: each event becomes the lines of its steps, in their order. It
- * knows no message that arrives twice, and no write that is lost although messages left behind it: runs with either are
- * told as they were, and do not fit it.
+ * Exports a run in the trace format of etcd/raft (state_trace.go), which its TLA+ specification
+ * reads (tla/Traceetcdraft.tla). The specification has finer steps than our servers, so each event
+ * becomes one line per step, in order. It models neither duplicated messages nor a write that is
+ * lost after later messages were sent. Runs with either are exported faithfully and do not
+ * validate.
  */
 import { NONE, type PeerId, type PeerView, type PeerMessage } from '../../contract/peer.ts';
 import { jsonText } from '../../lib/errors.ts';
@@ -27,13 +28,13 @@ const ROLES = {
   leader: 'StateLeader',
 } as const;
 
-/** What a candidate or leader tells itself once a write is durable. */
+/** A message that a candidate or leader sends to itself once a write is durable. */
 interface OwnMessage {
   readonly write: number;
   readonly message: EtcdMessage;
 }
 
-/** What the specification remembers of a server and ours does not show. */
+/** Server state that the specification has and our views do not. */
 interface Memory {
   /** Survives a restart, as of the last Ready. */
   commit: number;
@@ -44,12 +45,12 @@ interface Memory {
   isPending: boolean;
 }
 
-/** One JSON text a line. Throws RaftSimError E_USAGE on a window that is none. */
+/** Returns one JSON text per line. Throws RaftSimError E_USAGE if the window is invalid. */
 export function printEtcdTrace(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options);
   const writer = new TraceWriter(recording);
   for (let number = 0; number < end; number++) {
-    // Before the window only what its lines depend on is of interest.
+    // Earlier events are processed only for the state that the window's lines depend on.
     if (number === from) writer.forget();
     writer.add(recording.events[number]!);
   }
@@ -61,7 +62,7 @@ class TraceWriter {
   private readonly conf: readonly [readonly string[], readonly string[]];
   private readonly first: readonly string[];
   private readonly memories: readonly Memory[];
-  /** What the sender of a message knew to be committed. */
+  /** For each message, its sender's commit index. */
   private readonly commits = new Map<object, number>();
   private lines: string[] = [];
 
@@ -85,7 +86,7 @@ class TraceWriter {
     return this.lines.map((line) => `${line}\n`).join('');
   }
 
-  /** Leaves only the lines about how the servers began. */
+  /** Discards all lines except the initial states. */
   forget(): void {
     this.lines = [...this.first];
   }
@@ -107,7 +108,7 @@ class TraceWriter {
     this.send(event, after);
   }
 
-  /** What comes in, with the state before it is handled. */
+  /** Writes the lines for the input of an event, with the state before it is handled. */
   private receive(event: RunEvent, before: PeerView): void {
     const { name, node, arrived, happened, sent } = event;
     const memory = this.memories[node]!;
@@ -116,7 +117,8 @@ class TraceWriter {
       const message = translated(arrived.from, node, arrived.message, known);
       if (message === null) return;
       this.line(`Receive${EVENT_OF[message.type]}`, node, before, message);
-      // As the specification's followers do, who may know more than ours after a restart.
+      // Like the specification's followers, whose commit index may be ahead of ours after a
+      // restart.
       if (isAcknowledged(event)) memory.commit = Math.max(memory.commit, commitOf(message));
       return;
     }
@@ -129,7 +131,7 @@ class TraceWriter {
     }
   }
 
-  /** What the server makes of it, step by step. */
+  /** Writes the lines for the server's state changes. */
   private change({ node, effects }: RunEvent, before: PeerView, after: PeerView): void {
     const memory = this.memories[node]!;
     const { term, role } = after;
@@ -160,7 +162,7 @@ class TraceWriter {
     memory.commit = Math.max(memory.commit, after.commitIndex);
   }
 
-  /** What it sends, which leaves with the next Ready. */
+  /** Writes the lines for outgoing messages, which are sent with the next Ready. */
   private send({ node, effects, sent }: RunEvent, after: PeerView): void {
     let leaves = false;
     for (const effect of effects) {
@@ -204,7 +206,7 @@ class TraceWriter {
   }
 }
 
-/** Whether a follower took over what came. */
+/** Whether a follower accepted the entries or snapshot that it received. */
 function isAcknowledged({ effects }: RunEvent): boolean {
   return effects.some((effect) => {
     if (effect.type !== 'send') return false;
@@ -218,20 +220,21 @@ function isAcknowledged({ effects }: RunEvent): boolean {
   });
 }
 
-/** Up to where the receiver of a message may commit. */
+/** The index up to which the receiver of a message may commit. */
 function commitOf({ type, entries, commit }: EtcdMessage): number {
   return type === 'MsgSnap' ? entries : commit;
 }
 
-/** Messages of Raft's figure 2 as etcd/raft names and fills them. */
-
-/** `msg` of a line. Ids are decimal strings; "0" is nobody. */
+/**
+ * The `msg` field of a line: a Raft message as etcd/raft names and fills it. Ids are decimal
+ * strings, and "0" means none.
+ */
 export interface EtcdMessage {
   readonly type: 'MsgVote' | 'MsgVoteResp' | 'MsgApp' | 'MsgAppResp' | 'MsgSnap';
   readonly term: number;
   readonly from: string;
   readonly to: string;
-  /** How many; of a snapshot, the index of its last one. */
+  /** The number of entries; for a snapshot, its last index. */
   readonly entries: number;
   readonly logTerm: number;
   readonly index: number;
@@ -241,8 +244,8 @@ export interface EtcdMessage {
   readonly rejectHint: number;
 }
 
-/** What follows Send and Receive in the name of an event. */
-export const EVENT_OF = {
+/** The suffix of the Send and Receive event names for each message type. */
+const EVENT_OF = {
   MsgVote: 'RequestVoteRequest',
   MsgVoteResp: 'RequestVoteResponse',
   MsgApp: 'AppendEntriesRequest',
@@ -252,7 +255,7 @@ export const EVENT_OF = {
 
 type Fields = Pick<EtcdMessage, 'type'> & Partial<EtcdMessage>;
 
-export function etcdMessage(from: PeerId, to: PeerId, { type, ...fields }: Fields): EtcdMessage {
+function etcdMessage(from: PeerId, to: PeerId, { type, ...fields }: Fields): EtcdMessage {
   return {
     type,
     term: 0,
@@ -270,8 +273,8 @@ export function etcdMessage(from: PeerId, to: PeerId, { type, ...fields }: Field
 }
 
 /**
- * A message of a peer whose messages have the fields of ours (raft/messages/messages.ts); null for any other. `commit` is
- * what its sender knows to be committed, by the lines so far.
+ * Translates a message that has the fields of the built-in Raft's messages, and returns null for
+ * any other. `commit` is the sender's commit index according to the lines written so far.
  */
 export function translated(
   from: PeerId,
@@ -302,7 +305,7 @@ function fieldsOf(
     case 'AppendEntries': {
       const entries = (message['entries'] as readonly unknown[]).length;
       const index = number('prevLogIndex');
-      // A heartbeat of ours vouches for a place in the log, which an empty MsgApp does and a MsgHeartbeat does not.
+      // Our heartbeats assert a log position, as an empty MsgApp does and a MsgHeartbeat does not.
       return {
         type: 'MsgApp',
         term,

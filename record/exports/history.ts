@@ -1,6 +1,6 @@
 /**
- * The history of the clients in the words of Jepsen (`invoke`, `ok`, `fail`, `info`), one JSON text a line: keys and values
- * are those of its EDN histories, and times are nanoseconds there too.
+ * Exports the client history in Jepsen's terms (`invoke`, `ok`, `fail`, `info`), one JSON text per
+ * line. Keys and values match its EDN histories, and times are in nanoseconds.
  */
 import type { Operation as Answered } from '../../contract/index.ts';
 import { NONE } from '../../contract/peer.ts';
@@ -16,7 +16,7 @@ import { operationsOf, type Operation, type OperationEnd } from './operations.ts
 
 export const history: ExportFormat = {
   name: 'history',
-  description: "the clients' operations as in Jepsen: invoke, ok, fail, info; one JSON text a line",
+  description: "the clients' operations as a Jepsen history, in JSON Lines",
   extension: 'jsonl',
   print: printHistory,
 };
@@ -27,7 +27,10 @@ interface Entry {
   readonly type: 'invoke' | Operation['end'];
 }
 
-/** Operations that begin in the window. Throws RaftSimError E_USAGE on a window that is none. */
+/**
+ * Exports the operations that begin in the window. Throws RaftSimError E_USAGE if the window is
+ * invalid.
+ */
 export function printHistory(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options);
   const { events, result } = recording;
@@ -37,7 +40,7 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
       { at: operation.from, operation, type: 'invoke' },
       { at: operation.to, operation, type: operation.end },
     ])
-    // Stable: what is refused at once ends behind its beginning.
+    // The sort is stable, so an operation that is rejected at once still ends after it begins.
     .sort((a, b) => a.at - b.at);
   const calls = new Calls(recording);
   const successors = new Map<number, number>();
@@ -46,7 +49,7 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
     const { text, server, index: place } = operation;
     const process = successors.get(operation.process) ?? operation.process;
     const { type, ...call } = calls.tell(operation, step);
-    // Whoever is left in doubt asks for nothing more, as in Jepsen's histories: somebody new goes on.
+    // As in Jepsen, a process with an indeterminate operation is replaced by a new process.
     if (type === 'info' && step === 'ok') successors.set(operation.process, ++newest);
     return jsonText({
       index,
@@ -63,9 +66,10 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** What clients asked the service for and what they were told, in the words of Jepsen's histories. */
-
-/** `f`, `key` and `value` are those that Jepsen's checkers and `check-history` know of registers. */
+/**
+ * A call or its completion. `f`, `key` and `value` are the register fields that Jepsen's checkers
+ * and `check-history` read.
+ */
 export interface Call {
   readonly type: 'invoke' | OperationEnd;
   readonly f: string;
@@ -73,10 +77,13 @@ export interface Call {
   readonly value: unknown;
 }
 
-/** Tells the beginning or the end of an operation. Without a service it is the command or the read itself. */
+/**
+ * Describes the beginning or end of an operation. If the peer has no service, the value is the
+ * command or read itself.
+ */
 export class Calls {
   private readonly recording: AnyRecording;
-  /** By command or read. */
+  /** Keyed by the name of the command or read. */
   private readonly answered: ReadonlyMap<string, Answered>;
 
   constructor(recording: AnyRecording) {
@@ -91,12 +98,12 @@ export class Calls {
     const answered = this.answered.get(text);
     if (answered === undefined) return { type: step, f: does, value: text };
     const output = does === 'read' ? this.readBy(operation) : answered.output;
-    // The server no longer knows what it has answered.
+    // The server no longer knows the result, so the outcome is indeterminate.
     const type = step === 'ok' && output === undefined ? 'info' : step;
     return callOf(answered.input, type, type === 'ok' ? output : null);
   }
 
-  /** A client may ask again under the same name, and see more. */
+  /** Takes the reply from the event, because a retry of the same read may see a later state. */
   private readBy({ text, to }: Operation): unknown {
     for (const aside of this.recording.events[to]?.asides ?? []) {
       if (aside.kind === 'read' && aside.id === text) return aside.reply;

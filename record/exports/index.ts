@@ -1,4 +1,4 @@
-/** The trace among the other exports. */
+/** The registry of export formats. Every format is a pure function from a recording to a string. */
 import { argumentsOf } from '../../lib/arguments.ts';
 import { Registry } from '../../lib/registry.ts';
 import { etcdTrace } from './etcd.ts';
@@ -14,23 +14,22 @@ import { printTrace } from './trace/print.ts';
 
 export const trace: ExportFormat = {
   name: 'trace',
-  description: 'everything, one JSON text a line; hash-chained, and read back by export itself',
+  description: 'the full run in hash-chained JSON Lines, which export can read back',
   extension: 'jsonl',
   print: (recording, options) => printTrace(traceOf(recording, options)),
 };
-
-/** The registry of exports: what a recorded run can be written as. Pure: strings out. */
 
 export type { AnyRecording, ExportFormat, ExportOptions, ExportTime } from './format/options.ts';
 
 const formats = new Registry<ExportFormat>('export format');
 
 /**
- * From now on `raft-sim export --format` and {@link exportNamed} know `format`. Throws RaftSimError E_USAGE if its name is
- * taken.
+ * Makes `format` available to `raft-sim export --format` and {@link exportNamed}. Throws
+ * RaftSimError E_USAGE if its name is taken.
  *
  * @example
- * registerExport({ name: 'count', description: 'how many events', extension: 'txt', print: ({ length }) => `${length}\n` });
+ * const print = ({ length }) => `${length}\n`;
+ * registerExport({ name: 'count', description: 'the number of events', extension: 'txt', print });
  */
 export function registerExport(format: ExportFormat): void {
   argumentsOf('registerExport').object('format', format, 'print').text('name', format.name);

@@ -1,7 +1,7 @@
 /**
- * A recorded run as a Mermaid sequence diagram, for places that draw them, such as comments on GitHub: messages where they
- * arrive, lost ones where they left, and notes for what happened to servers. For a run that was shrunk, its story is the
- * better diagram (see record/counterexample/print/mermaid.ts).
+ * Exports a recorded run as a Mermaid sequence diagram, for example for a GitHub comment. Messages
+ * are drawn where they arrive, lost ones where they were sent, and changes to servers as notes. For
+ * a shrunk run, counterexample/mermaid.ts gives a better diagram.
  */
 import { NONE } from '../../contract/peer.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
@@ -15,10 +15,10 @@ import {
   type ExportOptions,
 } from './format/options.ts';
 
-/** Mermaid refuses longer texts (`maxTextSize`), and takes seconds for more messages. */
+/** Mermaid rejects longer texts (`maxTextSize`), and takes seconds to draw more messages. */
 const MAX_CHARACTERS = 50_000;
 const MAX_MESSAGES = 1_000;
-/** Left free for what stands around the events. */
+/** Characters reserved for the header and footer. */
 const RESERVED = 4_000;
 
 export const mermaid: ExportFormat = {
@@ -29,8 +29,8 @@ export const mermaid: ExportFormat = {
 };
 
 /**
- * The text of a `sequenceDiagram`, without a code fence. What is too long for Mermaid loses its first events, and says so.
- * Throws RaftSimError E_USAGE on a window that is none.
+ * Returns a `sequenceDiagram` without a code fence. If it is too long for Mermaid, its first events
+ * are replaced by a note. Throws RaftSimError E_USAGE if the window is invalid.
  */
 export function printMermaidRun(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options);
@@ -44,7 +44,7 @@ export function printMermaidRun(recording: AnyRecording, options: ExportOptions 
     ...Array.from({ length: size }, (_, i) => `  participant n${i + 1}`),
     note(title),
     ...(first > from
-      ? [note(`Events ${from} to ${first - 1} are left out: too many to draw`)]
+      ? [note(`Events ${from} to ${first - 1} are omitted: too many to draw`)]
       : []),
     ...lines,
     ...(violation === null || end < length
@@ -58,7 +58,7 @@ export function printMermaidRun(recording: AnyRecording, options: ExportOptions 
   ].join('\n');
 }
 
-/** As many of the last events as there is room for. */
+/** Renders as many of the last events as fit. */
 function newest(
   recording: AnyRecording,
   from: number,
@@ -80,7 +80,7 @@ function newest(
   return { lines: kept.toReversed().flat(), first };
 }
 
-/** What a diagram shows of what an event made of its servers. */
+/** The changes that the diagram shows. */
 const TOLD: ReadonlySet<ChangeCode> = new Set<ChangeCode>([
   'crashed',
   'started',
@@ -94,7 +94,7 @@ const TOLD: ReadonlySet<ChangeCode> = new Set<ChangeCode>([
 
 interface EventLines {
   readonly lines: string[];
-  /** How many of them are messages. */
+  /** How many of the lines are messages. */
   readonly arrows: number;
 }
 
@@ -127,7 +127,10 @@ function eventLines(recording: AnyRecording, number: number, over: string): Even
   return { lines, arrows };
 }
 
-/** What is not worth a line: timers that only ask for messages, and what disks and services do by themselves. */
+/**
+ * Whether an event gets a note. Timers that only trigger messages, and routine disk and service
+ * events, do not.
+ */
 function isTold({ events, peer }: AnyRecording, number: number): boolean {
   const { name, what, notes } = events[number]!;
   if (name === 'timer') return peer.timer(what) === 'election';

@@ -1,6 +1,6 @@
 /**
- * A run as a list of states for tools of TLA+: ITF, which Apalache and Quint write and viewers of theirs read, and NDJSON
- * for validating traces against a specification, as etcd and CCF do.
+ * Exports a run as a list of states for TLA+ tools: ITF, which Apalache and Quint write and their
+ * viewers read, and NDJSON for validating a trace against a specification, as etcd and CCF do.
  */
 import { NONE, type PeerView } from '../../contract/peer.ts';
 import { jsonText } from '../../lib/errors.ts';
@@ -13,7 +13,7 @@ import {
 } from './format/options.ts';
 import { serverStateOf, type ServerState } from './trace/server-state.ts';
 
-/** The whole state of every server stands in each state of the list. */
+/** The default window is small, because every state repeats the full state of every server. */
 const MOST_EVENTS = 100;
 
 export const itf: ExportFormat = {
@@ -27,12 +27,12 @@ export const itf: ExportFormat = {
 export const tla: ExportFormat = {
   name: 'tla',
   description:
-    'what each event made of its server, one JSON text a line, to check against a TLA+ model',
+    'the server state after each event, in JSON Lines, to check against a TLA+ model',
   extension: 'ndjson',
   print: printTla,
 };
 
-/** What the states of the list hold, by server. */
+/** The state variables, each a function of the server. */
 const VARS = ['up', 'role', 'term', 'votedFor', 'commitIndex', 'snapshotIndex', 'log'] as const;
 
 interface Bigint {
@@ -43,7 +43,10 @@ function big(value: number): Bigint {
   return { '#bigint': String(value) };
 }
 
-/** State 0 is the position before the first event told. Throws RaftSimError E_USAGE on a window that is none. */
+/**
+ * State 0 is the state before the first exported event. Throws RaftSimError E_USAGE if the window
+ * is invalid.
+ */
 export function printItf(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options, MOST_EVENTS);
   const { events, size, result } = recording;
@@ -76,7 +79,7 @@ export function printItf(recording: AnyRecording, options: ExportOptions = {}): 
   return `${jsonText(head).slice(0, -1)},"states":[\n${states.join(',\n')}\n]}\n`;
 }
 
-/** A function of the servers. */
+/** Encodes a variable as an ITF map from server to value. */
 function mapOf(servers: readonly ServerState[], name: (typeof VARS)[number]): object {
   return {
     '#map': servers.map((server) => [
@@ -84,7 +87,7 @@ function mapOf(servers: readonly ServerState[], name: (typeof VARS)[number]): ob
       name === 'log'
         ? server.log.map(([, term, command]) => ({
             term: big(term),
-            // Commands are opaque to models: their text tells them apart.
+            // Commands are opaque to models, so their text is enough to distinguish them.
             command: JSON.stringify(command),
           }))
         : name === 'votedFor'
@@ -98,7 +101,7 @@ function mapOf(servers: readonly ServerState[], name: (typeof VARS)[number]): ob
   };
 }
 
-/** The reader of TLA+'s community modules knows no null, and a record may lack a field. */
+/** Replaces null, which the JSON reader of the TLA+ community modules does not support. */
 function withoutNull(value: Plain): unknown {
   if (value === null) return { '#null': true };
   if (typeof value !== 'object') return value;
@@ -110,14 +113,17 @@ function isList(value: Plain): value is readonly Plain[] {
   return Array.isArray(value);
 }
 
-/** Events at servers, each with what its server shows behind it; of one that is down, nothing. Throws RaftSimError E_USAGE on a window that is none. */
+/**
+ * Exports each event at a server with that server's resulting state, which is omitted if it is
+ * down. Throws RaftSimError E_USAGE if the window is invalid.
+ */
 export function printTla(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options);
   const { events, messages } = recording;
   const lines: string[] = [];
   for (let number = from; number < end; number++) {
     const { name, node, message, discarded, effects } = events[number]!;
-    // What never reached its server is no step of any specification.
+    // A message that never reached its server is not a step of any specification.
     if (node === NONE || discarded !== null) continue;
     const arrived = messages[message];
     const view = recording.viewAt(node, number + 1);

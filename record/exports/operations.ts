@@ -1,6 +1,7 @@
 /**
- * What clients asked for and what they were told, as operations: the view of a cluster from outside. One operation is one
- * command or read, from the moment when a server that was up was first offered it, however often it was offered thereafter.
+ * Derives the client operations of a run: the cluster as seen from outside. An operation is one
+ * command or read. It begins when it is first submitted to a running server, and includes all
+ * retries.
  */
 import { NONE, type Command, type PeerId, type RequestId } from '../../contract/peer.ts';
 import { describeCommand, ownerOf } from '../../sim/node/clients.ts';
@@ -9,15 +10,18 @@ import type { AnyRecording } from './format/options.ts';
 import { plainOf } from './format/plain.ts';
 
 /**
- * `ok`: a server that had accepted it has applied it, and told; `fail`: no server ever accepted it, so it did not happen;
- * `info`: nobody can know from outside.
+ * `ok`: a server that accepted the operation has applied it and responded. `fail`: no server
+ * accepted it, so it did not happen. `info`: the outcome cannot be known from outside.
  */
 export type OperationEnd = 'ok' | 'fail' | 'info';
 
 export interface Operation {
-  /** By the order in which they began, from 0. */
+  /** The 0-based rank of its invocation. */
   readonly number: number;
-  /** Who does one thing at a time: the client, or another number while that client has an operation under way. */
+  /**
+   * A sequential process: the client, or a fresh number if that client already has an operation
+   * pending.
+   */
   readonly process: number;
   readonly does: 'propose' | 'read';
   /** The command, or the name of the read: `c1.7`. */
@@ -27,17 +31,17 @@ export interface Operation {
   readonly end: OperationEnd;
   /** The event in which it ended; the length of the run if it did not. */
   readonly to: number;
-  /** The server that answered; NONE: none did. */
+  /** The server that responded, or NONE. */
   readonly server: PeerId;
   /**
-   * The lowest index at which any server handed it to its service, 0 if none did: its place in the committed order. For a
-   * read the index whose effect it showed last.
+   * For a command, the lowest index at which any server passed it to its service, or 0 if none did.
+   * For a read, the last index that its result reflects.
    */
   readonly index: number;
 }
 
 interface Open extends Pick<Operation, 'number' | 'process' | 'does' | 'text' | 'from'> {
-  /** Where a server appended it last, if that is what it waits for. */
+  /** Where a server last appended it, if the operation completes when that entry is applied. */
   accepted: {
     readonly node: PeerId;
     readonly index: number;
@@ -49,17 +53,18 @@ interface Open extends Pick<Operation, 'number' | 'process' | 'does' | 'text' | 
   lastAsked: number;
 }
 
-/** Something that a client asks for. */
+/** A client request. */
 interface Asked extends Pick<Operation, 'does' | 'text'> {
-  /** Tells operations apart. */
+  /** Identifies the operation. */
   readonly key: string;
   readonly client: number;
 }
 
-/** The operations of a run, by their beginnings. */
+/** Returns the operations of a run, in order of invocation. */
 export function operationsOf(recording: AnyRecording): Operation[] {
   const { events, length, schedule } = recording;
-  // Decisions and walks offer commands for nobody, until the probe of the heal phase, a client, comes.
+  // Decisions and walks propose commands without a client. The first client is the heal phase's
+  // probe.
   const hasClients = schedule.decisions === undefined && schedule.walk === undefined;
   const log = new OperationLog(committedIndices(recording));
   let isHealed = false;
@@ -98,7 +103,10 @@ export function operationsOf(recording: AnyRecording): Operation[] {
   return log.done.sort((a, b) => a.number - b.number);
 }
 
-/** Those that took effect, in the order in which they did: that of the log, with reads behind what they show. */
+/**
+ * Returns the operations that took effect, in log order, with each read after the entries that it
+ * reflects.
+ */
 export function inLogOrder<T extends Pick<Operation, 'end' | 'index' | 'does'>>(
   operations: readonly T[],
 ): T[] {
@@ -108,7 +116,7 @@ export function inLogOrder<T extends Pick<Operation, 'end' | 'index' | 'does'>>(
     .sort((a, b) => a.index - b.index || rank(a) - rank(b));
 }
 
-/** What a client asked a server for in an event, or null. */
+/** Returns the client request in an event, or null. */
 function askedIn({ name, asides, happened }: AnyRecording['events'][number]): Asked | null {
   for (const aside of asides) {
     if (aside.kind === 'offer' && name === 'propose') {
@@ -125,7 +133,7 @@ function askedIn({ name, asides, happened }: AnyRecording['events'][number]): As
   return null;
 }
 
-/** Operations as they begin and end. */
+/** Tracks operations as they begin and end. */
 class OperationLog {
   readonly open = new Map<string, Open>();
   readonly done: Operation[] = [];
@@ -134,7 +142,7 @@ class OperationLog {
   private readonly answered = new Set<string>();
   private began = 0;
 
-  /** `indices`: the place of each command in the committed order. */
+  /** `indices` maps each command to its index in the committed log. */
   constructor(indices: ReadonlyMap<string, number>) {
     this.indices = indices;
   }
@@ -144,7 +152,7 @@ class OperationLog {
     return does === 'propose' && client > 0 && this.answered.has(key);
   }
 
-  /** A server is asked in event `at`, for the first time or again. */
+  /** Records a request in event `at`, which begins an operation or retries an open one. */
   ask({ key, does, text, client }: Asked, at: number): Open {
     const known = this.open.get(key);
     if (known !== undefined) {
@@ -167,7 +175,10 @@ class OperationLog {
     return operation;
   }
 
-  /** `shown`: the index whose effect a read showed last. Nothing happens if no such operation is open. */
+  /**
+   * Ends an operation, if it is open. For a read, `shown` is the last index that its result
+   * reflects.
+   */
   finish(key: string, end: OperationEnd, to: number, server: PeerId, shown = 0): void {
     const operation = this.open.get(key);
     if (operation === undefined) return;
@@ -177,20 +188,20 @@ class OperationLog {
       this.busy.delete(process);
       this.answered.add(key);
     }
-    // A command that is refused may have been accepted when it was first asked for.
+    // A command that is rejected now may have been accepted when it was first submitted.
     const place = end === 'fail' ? 0 : (this.indices.get(key) ?? 0);
     const index = does === 'read' ? shown : place;
     this.done.push({ number, process, does, text, from, end, to, server, index });
   }
 }
 
-/** Who asks: the client, or somebody new while it waits for another answer. */
+/** Returns the client's own process, or a fresh one if it is still waiting for a response. */
 function freeProcess(client: number, busy: ReadonlySet<number>): number {
   if (!busy.has(client)) return client;
   return Math.max(...busy) + 1;
 }
 
-/** Whether the service of the server that accepted it applied that very entry in this event. */
+/** Whether the accepting server's service applied that same entry in this event. */
 function isApplied(
   recording: AnyRecording,
   number: number,
@@ -206,7 +217,7 @@ function isApplied(
   return view.log.entryAt(index)?.term === term;
 }
 
-/** By command: the lowest index at which any server handed it to its service. */
+/** Maps each command to the lowest index at which any server passed it to its service. */
 function committedIndices({ events }: AnyRecording): ReadonlyMap<string, number> {
   const indices = new Map<string, number>();
   for (const { effects } of events) {

@@ -1,9 +1,11 @@
 /**
- * Chrome's trace-event JSON, which Perfetto and others draw: a lane of events for each server, its role on a lane of its
- * own, arrows for messages, each message on its way as a slice of the network.
+ * Exports a run as Chrome trace-event JSON, for Perfetto and similar viewers. Each server has a
+ * lane for its events and one for its role. Messages are arrows, and slices of the network lane
+ * while in flight.
  *
- * Kept to what Perfetto's importer takes without complaint (json_trace_tokenizer.cc, json_trace_parser.cc,
- * flow_tracker.cc): the rules are in testing/perfetto-checks.ts.
+ * The output is limited to what Perfetto's importer accepts without warnings
+ * (json_trace_tokenizer.cc, json_trace_parser.cc, flow_tracker.cc). testing/perfetto-checks.ts
+ * lists the rules.
  */
 import { NONE, type PeerView } from '../../contract/peer.ts';
 import { jsonText, printable } from '../../lib/errors.ts';
@@ -28,7 +30,7 @@ export const perfetto: ExportFormat = {
   print: printPerfetto,
 };
 
-/** Throws RaftSimError E_USAGE on a window that is none. */
+/** Throws RaftSimError E_USAGE if the window is invalid. */
 export function printPerfetto(recording: AnyRecording, options: ExportOptions = {}): string {
   const window = windowOf(recording, options);
   const timeline = new Timeline(recording, window, options.time ?? 'logical');
@@ -40,7 +42,7 @@ export function printPerfetto(recording: AnyRecording, options: ExportOptions = 
     ...networkEntries(recording, window, timeline),
     ...violationEntries(recording, window, timeline),
   ];
-  // Stable: an arrow stands behind the slice that it belongs to.
+  // The sort is stable, so an arrow stays after the slice that it belongs to.
   entries.sort((a, b) => a.ts! - b.ts!);
   const title = printable(`${schedule.scenario}, seed ${formatSeed(schedule.seed)}`);
   const lines = [...names(title, size), ...entries].map((entry) => jsonText(inMicros(entry)));
@@ -57,7 +59,10 @@ export function printPerfetto(recording: AnyRecording, options: ExportOptions = 
   return `${jsonText(head).slice(0, -1)},"traceEvents":[\n${lines.join(',\n')}\n]}\n`;
 }
 
-/** Microseconds, with the nanoseconds behind the point: exact, as the numbers are small enough. */
+/**
+ * Converts nanoseconds to fractional microseconds. The numbers are small enough for this to be
+ * exact.
+ */
 function inMicros(entry: Entry): object {
   const { ts, dur, ...rest } = entry;
   return {
@@ -88,7 +93,7 @@ function names(title: string, size: number): Entry[] {
     ]),
     ...lane(CLUSTER, size + 1, 'world', 0),
     process(NETWORK, 'messages'),
-    ...lane(NETWORK, 1, 'on their way', 0),
+    ...lane(NETWORK, 1, 'in flight', 0),
   ];
 }
 
@@ -114,7 +119,7 @@ function eventEntries(recording: AnyRecording, window: ExportWindow, timeline: T
       },
     });
     for (const sent of left) {
-      // A message that leads nowhere in the window has no arrow.
+      // A message that does not arrive within the window has no arrow.
       if (!sent.arrivals.some((arrival) => arrival < window.end)) continue;
       entries.push({ ph: 's', name: 'message', cat: 'message', id: sent.number + 1, ...place });
     }
@@ -152,19 +157,22 @@ function violationEntries(
   ];
 }
 
-/** The lanes of a trace-event file beside those of the events: roles with counters, and messages on their way. */
-
 export const CLUSTER = 1;
-export const NETWORK = 2;
-/** Lanes of roles follow those of events: slices of one lane must nest. */
+const NETWORK = 2;
+/**
+ * The first thread id of the role lanes. Roles need separate lanes because the slices of a lane
+ * must nest.
+ */
 export const ROLES = 100;
 export const MOST_WORDS = 500;
 
 /** An entry of `traceEvents`; `ts` and `dur` are nanoseconds here and microseconds in the file. */
 export type Entry = Readonly<Record<string, unknown>> & { readonly ts?: number };
 
-/** Each stretch in which a server keeps its role and its term, and what counts up there. */
-export function roleEntries(
+/**
+ * Returns a slice for each interval in which a server keeps its role and term, and its counters.
+ */
+function roleEntries(
   recording: AnyRecording,
   window: ExportWindow,
   timeline: Timeline,
@@ -230,8 +238,8 @@ function counters(
     }));
 }
 
-/** Each message that left in the window, from there to its last arrival. */
-export function networkEntries(
+/** Returns a slice for each message sent in the window, from sending to its last arrival. */
+function networkEntries(
   recording: AnyRecording,
   window: ExportWindow,
   timeline: Timeline,
@@ -269,12 +277,13 @@ export function networkEntries(
   return entries;
 }
 
-/** Where events stand on the time axis, in nanoseconds: no two at the same place, so that what follows what can be seen. */
-
-/** By order: from one event to the next, and how long each is drawn. */
+/** In logical time, the distance between events and the length of each. */
 const SPACING_NS = 20_000;
 const LENGTH_NS = 10_000;
 
+/**
+ * Places events on the time axis, in nanoseconds. No two share a time, so their order is visible.
+ */
 export class Timeline {
   private readonly from: number;
   private readonly starts: readonly number[];
@@ -285,11 +294,11 @@ export class Timeline {
     const told = events.slice(from, end);
     let last = -1;
     this.starts = told.map(({ number, timeUs }) => {
-      // Events of one instant follow one another by a nanosecond.
+      // Events of the same instant are one nanosecond apart.
       last = time === 'logical' ? number * SPACING_NS : Math.max(timeUs * 1_000, last + 1);
       return last;
     });
-    /** By lane: where the next event begins. */
+    /** For each lane, where its next event begins. */
     const next = new Map<number, number>();
     const lengths: number[] = [];
     for (let i = told.length - 1; i >= 0; i--) {
@@ -305,7 +314,7 @@ export class Timeline {
     return this.starts[event - this.from]!;
   }
 
-  /** For how long an event is drawn; none takes any time. */
+  /** The drawn length of an event. In the simulation, events take no time. */
   lengthOf(event: number): number {
     return this.lengths[event - this.from]!;
   }

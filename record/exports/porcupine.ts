@@ -1,6 +1,7 @@
 /**
- * The same history in the shape that the page of Porcupine, a checker of linearisability, shows. The order in which
- * completed operations took effect is that of the log: it is known, so there is one partial linearisation and no search.
+ * Exports the client history as the data of the visualiser of Porcupine, a linearizability checker.
+ * Completed operations take effect in log order, so there is a single partial linearization and no
+ * search.
  */
 import { jsonText, printable } from '../../lib/errors.ts';
 import { NONE } from '../../contract/peer.ts';
@@ -14,7 +15,7 @@ import {
 } from './format/options.ts';
 import { inLogOrder, operationsOf, type Operation } from './operations.ts';
 
-/** The page nudges what it draws by up to 16 units: ranks lie far enough apart. */
+/** The distance between ranks. The visualiser shifts what it draws by up to 16 units. */
 const STEP = 100;
 const MOST_WORDS = 200;
 
@@ -23,14 +24,14 @@ const COLOURS = { leader: '#cfe8cf', down: '#d8d8d8', fault: '#f3dfb8', violatio
 
 export const porcupine: ExportFormat = {
   name: 'porcupine',
-  description: "the clients' operations as the data of Porcupine's page, in their order in the log",
+  description: "the clients' operations in log order, for Porcupine's visualiser",
   extension: 'json',
   print: printPorcupine,
 };
 
 interface Annotation {
   readonly tag: string;
-  /** Events. */
+  /** Event numbers. */
   readonly from: number;
   readonly to: number;
   readonly text: string;
@@ -38,7 +39,10 @@ interface Annotation {
   readonly colour: string;
 }
 
-/** Operations that begin in the window. Throws RaftSimError E_USAGE on a window that is none. */
+/**
+ * Exports the operations that begin in the window. Throws RaftSimError E_USAGE if the window is
+ * invalid.
+ */
 export function printPorcupine(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options);
   const { events, result } = recording;
@@ -107,7 +111,7 @@ function descriptionOf({ end, does, text, server, index }: Operation): string {
   return `${does} ${text} -> ${outcome} n${server}`;
 }
 
-/** Lanes: one for each server with its leaderships and downtimes, one for the faults of the network. */
+/** Returns one lane per server, with its leaderships and downtimes, and one for network faults. */
 function annotationsOf(recording: AnyRecording): Annotation[] {
   const { length, violation, violationAt } = recording;
   const annotations: Annotation[] = [

@@ -1,7 +1,8 @@
 /**
- * A log for ShiViz (Beschastnikh et al., CACM 2016), which draws what happened before what. Hosts are the servers, `world`
- * for what faults do by themselves, and `net` for messages that never got anywhere, which ShiViz could not show otherwise.
- * It draws causality, not messages: one whose receiver knew of its sending already gets no line.
+ * Exports a log for ShiViz (Beschastnikh et al., CACM 2016), which draws the happens-before
+ * relation. The hosts are the servers, `world` for faults, and `net` for dropped messages, which
+ * ShiViz could not show otherwise. ShiViz draws causality rather than messages, so a message gets
+ * no line if its sending is already in the receiver's past.
  */
 import { NONE } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
@@ -15,12 +16,12 @@ import {
   type ExportOptions,
 } from './format/options.ts';
 
-/** ShiViz needs seconds for so many lines, and grows slow beyond. */
+/** ShiViz takes seconds for this many lines, and becomes slow with more. */
 const MOST_EVENTS = 5_000;
 const MOST_WORDS = 300;
 
-/** What the first line of the file says of the others. */
-export const SHIVIZ_PARSER =
+/** The first line of the file: the pattern with which ShiViz parses the others. */
+const SHIVIZ_PARSER =
   '(?<host>\\S+) (?<clock>\\{[^}]*\\}) (?<seq>\\d+) (?<time>\\d+) (?<event>.*)';
 
 /** One line of the log, before it has a clock. */
@@ -32,13 +33,15 @@ interface Entry extends CausalStep {
 
 export const shiviz: ExportFormat = {
   name: 'shiviz',
-  description: 'a log with vector clocks for ShiViz: what happened before what, server by server',
+  description: 'a log with vector clocks for ShiViz, which draws happens-before',
   extension: 'log',
   mostEvents: MOST_EVENTS,
   print: printShiviz,
 };
 
-/** Clocks count the events in the window. Throws RaftSimError E_USAGE on a window that is none. */
+/**
+ * The clocks count only events in the window. Throws RaftSimError E_USAGE if the window is invalid.
+ */
 export function printShiviz(recording: AnyRecording, options: ExportOptions = {}): string {
   const { size } = recording;
   const net = size + 1;
@@ -53,7 +56,7 @@ export function printShiviz(recording: AnyRecording, options: ExportOptions = {}
     });
     return `${hostOf(node)} {${counts.join(',')}} ${number} ${timeUs} ${words}`;
   });
-  // The second line would tell several runs in one file apart.
+  // The second line is the delimiter between runs, and is empty for a single run.
   return [SHIVIZ_PARSER, '', ...lines, ''].join('\n');
 }
 
@@ -61,7 +64,7 @@ function entriesOf(recording: AnyRecording, options: ExportOptions, net: number)
   const { events, messages } = recording;
   const { from, end } = windowOf(recording, options, MOST_EVENTS);
   const entries: Entry[] = [];
-  /** By event: its place among the entries. */
+  /** Maps each event to its index in `entries`. */
   const places = new Map<number, number>();
   for (let number = from; number < end; number++) {
     const { node, message, timeUs, sent: left } = events[number]!;
@@ -86,7 +89,7 @@ function entriesOf(recording: AnyRecording, options: ExportOptions, net: number)
   return entries;
 }
 
-/** Whether a message never got anywhere, and not because the run ended first. */
+/** Whether the network dropped a message, as opposed to the run ending while it was in flight. */
 function isDropped({ fate, arrivals }: RunMessage): boolean {
   return arrivals.length === 0 && (fate === 'lost' || fate === 'cut' || fate === 'held-back');
 }

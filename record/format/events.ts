@@ -39,11 +39,11 @@ export interface EventWords {
   readonly who: string;
   /** `AppendEntries t3 prev 5/2 [6/3] c4`, `election timer fires`. */
   readonly what: string;
-  /** What came of it, in the order in which a reader cares: role, commit, writes, messages. */
+  /** The consequences, most important first: role, commit index, writes, messages. */
   readonly outcome: readonly string[];
 }
 
-/** What event `number` of `recording` was. Throws RangeError if there is none. */
+/** Describes event `number` of `recording`. Throws RangeError if there is no such event. */
 export function wordsOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
@@ -57,7 +57,10 @@ export function wordsOf<S, M extends PeerMessage>(
   };
 }
 
-/** What came of event `number` but for the messages that left in it. Throws RangeError if there is none. */
+/**
+ * Describes the consequences of event `number`, except the messages that it sent. Throws RangeError
+ * if there is no such event.
+ */
 export function cameOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
@@ -69,7 +72,10 @@ export function cameOf<S, M extends PeerMessage>(
   ];
 }
 
-/** In one sentence: `#812 12.153200s n2 <- n1 AppendEntries t5 prev 3/4 [4/5] c3: writes 4/5 c1.7 (w9)`. */
+/**
+ * Describes an event in one line: `#812 12.153200s n2 <- n1 AppendEntries t5 prev 3/4 [4/5] c3:
+ * writes 4/5 c1.7 (w9)`. Throws RangeError if there is no such event.
+ */
 export function sentenceOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
@@ -81,12 +87,12 @@ export function sentenceOf<S, M extends PeerMessage>(
   return outcome.length === 0 ? head : `${head}: ${outcome.join('; ')}`;
 }
 
-/** What kept a message from its server, in words; null: nothing did. */
+/** Says why an event's message was discarded, or returns null if it was not. */
 export function reasonOf({ discarded }: Pick<RunEvent, 'discarded'>): string | null {
   return discarded === null ? null : describeDiscarded(discarded);
 }
 
-/** `what`, and what kept it from its server. */
+/** Appends the reason for a discard, if there is one. */
 export function withReason(what: string, reason: string | null): string {
   return reason === null ? what : `${what} (${reason})`;
 }
@@ -106,17 +112,20 @@ export function whoOf({ name, node, from }: Pick<RunEvent, 'name' | 'node' | 'fr
   return node === NONE ? 'world' : `n${node}`;
 }
 
-/** What happened, and what kept it from its server. */
+/** Describes what happened, with the reason if the message was discarded. */
 export function happenedIn(event: RunEvent): string {
   return withReason(whatOf(event), reasonOf(event));
 }
 
-/** What happened, without what kept it from its server. */
-export function whatOf(event: RunEvent): string {
+/** Describes what happened, without the reason for a discard. */
+function whatOf(event: RunEvent): string {
   return happeningWords(event.name, subjectOf(event));
 }
 
-/** What an event was about: the name of a timer, a write, a command; of what has none, all that there is to say. */
+/**
+ * Returns what an event is about: a timer, a write, a command. For events without a subject, it is
+ * the whole description.
+ */
 export function subjectOf({ name, what, notes, touches, happened }: RunEvent): string {
   switch (name) {
     case 'heal':
@@ -143,8 +152,8 @@ export function subjectOf({ name, what, notes, touches, happened }: RunEvent): s
 }
 
 /**
- * The phrase for an event of kind `name`, without the server at which it happens. `subject` is what
- * the event is about: a timer, a write, a command (see {@link subjectOf}).
+ * Returns the phrase for an event of kind `name`, without the server at which it happens. `subject`
+ * is what the event is about (see {@link eventSubject}).
  */
 export function happeningWords(name: EventName, subject: string): string {
   switch (name) {
@@ -174,7 +183,7 @@ export function describeReceipt(message: string, from: PeerId, again = false): s
   return `receives ${message} from n${from}${again ? ' again' : ''}`;
 }
 
-/** Describes a change as part of the outcome of `event`, without repeating the event's own words. */
+/** Describes a change as a consequence of `event`, without repeating the event's own phrase. */
 export function describeOutcome(change: Change, { node, notes }: RunEvent): string[] {
   if (change.node !== node) return [`n${change.node} ${changeWords(change)}`];
   const actions = notes.map((note) => (note.kind === 'intervention' ? note.action.kind : null));
@@ -188,7 +197,7 @@ export function describeStart({ role, term, votedFor }: Change & { code: 'starte
   return `${role} t${term} ${voteWords(votedFor)}`;
 }
 
-/** A message that leaves once a write is durable. */
+/** Describes a message that waits for a write. */
 export function waitingText<M extends PeerMessage>(
   peer: Speaker<M>,
   { to, message, requires }: ReturnType<typeof waitingIn<M>>[number],
@@ -196,12 +205,12 @@ export function waitingText<M extends PeerMessage>(
   return { to, text: `${peer.describe(message)} (once w${requires} is durable)` };
 }
 
-/** A message that has left. */
+/** Describes a sent message, with its delivery outcome. */
 export function sentText({ to, says, fate }: Pick<RunMessage, 'to' | 'says' | 'fate'>): TracedSend {
   return { to, text: `${says}${formatFate(fate)}` };
 }
 
-/** What an event at `node` sent: first what that server did, then what others did. */
+/** Describes the messages sent in an event at `node`, that server's own first. */
 export function sentWords(
   node: PeerId,
   sent: readonly Pick<RunMessage, 'from' | 'to' | 'says' | 'fate'>[],
@@ -215,7 +224,7 @@ export function sentWords(
   ];
 }
 
-/** A clause without its subject, the server: `BECOMES LEADER of t3`. */
+/** Describes a change without its subject, the server: `BECOMES LEADER of t3`. */
 export function changeWords(change: Change): string {
   switch (change.code) {
     case 'crashed':
@@ -223,7 +232,7 @@ export function changeWords(change: Change): string {
     case 'started':
       return `${STARTS} with t${change.term} ${voteWords(change.votedFor)}`;
     case 'leads':
-      // Nobody else can have voted in a term that begins in this very step.
+      // No other server can have voted in a term that begins in this step.
       return `BECOMES LEADER of t${change.term}${change.entersTerm ? ' by its own vote alone' : ''}`;
     case 'stands':
       return `becomes candidate in t${change.term}`;
@@ -264,7 +273,7 @@ export function changeWords(change: Change): string {
   }
 }
 
-/** The few words that a diagram has room for, of what it shows; null of everything else. */
+/** Returns the short label of a change for diagrams, or null if diagrams do not show it. */
 export function labelWords(change: Change): string | null {
   switch (change.code) {
     case 'started':
@@ -293,7 +302,7 @@ export function ordinal(n: number): string {
   return `${n}${teen ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')}`;
 }
 
-/** In words: `n2 receives the 3rd AppendEntries from n1`. */
+/** Describes a decision: `n2 receives the 3rd AppendEntries from n1`. */
 export function describeDecision(decision: Decision): string {
   switch (decision.do) {
     case 'deliver': {

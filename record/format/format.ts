@@ -1,4 +1,4 @@
-/** Words and columns of trace lines: how times, entries, states, messages and their fates are written. */
+/** Formatting primitives: times, entries, states, messages, lists and plurals. */
 import {
   NONE,
   type LogEntry,
@@ -19,10 +19,10 @@ const FATES: Readonly<Record<Fate, string>> = {
   'held-back': ' [HELD BACK]',
 };
 
-/** A message that a node has handed over, or wants to once a write is durable. */
+/** A message that was sent, or that waits for a write. */
 export interface TracedSend {
   readonly to: PeerId;
-  /** The message in words, with its fate or with what it waits for. */
+  /** Its description, with its delivery outcome or the write that it waits for. */
   readonly text: string;
 }
 
@@ -37,7 +37,7 @@ export function formatHead(number: number, timeUs: Us, who: string, what: string
   return `${`#${number}`.padEnd(8)}${formatMicros(timeUs).padStart(12)}  ${who.padEnd(9)}  ${what.padEnd(47)} `;
 }
 
-/** A line that belongs to the event above or below it. */
+/** Formats a remark on an adjacent event line. */
 export function formatAside(text: string): string {
   return `${' '.repeat(22)}!! ${text}`;
 }
@@ -58,7 +58,7 @@ export function formatFate(fate: Fate): string {
   return FATES[fate];
 }
 
-/** `-> n2,n3 RequestVote t4 last 5/2; -> n4 RequestVote t4 last 5/2 [LOST]`: equal neighbours are told once. */
+/** Formats messages, grouping equal ones: `-> n2,n3 RequestVote t4 last 5/2`. */
 export function formatSends(sends: readonly TracedSend[]): string[] {
   const groups: { text: string; to: string[] }[] = [];
   for (const { to, text } of sends) {
@@ -105,8 +105,9 @@ export function voteWords(votedFor: PeerId): string {
 const MAX_RUNS = 8;
 
 /**
- * `1,1,2`: the terms of the entries in order; `1*5,2` for longer runs of one term; `[7],3` behind a snapshot up to
- * index 7; `-` if it is empty. Of many runs only the last ones are told, behind `..`.
+ * Formats a log as the terms of its entries: `1,1,2`. A long run of one term is `1*5`, a snapshot
+ * up to index 7 is `[7]`, and an empty log is `-`. If there are many runs, the earlier ones become
+ * `..`.
  */
 export function compactLog(log: Omit<LogView, 'lastTerm' | 'snapshotTerm'>): string {
   const { snapshotIndex, lastIndex } = log;

@@ -1,6 +1,6 @@
 /**
- * Events that a list tells in one row with the one before, as there is no more to say of them: cables that are plugged in at one
- * moment, and pauses of tests and of classes that end at one moment with nothing coming of it.
+ * Groups simultaneous events that are not worth a row each: link changes, and the wake-ups of lab
+ * tests and servers that have no effect.
  */
 import { EventKind } from '../../sim/node/events.ts';
 import type { Link } from '../../sim/schedule/fault.ts';
@@ -9,9 +9,9 @@ import type { RunEvent } from '../recorder/run-event.ts';
 import { describeLinks } from './notes.ts';
 
 export interface JoinedEvents {
-  /** Ascending. */
+  /** The events that are merged into the row before them, ascending. */
   readonly joined: readonly number[];
-  /** What is to be said of an event in the place of its own words, as others join it. */
+  /** The text that replaces the description of the first event of a group. */
   readonly words: ReadonlyMap<number, string>;
 }
 
@@ -34,18 +34,13 @@ export function joinEvents(events: readonly RunEvent[]): JoinedEvents {
   return { joined, words };
 }
 
-/** A pause ended, and nothing came of it. */
+/** Whether an event is a wake-up without any effect. */
 function isIdle({ happened, sent, touches, notes }: RunEvent): boolean {
   const isPause = happened.kind === EventKind.Wake;
   return isPause && sent.length === 0 && touches.length === 0 && notes.length === 0;
 }
 
-/**
- * Cables between servers, told in one line where several were plugged in or pulled at one moment: `connects n1-n2 n1-n3`. A
- * test that connects seven servers does that cable by cable, in both directions, and from each server to itself as well.
- */
-
-/** When something happened: the number of the event, and its virtual time. */
+/** An event's number and virtual time. */
 export interface Moment {
   readonly number: number;
   readonly timeUs: number;
@@ -56,16 +51,21 @@ interface Plugged extends Moment {
   readonly links: Link[];
 }
 
+/**
+ * Merges simultaneous link changes into one line: `connects n1-n2 n1-n3`. A test connects servers
+ * link by link, in both directions and from each server to itself, so seven servers would take 49
+ * lines.
+ */
 export class Cables {
   private open: Plugged | null = null;
   private readonly tell: (moment: Moment, words: string) => void;
 
-  /** `tell` hears of cables when all of one moment are known, with the number of the first event. */
+  /** `emit` receives each completed group, with the number and time of its first event. */
   constructor(tell: (moment: Moment, words: string) => void) {
     this.tell = tell;
   }
 
-  /** Whether `note` is about a cable, which is told later then. */
+  /** Adds `note` to the open group if it is a link change, and returns whether it is. */
   take(note: Note | undefined, { number, timeUs }: Moment): boolean {
     if (note?.kind !== 'intervention') return false;
     const { action } = note;
@@ -77,12 +77,12 @@ export class Cables {
     return true;
   }
 
-  /** Whether event `number` began what is not told yet. */
+  /** Whether event `number` started the open group. */
   isFirst(number: number): boolean {
     return this.open?.number === number;
   }
 
-  /** Tells what has not been told yet. To be called before anything else is told. */
+  /** Emits the open group. Must be called before any other output. */
   flush(): void {
     const { open } = this;
     this.open = null;

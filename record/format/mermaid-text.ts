@@ -1,18 +1,18 @@
 /**
- * Text for Mermaid's sequence diagrams. Its grammar gives a meaning to many characters and ends statements at others, so
- * all but the harmless ones are written as entities: `;` is `#59;`.
+ * Escapes text for Mermaid sequence diagrams. Many characters are special in that grammar, so all
+ * but the harmless ones become entities: `;` is `#59;`.
  */
 import { printable } from '../../lib/errors.ts';
 
 /** Longest text of one label, in characters before escaping. */
 const MAX_LABEL = 200;
 
-/** Letters, digits, space and what neither Mermaid, HTML nor Markdown reads. */
+/** Characters that mean nothing in Mermaid, HTML or Markdown. */
 const HARMLESS = /[A-Za-z0-9 .,()/+=-]/;
 
 /**
- * `text` as a label that shows just that text, on one line. The word `end`, which closes a block of the diagram, is
- * broken up by an entity; so is whatever could be a directive, a comment, an entity, HTML, or the end of a code fence.
+ * Escapes `text` as a one-line label. Entities break up the word `end`, which would close a block,
+ * and anything that could be a directive, a comment, an entity, HTML or the end of a code fence.
  */
 export function mermaidText(text: string): string {
   const words = printable(text, MAX_LABEL);

@@ -1,4 +1,7 @@
-/** Notes about a run in words: faults, interventions, and why a message did not reach its server. */
+/**
+ * Describes faults, interventions, and the reasons why a decision does not apply. Traces store some
+ * of this text; see exports/trace/notes.ts before changing it.
+ */
 import type { DiskError } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeCommand, describeConfiguration, describeRequest } from '../../sim/node/clients.ts';
@@ -37,6 +40,7 @@ export function describeNote(note: Note): string {
   }
 }
 
+/** Phrases shared by all forms of the event formatter. */
 export const CRASHES = 'CRASHES';
 export const STARTS = 'STARTS from its disk';
 
@@ -52,7 +56,7 @@ export function describeStretch({ node, fault }: Pick<Stretch, 'node' | 'fault'>
   return fault === null ? `n${node} is down` : describeFault(fault);
 }
 
-/** One phrase for traces: `crash n3 for 120 ms`. */
+/** Describes a fault: `crash n3 for 120 ms`. Traces store and parse this text. */
 export function describeFault(fault: Fault): string {
   argumentsOf('describeFault').object('fault', fault, 'kind');
   const span = `for ${Math.round(fault.forUs / 1000)} ms`;
@@ -81,7 +85,7 @@ export function describeFault(fault: Fault): string {
   }
 }
 
-/** `n1-n2 n3>n4`: both directions as one where both are there. */
+/** Formats links: `n1-n2` for both directions, `n3>n4` for one. */
 export function describeLinks(links: readonly Link[]): string {
   const has = new Set(links.map(([from, to]) => `${from}>${to}`));
   const words: string[] = [];
@@ -111,7 +115,7 @@ function describeIntervention(action: Intervention): string {
   }
 }
 
-/** `n2 is down`. */
+/** Says why a decision does not apply: `n2 is down`. */
 export function describeReason(reason: Reason): string {
   switch (reason.code) {
     case 'no-server':

@@ -1,7 +1,7 @@
 /**
- * The long form of the event formatter: one sentence for each step of a counterexample. It uses only
- * what every peer exposes (views, effects and message claims) and leaves protocol details to the
- * peer's `describe`.
+ * The long form of the event formatter: one sentence for each step of a counterexample. It uses
+ * only what every peer exposes (views, effects and message claims) and leaves protocol details to
+ * the peer's `describe`.
  */
 import {
   type DiskError,
@@ -21,16 +21,16 @@ import { CRASHES, describeDiscarded, DISK_ERROR_WORDS, STARTS } from './notes.ts
 
 /** A message that was sent. */
 export interface SentMessage extends Omit<Required<MessageName>, 'says'> {
-  /** In the words of the peer's `describe`. */
+  /** The peer's description of the message. */
   readonly says: string;
   readonly term: number;
-  /** The server that the sender claims by it to have voted for, or NONE. */
+  /** The server that the sender claims to have voted for, or NONE. */
   readonly vote: PeerId;
-  /** The index up to which the sender vouches to hold the leader's log; 0: none. */
+  /** The index up to which the sender claims to hold the leader's log, or 0. */
   readonly match: number;
-  /** The step in which it left, from 0; -1: before the first one. */
+  /** The 0-based step that sent it, or -1 if it was sent before the first step. */
   readonly sentIn: number;
-  /** The steps in which it arrived, ascending; empty: never. */
+  /** The steps in which it arrived, ascending; empty if it never did. */
   readonly arrivedIn: readonly number[];
 }
 
@@ -51,32 +51,38 @@ export interface Stored {
   readonly log: string;
 }
 
-/** One decision and what it led to. All lists are in order. */
+/** One decision and its consequences. All lists are in order. */
 export interface RecordedStep {
   readonly decision: Decision;
   readonly node: PeerId;
-  /** The step that sent the message which arrives here; -1: none. */
+  /** The step that sent the message received here, or -1. */
   readonly cause: number;
   readonly before: PeerView;
   readonly after: PeerView;
-  /** What the disk holds, if the server is down afterwards; else null. */
+  /** The disk's contents if the server is down afterwards, otherwise null. */
   readonly down: Stored | null;
   readonly effects: readonly Effect[];
-  /** Places in the list of messages. */
+  /** Indices in the list of messages. */
   readonly sent: readonly number[];
   /** Messages that begin to wait for a write. */
   readonly waiting: readonly UnsentMessage[];
-  /** Writes that are under way at the end of the step and were not before. */
+  /** The writes that began in this step and are unfinished at its end. */
   readonly begun: readonly WriteGroup[];
-  /** The write that a `persist` decision ended; of a crash or a refused write: the writes that were under way. */
+  /**
+   * The write that a `persist` decision completed, or the unfinished writes at a crash or write
+   * failure.
+   */
   readonly ended: readonly WriteGroup[];
-  /** Of a crash or a refused write: messages that waited for writes and never leave. */
+  /** At a crash or write failure, the waiting messages, which are never sent. */
   readonly unsent: readonly UnsentMessage[];
-  /** What kept the message from its server, or null. */
+  /** Why the message was discarded, or null. */
   readonly discarded: Discarded | null;
 }
 
-/** The step in one sentence without its subject: `election timer fires: becomes candidate in t1, asks n2 (->3) ...`. */
+/**
+ * Describes a step in one sentence, without its server: `election timer fires: becomes candidate in
+ * t1, asks n2 (->3) ...`.
+ */
 export function stepWords(step: RecordedStep, messages: readonly SentMessage[]): string {
   const head = headOf(step);
   const clauses = step.decision.do === 'crash' ? [] : consequences(step, messages);
@@ -149,7 +155,7 @@ function failureWords({ ended, unsent }: RecordedStep, reason: DiskError): strin
   return [failure, ...unsentWords(unsent)].join('; ');
 }
 
-/** What a step changed at its server, in words: role, log, commit; not what it sent. */
+/** Describes the changes to a step's server (role, log, commit index), but not its messages. */
 export function stepChanges({ decision, node, before, after, effects }: RecordedStep): string[] {
   if (decision.do === 'crash') return [];
   const incarnation = decision.do === 'restart' ? 1 : 0;
@@ -167,7 +173,10 @@ function isCommit({ code }: Change): boolean {
   return code === 'commits' || code === 'takes-back-commit';
 }
 
-/** Stories say less of a write than an event does, as the step in which it ends says what it was. */
+/**
+ * The long form of a change. It omits write tokens, because the step that completes a write names
+ * its contents.
+ */
 function clauseOf(change: Change): string[] {
   switch (change.code) {
     case 'started':
@@ -188,20 +197,20 @@ function clauseOf(change: Change): string[] {
   }
 }
 
-/** What came of it, in the order in which a reader cares: role, log, commit, writes, messages. */
+/** Describes the consequences, most important first: role, log, commit index, writes, messages. */
 function consequences(step: RecordedStep, messages: readonly SentMessage[]): string[] {
   const { begun, sent, waiting } = step;
   const words = stepChanges(step);
   const left = sent.map((place) => messages[place]!);
   const mine = left.filter(({ from }) => from === step.node);
   words.push(...messageWords(mine));
-  // Whoever is told that a connection broke may answer that.
+  // The other end of a broken connection may react to it.
   for (const other of new Set(left.map(({ from }) => from))) {
     if (other === step.node) continue;
     const theirs = left.filter(({ from }) => from === other);
     words.push(...messageWords(theirs).map((each) => `n${other} ${each}`));
   }
-  // Entries are told where they are appended, and what waits for a write when it leaves.
+  // Entries are already among the changes, and a waiting message is described when it is sent.
   const states = begun.flatMap((write) => write.effects.filter(isHardState));
   if (states.length > 0)
     words.push(`writes ${states.map((each) => writeWords([each])).join(', ')}`);
@@ -220,10 +229,10 @@ function describeWrites(groups: readonly WriteGroup[]): string {
   return formatList(groups.map(({ effects }) => writeWords(effects)));
 }
 
-/** What writes hold: `(t2, vote n1; entry 1 of t2)`. */
+/** Describes the contents of writes: `(t2, vote n1; entry 1 of t2)`. */
 function writeWords(effects: readonly Effect[]): string {
   const words = effects.map((effect) => oneWrite(effect)).filter((each) => each !== '');
-  return words.length === 0 ? 'of its start' : `(${words.join('; ')})`;
+  return words.length === 0 ? '(from start-up)' : `(${words.join('; ')})`;
 }
 
 function oneWrite(effect: Effect): string {
@@ -258,13 +267,13 @@ function entriesWords(first: number, entries: readonly LogEntry[]): string {
   if (entries.length === 0) return '';
   const terms = [...new Set(entries.map(({ term }) => `t${term}`))].join(',');
   const range = formatRange(first, first + entries.length - 1);
-  // A server that appends a configuration uses it from then on: who reads must see both.
+  // A server uses a configuration as soon as it appends it, so the reader needs to see it here.
   const changes = entries.filter(({ kind }) => kind === 'config').map(describeEntry);
   const told = changes.length === 0 ? '' : ` (${changes.join('; ')})`;
   return `${entries.length === 1 ? 'entry' : 'entries'} ${range} of ${terms}${told}`;
 }
 
-/** What is the same for all receivers of messages that are told together. */
+/** What a message means to its receiver, according to its claims. */
 type Saying = 'vote wanted' | 'vote given' | 'acknowledged' | 'said';
 
 function sayingOf({ from, to, vote, match }: UnsentMessage): Saying {
@@ -273,11 +282,12 @@ function sayingOf({ from, to, vote, match }: UnsentMessage): Saying {
   return match > 0 ? 'acknowledged' : 'said';
 }
 
-/** A message that has left, or that still waits for a write. */
+/** A message that was sent, or that still waits for a write. */
 type Message = UnsentMessage & { readonly arrivedIn?: readonly number[] };
 
 /**
- * What messages say, as main clauses, those together that say the same: `asks n1 (->4) and n3 (->x) for their votes in t1`.
+ * Describes messages, one clause per group of equal ones: `asks n1 (->4) and n3 (->x) for their
+ * votes in t1`.
  */
 function messageWords(messages: readonly Message[]): string[] {
   const groups = new Map<string, Message[]>();
@@ -306,7 +316,10 @@ function clause(group: readonly Message[]): string {
   }
 }
 
-/** The receivers and where that happens: `n3 (->7) and n1,n2 (->x)`, `x` for never. Steps are told from 1. */
+/**
+ * Lists the receivers with the 1-based step of each arrival, or `x` for never: `n3 (->7) and n1,n2
+ * (->x)`.
+ */
 function destinations(group: readonly Message[]): string {
   const words: string[] = [];
   const never: string[] = [];

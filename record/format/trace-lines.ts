@@ -1,10 +1,12 @@
 /**
- * Prints a run as text, one line per event: what happened where, the server's state afterwards, and what it answered. Left out
- * are the pauses of tests; cables that are plugged in at one moment share a line.
- * People read a failure backwards from its end, so each line repeats what they would otherwise have to look up: the fate of
- * each message, the write it waits for, what a crash took with it.
+ * Prints a run as text, one line per event: what happened where, the server's resulting state, and
+ * its effects. The wake-ups of tests are omitted, and simultaneous link changes share a line.
  *
- * Lines go to a sink as they are made, or the last few are kept. Events are not kept.
+ * People read a failure backwards from its end, so each line repeats what they would otherwise have
+ * to look up: the delivery outcome of each message, the write that it waits for, and what a crash
+ * lost.
+ *
+ * Lines go to a sink as they are produced, or the last few are kept. Events are not kept.
  */
 import { NONE, type PeerId, type PeerMessage, type PeerView } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
@@ -30,13 +32,13 @@ export interface TraceSource extends RecordedWorld {
 export interface TraceOptions {
   /** Keep this many events' lines; 0 (for a sink) keeps none. */
   readonly keep: number;
-  /** Takes the lines of each event. */
+  /** Receives the lines of each event. */
   readonly sink?: (number: number, lines: readonly string[]) => void;
 }
 
 type NodeLook = TraceSource['nodes'][number];
 
-/** A server as the last event left it. */
+/** A server's state after the previous event. */
 interface Remembered<M> extends Standing {
   readonly lastIndex: number;
   /** Messages that wait for a write. */
@@ -94,7 +96,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   }
 
   protected override take(event: RunEvent<unknown, M>): void {
-    // A test that waits wakes up all the time, and what it does then is told of itself.
+    // A waiting test wakes up constantly, and whatever it then does is a separate event.
     if (event.happened.kind === EventKind.Wake) return;
     if (this.cables.take(event.notes[0], event)) return;
     this.cables.flush();
@@ -130,11 +132,11 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     return formatState(node.view, node.durable.log);
   }
 
-  /** What the event led to, in the order in which a reader cares: role, commit, writes, messages. */
+  /** Describes the consequences, most important first: role, commit index, writes, messages. */
   private outcome(event: RunEvent<unknown, M>, subject: PeerId): string[] {
     const before = this.memory[subject];
     const node = this.source.nodes[subject]!;
-    // Who crashes and who starts is told of itself.
+    // Crashes and restarts get separate lines.
     const isSame = node.incarnation === before?.incarnation;
     const became = isSame ? standingChanges(subject, before, { ...node, up: true }) : [];
     const did = effectChanges(subject, before?.lastIndex ?? 0, event.effects);
@@ -146,7 +148,10 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     return [...[...became, ...unsaid(became, did)].map(changeWords), ...formatSends(sends)];
   }
 
-  /** Says if a server crashed, with the messages it never sent, and if it restarted. Updates the memory of it. */
+  /**
+   * Describes a server's crash, with the messages that it never sent, and its restart. Also updates
+   * its remembered state.
+   */
   private comingsAndGoings(node: NodeLook, event: RunEvent<unknown, M>): string[] {
     const { id, incarnation, up } = node;
     const before = this.memory[id];
@@ -155,7 +160,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
       return [];
     }
     const begun = id === subjectOf(event) ? waitingIn(event) : [];
-    // They waited for a write that failed.
+    // These messages were waiting for the write that failed.
     const lost = event.name === 'refused' && id === event.node ? before.waiting : [];
     const waiting = [...(lost.length > 0 ? [] : before.waiting), ...begun].filter(
       ({ to, message }) => !event.sent.some((sent) => sent.to === to && sent.message === message),
@@ -185,14 +190,17 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   ): void {
     // Before its first start a server has no state; the placeholder for no server never has one.
     if (incarnation === 0) return;
-    // Peers of classes change what they show.
+    // Copy the fields, because a mutable peer changes its view in place.
     const { role, term, votedFor, commitIndex, configuration, log } = shown;
     const view = { role, term, votedFor, commitIndex, configuration };
     this.memory[id] = { incarnation, up, view, lastIndex: log.lastIndex, waiting };
   }
 }
 
-/** The server that an event is about, or NONE. A client's event belongs to a server only if that accepted the command. */
+/**
+ * The server whose state the line shows, or NONE. For a client event, it is the server only if that
+ * accepted the command.
+ */
 function subjectOf({ happened, node, effects }: RunEvent): PeerId {
   if (happened.kind !== EventKind.Client) return happened.node;
   return effects.some(({ type }) => type === 'proposalAccepted') ? node : NONE;

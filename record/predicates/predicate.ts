@@ -1,13 +1,13 @@
 /**
- * Predicates over the events of a run: where a debugger is to stop.
+ * Parses predicates over the events of a run, which tell a debugger where to stop.
  *
  *     any   = all { '||' all }
- *     all   = one { [ '&&' ] one }                  words beside one another must all hold
+ *     all   = one { [ '&&' ] one }                  adjacent terms must all hold
  *     one   = '!' one | '(' any ')' | test
  *     test  = KIND | OUTCOME | 'timer' NAME | MESSAGE-KIND | [ 'at' ] PEER | 'from' PEER | '#' NUMBER
  *           | value [ ( '==' | '!=' | '<' | '<=' | '>' | '>=' ) value ]
  *
- * {@link PREDICATE_HELP} tells it to users. What a server shows of itself is as it was before the event.
+ * {@link PREDICATE_HELP} explains this to users. Server fields have their values before the event.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
@@ -26,8 +26,8 @@ export type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
 export { EVENT_KINDS, PREDICATE_HELP } from './facts.ts';
 
 /**
- * For a predicate that has held nowhere: throws RaftSimError E_USAGE if it compares what was never there. A misspelt name is
- * no reason to say that there is no such event.
+ * Call this when a predicate has matched no event. Throws RaftSimError E_USAGE if it compares a
+ * field that never existed, so that a misspelt name is not reported as "no such event".
  */
 export function requirePlaces(predicate: Pick<Predicate, 'nowhere'>, source: string): void {
   const [name] = predicate.nowhere();
@@ -39,7 +39,7 @@ export function requirePlaces(predicate: Pick<Predicate, 'nowhere'>, source: str
   });
 }
 
-/** Whether what a name of an open place leads to was ever a value to compare. */
+/** Tracks whether a peer-defined field ever had a comparable value. */
 interface Sighting {
   readonly name: string;
   found: boolean;
@@ -49,8 +49,8 @@ interface Sighting {
 type Test = (facts: PredicateFacts) => boolean;
 
 /**
- * Reads a predicate. `source` is what errors name, such as an option. Throws RaftSimError E_USAGE with the column of the
- * first mistake and what was expected there.
+ * Parses a predicate. `source` is the name used in errors, such as an option. Throws RaftSimError
+ * E_USAGE with the column of the first error and what was expected there.
  */
 export function parsePredicate(text: string, vocabulary: Vocabulary, source: string): Predicate {
   argumentsOf('parsePredicate').text('text', text).object('vocabulary', vocabulary);
@@ -155,7 +155,9 @@ class PredicateParser {
     return [...EVENT_KINDS, ...this.vocabulary.messageKinds, 'from', 'at', ...COMPARED];
   }
 
-  /** `timer`, or `timer election`: a word that means nothing else is the name of a timer. */
+  /**
+   * Parses `timer` or `timer election`. A following word with no other meaning is the timer's name.
+   */
   private timer(): Test {
     const { kind, text } = this.token;
     const isName = kind === 'text' || (kind === 'word' && !this.hasMeaning(text));
@@ -209,7 +211,7 @@ class PredicateParser {
     };
   }
 
-  /** Reads `operand`, and notes whether it had a value to compare with `other`. */
+  /** Returns a reader for `operand` that records whether it had a value comparable with `other`. */
   private watched(operand: Operand): (facts: PredicateFacts, other: unknown) => unknown {
     if (operand.isNowhere === undefined) return (facts) => operand.read(facts);
     const sighting = { name: operand.name ?? '', found: false, missed: false };
@@ -223,7 +225,7 @@ class PredicateParser {
     };
   }
 
-  /** A value, which is to be compared with `other` if there is one. */
+  /** Parses a value. `other` is the left operand, if this is the right one. */
   private operand(other?: Operand): Operand {
     const { source, vocabulary } = this;
     return valueOf({ source, token: this.take(), peers: vocabulary.peers }, other);

@@ -1,10 +1,10 @@
 /**
- * Temporal queries: predicates in a row, which a run matches or not.
+ * Temporal queries: a sequence of predicates that a run either matches or does not.
  *
  *     query  = clause { ',' 'then' clause }
  *     clause = [ 'no' ] predicate [ 'within' TIME ]
  *
- * Each clause counts from the event of the last clause before it that has no `no`, or from the start of the run.
+ * Each clause counts from the event of the previous clause without `no`, or from the start.
  */
 import type { Us } from '../../contract/peer.ts';
 import { countBelow } from '../../lib/ascending.ts';
@@ -15,24 +15,27 @@ import { timeOf } from './values.ts';
 
 export interface Clause {
   readonly predicate: Predicate;
-  /** Whether no such event may happen. */
+  /** Whether the clause requires that no matching event happens. */
   readonly isAbsent: boolean;
-  /** null: up to the end of the run. */
+  /** The time limit, or null for the rest of the run. */
   readonly withinUs: Us | null;
 }
 
-/** What a query asks of a run. */
+/** The interface between a query and a run. */
 export interface Timeline {
-  /** By event. */
+  /** The time of each event. */
   readonly timesUs: readonly Us[];
   readonly endUs: Us;
-  /** Time means something from this event on; -1: from the start. Walks and decisions have no clock before they heal. */
+  /**
+   * The event from which time is meaningful, or -1 for the start. Walks and runs of decisions have
+   * no clock before the heal phase.
+   */
   readonly timedFrom: number;
   holds(predicate: Predicate, event: number): boolean;
 }
 
 /**
- * Reads a query. Throws RaftSimError E_USAGE with the column of the first mistake; `source` is what it names.
+ * Parses a query. Throws RaftSimError E_USAGE with `source` and the column of the first error.
  *
  * @example
  * parseQuery('elected, then no commit within 2s', { messageKinds: [], peers: 5 }, 'ask');
@@ -47,7 +50,7 @@ export function parseQuery(text: string, vocabulary: Vocabulary, source: string)
     );
 }
 
-/** A part of a text that keeps its columns. */
+/** Returns a substring, padded so that its columns stay the same. */
 function part(text: string, from: number, to: number): string {
   return text.slice(from, to).padStart(to);
 }
@@ -73,8 +76,9 @@ function clauseOf(source: PredicateSource, vocabulary: Vocabulary, isFirst: bool
 }
 
 /**
- * The events of the match that is complete first, one for each clause without `no`; null if there is none. Every event that
- * could start a match is tried. An absence counts only if the run lasts to the end of its time.
+ * Returns the events of the earliest complete match, one for each clause without `no`, or null if
+ * there is none. Every event that could start a match is tried. A `no` clause holds only if the run
+ * lasts until its time limit.
  */
 export function firstMatch(query: readonly Clause[], run: Timeline): readonly number[] | null {
   const timeOfEvent = (event: number): Us => run.timesUs[event] ?? 0;

@@ -1,13 +1,13 @@
-/** Cuts the text of a predicate into tokens, and says where in it something is wrong. */
+/** The tokeniser for predicates, and their syntax errors. */
 import { didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
 
 export type TokenKind = 'symbol' | 'number' | 'word' | 'text' | 'end';
 
 export interface Token {
   readonly kind: TokenKind;
-  /** As it stands in the text; of a quoted text without the quotes. */
+  /** The source text, without the quotes of a string. */
   readonly text: string;
-  /** Where it begins, from 1. */
+  /** The 1-based column at which it begins. */
   readonly column: number;
 }
 
@@ -19,16 +19,21 @@ const TOKENS: readonly (readonly [kind: TokenKind, pattern: RegExp])[] = [
   ['text', /"[^"]*"|'[^']*'/y],
 ];
 
-/** More than anybody writes, and little enough for a parser that calls itself at each parenthesis. */
+/**
+ * Generous for a predicate, and small enough that the recursive parser cannot overflow the stack.
+ */
 const LONGEST = 1_000;
 
-/** What errors are about: where the text comes from, such as `--break-on`, and the text. */
+/** The text of a predicate, and its name in errors, such as `--break-on`. */
 export interface PredicateSource {
   readonly name: string;
   readonly text: string;
 }
 
-/** Throws RaftSimError E_USAGE at what is no token. The last token is `end`. */
+/**
+ * Splits a predicate into tokens, the last of which is `end`. Throws RaftSimError E_USAGE on
+ * invalid input.
+ */
 export function tokensOf(source: PredicateSource): Token[] {
   const { text } = source;
   const tokens: Token[] = [];
@@ -68,7 +73,7 @@ function tokenAt(
   return null;
 }
 
-/** What stands there, up to the next space. */
+/** Returns the text from `at` up to the next space. */
 function rest(text: string, at: number): string {
   return /^\S+/.exec(text.slice(at))?.[0] ?? '';
 }
@@ -80,7 +85,7 @@ function hint(text: string, at: number): string {
   return text[at] === '"' || text[at] === "'" ? 'The quotation mark is not closed.' : '';
 }
 
-/** The token as an error names it. */
+/** Describes a token for an error message. */
 export function named(token: Token): string {
   return token.kind === 'end' ? 'the end' : quoted(token.text);
 }
@@ -101,7 +106,7 @@ export function failure(
   return new RaftSimError('E_USAGE', { source: name, path, found, expected, hint: advice });
 }
 
-/** The same, with the word that was probably meant. */
+/** Like {@link syntaxError}, with a suggestion from `words`. */
 export function misspelt(
   source: PredicateSource,
   token: Token,

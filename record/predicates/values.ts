@@ -1,4 +1,4 @@
-/** What stands on either side of a comparison in a predicate: what it is called, what it can be compared with, its value. */
+/** Parses, type-checks and evaluates the operands of a comparison in a predicate. */
 import { NONE, ROLES, type PeerId } from '../../contract/peer.ts';
 import { lacks, placeOf, valueAt, type PlaceType } from '../paths.ts';
 import type { PredicateFacts } from './facts.ts';
@@ -9,13 +9,13 @@ type ValueType = Exclude<PlaceType, 'whole'>;
 export interface Operand {
   readonly type: ValueType;
   read(facts: PredicateFacts): unknown;
-  /** Of what nobody knows beforehand: whether its name can have no value to compare in these facts. */
+  /** For a peer-defined field, whether it cannot exist in these facts. */
   isNowhere?(facts: PredicateFacts): boolean;
-  /** As it was written. */
+  /** The source text. */
   readonly name?: string;
 }
 
-/** What is read, and of how many servers. */
+/** A token to parse, with the number of servers. */
 export interface ValueToken {
   readonly source: PredicateSource;
   readonly token: Token;
@@ -36,7 +36,10 @@ const WANTED: Readonly<Record<ValueType, string>> = {
 
 const UNITS: Readonly<Record<string, number>> = { us: 0, ms: 3, s: 6 };
 
-/** Reads one side of a comparison; with `other`, the side after it. Throws RaftSimError E_USAGE. */
+/**
+ * Parses an operand. `other` is the left operand, if this is the right one. Throws RaftSimError
+ * E_USAGE.
+ */
 export function valueOf(from: ValueToken, other?: Operand): Operand {
   const { source, token } = from;
   switch (token.kind) {
@@ -55,14 +58,14 @@ function constant(type: ValueType, value: unknown): Operand {
   return { type, read: () => value };
 }
 
-/** A time in microseconds. Throws RaftSimError E_USAGE if the token is none. */
+/** Parses a time into microseconds. Throws RaftSimError E_USAGE if the token is not a time. */
 export function timeOf(source: PredicateSource, token: Token): number {
   const [type, value = 0] = token.kind === 'number' ? numberOf(source, token) : [];
   if (type === 'time') return value;
   throw failure(source, token.column, named(token), WANTED.time);
 }
 
-/** Digits are moved, not multiplied: `1.1s` is 1,100,000 us exactly. */
+/** Shifts digits rather than multiplying, so that `1.1s` is exactly 1,100,000 us. */
 function numberOf(source: PredicateSource, token: Token): [type: ValueType, value: number] {
   const [, whole = '', fraction = '', unit] = /^(\d+)(?:\.(\d+))?(us|ms|s)?$/.exec(token.text)!;
   const places = unit === undefined ? 0 : UNITS[unit]!;
@@ -111,7 +114,7 @@ function bareWord(source: PredicateSource, token: Token, other: Operand | undefi
   throw misspelt(source, token, WANTED[other?.type ?? 'open'], words);
 }
 
-/** The term of what arrives, else that of the server where the event happens. */
+/** The term of the message received, or else of the event's server. */
 function termOf(facts: PredicateFacts): unknown {
   if (facts.message !== null) return facts.message.term;
   return facts.node === NONE ? undefined : facts.valueAt(facts.node, ['term']);
@@ -142,19 +145,19 @@ function fieldOf(
   return { type: 'open', read, isNowhere, name: token.text };
 }
 
-/** Null if the two can be compared so, else what was expected instead of the right one. */
+/** Returns null if the comparison is well typed, and otherwise what the right operand should be. */
 export function comparable(left: Operand, order: string, right: Operand): string | null {
   const isEquality = order === '==' || order === '!=';
   if (!isEquality && !['number', 'time', 'open'].includes(left.type)) {
     return `${WANTED[left.type]}, after == or !=`;
   }
   if (left.type === right.type) return null;
-  // Nothing that a peer shows or says is a time.
+  // Peer-defined fields are never times.
   const isOpen = left.type === 'open' || right.type === 'open';
   return isOpen && left.type !== 'time' && right.type !== 'time' ? null : WANTED[left.type];
 }
 
-/** Nothing is known of what is not there, so every comparison with it is false. */
+/** Evaluates a comparison. Every comparison with a missing value is false. */
 export function isFulfilled(left: unknown, order: string, right: unknown): boolean {
   if (left === undefined || right === undefined) return false;
   if (order === '==') return left === right;

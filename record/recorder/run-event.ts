@@ -1,6 +1,7 @@
 /**
- * One event of a run with everything the simulator said about it. Trace lines, stories, the debugger, the page and all
- * exports are projections of this record. It keeps the simulator's own objects; getters derive everything else on demand.
+ * The records of a run's events and messages. Trace lines, counterexamples, the debugger, the
+ * explorer and all exports are derived from them. They hold the simulator's own objects, and
+ * getters compute everything else on demand.
  */
 import {
   NONE,
@@ -22,7 +23,7 @@ import type { MessageName } from '../../sim/schedule/decision.ts';
 import type { Survival } from '../../sim/schedule/survival.ts';
 import type { Discarded, Note } from '../../sim/world/note.ts';
 
-/** What kind of event it was, as people call it. */
+/** The kind of an event, as users see it. */
 export type EventName =
   | 'deliver'
   | 'timer'
@@ -41,19 +42,22 @@ export type EventName =
   | 'heal'
   | 'note';
 
-/** A server as an event left it. */
+/** A server's state after an event. */
 export interface Touch<S> {
   readonly node: PeerId;
   readonly up: boolean;
-  /** Counts its starts, from 1. */
+  /** The number of times that it has started. */
   readonly incarnation: number;
-  /** What the peer shows of itself; of a server that is down, what it showed last. */
+  /** The peer's view. For a server that is down, its last view. */
   readonly view: PeerView;
-  /** The peer's own state; of a server that is down, the one that it lost. See `Recording.ownStateIn` for mutable ones. */
+  /**
+   * The peer's private state. For a server that is down, the state that it lost. For mutable peers,
+   * use `Recording.ownStateIn`.
+   */
   readonly state: S;
 }
 
-/** A server that an event killed. */
+/** A crash of a server. */
 export interface RunCrash {
   readonly node: PeerId;
   readonly survival: Survival;
@@ -66,7 +70,7 @@ export interface RunAnswer {
   readonly command: Command;
 }
 
-/** What only a few events have, in the order in which observers heard it. */
+/** Details that few events have. An event lists them in the order they were observed. */
 export type Aside =
   | { readonly kind: 'note'; readonly note: Note }
   | { readonly kind: 'crash'; readonly crash: RunCrash }
@@ -97,30 +101,30 @@ type Told =
   | 'asides';
 
 interface NewEvent<S, M extends PeerMessage> extends Pick<RunEvent<S, M>, Told> {
-  /** The name of a timer, a command in words, or up to where a service has applied. */
+  /** A timer's name, a command's description, or the index up to which a service has applied. */
   readonly about: string | number;
-  /** The rolling hash after the event; read at once, because the run goes on changing it. */
+  /** The rolling hash after the event. It is copied at once, because the run keeps updating it. */
   readonly rolling: { readonly first: number; readonly second: number };
 }
 
-/** Event number k turned position k into position k + 1. */
+/** An event of a run. Event k leads from position k to position k + 1. */
 export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
   readonly number: number;
   readonly name: EventName;
-  /** The server at which it happened; NONE: the world's own. */
+  /** The server at which it happened, or NONE for an event of the simulator itself. */
   readonly node: PeerId;
-  /** As the simulator knows it. */
+  /** The simulator's own event. */
   readonly happened: SimEvent<M>;
   /** The message that arrived, or null. */
   readonly arrived: RunMessage<M> | null;
-  /** What the peer answered. */
+  /** The effects that the peer returned. */
   readonly effects: readonly Effect<M>[];
-  /** The messages that left in it. */
+  /** The messages sent in it. */
   readonly sent: readonly RunMessage<M>[];
   /** The servers whose state it changed, ascending. */
   readonly touches: readonly Touch<S>[];
   readonly asides: readonly Aside[];
-  /** The name of a timer, a command in words, or up to where a service has applied. */
+  /** A timer's name, a command's description, or the index up to which a service has applied. */
   private readonly about: string | number;
   /** The two halves of the rolling hash after the event. */
   private readonly first: number;
@@ -145,17 +149,20 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.happened.timeUs;
   }
 
-  /** The sender of what arrived, or NONE. */
+  /** The sender of the message received, or NONE. */
   get from(): PeerId {
     return this.arrived === null ? NONE : this.arrived.from;
   }
 
-  /** What arrived, by its number among all that were sent; -1: nothing did. */
+  /** The number of the message received, or -1. */
   get message(): number {
     return this.arrived === null ? -1 : this.arrived.number;
   }
 
-  /** What it was about: `AppendEntries t3 ...` in the peer's words, `election`, `w7`, `c1.7`. */
+  /**
+   * The subject of the event: `AppendEntries t3 ...` (from the peer's `describe`), `election`,
+   * `w7`, `c1.7`.
+   */
   get what(): string {
     if (this.arrived !== null) return this.arrived.says;
     const { kind, ordinal } = this.happened;
@@ -163,13 +170,13 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
     return String(kind === EventKind.Compact ? ordinal : this.about);
   }
 
-  /** What kept the message from its server, or null. */
+  /** Why the message was discarded, or null. */
   get discarded(): Discarded | null {
     for (const aside of this.asides) if (aside.kind === 'discarded') return aside.why;
     return null;
   }
 
-  /** What else was told of it: faults that began or ended, interventions. */
+  /** Notes on the event, such as faults that began or ended, and interventions. */
   get notes(): readonly Note[] {
     return this.pick((aside) => (aside.kind === 'note' ? aside.note : null));
   }
@@ -178,7 +185,7 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.pick((aside) => (aside.kind === 'crash' ? aside.crash : null));
   }
 
-  /** Clients that got their answers in it. */
+  /** The client commands that were answered in it. */
   get answers(): readonly RunAnswer[] {
     return this.pick((aside) => (aside.kind === 'answer' ? aside : null));
   }
@@ -215,7 +222,7 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
   }
 }
 
-/** The messages that a peer asked to send in an event and that still wait for a write to become durable. */
+/** Returns the messages that the peer asked to send in an event and that still wait for a write. */
 export function waitingIn<M extends PeerMessage>({
   effects,
   sent,
@@ -228,18 +235,17 @@ export function waitingIn<M extends PeerMessage>({
   return waiting;
 }
 
-/** A message that left a server, and what became of it. */
-
-/** What is asked of a peer about its messages. */
+/** The part of a peer that names and describes its messages. */
 export type Speaker<M extends PeerMessage> = Pick<Described<M>, 'messageKinds' | 'describe'>;
 
+/** A message that a server sent, and what became of it. */
 export class RunMessage<M extends PeerMessage = PeerMessage> implements Required<MessageName> {
-  /** The event in which it left; -1: as the run began. */
+  /** The event in which it was sent, or -1 if it was sent at start-up. */
   readonly sentIn: number;
   readonly sentAtUs: Us;
-  /** What the network did with it as it left. */
+  /** What the network did with it when it was sent. */
   readonly fate: Fate;
-  /** The events in which it arrived, ascending; empty: never. */
+  /** The events in which it arrived, ascending; empty if it never did. */
   arrivals: readonly number[] = NEVER;
   private readonly envelope: Envelope<M>;
   private readonly peer: Speaker<M>;
@@ -252,7 +258,7 @@ export class RunMessage<M extends PeerMessage = PeerMessage> implements Required
     this.sentAtUs = sentAtUs;
   }
 
-  /** Its number among all that were sent, from 0. */
+  /** Its 0-based number among all messages of the run. */
   get number(): number {
     return this.envelope.number;
   }
@@ -274,7 +280,7 @@ export class RunMessage<M extends PeerMessage = PeerMessage> implements Required
     return this.peer.messageKinds[this.envelope.kind]!;
   }
 
-  /** Its place among those of its kind on its link, from 1. */
+  /** Its 1-based number among the messages of its kind on its link. */
   get nth(): number {
     return this.envelope.nth;
   }
@@ -283,22 +289,24 @@ export class RunMessage<M extends PeerMessage = PeerMessage> implements Required
     return this.envelope.message;
   }
 
-  /** The term that it claims for its sender (see `Claims` in the contract); 0: none. */
+  /** The term that it claims for its sender (see `Claims`), or 0. */
   get term(): number {
     return this.envelope.term;
   }
 
-  /** The vote that it claims in that term; NONE: none. */
+  /** The vote that it claims in that term, or NONE. */
   get vote(): PeerId {
     return this.envelope.vote;
   }
 
-  /** Up to which index it vouches for the sender's log; 0: for nothing. */
+  /** The index up to which it claims that the sender's log matches, or 0. */
   get match(): number {
     return this.envelope.match;
   }
 
-  /** In the peer's words; computed on demand, because nobody reads most messages. */
+  /**
+   * The peer's description of it. Computed on demand, because most messages are never displayed.
+   */
   get says(): string {
     return this.peer.describe(this.envelope.message);
   }
@@ -306,8 +314,7 @@ export class RunMessage<M extends PeerMessage = PeerMessage> implements Required
 
 const NEVER: readonly never[] = [];
 
-/** Describes why a message that arrived was not delivered to its server. */
-
+/** Why a message was not delivered. Traces store this text, so it must not change. */
 const DISCARDED: Readonly<Record<Discarded, string>> = {
   'node-is-down': 'discarded: the node is down',
   'answers-earlier-incarnation': 'discarded: it answers an earlier incarnation',

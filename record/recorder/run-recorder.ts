@@ -1,6 +1,6 @@
 /**
- * Observes a run and assembles one record per event. Subclasses decide what becomes of the records: a recording keeps them
- * all, trace lines print each one and drop it.
+ * Observes a run and assembles one record per event. Subclasses decide what to do with the records:
+ * {@link FullRecorder} keeps them all, while trace lines print each one and drop it.
  */
 import {
   NONE,
@@ -55,12 +55,15 @@ export abstract class RunRecorder<
   /** Messages and asides since the last event. */
   protected readonly sent: RunMessage<M>[] = [];
   protected readonly asides: Aside[] = [];
-  /** Set after the run: going back in time executes the same events again, and they must not be recorded twice. */
+  /**
+   * Set after the run, because time travel executes events again and they must not be recorded
+   * twice.
+   */
   protected isOver = false;
   protected readonly peer: Speaker<M>;
   /** By server id: its state after the last event that changed it. */
   protected readonly newest: Touch<S>[] = [];
-  /** What the peer answered since the last event. */
+  /** The effects that the peer has returned since the last event. */
   protected effects: readonly Effect<M>[] = NOTHING;
 
   constructor(peer: Speaker<M>) {
@@ -70,12 +73,15 @@ export abstract class RunRecorder<
   /** Receives the next event. */
   protected abstract take(event: RunEvent<S, M>): void;
 
-  /** The message that arrives in event `number`. Without a list of all messages, nobody knows when it left. */
+  /**
+   * Returns the record of the message received in event `number`. This default keeps no list of
+   * messages, so it does not know when the message was sent.
+   */
   protected arrivalIn(_number: number, envelope: Envelope<M>): RunMessage<M> {
     return new RunMessage(this.peer, envelope, 'sent', -1, 0);
   }
 
-  /** Says which simulation the events belong to. */
+  /** Sets the simulation that the events belong to. */
   attach(source: W): void {
     this.source = source;
     for (const node of source.nodes) this.newest.push(touchOf(node));
@@ -85,13 +91,13 @@ export abstract class RunRecorder<
 
   onSend(envelope: Envelope<M>, fate: Fate): void {
     if (this.isOver) return;
-    // While the simulation is being built, servers may send already.
+    // Servers may already send while the simulation is being built.
     const { nowUs, position } = this.source ?? { nowUs: 0, position: -1 };
     this.sent.push(new RunMessage(this.peer, envelope, fate, position, nowUs));
   }
 
   onStep({ input, effects }: Step<M>): void {
-    // What a server does as it starts is told of itself.
+    // The effects of `init` do not belong to the event.
     if (input !== null) this.effects = effects;
   }
 
@@ -151,7 +157,9 @@ export abstract class RunRecorder<
     this.take(recorded);
   }
 
-  /** A client's or a fault's event happens at the one server that it concerns, if there is one. */
+  /**
+   * A client or fault event is attributed to the server that it affects, if there is exactly one.
+   */
   protected placeOf(
     { kind, node }: SimEvent,
     offered: PeerId,
@@ -178,11 +186,10 @@ export abstract class RunRecorder<
     return touches ?? NOTHING;
   }
 
-  /** What an event was about, if it was neither a message nor a command. */
+  /** The subject of an event that has neither a message nor a command. */
   private aboutOf({ kind, node, ordinal, payload }: SimEvent): string | number {
     if (kind === EventKind.Timer) return this.source.nodes[node]!.timers.names[ordinal] ?? ordinal;
     if (kind === EventKind.SendFailed) {
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what failed is what was sent
       const { to, message } = payload as Envelope<M>;
       return `${this.peer.describe(message)} to n${to}`;
     }
@@ -190,10 +197,10 @@ export abstract class RunRecorder<
   }
 }
 
-/** Empties a list and returns what it held. All events without anything of a kind share one empty list. */
+/** Empties a list and returns its contents. All empty results share one array. */
 function taken<T>(list: T[]): readonly T[] {
   if (list.length === 0) return NOTHING;
-  // A copy is exactly as long as it has to be; a list that grew by pushes has spare room.
+  // A copy has no spare capacity, unlike an array that grew by pushes.
   const all = list.slice();
   list.length = 0;
   return all;
@@ -215,13 +222,12 @@ function touchOf<S>(node: RecordedWorld<S>['nodes'][number]): Touch<S> {
 }
 
 /** Keeps all events and messages of a run, for a recording. */
-
 export class Keeper<S, M extends PeerMessage> extends RunRecorder<S, M> {
   readonly events: RunEvent<S, M>[] = [];
   readonly messages: RunMessage<M>[] = [];
   /** The servers at position 0. */
   beginning: readonly Touch<S>[] = [];
-  /** The timers of all servers; the world itself forgets the later ones when it is taken back. */
+  /** The timer names of all servers. The simulator forgets later ones when it is restored. */
   nodes: RecorderSource['nodes'] = [];
 
   override attach(source: RecordedWorld<S>): void {
@@ -230,7 +236,7 @@ export class Keeper<S, M extends PeerMessage> extends RunRecorder<S, M> {
     this.beginning = this.newest.slice();
   }
 
-  /** The run is over. */
+  /** Stops recording. */
   finish(): void {
     this.isOver = true;
     this.messages.push(...this.sent);
@@ -251,8 +257,6 @@ export class Keeper<S, M extends PeerMessage> extends RunRecorder<S, M> {
   }
 }
 
-/** What kind of event it was, as people call it. */
-
 function has(asides: readonly Aside[], kind: Aside['kind']): boolean {
   return asides.some((aside) => aside.kind === kind);
 }
@@ -262,6 +266,7 @@ function nameOfRequest(asides: readonly Aside[]): EventName | null {
   return has(asides, 'ask') ? 'ask' : null;
 }
 
+/** Classifies an event as users see it. */
 export function nameOf({ kind }: SimEvent, asides: readonly Aside[]): EventName {
   switch (kind) {
     case EventKind.Deliver:

@@ -1,28 +1,33 @@
 /**
- * Goes to any position of a run. Recording saves checkpoints of the whole world; to reach a position, the run is executed
- * again from the nearest one before it. When a run grows long, every other checkpoint is dropped, so memory stays bounded.
+ * Moves a simulation to any position of its run. Recording saves checkpoints, and a position is
+ * reached by executing from the nearest checkpoint before it. When a run grows long, every other
+ * checkpoint is dropped, so memory stays bounded.
  *
- * One step back is usually followed by another. So a short move back saves a few more checkpoints just before its target
- * and keeps them until somebody goes elsewhere; the next step back then costs no more than a step forwards.
+ * One step back is usually followed by another. A short move back therefore saves extra checkpoints
+ * just before its target, and keeps them until the next such move needs new ones. The next step
+ * back then costs no more than a step forwards.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
 import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
-/** Executing so many events takes some 10 ms. Saving the world costs as much as several hundred, more with many faults to come. */
+/**
+ * Executing this many events takes about 10 ms. A checkpoint costs as much as several hundred
+ * events, and more if many faults are still scheduled.
+ */
 const FIRST_SPACING = 4_096;
 const MOST = 128;
 /** The distance between the checkpoints that a short move back saves. */
 const NEAR = 16;
-/** How many of these are saved at a time. */
+/** The maximum number of those checkpoints. */
 const NEAR_MOST = 32;
 
 export class TimeTravel<S, M extends PeerMessage> {
   private readonly simulation: Simulation<S, M>;
   private spacing = FIRST_SPACING;
-  /** `checkpoints[i]` is of position `i * spacing`. */
+  /** `checkpoints[i]` is at position `i * spacing`. */
   private checkpoints: Checkpoint[] = [];
-  /** Just before the target of the last short move back, ascending. */
+  /** The checkpoints just before the target of the last short move back, ascending. */
   private near: Checkpoint[] = [];
 
   /** Takes over `simulation`, which must be at position 0. */
@@ -31,7 +36,7 @@ export class TimeTravel<S, M extends PeerMessage> {
     this.checkpoints.push(simulation.save());
   }
 
-  /** Runs to the end, and takes checkpoints on the way. */
+  /** Runs to the end, saving checkpoints. */
   explore(): void {
     const { simulation } = this;
     while (!simulation.ended) {
@@ -47,8 +52,9 @@ export class TimeTravel<S, M extends PeerMessage> {
   }
 
   /**
-   * The world at `position`, 0 .. the length of the run: to be read before the next call, and not to be changed. Costs a
-   * few milliseconds at most, and next to nothing close to the position asked for last.
+   * Returns the simulation at `position`, from 0 to the length of the run. It is valid until the
+   * next call and must not be modified. Takes at most a few milliseconds, and far less near the
+   * previous position.
    */
   at(position: number): Simulation<S, M> {
     const { simulation } = this;
@@ -56,19 +62,19 @@ export class TimeTravel<S, M extends PeerMessage> {
     if (position < simulation.position) {
       const isStepBack = simulation.position - position <= NEAR;
       simulation.restore(start);
-      // Somebody who jumps need not come back here.
+      // After a long jump, further steps back are unlikely.
       if (isStepBack && position - start.position > NEAR) this.keepNear(position);
     } else if (simulation.position < start.position) simulation.restore(start);
     this.runTo(position);
     return simulation;
   }
 
-  /** The positions from which {@link at} sets out, ascending. */
+  /** The positions of the regular checkpoints, ascending. */
   get starts(): readonly number[] {
     return this.checkpoints.map(({ position }) => position);
   }
 
-  /** Runs on to just before `position`, and takes checkpoints on the last stretch. */
+  /** Runs up to `position`, saving closely spaced checkpoints just before it. */
   private keepNear(position: number): void {
     const { simulation } = this;
     this.runTo(Math.max(simulation.position, position - NEAR * NEAR_MOST));

@@ -1,35 +1,38 @@
-/** What all exports have in common: what may be asked of them, and which part of the run they tell. */
+/** The interface of an export format, its options, and the window of events that it covers. */
 import { RaftSimError } from '../../../lib/errors.ts';
 import type { Recording } from '../../recording.ts';
 
-/** How events are laid out in time: evenly, in their order, or by the virtual clock. */
+/** How events are placed on a time axis: evenly spaced in order, or by virtual time. */
 export type ExportTime = 'logical' | 'virtual';
 
 export interface ExportOptions {
-  /** The first and the last event told, both included; left out: from the first, to the last. */
+  /** The first and last event to export, inclusive. Default: the whole run. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
-  /** `logical` unless told otherwise. Formats that have no such choice ignore it. */
+  /** Default: `logical`. Formats that are not `timed` ignore it. */
   readonly time?: ExportTime | undefined;
-  /** The version of raft-sim, for formats that name who wrote them. */
+  /** The version of raft-sim, for formats that record their writer. */
   readonly version?: string | undefined;
 }
 
-/** Any recording; exports do not care whose states and messages these are. */
-// oxlint-disable-next-line typescript/no-explicit-any -- a peer takes what it shows: only its own type would fit
+/** A recording of any peer. Exports do not depend on its state and message types. */
+// oxlint-disable-next-line typescript/no-explicit-any -- Recording is invariant in both types
 export type AnyRecording = Recording<any, any>;
 
 export interface ExportFormat {
   readonly name: string;
-  /** One line for people who choose. */
+  /** One line for the help. */
   readonly description: string;
-  /** Of files, without the dot. */
+  /** The file extension, without the dot. */
   readonly extension: string;
-  /** Unless a window is asked for, only so many of the last events are told. */
+  /** If no window is given, only this many of the last events are exported. */
   readonly mostEvents?: number | undefined;
   /** Whether `ExportOptions.time` makes a difference. */
   readonly timed?: true | undefined;
-  /** The text of a file: lines, each with its end. Throws RaftSimError E_USAGE on a window that is none. */
+  /**
+   * Returns the text of the file, ending in a newline. Throws RaftSimError E_USAGE if the window is
+   * invalid.
+   */
   print(recording: AnyRecording, options: ExportOptions): string;
 }
 
@@ -40,8 +43,9 @@ export interface ExportWindow {
 }
 
 /**
- * The window that `options` ask for, at most up to the end of the run; if they ask for none, the last `most` events.
- * Throws RaftSimError E_USAGE if it ends before it begins or begins behind the last event.
+ * Returns the window that `options` specify, clamped to the end of the run, or by default the last
+ * `most` events. Throws RaftSimError E_USAGE if it ends before it begins or begins after the last
+ * event.
  */
 export function windowOf(
   { length }: Pick<AnyRecording, 'length'>,

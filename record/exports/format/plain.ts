@@ -1,6 +1,7 @@
 /**
- * Whatever a peer puts into messages and commands, as JSON that says everything: equal values give equal text, and what
- * JSON cannot hold is named by an object with one key that begins with `#`. Numbers are integers; others travel as text.
+ * A canonical JSON encoding of the values in a peer's messages and commands: equal values give
+ * equal text. A value that JSON cannot hold becomes an object with a single key that begins with
+ * `#`. JSON numbers are integers; other numbers are encoded as text.
  */
 
 export type Plain =
@@ -11,15 +12,18 @@ export type Plain =
   | readonly Plain[]
   | { readonly [key: string]: Plain };
 
-/** Readers refuse deeper nesting, longer texts and objects of more fields (see sim/schedule/file/scan.ts). */
+/** Readers reject deeper nesting, longer strings and objects with more fields. */
 const MAX_DEPTH = 40;
 const MAX_FIELDS = 100;
-/** In UTF-16 units, each of which may take six characters as an escape. */
+/** The longest piece of a string, in UTF-16 units. An escaped unit takes up to six characters. */
 const PIECE = 1_500;
 
 const UNSAFE_KEY = /^(#|__proto__$|constructor$|prototype$)/;
 
-/** `value` as plain data. Total: cycles and what lies too deep become `{"#deep":true}`, functions `{"#function":true}`. */
+/**
+ * Encodes any value. Cycles and excessive nesting become `{"#deep":true}`, and functions
+ * `{"#function":true}`.
+ */
 export function plainOf(value: unknown, depth = 0): Plain {
   switch (typeof value) {
     case 'string':
@@ -74,7 +78,7 @@ function sorted(items: readonly Plain[]): Plain[] {
     .map(({ item }) => item);
 }
 
-/** An order that no locale has a say in. */
+/** A locale-independent order. */
 function byCodeUnits(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,6 +1,7 @@
 /**
- * Reads a trace of etcd/raft's format as its specification does, as far as messages go: what is sent waits for the sender's
- * next Ready, what is received must be on its way, each copy once. Knows nothing of how traces are written.
+ * Checks the messages of an etcd/raft trace as its specification does: a sent message waits for the
+ * sender's next Ready, a received one must be in flight, and each copy is received once.
+ * Independent of the exporter.
  */
 
 export interface EtcdLine {
@@ -27,14 +28,14 @@ const STEPS: ReadonlySet<string> = new Set([
 ]);
 const MESSAGES = /^(?:Send|Receive)(?:AppendEntries|RequestVote)(?:Request|Response)$/;
 
-/** The lines. Throws an Error that names the first one that the specification has no step for. */
+/** Parses the lines. Throws at the first one for which the specification has no step. */
 export function readEtcdTrace(text: string): readonly EtcdLine[] {
   const lines = text
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as { readonly tag: string; readonly event: EtcdLine });
   const pending: string[][] = [];
-  const onTheirWay: string[] = [];
+  const inFlight: string[] = [];
   const last = new Map<string, EtcdLine>();
   lines.forEach(({ tag, event }, i) => {
     const { name, nid, state, role, msg, log } = event;
@@ -55,7 +56,7 @@ export function readEtcdTrace(text: string): readonly EtcdLine[] {
     if (/^(?:Commit|Replicate|BecomeLeader)$/.test(name) && role !== 'StateLeader')
       fail('no leader');
     if (state.commit > log) fail('more committed than there is');
-    if (name === 'Ready') onTheirWay.push(...waiting.splice(0));
+    if (name === 'Ready') inFlight.push(...waiting.splice(0));
     if (msg !== undefined) {
       const words = JSON.stringify(msg);
       if (nid !== (name.startsWith('Send') ? msg.from : msg.to)) fail('another server');
@@ -63,9 +64,9 @@ export function readEtcdTrace(text: string): readonly EtcdLine[] {
         fail('not clipped');
       if (name.startsWith('Send')) waiting.push(words);
       else {
-        const at = onTheirWay.indexOf(words);
-        if (at < 0) fail('a message that is not on its way');
-        onTheirWay.splice(at, 1);
+        const at = inFlight.indexOf(words);
+        if (at < 0) fail('a message that is not in flight');
+        inFlight.splice(at, 1);
       }
     }
     last.set(nid, event);

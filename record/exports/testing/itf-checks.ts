@@ -1,7 +1,8 @@
 /**
- * The rules of the Informal Trace Format (ADR 015 of Apalache), for tests: a state has a value for each variable and
- * nothing else but `#meta`; integers are `#bigint`s of decimal digits (plain numbers are allowed, but not all readers take
- * them for integers); maps are lists of pairs with different keys; nothing is null.
+ * Checks the rules of the Informal Trace Format (Apalache's ADR 015). A state has a value for each
+ * variable, plus `#meta`. Integers are `#bigint`s of decimal digits (plain numbers are allowed, but
+ * not all readers treat them as integers). Maps are lists of pairs with distinct keys. Nothing is
+ * null.
  */
 
 export type Itf =

@@ -1,4 +1,7 @@
-/** For tests: the rules of Perfetto's JSON importer, which itself reports violations or repairs them silently. */
+/**
+ * Checks the rules of Perfetto's JSON importer, which would report violations or silently repair
+ * them.
+ */
 
 interface TraceEntry {
   readonly ph: string;
@@ -31,7 +34,7 @@ export function readPerfetto(text: string): PerfettoReport {
   for (const entry of traceEvents) {
     if (!KNOWN.has(entry.ph)) throw fail(entry, 'unknown phase');
     if (typeof entry.pid !== 'number') throw fail(entry, 'no process');
-    // Perfetto would take it for the process itself.
+    // Perfetto would treat thread 0 as the process itself.
     if (entry.tid === 0) throw fail(entry, 'thread 0');
     if (entry.ph === 'M') continue;
     const { ts, dur } = entry;
@@ -44,7 +47,7 @@ export function readPerfetto(text: string): PerfettoReport {
   const inTime = traceEvents.filter(({ ph }) => ph !== 'M').sort((a, b) => a.ts! - b.ts!);
   const open = new Map<string, TraceEntry[]>();
   const flows = new Map<string, number>();
-  const onTheirWay = new Map<string, TraceEntry>();
+  const inFlight = new Map<string, TraceEntry>();
   let arrows = 0;
   for (const entry of inTime) {
     const { ph, pid, tid, ts, id, cat, name } = entry;
@@ -59,7 +62,7 @@ export function readPerfetto(text: string): PerfettoReport {
       if (parent !== undefined && nanos(ts!, entry.dur) > nanos(parent.ts!, parent.dur)) {
         throw fail(entry, 'overlaps the slice before it');
       }
-      // Perfetto would draw a nested slice inside its parent; the export means none to be nested.
+      // Perfetto would draw a nested slice inside its parent, but the export never nests slices.
       if (parent !== undefined) throw fail(entry, 'lies within another slice');
       stack.push(entry);
     } else if (ph === 's' || ph === 'f') {
@@ -75,11 +78,11 @@ export function readPerfetto(text: string): PerfettoReport {
       }
     } else if (ph === 'b') {
       if (!Number.isSafeInteger(id)) throw fail(entry, 'an id that is no integer');
-      if (onTheirWay.has(key)) throw fail(entry, 'is on its way already');
-      onTheirWay.set(key, entry);
+      if (inFlight.has(key)) throw fail(entry, 'is already in flight');
+      inFlight.set(key, entry);
     } else if (ph === 'n' || ph === 'e') {
-      if (!onTheirWay.has(key)) throw fail(entry, 'was not on its way');
-      if (ph === 'e') onTheirWay.delete(key);
+      if (!inFlight.has(key)) throw fail(entry, 'was not in flight');
+      if (ph === 'e') inFlight.delete(key);
     } else if (ph === 'C') {
       const values = Object.values(entry.args ?? {});
       if (values.length === 0 || !values.every((value) => typeof value === 'number')) {
@@ -87,7 +90,7 @@ export function readPerfetto(text: string): PerfettoReport {
       }
     } else if (ph === 'i' && entry.s !== 'g') throw fail(entry, 'an instant of one lane');
   }
-  for (const entry of onTheirWay.values()) throw fail(entry, 'never ends');
+  for (const entry of inFlight.values()) throw fail(entry, 'never ends');
   return { entries: traceEvents, arrows, slices: inTime.filter(({ ph }) => ph === 'X').length };
 }
 

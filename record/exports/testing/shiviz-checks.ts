@@ -1,4 +1,7 @@
-/** For tests: ShiViz's rules for logs, taken from its parser and its model graph. No registry has ShiViz itself. */
+/**
+ * Checks ShiViz's rules for logs, taken from its parser and model graph. ShiViz itself is not
+ * published as a package.
+ */
 
 export interface ShivizEvent {
   readonly host: string;
@@ -8,7 +11,7 @@ export interface ShivizEvent {
   readonly fields: Readonly<Record<string, string>>;
 }
 
-/** Reads a log as ShiViz does. Throws an error that names the line if ShiViz would refuse it. */
+/** Parses a log as ShiViz does. Throws an error that names the line if ShiViz would reject it. */
 export function readShiviz(log: string): ShivizEvent[] {
   const [parser = '', delimiter = '', ...lines] = log.split('\n');
   if (delimiter !== '') throw new Error('line 2: these logs hold one run');

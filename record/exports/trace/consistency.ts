@@ -1,4 +1,7 @@
-/** How the lines of a trace must fit together: numbers in order, messages sent before they arrive, states that add up. */
+/**
+ * Checks that the lines of a trace are consistent: events are in order, messages are sent before
+ * they arrive, and the state changes add up to the keyframes.
+ */
 import type { RaftSimError } from '../../../lib/errors.ts';
 import type { Plain } from '../format/plain.ts';
 import { SCALARS, type ServerState, type StateChange } from './server-state.ts';
@@ -11,10 +14,10 @@ import type {
   TraceViolation,
 } from './trace.ts';
 
-/** Makes the error for a field of the line at hand. */
+/** Creates the error for a field of the current line. */
 type Failure = (path: string, found: unknown, expected: string) => RaftSimError;
 
-/** Give it the lines in their order. Each method throws what `fail` makes. */
+/** Must be given the lines in order. Each method throws the error that `fail` creates. */
 export class TraceChecks {
   private readonly header: TraceHeader;
   private readonly peers: number;
@@ -24,7 +27,7 @@ export class TraceChecks {
   private hash: string | null = null;
   private nextMessage: number | null;
   private readonly sent = new Map<number, TraceSend>();
-  /** By server: its leaves, by path; null before the first keyframe. */
+  /** Each server's state as leaves by path; null before the first keyframe. */
   private servers: Map<string, Plain>[] | null = null;
 
   constructor(header: TraceHeader) {
@@ -38,7 +41,7 @@ export class TraceChecks {
   keyframe({ position, hash, servers }: TraceKeyframe, fail: Failure): void {
     if (position !== this.next) throw fail('key', position, `position ${this.next}`);
     if (this.hash !== null && hash !== this.hash) {
-      throw fail('h', hash, `"${this.hash}", as behind the event before it`);
+      throw fail('h', hash, `"${this.hash}", as after the event before it`);
     }
     this.hash = hash;
     const isComplete = servers.length === this.peers;
@@ -81,7 +84,7 @@ export class TraceChecks {
 
   end({ events, hash, timeUs, verdict }: TraceEnd, violation: unknown, fail: Failure): void {
     if (events !== this.next) throw fail('end', events, String(this.next));
-    if (hash !== this.hash) throw fail('h', hash, `"${this.hash}", as behind the last event`);
+    if (hash !== this.hash) throw fail('h', hash, `"${this.hash}", as after the last event`);
     if (timeUs < this.timeUs) throw fail('t', timeUs, `${this.timeUs} or more`);
     if ((verdict === 'violation') !== (violation !== null)) {
       throw fail('verdict', verdict, violation === null ? 'pass or limit' : 'violation');
@@ -93,7 +96,7 @@ export class TraceChecks {
       throw fail('m', message, name === 'deliver' ? 'a message' : 'nothing');
     }
     const sent = message < 0 ? undefined : this.sent.get(message);
-    // What left before the window is not known.
+    // Messages sent before the window are unknown.
     if (sent === undefined) {
       if (message < 0 || this.header.from > 0) return;
       throw fail('m', message, 'a message that was sent before');
@@ -132,7 +135,7 @@ export class TraceChecks {
   }
 }
 
-/** A server's leaves by path, as changes name them. */
+/** Flattens a server's state into leaves, under the paths that state changes use. */
 export function leavesOf(server: ServerState): Map<string, Plain> {
   const leaves = new Map<string, Plain>(SCALARS.map((name) => [name, server[name]]));
   for (const [index, term, command] of server.log) leaves.set(`log.${index}`, [term, command]);

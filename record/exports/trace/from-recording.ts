@@ -1,4 +1,4 @@
-/** Makes the trace of a recording. */
+/** Converts a recording to a trace. */
 import type { Effect, PeerMessage } from '../../../contract/peer.ts';
 import { sizeOf } from '../../../sim/node/blobs.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
@@ -21,7 +21,7 @@ import {
   type TraceViolation,
 } from './trace.ts';
 
-/** Throws RaftSimError E_USAGE on a window that is none. */
+/** Throws RaftSimError E_USAGE if the window is invalid. */
 export function traceOf<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   options: ExportOptions = {},
@@ -125,7 +125,7 @@ function sendOf(sent: RunMessage): TraceSend {
   };
 }
 
-/** Readers refuse texts that are far too long to be read. */
+/** Text is truncated to this length, because readers reject very long strings. */
 const MOST_WORDS = 1_500;
 
 function clipped(text: string): string {
@@ -166,7 +166,7 @@ function effectOf<S, M extends PeerMessage>(
     case 'requestDropped':
       return [[effect.type, effect.leader]];
     default:
-      // A peer that breaks the contract may answer anything: the violation tells it.
+      // A peer that violates the contract can return any effect; the violation describes it.
       return [];
   }
 }

@@ -1,4 +1,7 @@
-/** Reads traces. A file that was cut off is read as far as it goes; one that was changed is refused, with the line. */
+/**
+ * Parses traces. A truncated file is read as far as it goes; an edited one is rejected, naming the
+ * line.
+ */
 import type { z } from 'zod';
 import { argumentsOf } from '../../../lib/arguments.ts';
 import { describeValue, RaftSimError } from '../../../lib/errors.ts';
@@ -23,11 +26,12 @@ import {
 } from './trace.ts';
 
 /**
- * Reads the text of a trace. `source` names it in errors, which name the line as well: `run.jsonl: at line 812.sends[0]`.
+ * Parses the text of a trace. Errors name `source` and the line: `run.jsonl: at line 812.sends[0]`.
  *
- * What is missing at the end is no error: `Trace.end` is null then. Throws RaftSimError: E_EMPTY, E_ENCODING, E_TOO_LARGE,
- * E_TOO_DEEP, E_TRUNCATED (not even the header is whole), E_SYNTAX, E_KEY, E_FORMAT, E_FORMAT_TOO_NEW or E_SCHEMA, which
- * is also what a line gives that is not the one that was written. Never throws anything else.
+ * A truncated trace is not an error; its `end` is null. Throws only RaftSimError, with code E_USAGE
+ * (an argument is not a string), E_EMPTY, E_ENCODING, E_TOO_LARGE, E_TOO_DEEP, E_TRUNCATED (the
+ * header is incomplete), E_SYNTAX, E_KEY, E_FORMAT, E_FORMAT_TOO_NEW or E_SCHEMA (which includes
+ * edited lines).
  */
 export function parseTrace(text: string, source: string): Trace {
   argumentsOf('parseTrace').text('text', text).text('source', source);
@@ -51,7 +55,7 @@ export function parseTrace(text: string, source: string): Trace {
         found: describeValue(found),
         expected,
       });
-    if (end !== null) throw fail('', value, 'nothing behind the end of the run');
+    if (end !== null) throw fail('', value, 'nothing after the end of the run');
     if (fieldOf(value, 'event') !== undefined) {
       const event = eventOf(shaped(eventSchema, migrateEvent(value, version), place, source), fail);
       checks.event(event, fail);
@@ -95,7 +99,7 @@ function headerOf(value: unknown, source: string): TraceHeader {
     'line 1',
     source,
   );
-  // A trace holds what a schedule file holds, and is read with the same care.
+  // The header contains a schedule, which gets the same validation as a schedule file.
   const text = JSON.stringify({
     format: SCHEDULE_FORMAT,
     formatVersion: FORMAT_VERSION,
@@ -155,8 +159,6 @@ function sendOf([message, from, to, kind, nth, says, fate, body]: NonNullable<
   return { message, from, to, kind, nth, says, fate, body };
 }
 
-/** The text of a trace as lines: which are whole, and whether each is the one that was written. */
-
 const DIGEST_FIELD = new RegExp(`,"digest":"([0-9a-f]{${DIGEST_LENGTH}})"\\}$`);
 
 interface Line {
@@ -165,14 +167,14 @@ interface Line {
   readonly text: string;
 }
 
-/** The lines that are whole; what is behind the last line end counts only if it is. */
+/** Splits the text into lines, dropping the last one if it is incomplete. */
 export function linesOf(text: string, source: string): Line[] {
   const lines = text.split('\n').map((each, i) => ({ number: i + 1, text: each }));
   const last = lines.at(-1)!;
-  // A line that was cut off cannot end in a digest.
+  // A truncated line cannot end in a digest.
   if (last.text === '' || !DIGEST_FIELD.test(last.text)) lines.pop();
   if (lines.length > 0) return lines;
-  // Says what is wrong with a file that is no trace at all.
+  // Report a more specific error if the file is not a trace at all.
   requireTrace(parseCheckedJson(text, source, 'a trace'), source);
   throw new RaftSimError('E_TRUNCATED', {
     source,
@@ -182,7 +184,7 @@ export function linesOf(text: string, source: string): Line[] {
   });
 }
 
-/** The value of a line that is as it was written. */
+/** Verifies a line's digest and parses it. */
 export function checked({ number, text }: Line, digest: LineDigest, source: string): unknown {
   const path = `line ${number}`;
   const match = DIGEST_FIELD.exec(text);
@@ -207,14 +209,14 @@ function parsed(text: string, path: string, source: string): unknown {
   return inLine(path, source, () => parseCheckedJson(text, source, 'a line of a trace'));
 }
 
-/** Errors of what is read as a text of its own, with the line in which it stands. */
+/** Calls `read`, and adds the line to the path of any RaftSimError that it throws. */
 export function inLine<T>(path: string, source: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
     const { code, found, expected, hint } = error;
-    // A place within one line is told by its fields.
+    // Within a line, a location is given by field rather than by line and column.
     const within = error.path.startsWith('line ') ? '' : error.path;
     throw new RaftSimError(code, {
       source,
@@ -226,8 +228,11 @@ export function inLine<T>(path: string, source: string, read: () => T): T {
   }
 }
 
-/** Throws RaftSimError E_FORMAT or E_FORMAT_TOO_NEW if `value` is no header of a trace that this reader knows. */
-export function requireTrace(value: unknown, source: string): void {
+/**
+ * Throws RaftSimError E_FORMAT or E_FORMAT_TOO_NEW unless `value` is a trace header of a supported
+ * version.
+ */
+function requireTrace(value: unknown, source: string): void {
   const format = fieldOf(value, 'format');
   if (format !== TRACE_FORMAT) {
     throw new RaftSimError('E_FORMAT', {
@@ -248,13 +253,12 @@ export function requireTrace(value: unknown, source: string): void {
   }
 }
 
-/** Upgrades the lines of older traces. It runs after the digests are checked, on parsed values. */
-
 /**
- * Returns an event line of format `version` in the current format. Version 1 has two forms, which
- * differ only in that the earlier one calls the `requestDropped` effect `proposalDropped`.
+ * Upgrades a parsed event line of format `version`, after its digest has been verified. Version 1
+ * has two forms, which differ only in that the earlier one calls the `requestDropped` effect
+ * `proposalDropped`.
  */
-export function migrateEvent(line: unknown, version: unknown): unknown {
+function migrateEvent(line: unknown, version: unknown): unknown {
   if (version !== 1 || !isRecord(line) || !Array.isArray(line['effects'])) return line;
   const effects = line['effects'].map((effect: unknown) =>
     Array.isArray(effect) && effect[0] === 'proposalDropped'

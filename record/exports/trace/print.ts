@@ -1,4 +1,4 @@
-/** Writes a trace as text, see docs/file-formats.md. */
+/** Serialises a trace; see docs/reference/formats.md. */
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { jsonText } from '../../../lib/errors.ts';
 import {
@@ -13,7 +13,7 @@ import {
 } from './trace.ts';
 import { SCALARS, type ServerState } from './server-state.ts';
 
-/** One JSON text a line, fields in a fixed order; what is empty is left out. */
+/** Returns one JSON text per line, with fields in a fixed order and empty ones omitted. */
 export function printTrace({ header, keyframes, events, violation, end }: Trace): string {
   const digest = new LineDigest();
   const lines: string[] = [];
@@ -69,7 +69,7 @@ function headerLine({
   };
 }
 
-/** The same value with the fields of each object in one order, whatever put them there. */
+/** Returns a copy in which the fields of every object are sorted. */
 function inOrder(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((item: unknown) => inOrder(item));

@@ -1,4 +1,7 @@
-/** The shape of the lines of a trace. Unknown fields are errors; what relates lines to one another is in trace-checks.ts. */
+/**
+ * The schemas of the lines of a trace. Unknown fields are errors. consistency.ts checks the
+ * relations between lines.
+ */
 import { z } from 'zod';
 import { UNWATCHED_WHY } from '../../../sim/check/unwatched.ts';
 import { MAX_TIME_US } from '../../../sim/schedule/time.ts';
@@ -38,7 +41,7 @@ const effect = z.custom<readonly [keyof typeof EFFECTS, ...(number | string)[]]>
       )
     );
   },
-  { error: `one of ${Object.keys(EFFECTS).join(', ')}, with what belongs to it` },
+  { error: `one of ${Object.keys(EFFECTS).join(', ')}, followed by its values` },
 );
 
 const FATES = ['sent', 'lost', 'cut', 'clogged', 'duplicated', 'held-back'] as const;

@@ -1,11 +1,11 @@
-/** What a trace says of a server: what its peer shows of itself, as plain data, and how one such state became another. */
+/** A server's view as a trace stores it, and the changes between two such states. */
 import type { LogEntry, PeerView, ProgressView } from '../../../contract/peer.ts';
 import { diff } from '../../diff.ts';
 import type { Touch } from '../../recorder/run-event.ts';
 import { shownBy, type Shown } from '../../server.ts';
 import { plainOf, type Plain } from '../format/plain.ts';
 
-/** Of a server that is down: as it was when it died. */
+/** For a server that is down, this is its state when it crashed. */
 export interface ServerState extends Omit<Shown, 'log' | 'progress'> {
   readonly node: number;
   readonly up: boolean;
@@ -14,14 +14,17 @@ export interface ServerState extends Omit<Shown, 'log' | 'progress'> {
   readonly snapshotTerm: number;
   /** Index, term and command of each entry, ascending. */
   readonly log: readonly (readonly [index: number, term: number, command: Plain])[];
-  /** A leader's book-keeping, by server. */
+  /** A leader's replication progress for each server. */
   readonly progress: readonly (readonly [node: number, matchIndex: number, nextIndex: number])[];
 }
 
-/** One leaf of a server's state before and after an event; null: it was not there. `log.6` is `[term, command]`. */
+/**
+ * A leaf of a server's state before and after an event, null where absent. `log.6` is `[term,
+ * command]`.
+ */
 export type StateChange = readonly [node: number, path: string, before: Plain, after: Plain];
 
-/** The leaves that are always there, in the order in which they are told. */
+/** The leaves that are always present, in the order in which they are written. */
 export const SCALARS = [
   'up',
   'incarnation',
@@ -55,7 +58,7 @@ export function serverStateOf(touch: Touch<unknown>): ServerState {
   };
 }
 
-/** What an event changed of one server: scalars first, then the log and the book-keeping, ascending. */
+/** Returns the changes to one server: scalars first, then log entries and progress, ascending. */
 export function changesBetween(before: Touch<unknown>, after: Touch<unknown>): StateChange[] {
   const { node } = after;
   const [old, now] = [scalarsOf(before), scalarsOf(after)];
@@ -67,7 +70,7 @@ export function changesBetween(before: Touch<unknown>, after: Touch<unknown>): S
   ]);
   const options = { depth: 2, compacted: true };
   for (const leaf of diff(listsIn(before.view), listsIn(after.view), options).leaves) {
-    // What else is told of logs is among the scalars.
+    // The other fields of the log are among the scalars.
     if (!/\d$/.test(leaf.path)) continue;
     const [from, to] = [plainLeaf(leaf.before), plainLeaf(leaf.after)];
     if (JSON.stringify(from) !== JSON.stringify(to)) changes.push([node, leaf.path, from, to]);
@@ -79,13 +82,13 @@ function listsIn({ log, progress }: PeerView): Pick<PeerView, 'log' | 'progress'
   return { log, progress: progress ?? [] };
 }
 
-/** The command of an entry; null: it is a no-op. */
+/** The command or configuration of an entry; null for a no-op. */
 function contentOf(entry: LogEntry): Plain {
   if (entry.kind === 'noop') return null;
   return plainOf(entry.kind === 'config' ? { config: entry.configuration } : entry.command);
 }
 
-/** `[term, command]` of an entry, `[match, next]` of what a leader believes of a server. */
+/** Encodes an entry as `[term, command]`, and a follower's progress as `[match, next]`. */
 function plainLeaf(leaf: unknown): Plain {
   const value = leaf as LogEntry | ProgressView | null | undefined;
   if (value === undefined || value === null) return null;

@@ -1,6 +1,7 @@
 /**
- * A trace: a recorded run as data that needs no code to be read, one JSON text a line (see docs/file-formats.md). All other
- * exports could be made from it.
+ * A trace is a recorded run as self-contained data, one JSON text per line (see
+ * docs/reference/formats.md). Reading it needs no peer code, and every other export can be derived
+ * from it.
  */
 import type { Unwatched } from '../../../sim/check/unwatched.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
@@ -12,27 +13,27 @@ import type { ServerState, StateChange } from './server-state.ts';
 
 export const TRACE_FORMAT = 'raft-sim/trace';
 export const TRACE_VERSION = 2;
-/** From one keyframe to the next. */
+/** The number of events between keyframes. */
 export const KEYFRAME_EVERY = 500;
 
 export interface TraceHeader {
   readonly engine: { readonly name: string; readonly version: string; readonly semantics: number };
   readonly peer: { readonly name: string };
   /**
-   * What decided the run. Of a walk it lacks the plan: what a walker chooses depends on its code, which draws the same plan
-   * from scenario and seed.
+   * The schedule of the run. For a walk it lacks the plan, which is code and is regenerated from
+   * the scenario and seed.
    */
   readonly schedule: Schedule;
   readonly isWalk: boolean;
-  /** The rules that did not watch the run, and why. */
+  /** The checks that did not run, and why. */
   readonly unwatched: readonly Unwatched[];
-  /** The number of the first event told. */
+  /** The number of the first stored event. */
   readonly from: number;
-  /** What servers sent as the run began, before event 0. */
+  /** The messages sent at start-up, before event 0. */
   readonly sent: readonly TraceSend[];
 }
 
-/** All servers at a position, so that a reader need not begin at the beginning. */
+/** The state of all servers at a position, so that a reader can start there. */
 export interface TraceKeyframe {
   readonly position: number;
   /** The rolling hash there. */
@@ -40,17 +41,17 @@ export interface TraceKeyframe {
   readonly servers: readonly ServerState[];
 }
 
-/** What a peer answered: a name and what goes with it, see {@link EFFECTS}. */
+/** An effect's name and its values; see {@link EFFECTS}. */
 export type TraceEffect = readonly [name: EffectName, ...values: (number | string)[]];
 
-/** The effects of the contract, and what stands behind the name of each. */
+/** The values that follow the name of each effect. */
 export const EFFECTS = {
   saveHardState: ['token', 'term', 'votedFor'],
   appendEntries: ['token', 'after', 'count'],
   saveSnapshot: ['token', 'index', 'term'],
-  /** `appended`: 1 if that much was appended, 0 if the blob was written anew. */
+  /** `appended` is 1 if `size` was appended, and 0 if the blob was replaced. */
   saveBlob: ['token', 'key', 'size', 'appended'],
-  /** Only those that wait for a write; when they leave they are among `sends`. */
+  /** Only messages that wait for a write. They also appear in `sends` when they are sent. */
   send: ['to', 'requires', 'says'],
   setTimer: ['timer', 'minUs', 'maxUs'],
   cancelTimer: ['timer'],
@@ -63,7 +64,7 @@ export const EFFECTS = {
 
 export type EffectName = keyof typeof EFFECTS;
 
-/** A message that left in an event. */
+/** A message sent in an event. */
 export interface TraceSend {
   readonly message: number;
   readonly from: number;
@@ -88,20 +89,20 @@ export interface TraceEvent {
   readonly name: EventName;
   readonly node: number;
   readonly from: number;
-  /** What arrived, by its number; -1: nothing did. */
+  /** The number of the message received, or -1. */
   readonly message: number;
   readonly what: string;
-  /** What arrived, whole; null: nothing did. */
+  /** The full message received, or null. */
   readonly body: Plain;
   readonly note: string | null;
   readonly asides: readonly string[];
   readonly crashes: readonly TraceCrash[];
-  /** Servers that have applied what a client waited for, and the command. */
+  /** The commands that a client was waiting for, with the server that applied each. */
   readonly answers: readonly (readonly [node: number, command: Plain])[];
   readonly effects: readonly TraceEffect[];
   readonly sends: readonly TraceSend[];
   readonly changes: readonly StateChange[];
-  /** The rolling hash behind it. */
+  /** The rolling hash after the event. */
   readonly hash: string;
 }
 
@@ -109,9 +110,9 @@ export interface TraceViolation extends Pick<
   Violation,
   'property' | 'kind' | 'statement' | 'source' | 'message'
 > {
-  /** The event that broke it; the number behind the last one if that was the run as a whole. */
+  /** The violating event, or the number of events for a liveness violation. */
   readonly at: number;
-  /** Who broke it; 0: nobody alone. */
+  /** The responsible server, or 0 if no single server is. */
   readonly node: number;
 }
 
@@ -125,36 +126,40 @@ export interface TraceEnd {
 
 export interface Trace {
   readonly header: TraceHeader;
-  /** By position; the first is that of the first event told. */
+  /** In order of position. The first precedes the first stored event. */
   readonly keyframes: readonly TraceKeyframe[];
   readonly events: readonly TraceEvent[];
   readonly violation: TraceViolation | null;
-  /** null: the trace stops before the end of the run, because a window was asked for or the file was cut off. */
+  /**
+   * Null if the trace stops before the end of the run, because it is a window or the file is
+   * truncated.
+   */
   readonly end: TraceEnd | null;
 }
 
-/**
- * A digest for each line of a file that covers all lines before it as well, so that a change anywhere shows at the line
- * where it was made. It tells mistakes and careless edits, not forgery: it is no cryptography. Integer arithmetic only.
- */
-
-/** Digests are so many hexadecimal digits. */
+/** The length of a digest, in hexadecimal digits. */
 export const DIGEST_LENGTH = 16;
 
+/**
+ * A chained digest: each line's digest also covers all earlier lines, so an edit shows at the line
+ * where it was made. It is not cryptographic, and detects accidents rather than forgery. It uses
+ * integer arithmetic only.
+ */
 export class LineDigest {
   private a = 0x811c9dc5 | 0;
   private b = 0x6c62272e;
 
-  /** Takes the next line in and returns the digest of all lines so far. */
+  /** Adds the next line and returns the digest of all lines so far. */
   next(line: string): string {
     let { a, b } = this;
     for (let i = 0; i < line.length; i++) {
       const unit = line.charCodeAt(i);
-      // Each step is a bijection of the lane: two lines that differ in one character never agree (FNV-1a, and its like).
+      // Each step is a bijection of its lane (FNV-1a and a variant), so two lines that differ in
+      // one character never collide.
       a = Math.imul(a ^ unit, 0x01000193);
       b = Math.imul((b << 5) ^ (b >>> 27) ^ unit, 0x85ebca6b);
     }
-    // A line end, so that text cannot wander from one line to the next.
+    // Hash the line end too, so that moving text between lines changes the digest.
     this.a = Math.imul(a ^ 0x0a, 0x01000193) ^ (b >>> 16);
     this.b = Math.imul(b ^ 0x0a, 0xc2b2ae35) ^ (a >>> 15);
     return hex(this.a) + hex(this.b);

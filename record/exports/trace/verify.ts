@@ -1,4 +1,4 @@
-/** Runs what a trace was recorded from once more and compares: the same code must take the same steps. */
+/** Verifies a trace by running its schedule again: the same code must take the same steps. */
 import type { Peer, PeerMessage } from '../../../contract/peer.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 import type { Drawn, Schedule } from '../../../sim/schedule/schedule.ts';
@@ -9,18 +9,18 @@ import { plainOf } from '../format/plain.ts';
 import type { Trace, TraceEvent, TraceHeader, TraceViolation } from './trace.ts';
 import { traceOf } from './from-recording.ts';
 
-/** Where a run parts from its trace. */
+/** Where a run diverges from its trace. */
 export interface TraceDifference {
-  /** The first event that is another; the number of events if only the outcome is. */
+  /** The first event that differs, or the number of events if only the result does. */
   readonly event: number;
-  /** The rolling hash behind it, or null if there is no such event. */
+  /** The rolling hash after that event, or null if there is no such event. */
   readonly recorded: string | null;
   readonly found: string | null;
 }
 
 /**
- * The schedule of a trace. `draw` is what draws runs in its scenario: the plan of a walk is not in the trace but follows
- * from the seed.
+ * Returns the schedule of a trace. The plan of a walk is not stored, so it is regenerated from the
+ * seed with `draw`, the generator of the trace's scenario.
  */
 export function scheduleOfTrace(
   { schedule, isWalk }: TraceHeader,
@@ -30,7 +30,11 @@ export function scheduleOfTrace(
   return { ...schedule, walk: draw(schedule.seed, schedule.config.peers).walk };
 }
 
-/** Null if a run of `schedule` with `peer` is the one of which `trace` tells, as far as it tells. */
+/**
+ * Runs `schedule` with `peer` and returns the first difference from `trace`, or null if the run
+ * matches everything that the trace covers. `schedule` is normally `trace.header.schedule`. If
+ * `trace.header.isWalk`, add the `walk` that the scenario draws for the same seed.
+ */
 export function verifyTrace<S, M extends PeerMessage>(
   trace: Trace,
   peer: Peer<S, M>,
@@ -40,7 +44,7 @@ export function verifyTrace<S, M extends PeerMessage>(
   return compareTrace(trace, new Recording(peer, schedule));
 }
 
-/** The same for a recording of the schedule. */
+/** Like {@link verifyTrace}, for a run that is already recorded. */
 export function compareTrace<S, M extends PeerMessage>(
   trace: Trace,
   recording: Recording<S, M>,
@@ -53,7 +57,7 @@ export function compareTrace<S, M extends PeerMessage>(
     return { event: Math.max(0, from - 1), recorded: before.hash, found: hashBefore ?? null };
   }
   const isInside = from === 0 || from < recording.length;
-  // What is not in the trace need not be made again.
+  // Convert only the events that the trace covers.
   const to = end === null ? Math.max(from, from + recorded.length - 1) : undefined;
   const again = isInside ? traceOf(recording, { from, to }) : null;
   const isOlder = trace.header.engine.semantics < ENGINE_SEMANTICS;
@@ -81,12 +85,12 @@ function withoutProse(violation: TraceViolation | null): object | null {
   return { at, property, kind, node };
 }
 
-/** What is compared of an older trace, in which wording and the layout of messages may differ. */
+/** The fields compared for an older trace, whose wording and message layout may differ. */
 function stepOf({ timeUs, name, node, message, changes, hash }: TraceEvent): object {
   return { timeUs, name, node, message, changes, hash };
 }
 
-/** Whatever the order of their fields. */
+/** Deep equality that ignores the order of fields. */
 function same(a: object | null, b: object | null): boolean {
   return JSON.stringify(plainOf(a)) === JSON.stringify(plainOf(b));
 }

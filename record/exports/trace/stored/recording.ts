@@ -243,8 +243,7 @@ function violationOf({ at: _at, node, ...described }: TraceViolation): Violation
 }
 
 /** Rebuilds the successive states of a server from a keyframe and the changes in a trace. */
-
-export class StoredServer {
+class StoredServer {
   private scalars: Omit<ServerState, 'log' | 'progress'>;
   private progress: readonly (ProgressView | null)[] = [];
   /** Every entry that each index has held, so that all views can share one log without copies. */
@@ -305,15 +304,14 @@ function isConfiguration(value: unknown): value is Configuration {
   return ['voters', 'learners', 'outgoing'].every((name) => Array.isArray(fieldOf(value, name)));
 }
 
-/** Rebuilds the messages of a trace, and links each to the effect that asked for it. */
-
 interface Waiting {
   readonly event: TraceEvent;
   readonly to: number;
   readonly message: PeerMessage;
 }
 
-export class StoredMessages {
+/** Rebuilds the messages of a trace, and links each to the effect that requested it. */
+class StoredMessages {
   private readonly known: (RunMessage | undefined)[] = [];
   private readonly descriptions = new Map<PeerMessage, string>();
   private readonly requested = new Set<PeerMessage>();
@@ -400,8 +398,7 @@ const UNKNOWN: TraceSend = {
 };
 
 /** Rebuilds the faults, crashes and client requests of an event, which a trace stores as text. */
-
-export class StoredAsides {
+class StoredAsides {
   private readonly scheduled: ReadonlyMap<string, Fault>;
   private readonly active: Fault[] = [];
 
