@@ -108,14 +108,14 @@ export function branchOff<S, M extends PeerMessage>(
   const isHealed = violation === null || violation.kind === 'liveness';
   const heals = turn.kind === 'heal' || (heal >= taken && isHealed);
   const rest = decisions.slice(taken, heals ? heal : undefined);
-  const turned = [...decisions.slice(0, taken), ...take(recording, position, turn, rest)];
+  const changed = [...decisions.slice(0, taken), ...applyChange(recording, position, turn, rest)];
   const config = takingTime(schedule.config);
-  const whole = withDecisions({ ...schedule, config }, turned, heals);
+  const whole = withDecisions({ ...schedule, config }, changed, heals);
   const { applied, inapplicable } = decisionsOf(runToEnd(peer, whole))!;
   return { schedule: withDecisions(whole, applied, heals), inapplicable };
 }
 
-function take<S, M extends PeerMessage>(
+function applyChange<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   position: number,
   turn: WhatIf,

@@ -71,15 +71,15 @@ export function timelineOf<S, M extends PeerMessage>(recording: Recording<S, M>)
 }
 
 /** A server as plain data. */
-export interface ServerLook extends Omit<Shown, 'log' | 'progress'> {
+export interface ServerSummary extends Omit<Shown, 'log' | 'progress'> {
   readonly server: string;
   /** If false, the other fields are the state that the server lost. */
   readonly up: boolean;
-  readonly log: LogLook;
+  readonly log: LogSummary;
   readonly progress: readonly (ProgressView | null)[] | null;
 }
 
-interface LogLook extends Omit<LogView, 'entryAt'> {
+interface LogSummary extends Omit<LogView, 'entryAt'> {
   /** The newest entries, such as `6/3 c1.7`: index, term, command. */
   readonly newest: readonly string[];
 }
@@ -89,14 +89,14 @@ export function lookAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   peer: PeerId,
   position: number,
-): ServerLook {
+): ServerSummary {
   const { up, view } = recording.touchAt(peer, position);
   const { log, progress, ...shown } = shownBy(view);
   return {
     server: `n${peer}`,
     up,
     ...shown,
-    log: logLook(log),
+    log: summariseLog(log),
     progress: progress?.map((each) => each && pick(each)) ?? null,
   };
 }
@@ -105,7 +105,7 @@ function pick({ matchIndex, nextIndex }: ProgressView): ProgressView {
   return { matchIndex, nextIndex };
 }
 
-function logLook(log: PeerView['log']): LogLook {
+function summariseLog(log: PeerView['log']): LogSummary {
   const { snapshotIndex, snapshotTerm, lastIndex, lastTerm } = log;
   const newest: string[] = [];
   for (

@@ -58,7 +58,7 @@ export function pendingAt<S, M extends PeerMessage>(
       const turn: WhatIf = { kind: 'choose', decisions: [decision] };
       return { turn, text: describeDecision(decision), message: -1, happensIn, dueUs: null };
     }),
-    ...worldAt(recording, upcoming, refusal(world, { do: 'heal' }) === null),
+    ...globalEventsAt(recording, upcoming, refusal(world, { do: 'heal' }) === null),
   ];
   const soon = (each: Pending): number => (each.happensIn < 0 ? Infinity : each.happensIn);
   return all
@@ -100,24 +100,24 @@ function arrivalAt<S, M extends PeerMessage>(
   const { says, from, to, fate, number, arrivals } = message;
   const past = countBelow(arrivals, position);
   const next = arrivals[past] ?? -1;
-  const isHeard = next >= 0 && events[next]!.discarded === null;
+  const isDelivered = next >= 0 && events[next]!.discarded === null;
   const text = `n${to} ${describeReceipt(`m${number} ${says}`, from)}`;
   const isMeant = message.incarnation === ANY_INCARNATION || message.incarnation === incarnation;
   if (!up || !isMeant) {
-    if (next < 0 || isHeard) return [];
+    if (next < 0 || isDelivered) return [];
     const turn: WhatIf = { kind: 'choose', decisions: [] };
     const why = up ? 'it answers an earlier incarnation' : `n${to} is down`;
     return [{ turn, text: `${text}, but ${why}`, message: number, happensIn: next, dueUs: null }];
   }
   const again = arrivals.slice(0, past).some((at) => events[at]!.discarded === null);
-  if (again && !isHeard) return [];
+  if (again && !isDelivered) return [];
   const remark = fate === 'lost' || fate === 'cut' || fate === 'held-back' ? ` [${fate}]` : '';
   return [
     {
       turn: { kind: 'choose', decisions: [arrival(message, again)] },
       text: `${text}${again ? ' again' : remark}`,
       message: number,
-      happensIn: isHeard ? next : -1,
+      happensIn: isDelivered ? next : -1,
       dueUs: null,
     },
   ];
@@ -159,12 +159,12 @@ function dueUsOf<S, M extends PeerMessage>({ timers }: Node<S, M>, timer: string
  * Returns the events that belong to no server: this run's next fault, its next client turn without
  * effect, and the end of the faults.
  */
-function worldAt<S, M extends PeerMessage>(
+function globalEventsAt<S, M extends PeerMessage>(
   { events }: Recording<S, M>,
   upcoming: Upcoming,
   heals: boolean,
 ): Pending[] {
-  const inVain = (['fault', 'client'] as const).flatMap((name) => {
+  const withoutEffect = (['fault', 'client'] as const).flatMap((name) => {
     const happensIn = upcoming.get(name);
     if (happensIn === undefined) return [];
     const [note] = events[happensIn]!.notes;
@@ -172,10 +172,10 @@ function worldAt<S, M extends PeerMessage>(
     const turn: WhatIf = { kind: 'choose', decisions: [] };
     return [{ turn, text, message: -1, happensIn, dueUs: null }];
   });
-  if (!heals) return inVain;
+  if (!heals) return withoutEffect;
   const happensIn = upcoming.get('heal') ?? -1;
   const heal = { turn: { kind: 'heal' }, text: 'the faults stop', message: -1 } as const;
-  return [...inVain, { ...heal, happensIn, dueUs: null }];
+  return [...withoutEffect, { ...heal, happensIn, dueUs: null }];
 }
 
 /**
@@ -192,7 +192,7 @@ function upcomingFrom<S, M extends PeerMessage>(
   const crashed = new Set<PeerId>();
   for (let number = position; number < events.length; number++) {
     const event = events[number]!;
-    const key = nameOf(event);
+    const key = decisionKey(event);
     if (key !== null && !crashed.has(event.node) && !upcoming.has(key)) upcoming.set(key, number);
     for (const { node } of event.crashes) crashed.add(node);
   }
@@ -200,7 +200,7 @@ function upcomingFrom<S, M extends PeerMessage>(
 }
 
 /** Returns the decision key of an event, or null for deliveries and other events without one. */
-function nameOf({ name, node, what, happened }: RunEvent): string | null {
+function decisionKey({ name, node, what, happened }: RunEvent): string | null {
   switch (name) {
     case 'disconnect': {
       const [one, other] = endsOf(happened);

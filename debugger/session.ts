@@ -264,7 +264,10 @@ export class Session<S = unknown, M extends PeerMessage = PeerMessage> {
 }
 
 /** Names a position by the event that comes next: `before #812`, or `at the end`. */
-export function describePosition({ length }: { readonly length: number }, position: number): string {
+export function describePosition(
+  { length }: { readonly length: number },
+  position: number,
+): string {
   return position < length ? `before #${position}` : 'at the end';
 }
 /** Whether event `number` changes a server's role; being down counts as a role. */

@@ -52,8 +52,8 @@ export function align(a: Recording, b: Recording, areAlike = haveSameOutcome): A
   const [left, right] = [twinOf(a), twinOf(b)];
   const { rows, first } = match(left, right, areAlike);
   const inRuns = (row: Row): Row => ({
-    a: eventBehind(a, left, row.a),
-    b: eventBehind(b, right, row.b),
+    a: eventForTwin(a, left, row.a),
+    b: eventForTwin(b, right, row.b),
     same: row.same,
   });
   return { rows: rows.map(inRuns), first };
@@ -65,7 +65,7 @@ function haveSameOutcome(a: Recording, x: number, b: Recording, y: number): bool
 
 function match(a: Recording, b: Recording, areAlike: typeof haveSameOutcome): Alignment {
   const numbering = new Map<string, number>();
-  const [left, right] = [namesIn(a, numbering), namesIn(b, numbering)];
+  const [left, right] = [identifyEvents(a, numbering), identifyEvents(b, numbering)];
   const onlyRight = [...right].filter(([name]) => !left.has(name)).map(([, { event }]) => event);
   const rows: Row[] = [];
   let next = 0;
@@ -103,10 +103,10 @@ export function differencesOf(
   most = 20,
 ): readonly Difference[] {
   argumentsOf('differencesOf').recording('a', a).recording('b', b);
-  return diff(outcomeOf(a, x), outcomeOf(b, y), { most }).leaves;
+  return diff(comparableOutcome(a, x), comparableOutcome(b, y), { most }).leaves;
 }
 
-function outcomeOf(recording: Recording, number: number): object {
+function comparableOutcome(recording: Recording, number: number): object {
   const { node, effects } = recording.events[number]!;
   const view = node === NONE ? null : recording.viewAt(node, number + 1);
   const sends = effects.filter((effect) => effect.type === 'send');
@@ -138,7 +138,7 @@ function withoutState(effect: RunEvent['effects'][number]): object {
 }
 
 /** An event, and the id of the previous event at its server. */
-interface Named {
+interface IdentifiedEvent {
   readonly event: number;
   readonly follows: number | undefined;
 }
@@ -147,8 +147,11 @@ interface Named {
  * Returns the events by causal id, in order. Runs that share `numbering` give corresponding events
  * the same id.
  */
-function namesIn({ events }: Recording, numbering: Map<string, number>): Map<number, Named> {
-  const named = new Map<number, Named>();
+function identifyEvents(
+  { events }: Recording,
+  numbering: Map<string, number>,
+): Map<number, IdentifiedEvent> {
+  const named = new Map<number, IdentifiedEvent>();
   const byEvent = new Map<number, number>();
   const newest = new Map<number, number>();
   const counts = new Map<string, number>();
@@ -195,7 +198,7 @@ export function twinOf(run: Recording): Recording {
 }
 
 /** Returns the event of `run` that contains event `number` of its `twin`, or -1 for -1. */
-function eventBehind(run: Recording, twin: Recording, number: number): number {
+function eventForTwin(run: Recording, twin: Recording, number: number): number {
   if (twin === run || number < 0) return number;
   return run.positionAfter(twin.decidedAt(number + 1)) - 1;
 }

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { runSchedule } from '../sim/run.ts';
 import { clocksOf, type CausalStep } from './causality.ts';
-import { recordRun } from './counterexample/record.ts';
-import { settle } from './counterexample/settle.ts';
+import { recordSteps } from './counterexample/record.ts';
+import { normalise } from './counterexample/settle.ts';
 import { decided, deliver, drawn, timeout, TWO_VOTES } from './counterexample/testing.ts';
 import { withoutUnrelated, findWitnesses } from './counterexample/witnesses.ts';
 import { leading } from '../test/tier.ts';
@@ -67,7 +67,7 @@ describe('the causal past', () => {
   test('of a run follows its messages', () => {
     const { peer } = scenarioNamed('canary')!;
     const stray = [timeout(3), ...TWO_VOTES];
-    const record = recordRun(peer, settle(peer, decided(stray)));
+    const record = recordSteps(peer, normalise(peer, decided(stray)));
     expect(record.steps.map(({ cause }) => cause)).toEqual([-1, -1, -1, 2]);
     expect(withoutUnrelated(peer, decided(stray))!.decisions).toEqual(
       record.settled.decisions.slice(1),
@@ -80,7 +80,7 @@ describe('the causal past', () => {
     const { peer } = scenarioNamed('calm')!;
     const vote = deliver('RequestVote', 1, 2);
     const decisions = [timeout(1), timeout(3), vote, { ...vote, again: true as const }];
-    const { steps, messages } = recordRun(peer, settle(peer, decided(decisions)));
+    const { steps, messages } = recordSteps(peer, normalise(peer, decided(decisions)));
     expect(steps.map(({ cause }) => cause)).toEqual([-1, -1, 0, 0]);
     expect(messages.find(({ to, from }) => from === 1 && to === 2)!.arrivedIn).toEqual([2, 3]);
   });
@@ -99,10 +99,10 @@ describe('the causal past', () => {
     const scenario = scenarioNamed(name)!;
     let left = 0;
     for (const seed of seeds) {
-      const settled = settle(scenario.peer, drawn(scenario, seed));
+      const settled = normalise(scenario.peer, drawn(scenario, seed));
       const { violation, schedule, decisions } = settled;
       expect(violation).not.toBeNull();
-      const { roots } = findWitnesses(recordRun(scenario.peer, settled));
+      const { roots } = findWitnesses(recordSteps(scenario.peer, settled));
       const cut = withoutUnrelated(scenario.peer, schedule);
       if (cut === null || roots === null) continue;
       left += decisions.length - cut.decisions!.length;

@@ -110,12 +110,12 @@ export function changesOf<S, M extends PeerMessage>(
   number: number,
 ): Change[] {
   const { touches, node, effects } = recording.events[number]!;
-  const became = touches.flatMap((touch) =>
-    standingChanges(touch.node, recording.touchAt(touch.node, number), touch),
+  const stateChanges = touches.flatMap((touch) =>
+    statusChanges(touch.node, recording.touchAt(touch.node, number), touch),
   );
-  if (node === NONE) return became;
+  if (node === NONE) return stateChanges;
   const lastIndex = recording.viewAt(node, number)?.log.lastIndex ?? 0;
-  return [...became, ...unsaid(became, effectChanges(node, lastIndex, effects))];
+  return [...stateChanges, ...dropRedundant(stateChanges, effectChanges(node, lastIndex, effects))];
 }
 
 /**
@@ -133,27 +133,30 @@ export function hasChange<S, M extends PeerMessage>(
     return writes && changesOf(recording, number).some((each) => each.code === code);
   }
   return touches.some((touch) =>
-    standingChanges(touch.node, recording.touchAt(touch.node, number), touch).some(
+    statusChanges(touch.node, recording.touchAt(touch.node, number), touch).some(
       (each) => each.code === code,
     ),
   );
 }
 
 /** Drops the `applies` effects of a step that commits, since they would repeat the same range. */
-export function unsaid(became: readonly Change[], did: readonly Change[]): readonly Change[] {
-  const commits = became.some(({ code }) => code === 'commits');
-  return commits ? did.filter(({ code }) => code !== 'applies') : did;
+export function dropRedundant(
+  stateChanges: readonly Change[],
+  effectList: readonly Change[],
+): readonly Change[] {
+  const commits = stateChanges.some(({ code }) => code === 'commits');
+  return commits ? effectList.filter(({ code }) => code !== 'applies') : effectList;
 }
 
 /** The part of a server's state that is compared. */
-export interface Standing {
+export interface ServerStatus {
   readonly up: boolean;
   readonly incarnation: number;
   readonly view: Pick<PeerView, 'role' | 'term' | 'votedFor' | 'commitIndex' | 'configuration'>;
 }
 
 /** Returns the state changes of server `node`, most important first. */
-export function standingChanges(node: PeerId, before: Standing, after: Standing): Change[] {
+export function statusChanges(node: PeerId, before: ServerStatus, after: ServerStatus): Change[] {
   if (!after.up) return [{ code: 'crashed', node }];
   const { role, term, votedFor, commitIndex, configuration } = after.view;
   if (after.incarnation !== before.incarnation)

@@ -26,10 +26,10 @@ export interface Parting {
 }
 
 /** Later outputs are not kept: runs that diverge do so early, and each output retains a state. */
-const MOST_ANSWERS = 50_000;
+const MAX_OUTPUTS = 50_000;
 
 /** One step of a server and its output. */
-interface Answer {
+interface StepOutput {
   readonly event: number;
   readonly timeUs: Us;
   readonly server: PeerId;
@@ -44,7 +44,7 @@ interface Answer {
  * the simulation before it runs.
  */
 export class AnswerLog<M extends PeerMessage = PeerMessage> implements Observer<M> {
-  readonly answers: Answer[] = [];
+  readonly answers: StepOutput[] = [];
   private world: { readonly nowUs: Us; readonly position: number } = { nowUs: 0, position: 0 };
 
   attach(world: { readonly nowUs: Us; readonly position: number }): void {
@@ -71,8 +71,8 @@ export class AnswerLog<M extends PeerMessage = PeerMessage> implements Observer<
 
   onEvent(): void {}
 
-  private add(answer: Omit<Answer, 'event' | 'timeUs'>): void {
-    if (this.answers.length >= MOST_ANSWERS) return;
+  private add(answer: Omit<StepOutput, 'event' | 'timeUs'>): void {
+    if (this.answers.length >= MAX_OUTPUTS) return;
     const { position: event, nowUs: timeUs } = this.world;
     this.answers.push({ event, timeUs, ...answer });
   }
@@ -86,19 +86,19 @@ export function partingOf(first: AnswerLog, second: AnswerLog): Parting | null {
     if (either === undefined) return null;
     // An output is missing if the peer threw.
     const found =
-      a && b ? differenceOf(a, b) : { path: 'effects', before: a?.effects, after: b?.effects };
+      a && b ? compareOutputs(a, b) : { path: 'effects', before: a?.effects, after: b?.effects };
     if (found === null) continue;
     const { event, server, input } = either;
     const { path: field, before, after } = found;
-    return { event, server, input, field, first: wordsOf(before), second: wordsOf(after) };
+    return { event, server, input, field, first: formatValue(before), second: formatValue(after) };
   }
 }
 
-function wordsOf(value: unknown): string | null {
+function formatValue(value: unknown): string | null {
   return value === undefined ? null : textOf(value);
 }
 
-function differenceOf(a: Answer, b: Answer): Difference | null {
+function compareOutputs(a: StepOutput, b: StepOutput): Difference | null {
   // Only servers that act between events, as in the lab, can differ in time.
   for (const path of ['timeUs', 'server', 'input'] as const) {
     if (a[path] !== b[path]) return { path, before: a[path], after: b[path] };

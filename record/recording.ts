@@ -22,7 +22,7 @@ import { simulate } from '../sim/simulate.ts';
 import type { RunEvent, Touch, RunMessage, Aside } from './recorder/run-event.ts';
 import { Keeper } from './recorder/run-recorder.ts';
 import { TimeTravel } from './recorder/time-travel.ts';
-import { Portraits } from './state-copies.ts';
+import { StateCopies } from './state-copies.ts';
 
 export interface RecordingOptions<S = unknown, M extends PeerMessage = PeerMessage> {
   /**
@@ -56,8 +56,8 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   private readonly travel: TimeTravel<S, M> | null;
   private known: {
     histories?: readonly ServerHistory<S>[];
-    decided?: DecidedRun;
-    portraits?: Portraits<unknown, M>;
+    decided?: RunDecisions;
+    portraits?: StateCopies<unknown, M>;
   } = {};
 
   /**
@@ -71,7 +71,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   ) {
     const schedule = scheduleOf(givenSchedule, 'Recording');
     const peer = completePeer(given);
-    const { keeper, result, travel } = run ?? keptRun(peer, schedule, strict);
+    const { keeper, result, travel } = run ?? executeAndRecord(peer, schedule, strict);
     this.peer = peer;
     this.schedule = schedule;
     this.size = keeper.beginning.length - 1;
@@ -125,8 +125,8 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     return countBelow(this.decided.counts, count);
   }
 
-  private get decided(): DecidedRun {
-    return (this.known.decided ??= decidedRunOf(this.peer, this.events, this.keeper));
+  private get decided(): RunDecisions {
+    return (this.known.decided ??= convertToDecisions(this.peer, this.events, this.keeper));
   }
 
   /**
@@ -143,7 +143,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   }
 
   private get histories(): readonly ServerHistory<S>[] {
-    return (this.known.histories ??= historiesOf(this.keeper.beginning, this.events));
+    return (this.known.histories ??= buildHistories(this.keeper.beginning, this.events));
   }
 
   /** Server `node` at `position`. */
@@ -163,7 +163,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
    */
   ownStateIn({ state }: Touch<S>): unknown {
     if (!(state instanceof Memento)) return state;
-    return (this.known.portraits ??= new Portraits<unknown, M>(this.peer)).of(state);
+    return (this.known.portraits ??= new StateCopies<unknown, M>(this.peer)).of(state);
   }
 
   /**
@@ -179,7 +179,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
    * unless {@link canResume}.
    */
   worldAt(position: number): Simulation<S, M> {
-    return this.way.at(position);
+    return this.timeTravel.at(position);
   }
 
   /**
@@ -187,10 +187,10 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
    * {@link worldAt}.
    */
   get checkpoints(): readonly number[] {
-    return this.way.starts;
+    return this.timeTravel.starts;
   }
 
-  private get way(): TimeTravel<S, M> {
+  private get timeTravel(): TimeTravel<S, M> {
     if (this.travel !== null) return this.travel;
     throw new RaftSimError('E_USAGE', {
       source: this.schedule.scenario,
@@ -201,7 +201,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   }
 }
 
-function keptRun<S, M extends PeerMessage>(
+function executeAndRecord<S, M extends PeerMessage>(
   peer: CompletePeer<S, M>,
   schedule: Schedule,
   strict: boolean,
@@ -231,7 +231,7 @@ export interface ServerHistory<S> {
  * Returns the history of each server by id, starting from the states in `beginning`. Slot 0 holds
  * the events that belong to no server.
  */
-function historiesOf<S, M extends PeerMessage>(
+function buildHistories<S, M extends PeerMessage>(
   beginning: readonly Touch<S>[],
   events: readonly RunEvent<S, M>[],
 ): readonly ServerHistory<S>[] {
@@ -249,7 +249,7 @@ function historiesOf<S, M extends PeerMessage>(
   return histories;
 }
 
-export interface DecidedRun {
+export interface RunDecisions {
   readonly decisions: readonly Decision[];
   /** For each event, the number of decisions taken before it. */
   readonly counts: readonly number[];
@@ -258,15 +258,15 @@ export interface DecidedRun {
 }
 
 /** Converts a recorded run to decisions, so that other schedules can branch off from it. */
-function decidedRunOf<S, M extends PeerMessage>(
+function convertToDecisions<S, M extends PeerMessage>(
   peer: Described<M>,
   events: readonly RunEvent<S, M>[],
   source: RecorderSource,
-): DecidedRun {
+): RunDecisions {
   const recorder = new DecisionRecorder<M>(peer);
   recorder.attach(source);
   const counts: number[] = [];
-  const tell = (asides: readonly Aside[]): void => {
+  const replayAsides = (asides: readonly Aside[]): void => {
     for (const aside of asides) {
       if (aside.kind === 'crash') {
         const { node, survival, cause } = aside.crash;
@@ -280,7 +280,7 @@ function decidedRunOf<S, M extends PeerMessage>(
   for (const { number, happened, arrived, discarded, asides } of events) {
     counts.push(recorder.decisions.length);
     if (arrived !== null) recorder.named(arrived.number, arrived);
-    tell(asides);
+    replayAsides(asides);
     recorder.onEvent({ number, event: happened, discarded });
   }
   return { decisions: recorder.decisions, counts, beforeHeal: recorder.beforeHeal };

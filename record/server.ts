@@ -67,7 +67,7 @@ export function serverAt<S, M extends PeerMessage>(
     .recording('recording', recording)
     .number('node', node)
     .number('position', position);
-  const server = glimpseAt(recording, node, position);
+  const server = borrowServerAt(recording, node, position);
   const { disk } = server;
   if (disk === undefined) return server;
   // Copy the log, because the simulator's own changes as the run moves.
@@ -81,12 +81,12 @@ export function serverAt<S, M extends PeerMessage>(
  * Like {@link serverAt} without the copy, so it is valid only until the run moves to another
  * position.
  */
-function glimpseAt<S, M extends PeerMessage>(
+function borrowServerAt<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   node: PeerId,
   position: number,
 ): Server {
-  const { up, state, ...kept } = keptOf(recording, recording.touchAt(node, position));
+  const { up, state, ...kept } = recordedFields(recording, recording.touchAt(node, position));
   const hidden = state === undefined ? {} : { state };
   if (!recording.canResume) return { up, ...kept, ...hidden };
   const { paused, ...around } = surroundingsOf(recording, recording.worldAt(position).nodes[node]!);
@@ -110,9 +110,9 @@ export function placeAt<S, M extends PeerMessage>(
     .number('node', node)
     .number('position', position);
   const [first, ...rest] = path;
-  if (first === undefined) return glimpseAt(recording, node, position);
+  if (first === undefined) return borrowServerAt(recording, node, position);
   if (first === 'state' && rest.length === 0) {
-    return keptOf(recording, recording.touchAt(node, position)).state;
+    return recordedFields(recording, recording.touchAt(node, position)).state;
   }
   return valueAt(partAt(recording, node, position, first), rest);
 }
@@ -140,18 +140,18 @@ function partAt<S, M extends PeerMessage>(
   }
   const touch = recording.touchAt(node, position);
   if (name === 'state') return touch.up ? recording.ownStateIn(touch) : undefined;
-  return valueAt(keptOf(recording, touch), [name]);
+  return valueAt(recordedFields(recording, touch), [name]);
 }
 
 /** The recorded fields of a server, which exclude its surroundings. */
-function keptOf<S, M extends PeerMessage>(
+function recordedFields<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   touch: Touch<S>,
 ): Partial<Shown> & Pick<Server, 'up' | 'incarnation' | 'state'> {
   const { up, incarnation, view } = touch;
   if (!up) return { up, incarnation };
   const state = recording.ownStateIn(touch);
-  return { up, incarnation, ...shownBy(view), state: hiddenIn({ state, view }) };
+  return { up, incarnation, ...shownBy(view), state: privateFields({ state, view }) };
 }
 
 /** Returns the changes that event `number` made, for each server that it changed. */
@@ -164,7 +164,7 @@ export function changesIn<S, M extends PeerMessage>(
   return ids
     .map((node, i) => ({
       node,
-      changes: textDiff(before[i], glimpseAt(recording, node, number + 1), {
+      changes: textDiff(before[i], borrowServerAt(recording, node, number + 1), {
         skips: isServiceState,
       }),
     }))
@@ -232,7 +232,7 @@ export interface StateShown {
 }
 
 /** Returns the fields of a state that its view does not show. */
-function hiddenIn(shown: StateShown): Readonly<Record<string, unknown>> {
+function privateFields(shown: StateShown): Readonly<Record<string, unknown>> {
   const { state } = shown;
   if (typeof state !== 'object' || state === null) return { value: state };
   return Object.fromEntries(Object.entries(state).filter(([name]) => !isShown(shown, name)));

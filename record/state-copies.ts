@@ -14,13 +14,13 @@ import { isEntry, isLog } from '../sim/node/values.ts';
  * One step back is usually followed by more, so this many states up to the requested one are
  * copied.
  */
-const ON_THE_WAY = 32;
+const BATCH_SIZE = 32;
 /** The cache size, which is enough for one such batch per server. */
-const MOST = 512;
+const MAX_CACHED = 512;
 /** Longer byte arrays are raw memory, and only their size is shown. */
-const MOST_BYTES = 256;
+const MAX_BYTES = 256;
 
-export class Portraits<S, M extends PeerMessage> {
+export class StateCopies<S, M extends PeerMessage> {
   private readonly peer: RememberedPeer<S, M>;
   /** The cache, oldest first. */
   private readonly known = new Map<Moment<M>, unknown>();
@@ -31,24 +31,24 @@ export class Portraits<S, M extends PeerMessage> {
 
   of({ moment, view }: Memento<S, M>): unknown {
     if (!this.known.has(moment)) {
-      const way = [moment];
+      const batch = [moment];
       // When stepping forwards, the previous moment is already cached.
       for (let at = moment.before; at !== null && !this.known.has(at); at = at.before) {
-        if (way.push(at) === ON_THE_WAY) break;
+        if (batch.push(at) === BATCH_SIZE) break;
       }
-      for (const each of way.toReversed())
-        this.keep(each, copyOf(this.peer.stateAt(each), new Map()));
+      for (const each of batch.toReversed())
+        this.keep(each, deepCopy(this.peer.stateAt(each), new Map()));
     }
-    const portrait = this.known.get(moment);
-    const { log } = portrait as { readonly log?: unknown };
+    const copy = this.known.get(moment);
+    const { log } = copy as { readonly log?: unknown };
     // Reuse the view's log if it is equal, so that it is not shown twice; see `isShown`.
     const isShown = log instanceof CapturedLog && CapturedLog.of(log, view.log) === view.log;
-    return isShown ? { ...(portrait as object), log: view.log } : portrait;
+    return isShown ? { ...(copy as object), log: view.log } : copy;
   }
 
-  private keep(moment: Moment<M>, portrait: unknown): void {
-    this.known.set(moment, portrait);
-    if (this.known.size <= MOST) return;
+  private keep(moment: Moment<M>, copy: unknown): void {
+    this.known.set(moment, copy);
+    if (this.known.size <= MAX_CACHED) return;
     for (const oldest of this.known.keys()) {
       this.known.delete(oldest);
       return;
@@ -60,7 +60,7 @@ export class Portraits<S, M extends PeerMessage> {
  * Copies a value without functions or prototypes. `copies` maps the objects copied so far, to
  * preserve sharing and cycles.
  */
-function copyOf(value: unknown, copies: Map<object, unknown>): unknown {
+function deepCopy(value: unknown, copies: Map<object, unknown>): unknown {
   if (typeof value !== 'object' || value === null || isEntry(value)) return value;
   const known = copies.get(value);
   if (known !== undefined) return known;
@@ -71,27 +71,27 @@ function copyOf(value: unknown, copies: Map<object, unknown>): unknown {
   if (isLog(value)) return add(CapturedLog.of(value, null));
   if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
     const { byteLength } = value;
-    if (byteLength > MOST_BYTES || !(value instanceof Uint8Array)) return `${byteLength} bytes`;
+    if (byteLength > MAX_BYTES || !(value instanceof Uint8Array)) return `${byteLength} bytes`;
     return add(value.slice());
   }
   if (Array.isArray(value)) {
     const copy: unknown[] = add([]);
-    for (const item of value) copy.push(copyOf(item, copies));
+    for (const item of value) copy.push(deepCopy(item, copies));
     return copy;
   }
   if (value instanceof Map) {
     const copy = add(new Map<unknown, unknown>());
-    for (const [key, item] of value) copy.set(copyOf(key, copies), copyOf(item, copies));
+    for (const [key, item] of value) copy.set(deepCopy(key, copies), deepCopy(item, copies));
     return copy;
   }
   if (value instanceof Set) {
     const copy = add(new Set<unknown>());
-    for (const item of value) copy.add(copyOf(item, copies));
+    for (const item of value) copy.add(deepCopy(item, copies));
     return copy;
   }
   const copy: Record<string, unknown> = add({});
   for (const [name, child] of Object.entries(value)) {
-    if (typeof child !== 'function') copy[name] = copyOf(child, copies);
+    if (typeof child !== 'function') copy[name] = deepCopy(child, copies);
   }
   return copy;
 }

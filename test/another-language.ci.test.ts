@@ -4,7 +4,7 @@
  */
 import { beforeAll, describe, expect, test } from '@jest/globals';
 // Must be imported before the words that it replaces.
-import { abroad, foreign, letPeerSpeak, letSpeak } from './another-language.ts';
+import { whileScrambled, scramble, scramblePeer, scrambleProperty } from './another-language.ts';
 import type { Peer } from '../contract/peer.ts';
 import { diagramShapes } from '../explorer/app/diagram/diagram-shapes.ts';
 import { overviewShapes } from '../explorer/app/diagram/overview-shapes.ts';
@@ -15,8 +15,8 @@ import { faultsOf } from '../record/fault-intervals.ts';
 import { Recording } from '../record/recording.ts';
 import { printMermaidRun } from '../record/exports/mermaid.ts';
 import { findNecessity } from '../record/counterexample/necessity.ts';
-import { recordRun } from '../record/counterexample/record.ts';
-import { settle } from '../record/counterexample/settle.ts';
+import { recordSteps } from '../record/counterexample/record.ts';
+import { normalise } from '../record/counterexample/settle.ts';
 import { tellStory } from '../record/counterexample/counterexample.ts';
 import { pastOfViolation, findWitnesses } from '../record/counterexample/witnesses.ts';
 import { describeNote } from '../record/format/notes.ts';
@@ -65,12 +65,12 @@ const sizeFor = (bug: string): number => PLANTED_BUGS.find(({ name }) => name ==
 
 const quietPeerOf = (bug: string): Peer => scenarioNamed(`bug-${bug}`)!.peer;
 
-const peerOf = (bug: string): Peer => letPeerSpeak(quietPeerOf(bug));
+const peerOf = (bug: string): Peer => scramblePeer(quietPeerOf(bug));
 
 /** All findings about a failing run, without the sentences. */
 function findings(peer: Peer, schedule: Schedule) {
   const { violation } = runSchedule(peer, schedule);
-  const record = recordRun(peer, settle(peer, schedule));
+  const record = recordSteps(peer, normalise(peer, schedule));
   const { roots } = findWitnesses(record);
   const { steps, references, past } = tellStory(peer, schedule);
   return {
@@ -86,7 +86,8 @@ function findings(peer: Peer, schedule: Schedule) {
 }
 
 beforeAll(() => {
-  for (const property of [...allInvariants, peerContract, livenessAfterHeal]) letSpeak(property);
+  for (const property of [...allInvariants, peerContract, livenessAfterHeal])
+    scrambleProperty(property);
 });
 
 /** The page's drawing of a run, without the texts of its labels. */
@@ -114,7 +115,7 @@ describe('in another language', () => {
       const schedule = scheduleOf(bug, strategy, low);
       const found = findings(peer, schedule);
       expect(found.property).toBe(property);
-      expect(abroad(() => findings(peer, schedule))).toEqual(found);
+      expect(whileScrambled(() => findings(peer, schedule))).toEqual(found);
     },
   );
 
@@ -125,9 +126,9 @@ describe('in another language', () => {
       return [header.violation!.message, ...steps.map(({ what }) => what)];
     };
     const words = told();
-    abroad(told).forEach((each, i) => expect(each).not.toBe(words[i]));
+    whileScrambled(told).forEach((each, i) => expect(each).not.toBe(words[i]));
     const note = { kind: 'lost-for-good', node: 1 } as const;
-    expect(abroad(() => describeNote(note))).toBe(foreign(describeNote(note)));
+    expect(whileScrambled(() => describeNote(note))).toBe(scramble(describeNote(note)));
   });
 
   test.each(
@@ -146,7 +147,7 @@ describe('in another language', () => {
         const left = best.decisions.map((each) => ({ ...each, says: '' }));
         return { runs, left, config: best.schedule.config, decisions, losses, lostWrites };
       };
-      expect(abroad(shrunk)).toEqual(shrunk());
+      expect(whileScrambled(shrunk)).toEqual(shrunk());
     },
   );
 
@@ -162,7 +163,7 @@ describe('in another language', () => {
     const schedule = scheduleOf('double-vote', 'uniform', 1);
     const thrown = (): string => signatureOf(runSchedule(throwing, schedule).violation!);
     expect(thrown()).toBe('Peer Contract: threw during=message error=TypeError: boom #');
-    expect(abroad(thrown)).toBe(thrown());
+    expect(whileScrambled(thrown)).toBe(thrown());
   });
 
   test.each(
@@ -181,7 +182,7 @@ describe('in another language', () => {
       };
       const found = drawn();
       expect(found.page.length).toBeGreaterThan(100);
-      expect(abroad(drawn)).toEqual(found);
+      expect(whileScrambled(drawn)).toEqual(found);
     },
   );
 
@@ -190,6 +191,6 @@ describe('in another language', () => {
     const stretches = () => faultsOf(new Recording(peerOf('snapshot-past-applied'), schedule));
     const found = stretches();
     expect(found.length).toBeGreaterThan(3);
-    expect(abroad(stretches)).toEqual(found);
+    expect(whileScrambled(stretches)).toEqual(found);
   });
 });

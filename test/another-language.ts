@@ -5,10 +5,10 @@ import { jest } from '@jest/globals';
 import type { Peer } from '../contract/peer.ts';
 import type { Property } from '../sim/check/violation.ts';
 
-let isAbroad = false;
+let isScrambling = false;
 
 /** Replaces each letter and digit by the next one: the length stays the same, and no pattern matches. */
-export function foreign(text: string): string {
+export function scramble(text: string): string {
   return text.replaceAll(/[a-z0-9]/gi, (sign) => {
     if (sign === 'z') return 'a';
     if (sign === 'Z') return 'A';
@@ -18,54 +18,57 @@ export function foreign(text: string): string {
 }
 
 /** Calls `run` with all text scrambled. */
-export function abroad<T>(run: () => T): T {
-  isAbroad = true;
+export function whileScrambled<T>(run: () => T): T {
+  isScrambling = true;
   try {
     return run();
   } finally {
-    isAbroad = false;
+    isScrambling = false;
   }
 }
 
-function spokenNow<T>(told: T): T {
-  return isAbroad ? (translated(told) as T) : told;
+function scrambleIfEnabled<T>(value: T): T {
+  return isScrambling ? (scrambleDeep(value) as T) : value;
 }
 
-function translated(told: unknown): unknown {
-  if (typeof told === 'string') return foreign(told);
-  if (Array.isArray(told)) return told.map(translated);
-  if (typeof told !== 'object' || told === null) return told;
-  return Object.fromEntries(Object.entries(told).map(([name, each]) => [name, translated(each)]));
+function scrambleDeep(value: unknown): unknown {
+  if (typeof value === 'string') return scramble(value);
+  if (Array.isArray(value)) return value.map(scrambleDeep);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]) => [name, scrambleDeep(each)]),
+  );
 }
 
 /** Mocks a module so that the text its functions return is scrambled while that is enabled. */
-function letModuleSpeak(path: string): void {
+function scrambleModule(path: string): void {
   jest.mock(path, () =>
     Object.fromEntries(
       Object.entries(jest.requireActual<object>(path)).map(([name, given]: [string, unknown]) => [
         name,
         typeof given === 'function'
-          ? (...args: unknown[]): unknown => spokenNow(Reflect.apply(given, undefined, args))
+          ? (...args: unknown[]): unknown =>
+              scrambleIfEnabled(Reflect.apply(given, undefined, args))
           : given,
       ]),
     ),
   );
 }
 
-letModuleSpeak('../record/format/notes.ts');
-letModuleSpeak('../record/format/events.ts');
-letModuleSpeak('../record/format/format.ts');
-letModuleSpeak('../record/format/steps.ts');
+scrambleModule('../record/format/notes.ts');
+scrambleModule('../record/format/events.ts');
+scrambleModule('../record/format/format.ts');
+scrambleModule('../record/format/steps.ts');
 
 /** Wraps a peer so that its descriptions can be scrambled. */
-export function letPeerSpeak(peer: Peer): Peer {
-  return { ...peer, describe: (message) => spokenNow(peer.describe!(message)) };
+export function scramblePeer(peer: Peer): Peer {
+  return { ...peer, describe: (message) => scrambleIfEnabled(peer.describe!(message)) };
 }
 
 /** Patches a property so that its violation messages can be scrambled. */
-export function letSpeak({ breaches }: Property): void {
+export function scrambleProperty({ breaches }: Property): void {
   for (const breach of Object.values(breaches)) {
     const words = breach.words.bind(breach);
-    breach.words = (facts): string => spokenNow(words(facts));
+    breach.words = (facts): string => scrambleIfEnabled(words(facts));
   }
 }

@@ -10,11 +10,11 @@ import { plural } from '../../record/format/format.ts';
 import type { WhatIf } from '../branch.ts';
 import { describePosition, type BranchPoint, type Line, type Session } from '../session.ts';
 import {
-  fitted,
-  messageIn,
-  numberAt,
+  truncateLine,
+  parseMessage,
+  parseNumber,
   refuse,
-  serverIn,
+  parseServer,
   type StepperCommand,
   type Stepping,
 } from './command.ts';
@@ -72,7 +72,7 @@ function listPending<S, M extends PeerMessage>(
     const due = dueUs === null ? '' : ` (due at ${dueUs} us)`;
     const mark = happensIn === session.position ? '=>' : '  ';
     const line = `${mark}${String(place).padStart(3)}  ${when.padEnd(6)} ${text}${due}`;
-    io.out(all ? line : fitted(line, io.width));
+    io.out(all ? line : truncateLine(line, io.width));
   });
   const more = pending.length - shown.length;
   if (more > 0) io.out(`and ${more} more; 'ls all' lists them`);
@@ -104,7 +104,7 @@ export const BRANCHING: readonly StepperCommand[] = [
       const message = /^m([0-9]{1,9})$/.exec(args[0] ?? '')?.[1];
       const place =
         message === undefined
-          ? numberAt('pick', args, 0, expected)
+          ? parseNumber('pick', args, 0, expected)
           : all.findIndex((each) => each.message === Number(message));
       if (all[place] === undefined) refuse('pick', args[0]!, expected);
       branch(stepping, () => session.choose(place));
@@ -115,22 +115,25 @@ export const BRANCHING: readonly StepperCommand[] = [
     usage: 'm77|I',
     help: 'the message no longer arrives',
     run: (stepping, args) =>
-      inject(stepping, { kind: 'drop', message: messageIn('drop', stepping.session, args[0]) }),
+      inject(stepping, { kind: 'drop', message: parseMessage('drop', stepping.session, args[0]) }),
   },
   {
     names: ['dup'],
     usage: 'm77|I',
     help: 'the message arrives now, and again when it would have',
     run: (stepping, args) =>
-      inject(stepping, { kind: 'duplicate', message: messageIn('dup', stepping.session, args[0]) }),
+      inject(stepping, {
+        kind: 'duplicate',
+        message: parseMessage('dup', stepping.session, args[0]),
+      }),
   },
   {
     names: ['delay'],
     usage: 'm77|I [K]',
     help: 'the message arrives K (10) decisions later',
     run: (stepping, args) => {
-      const message = messageIn('delay', stepping.session, args[0]);
-      const by = numberAt('delay', args, 1, 'a number of decisions, at least 1', 10);
+      const message = parseMessage('delay', stepping.session, args[0]);
+      const by = parseNumber('delay', args, 1, 'a number of decisions, at least 1', 10);
       if (by === 0) refuse('delay', '0', 'a number of decisions, at least 1');
       inject(stepping, { kind: 'delay', message, by });
     },
@@ -140,8 +143,8 @@ export const BRANCHING: readonly StepperCommand[] = [
     usage: 'n2 [W]',
     help: 'the server crashes; W (0) of its unfinished writes reach the disk',
     run: (stepping, args) => {
-      const node = serverIn('crash', args[0], stepping.session.recording.size);
-      const writes = numberAt('crash', args, 1, 'a number of writes', 0);
+      const node = parseServer('crash', args[0], stepping.session.recording.size);
+      const writes = parseNumber('crash', args, 1, 'a number of writes', 0);
       inject(stepping, { kind: 'crash', node, survival: { writes, torn: null } });
     },
   },
@@ -150,7 +153,7 @@ export const BRANCHING: readonly StepperCommand[] = [
     usage: 'n2 [REASON]',
     help: `the disk fails the server's unfinished writes: ${DISK_ERRORS.join(' or ')}`,
     run: (stepping, args) => {
-      const node = serverIn('refuse', args[0], stepping.session.recording.size);
+      const node = parseServer('refuse', args[0], stepping.session.recording.size);
       const [, given = DISK_ERRORS[0]] = args;
       const reason = DISK_ERRORS.find((each) => each === given);
       if (reason === undefined) return refuse('refuse', given, `one of ${DISK_ERRORS.join(', ')}`);
@@ -162,7 +165,7 @@ export const BRANCHING: readonly StepperCommand[] = [
     usage: 'n2',
     help: 'the server, which is down, restarts from its disk',
     run: (stepping, args) => {
-      const node = serverIn('restart', args[0], stepping.session.recording.size);
+      const node = parseServer('restart', args[0], stepping.session.recording.size);
       inject(stepping, { kind: 'restart', node });
     },
   },
@@ -172,8 +175,8 @@ export const BRANCHING: readonly StepperCommand[] = [
     help: 'the connection between the servers breaks, and its messages in flight are lost',
     run: (stepping, args) => {
       const { size } = stepping.session.recording;
-      const node = serverIn('disconnect', args[0], size);
-      const other = serverIn('disconnect', args[1], size);
+      const node = parseServer('disconnect', args[0], size);
+      const other = parseServer('disconnect', args[1], size);
       inject(stepping, { kind: 'disconnect', node, other });
     },
   },
@@ -182,7 +185,7 @@ export const BRANCHING: readonly StepperCommand[] = [
     usage: 'n2 [TEXT]',
     help: 'a client proposes a command to the server',
     run: (stepping, args) => {
-      const node = serverIn('propose', args[0], stepping.session.recording.size);
+      const node = parseServer('propose', args[0], stepping.session.recording.size);
       inject(stepping, { kind: 'propose', node, command: args.slice(1).join(' ') || 'x' });
     },
   },
@@ -192,12 +195,12 @@ export const BRANCHING: readonly StepperCommand[] = [
     help: 'a client reads; or transfers leadership to n3; or makes n1 and n2 voters and n3 a learner',
     run: (stepping, args) => {
       const { size, events } = stepping.session.recording;
-      const node = serverIn('ask', args[0], size);
+      const node = parseServer('ask', args[0], size);
       // The event count makes the request id unique in this run.
       inject(stepping, {
         kind: 'ask',
         node,
-        request: requestIn(args, size, `asked.${events.length}`),
+        request: parseRequest(args, size, `asked.${events.length}`),
       });
     },
   },
@@ -207,9 +210,9 @@ export const BRANCHING: readonly StepperCommand[] = [
     help: 'no message crosses between these servers and the others, for K decisions or to the end',
     run: (stepping, args) => {
       const { size } = stepping.session.recording;
-      const side = (args[0] ?? '').split(',').map((each) => serverIn('part', each, size));
+      const side = (args[0] ?? '').split(',').map((each) => parseServer('part', each, size));
       const length =
-        args[1] === undefined ? null : numberAt('part', args, 1, 'a number of decisions');
+        args[1] === undefined ? null : parseNumber('part', args, 1, 'a number of decisions');
       inject(stepping, { kind: 'partition', side, for: length });
     },
   },
@@ -228,7 +231,7 @@ export const BRANCHING: readonly StepperCommand[] = [
       if (args.length > 0) {
         const count = session.lines.length;
         const expected = `a branch from 0 to ${count - 1}`;
-        const number = numberAt('br', args, 0, expected);
+        const number = parseNumber('br', args, 0, expected);
         if (number >= count) refuse('br', String(number), expected);
         session.switchTo(number);
         stepping.showMove(-1);
@@ -268,15 +271,15 @@ export const BRANCHING: readonly StepperCommand[] = [
 ];
 
 /** Parses `n2 read`, `n2 transfer n3`, `n2 reconfigure n1,n2 n3`. Throws RaftSimError E_USAGE. */
-function requestIn(args: readonly string[], size: number, id: RequestId): PeerRequest {
+function parseRequest(args: readonly string[], size: number, id: RequestId): PeerRequest {
   const [, type, first, second] = args;
   const listed = (text: string): PeerId[] =>
-    text.split(',').map((each) => serverIn('ask', each, size));
+    text.split(',').map((each) => parseServer('ask', each, size));
   switch (type) {
     case 'read':
       return { type, id };
     case 'transfer':
-      return { type, to: serverIn('ask', first, size) };
+      return { type, to: parseServer('ask', first, size) };
     case 'reconfigure': {
       const learners = second === undefined ? [] : listed(second);
       return { type, id, voters: listed(first ?? ''), learners };

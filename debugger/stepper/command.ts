@@ -49,12 +49,12 @@ export function refuse(command: string, found: string, expected: string, hint = 
 }
 
 /** Truncates a line to `width` at a word boundary. */
-export function fitted(line: string, width: number): string {
+export function truncateLine(line: string, width: number): string {
   return line.length <= width ? line : `${wrap(line, width - 2)[0]} …`;
 }
 
 /** Parses the integer at `args[at]`, or returns `otherwise` if the argument is missing. */
-export function numberAt(
+export function parseNumber(
   command: string,
   args: readonly string[],
   at: number,
@@ -68,7 +68,7 @@ export function numberAt(
 }
 
 /** Parses a server, written `n2` or `2`. */
-export function serverIn(command: string, text: string | undefined, size: number): PeerId {
+export function parseServer(command: string, text: string | undefined, size: number): PeerId {
   const id = Number(/^n?([0-9]{1,2})$/.exec(text ?? '')?.[1]);
   if (id >= 1 && id <= size) return id;
   return refuse(command, text === undefined ? 'nothing' : `'${text}'`, `a server, n1 to n${size}`);
@@ -81,7 +81,7 @@ export function fieldIn(
   size: number,
 ): { readonly node: PeerId; readonly path: Path } {
   const [server, ...path] = (text ?? '').split('.');
-  const node = serverIn(command, server === '' ? undefined : server, size);
+  const node = parseServer(command, server === '' ? undefined : server, size);
   const place = placeOf(path);
   if ('type' in place) return { node, path };
   const head = [`n${node}`, ...place.below].join('.');
@@ -93,7 +93,7 @@ export function fieldIn(
 }
 
 /** Parses a message: `m77`, or the number of a pending event in which one arrives. */
-export function messageIn<S, M extends PeerMessage>(
+export function parseMessage<S, M extends PeerMessage>(
   command: string,
   session: Session<S, M>,
   text: string | undefined,
@@ -137,7 +137,7 @@ export function parseEventNumber(
   otherwise?: number,
 ): number {
   const plain = args.map((each) => each.replace(/^#(?=[0-9])/, ''));
-  return numberAt(command, plain, 0, expected, otherwise);
+  return parseNumber(command, plain, 0, expected, otherwise);
 }
 
 /** Finds a command by name. Throws RaftSimError E_USAGE with a suggestion if there is none. */

@@ -6,7 +6,7 @@ import { PREDICATE_HELP } from '../../record/predicates/predicate.ts';
 import { BRANCHING } from './branching.ts';
 import { commandNamed, type StepperCommand } from './command.ts';
 import { MOVING } from './moving.ts';
-import { SHOWING } from './inspecting.ts';
+import { INSPECTING } from './inspecting.ts';
 
 const NO_BREAK = '\u{a0}';
 
@@ -19,11 +19,11 @@ const HELP: StepperCommand = {
     const print = (lines: readonly string[]): void => lines.forEach((line) => io.out(line));
     if (topic === undefined) print(overview(width));
     else if (topic === 'predicates') print(PREDICATE_HELP.trim().split('\n'));
-    else if (topic !== 'all') print(explained(commandNamed(ALL_COMMANDS, topic), width));
+    else if (topic !== 'all') print(describeCommandHelp(commandNamed(ALL_COMMANDS, topic), width));
     else {
       for (const [title, commands] of GROUPS) {
         io.out(title, 'bold');
-        for (const command of commands) print(explained(command, width));
+        for (const command of commands) print(describeCommandHelp(command, width));
       }
     }
   },
@@ -40,7 +40,7 @@ const QUIT: StepperCommand = {
 
 const GROUPS: readonly (readonly [string, readonly StepperCommand[]])[] = [
   ['Move', MOVING],
-  ['Inspect', SHOWING],
+  ['Inspect', INSPECTING],
   ['What if', BRANCHING],
   ['Other', [HELP, QUIT]],
 ];
@@ -48,7 +48,7 @@ const GROUPS: readonly (readonly [string, readonly StepperCommand[]])[] = [
 export const ALL_COMMANDS: readonly StepperCommand[] = GROUPS.flatMap(([, commands]) => commands);
 
 /** Formats a command's names, arguments and description. */
-function explained({ names, usage, help }: StepperCommand, width: number): string[] {
+function describeCommandHelp({ names, usage, help }: StepperCommand, width: number): string[] {
   const head = `  ${names.join(', ')} ${usage}`.padEnd(34);
   return wrapRow(`${head} `, help, width);
 }

@@ -15,11 +15,11 @@ import type { Session } from '../session.ts';
 import { originOf } from '../why.ts';
 import {
   fieldIn,
-  fitted,
-  numberAt,
+  truncateLine,
+  parseNumber,
   parseEventNumber,
   refuse,
-  messageIn,
+  parseMessage,
   type StepperCommand,
   type Stepping,
 } from './command.ts';
@@ -28,7 +28,7 @@ import { eventLine, headLine, roleMark } from './event-line.ts';
 const AROUND = 8;
 
 /** Parses the event argument of a command, which defaults to the last executed event. */
-function eventIn<S, M extends PeerMessage>(
+function parseEvent<S, M extends PeerMessage>(
   command: string,
   { position, recording }: Session<S, M>,
   args: readonly string[],
@@ -47,17 +47,20 @@ function list<S, M extends PeerMessage>({ session, io }: Stepping<S, M>, around:
   for (let number = from; number < to; number++) {
     const line = eventLine(recording, number, io.width);
     const mark = number === position ? '=> ' : '   ';
-    io.out(fitted(mark + line, io.width), number === recording.violationAt ? 'red' : undefined);
+    io.out(
+      truncateLine(mark + line, io.width),
+      number === recording.violationAt ? 'red' : undefined,
+    );
   }
 }
 
-export const SHOWING: readonly StepperCommand[] = [
+export const INSPECTING: readonly StepperCommand[] = [
   {
     names: ['l', 'list'],
     usage: '[K]',
     help: 'the K events before and after this point',
     run: (stepping, args) =>
-      list(stepping, numberAt('list', args, 0, 'a number of events', AROUND)),
+      list(stepping, parseNumber('list', args, 0, 'a number of events', AROUND)),
   },
   {
     names: ['d', 'diff'],
@@ -65,7 +68,7 @@ export const SHOWING: readonly StepperCommand[] = [
     help: 'what the last event (or EVENT) changed, by field',
     run: (stepping, args) => {
       const { session, io } = stepping;
-      const number = eventIn('diff', session, args);
+      const number = parseEvent('diff', session, args);
       io.out(`   ${eventLine(session.recording, number, io.width)}`);
       for (const { node, changes } of session.diff(number)) {
         for (const { path, before, after } of changes) {
@@ -82,12 +85,12 @@ export const SHOWING: readonly StepperCommand[] = [
     run: ({ session, io }) => {
       const { recording, position } = session;
       for (let id = 1; id <= recording.size; id++) {
-        const document = serverAt(recording, id, position);
-        const shown = document.up
-          ? `${document.role} t${document.term} vote ${nameOf(document.votedFor)} leader ${nameOf(document.leader)} commit ${document.commitIndex} applied ${document.lastApplied} log ${textOf(document.log)}`
+        const server = serverAt(recording, id, position);
+        const shown = server.up
+          ? `${server.role} t${server.term} vote ${formatServer(server.votedFor)} leader ${formatServer(server.leader)} commit ${server.commitIndex} applied ${server.lastApplied} log ${textOf(server.log)}`
           : 'down';
-        const config = configurationWords(recording.viewAt(id, position), recording.size);
-        const parts = [shown, ...config, ...aroundWords(document)];
+        const config = describeMembership(recording.viewAt(id, position), recording.size);
+        const parts = [shown, ...config, ...describeSurroundings(server)];
         io.out(`n${id} ${roleMark(recording, id, position).padEnd(5)} ${parts.join('; ')}`);
       }
     },
@@ -98,7 +101,7 @@ export const SHOWING: readonly StepperCommand[] = [
     help: 'the logs of all servers side by side: terms by index, (uncommitted), ! disputed',
     run: ({ session, io }, args) => {
       const fitting = Math.min(12, entriesWithin(io.width));
-      const width = numberAt('log', args, 0, 'a number of entries', fitting);
+      const width = parseNumber('log', args, 0, 'a number of entries', fitting);
       for (const line of logMatrix(session.recording, session.position, Math.max(1, width)))
         io.out(line);
     },
@@ -126,7 +129,7 @@ export const SHOWING: readonly StepperCommand[] = [
     usage: '[EVENT]',
     help: 'the causal past of the last event (or EVENT)',
     run: (stepping, args) => {
-      const event = eventIn('past', stepping.session, args);
+      const event = parseEvent('past', stepping.session, args);
       printReach(stepping, event, stepping.session.causality.pastOf(event), 'past');
     },
   },
@@ -135,7 +138,7 @@ export const SHOWING: readonly StepperCommand[] = [
     usage: '[EVENT]',
     help: 'the causal future of the last event (or EVENT)',
     run: (stepping, args) => {
-      const event = eventIn('future', stepping.session, args);
+      const event = parseEvent('future', stepping.session, args);
       printReach(stepping, event, stepping.session.causality.futureOf(event), 'future');
     },
   },
@@ -184,7 +187,7 @@ export const SHOWING: readonly StepperCommand[] = [
 ];
 
 /** The configuration that a server uses, unless all servers vote. */
-function configurationWords(view: PeerView | null, size: number): string[] {
+function describeMembership(view: PeerView | null, size: number): string[] {
   const configuration = view?.configuration;
   if (configuration === undefined) return [];
   const { voters, outgoing } = configuration;
@@ -193,19 +196,21 @@ function configurationWords(view: PeerView | null, size: number): string[] {
 }
 
 /** Describes a server's disk, waiting messages and timers; empty in a read-only run. */
-function aroundWords({ disk, timers = {}, waiting = [], paused }: Server): string[] {
+function describeSurroundings({ disk, timers = {}, waiting = [], paused }: Server): string[] {
   if (disk === undefined) return [];
   return [
-    `disk t${disk.term} vote ${nameOf(disk.votedFor)} last ${disk.log.lastIndex}/${disk.log.lastTerm}`,
+    `disk t${disk.term} vote ${formatServer(disk.votedFor)} last ${disk.log.lastIndex}/${disk.log.lastTerm}`,
     ...Object.entries(disk.blobs ?? {}).map(([key, size]) => `blob ${key} (${size})`),
     ...(disk.unfinishedWrites > 0 ? [plural(disk.unfinishedWrites, 'unfinished write')] : []),
-    ...(waiting.length > 0 ? [`${plural(waiting.length, 'message waits', 'messages wait')} for a write`] : []),
+    ...(waiting.length > 0
+      ? [`${plural(waiting.length, 'message waits', 'messages wait')} for a write`]
+      : []),
     ...(paused === true ? ['PAUSED'] : []),
     `timers ${Object.keys(timers).join(', ') || 'none'}`,
   ];
 }
 
-function nameOf(id: number | undefined): string {
+function formatServer(id: number | undefined): string {
   return id === undefined || id === 0 ? 'none' : `n${id}`;
 }
 
@@ -249,7 +254,7 @@ function printMessage<S, M extends PeerMessage>(
   args: readonly string[],
 ): void {
   const { recording } = session;
-  const number = messageIn('message', session, args[0]);
+  const number = parseMessage('message', session, args[0]);
   const { from, to, says, sentIn, arrivals, message, kind, nth } = recording.messages[number]!;
   const { outcome, repeats, overtaken } = fatesOf(recording)[number]!;
   const more = [
@@ -324,7 +329,7 @@ function printReach<S, M extends PeerMessage>(
   io.out(`${reach.length} of ${recording.length} events (${share} %) ${what} #${event}`);
   const shown = direction === 'past' ? reach.slice(-REACH) : reach.slice(0, REACH);
   for (const number of shown)
-    io.out(fitted(`   ${eventLine(recording, number, io.width)}`, io.width));
+    io.out(truncateLine(`   ${eventLine(recording, number, io.width)}`, io.width));
 }
 
 /** Prints the two contradicting facts and their cause. */
@@ -374,7 +379,7 @@ export function logMatrix<S, M extends PeerMessage>(
     const cells = indices.map((index) => cell(view, index, disputed.has(index)).padStart(CELL));
     lines.push(`${head}${cells.join('')}   commit ${view.commitIndex}`);
     if (view.role === 'leader' && view.progress !== null) {
-      lines.push(`${''.padEnd(14)}believes ${beliefs(view, id)}`);
+      lines.push(`${''.padEnd(14)}believes ${describeProgress(view, id)}`);
     }
   });
   return lines;
@@ -394,7 +399,7 @@ function cell({ log, commitIndex }: PeerView, index: number, disputed: boolean):
 }
 
 /** `n2 holds up to 4, next 5`. */
-function beliefs({ progress }: PeerView, self: number): string {
+function describeProgress({ progress }: PeerView, self: number): string {
   return (progress ?? [])
     .flatMap((each, id) =>
       each === null || id === self || id === 0

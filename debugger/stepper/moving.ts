@@ -4,11 +4,11 @@ import { vocabularyOf } from '../event-facts.ts';
 import { parsePredicate, requirePlaces } from '../../record/predicates/predicate.ts';
 import type { Direction } from '../session.ts';
 import {
-  messageIn,
-  numberAt,
+  parseMessage,
+  parseNumber,
   parseEventNumber,
   refuse,
-  serverIn,
+  parseServer,
   type StepperCommand,
   type Stepping,
 } from './command.ts';
@@ -55,7 +55,7 @@ function findStep<S, M extends PeerMessage>(
 ): number {
   const events = stepEvents(recording);
   const expected = `a step from 1 to ${events.length}`;
-  const step = numberAt('goto', args, 1, expected);
+  const step = parseNumber('goto', args, 1, expected);
   return events[step - 1] ?? refuse('goto', String(step), expected);
 }
 
@@ -66,7 +66,7 @@ export const MOVING: readonly StepperCommand[] = [
     help: 'execute the next event, or the next K',
     run: (stepping, args) => {
       const { session } = stepping;
-      const by = numberAt('next', args, 0, HOW_MANY, 1);
+      const by = parseNumber('next', args, 0, HOW_MANY, 1);
       go(stepping, () => session.step(by), '');
     },
   },
@@ -76,7 +76,7 @@ export const MOVING: readonly StepperCommand[] = [
     help: 'undo the last event, or the last K',
     run: (stepping, args) => {
       const { session } = stepping;
-      const by = numberAt('back', args, 0, HOW_MANY, 1);
+      const by = parseNumber('back', args, 0, HOW_MANY, 1);
       go(stepping, () => session.step(-by), '');
     },
   },
@@ -86,8 +86,8 @@ export const MOVING: readonly StepperCommand[] = [
     help: 'execute up to the next event of the server (or its K-th)',
     run: (stepping, args) => {
       const { session } = stepping;
-      const node = serverIn('nn', args[0], session.recording.size);
-      const by = numberAt('nn', args, 1, HOW_MANY, 1);
+      const node = parseServer('nn', args[0], session.recording.size);
+      const by = parseNumber('nn', args, 1, HOW_MANY, 1);
       go(stepping, () => session.stepNode(node, by), `n${node} has no more events`);
     },
   },
@@ -97,8 +97,8 @@ export const MOVING: readonly StepperCommand[] = [
     help: 'go back to just before the last event of the server (or its last K)',
     run: (stepping, args) => {
       const { session } = stepping;
-      const node = serverIn('bn', args[0], session.recording.size);
-      const by = numberAt('bn', args, 1, HOW_MANY, 1);
+      const node = parseServer('bn', args[0], session.recording.size);
+      const by = parseNumber('bn', args, 1, HOW_MANY, 1);
       go(stepping, () => session.stepNode(node, -by), `n${node} has no earlier events`);
     },
   },
@@ -188,7 +188,7 @@ export const MOVING: readonly StepperCommand[] = [
     help: 'go to just before the next arrival of the message',
     run: (stepping, args) => {
       const { session } = stepping;
-      const message = messageIn('receipt', session, args[0]);
+      const message = parseMessage('receipt', session, args[0]);
       go(stepping, () => session.toReceipt(message), `m${message} does not arrive later`);
     },
   },
@@ -198,7 +198,7 @@ export const MOVING: readonly StepperCommand[] = [
     help: 'go to just before the event that sent the message',
     run: (stepping, args) => {
       const { session } = stepping;
-      const message = messageIn('sending', session, args[0]);
+      const message = parseMessage('sending', session, args[0]);
       go(stepping, () => session.toSending(message), `m${message} was sent at start-up`);
     },
   },

@@ -7,13 +7,7 @@ import { SERVER_FIELDS } from '../../record/paths.ts';
 import { placeAt } from '../../record/server.ts';
 import { describePosition, type Session } from '../session.ts';
 import { textOf } from '../../sim/node/values.ts';
-import {
-  commandNamed,
-  fieldIn,
-  fitted,
-  type StepperIo,
-  type Stepping,
-} from './command.ts';
+import { commandNamed, fieldIn, truncateLine, type StepperIo, type Stepping } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
 import { printConflict } from './inspecting.ts';
@@ -124,7 +118,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
     // The next event is never truncated.
     const isNext = number === this.session.position;
     const isViolation = number === recording.violationAt;
-    this.io.out(isNext ? line : fitted(line, this.io.width), isViolation ? 'red' : undefined);
+    this.io.out(isNext ? line : truncateLine(line, this.io.width), isViolation ? 'red' : undefined);
     if (isViolation) {
       const { property, message } = recording.violation!;
       this.io.out(`   VIOLATION of ${property}: ${message}`, 'red');

@@ -5,9 +5,9 @@
  * a call is printed when it arrives or is lost.
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
-import { changeWords } from '../../record/format/events.ts';
+import { describeServerChange } from '../../record/format/events.ts';
 import { formatHead } from '../../record/format/format.ts';
-import { Cables } from '../../record/format/grouping.ts';
+import { LinkChangeGrouper } from '../../record/format/grouping.ts';
 import { CRASHES, STARTS } from '../../record/format/notes.ts';
 import type { Step } from '../../sim/node/step.ts';
 import type { Note } from '../../sim/world/note.ts';
@@ -30,7 +30,7 @@ export class ActTrace implements Observer {
   private readonly calls = new Map<number, Call>();
   /** The state that each server stored last. */
   private readonly stored = new Map<PeerId, Uint8Array>();
-  private readonly cables = new Cables(({ number, timeUs }, words) =>
+  private readonly linkChanges = new LinkChangeGrouper(({ number, timeUs }, words) =>
     this.write({ position: number, nowUs: timeUs }, 'world', words),
   );
   /** The command of a running `start` call, and the lines held back until it returns. */
@@ -51,7 +51,8 @@ export class ActTrace implements Observer {
     if (act.kind === 'offer') this.offer = { command: act.command, meanwhile: [] };
     else if (act.kind === 'answer') this.answered(act);
     else if (act.kind === 'lose') this.lost(act);
-    else if (act.kind !== 'store' || this.isNew(act)) this.say(placeOf(act), actWords(act));
+    else if (act.kind !== 'store' || this.isNew(act))
+      this.say(describePlace(act), describeLabEvent(act));
   };
 
   /** Prints changes of leadership and term. */
@@ -61,7 +62,10 @@ export class ActTrace implements Observer {
     const code =
       after.role === 'leader' ? 'leads' : before.role === 'leader' ? 'steps-down' : 'enters';
     const entersTerm = code === 'steps-down' && before.term !== after.term;
-    this.say(`n${node.id}`, changeWords({ code, node: node.id, term: after.term, entersTerm }));
+    this.say(
+      `n${node.id}`,
+      describeServerChange({ code, node: node.id, term: after.term, entersTerm }),
+    );
   }
 
   onEvent(_happening: Happening): void {}
@@ -69,7 +73,7 @@ export class ActTrace implements Observer {
   onNote(note: Note): void {
     if (note.kind !== 'intervention') return;
     const { position: number, nowUs: timeUs } = this.world;
-    if (this.cables.take(note, { number, timeUs })) return;
+    if (this.linkChanges.add(note, { number, timeUs })) return;
     if (note.action.kind === 'note') this.say('world', note.action.text);
   }
 
@@ -77,13 +81,13 @@ export class ActTrace implements Observer {
     const { offer } = this;
     this.offer = null;
     if (offer === null) return;
-    if (result.isLeader) this.say(`n${server}`, offerWords(offer.command, result));
+    if (result.isLeader) this.say(`n${server}`, describeStartCall(offer.command, result));
     for (const [who, what] of offer.meanwhile) this.say(who, what);
   }
 
   private lost({ server, call, part }: Extract<Act, { kind: 'lose' }>): void {
     const lost = this.calls.get(call);
-    if (lost !== undefined) this.say(`n${server}`, lostWords(lost, part));
+    if (lost !== undefined) this.say(`n${server}`, describeLostCall(lost, part));
   }
 
   private isNew({ server, state, snapshot }: Extract<Act, { kind: 'store' }>): boolean {
@@ -99,7 +103,7 @@ export class ActTrace implements Observer {
       this.offer.meanwhile.push([who, what]);
       return;
     }
-    this.cables.flush();
+    this.linkChanges.flush();
     this.write(this.world, who, what);
   }
 
@@ -109,7 +113,7 @@ export class ActTrace implements Observer {
 }
 
 /** `n2 <- n1`, `n2 <- client` or `n2`. */
-function placeOf(act: Act): string {
+function describePlace(act: Act): string {
   const self = `n${act.server}`;
   switch (act.kind) {
     case 'handle':
@@ -125,7 +129,7 @@ function placeOf(act: Act): string {
  * Describes an event: `applies 3: 102`, `stores 84 bytes: {...}`. Returns null for kinds that get
  * no line of their own.
  */
-function actWords(act: Act): string | null {
+function describeLabEvent(act: Act): string | null {
   switch (act.kind) {
     case 'start':
       return STARTS;
@@ -138,9 +142,9 @@ function actWords(act: Act): string | null {
         ? `${act.method} fails: the call returns null`
         : `${act.method} returns ${brief(act.reply)}`;
     case 'store':
-      return storeWords(act);
+      return describeStore(act);
     case 'apply':
-      return applyWords(act);
+      return describeApply(act);
     case 'install':
       return `the service switches to the snapshot up to ${act.index}`;
     case 'capture':
@@ -150,12 +154,12 @@ function actWords(act: Act): string | null {
   }
 }
 
-function lostWords({ to, method, args }: Call, part: 'call' | 'reply'): string {
+function describeLostCall({ to, method, args }: Call, part: 'call' | 'reply'): string {
   const what = `${method} ${brief(args)}`;
   return part === 'call' ? `its call to n${to} is lost: ${what}` : `its reply is lost: ${what}`;
 }
 
-function offerWords(command: unknown, { index, term }: StartResult): string {
+function describeStartCall(command: unknown, { index, term }: StartResult): string {
   return `start(${brief(command)}) returns index ${index} in term ${term}`;
 }
 
@@ -167,14 +171,14 @@ export function openCallWords({ server, from, method, forMs }: OpenCall): string
   return `n${server} has not returned from ${method} for ${seconds} s, called by ${caller}`;
 }
 
-function storeWords({ state, snapshot }: Extract<Act, { kind: 'store' }>): string {
+function describeStore({ state, snapshot }: Extract<Act, { kind: 'store' }>): string {
   const plain = plainIn(state);
   const content = plain === undefined ? '' : `: ${brief(plain)}`;
   const more = snapshot === null ? '' : ` and a snapshot of ${snapshot.length} bytes`;
   return `stores ${state.length} bytes${more}${content}`;
 }
 
-function applyWords({ message }: Extract<Act, { kind: 'apply' }>): string {
+function describeApply({ message }: Extract<Act, { kind: 'apply' }>): string {
   const { commandIndex, command, snapshotValid, snapshotIndex, snapshotTerm } = message;
   return snapshotValid
     ? `applies the snapshot up to ${snapshotIndex}/${snapshotTerm}`

@@ -1,32 +1,32 @@
 /** Abbreviates plain data for traces: `{term: 2, entries: [{term: 2, command: 103}]}`. */
 
-const LONGEST_TEXT = 24;
-const LONGEST = 160;
+const MAX_STRING = 24;
+const MAX_LENGTH = 160;
 /** Longer lists show only their first and last item. */
-const ITEMS = 4;
+const MAX_ITEMS = 4;
 
 /** Formats `value` on one line, shortening long strings and lists. */
 export function brief(value: unknown): string {
-  const text = told(value);
-  return text.length <= LONGEST ? text : `${text.slice(0, LONGEST - 3)}...`;
+  const text = formatValue(value);
+  return text.length <= MAX_LENGTH ? text : `${text.slice(0, MAX_LENGTH - 3)}...`;
 }
 
-function told(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value instanceof Uint8Array) return `${value.length} bytes`;
-  if (Array.isArray(value)) return listed(value);
+  if (Array.isArray(value)) return formatItems(value);
   if (typeof value === 'object' && value !== null) {
-    const fields = Object.entries(value).map(([name, each]) => `${name}: ${told(each)}`);
+    const fields = Object.entries(value).map(([name, each]) => `${name}: ${formatValue(each)}`);
     return `{${fields.join(', ')}}`;
   }
   if (typeof value !== 'string') return String(value);
   return JSON.stringify(
-    value.length <= LONGEST_TEXT ? value : `${value.slice(0, LONGEST_TEXT - 3)}...`,
+    value.length <= MAX_STRING ? value : `${value.slice(0, MAX_STRING - 3)}...`,
   );
 }
 
-function listed(list: readonly unknown[]): string {
-  if (list.length <= ITEMS) return `[${list.map(told).join(', ')}]`;
-  return `[${told(list[0])}, ... ${told(list.at(-1))}] (${list.length})`;
+function formatItems(list: readonly unknown[]): string {
+  if (list.length <= MAX_ITEMS) return `[${list.map(formatValue).join(', ')}]`;
+  return `[${formatValue(list[0])}, ... ${formatValue(list.at(-1))}] (${list.length})`;
 }
 
 /** Parses `bytes` as UTF-8 JSON. Returns undefined if they are something else. */

@@ -7,7 +7,7 @@ import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { Recording } from '../recording.ts';
 import { describeCause, printSides, conflictOf } from './conflict.ts';
-import { misstepIn } from './deviations.ts';
+import { findDeviation } from './deviations.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const ALL_MARKS = { ...MARKS, ...HELD_OUT_MARKS };
@@ -71,9 +71,9 @@ ciTest.each(['portfolio', 'modern'])(
     for (let seed = 1; seed <= sized({ check: 10, nightly: 500 }); seed++) {
       const recording = recordingOf([scenario, seed, 3 + (seed % 3)]);
       expect(conflictOf(recording)).toBeNull();
-      expect(recording.events.flatMap(({ number }) => misstepIn(recording, number) ?? [])).toEqual(
-        [],
-      );
+      expect(
+        recording.events.flatMap(({ number }) => findDeviation(recording, number) ?? []),
+      ).toEqual([]);
     }
   },
 );

@@ -10,8 +10,8 @@ import { wrap } from '../../lib/wrap.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Causality } from '../causality.ts';
 import { Recording } from '../recording.ts';
-import { misstepIn, type Misstep } from './deviations.ts';
-import { eventsOf, type Side } from './references.ts';
+import { findDeviation, type Misstep } from './deviations.ts';
+import { resolveReference, type Side } from './references.ts';
 
 export type { Misstep, Side };
 
@@ -60,7 +60,7 @@ export function conflictOf(recording: Recording): Conflict | null {
 
 function explain(recording: Recording, violation: Violation): Conflict {
   const detection = Math.max(0, recording.violationAt);
-  const offence = offenceOf(recording, violation, detection);
+  const offence = findOffence(recording, violation, detection);
   const index = violation.offence?.index ?? null;
   if (violation.kind === 'liveness') {
     const event = recording.events.findIndex(({ name }) => name === 'heal');
@@ -76,50 +76,52 @@ function explain(recording: Recording, violation: Violation): Conflict {
   }
   const other = violation.refersTo
     .map((reference) =>
-      eventsOf(recording, reference, detection).findLast(({ event }) => event !== offence.event),
+      resolveReference(recording, reference, detection).findLast(
+        ({ event }) => event !== offence.event,
+      ),
     )
     .find((side) => side !== undefined);
   const [earlier, later] =
     other === undefined
-      ? [null, { ...offence, text: clauseOf(violation) }]
+      ? [null, { ...offence, text: violationClause(violation) }]
       : other.event < offence.event
         ? [other, offence]
         : [offence, other];
   const misstep =
     violation.kind === 'contract'
       ? null
-      : firstMisstep(recording, [(earlier ?? later).event, later.event]);
+      : firstDeviation(recording, [(earlier ?? later).event, later.event]);
   return { earlier, later, misstep, cause: (misstep ?? later).event, detection, index };
 }
 
-function offenceOf(recording: Recording, violation: Violation, detection: number): Side {
-  const { at, words = clauseOf(violation) } = violation.offence ?? {};
-  const [side] = at === undefined ? [] : eventsOf(recording, at, detection);
+function findOffence(recording: Recording, violation: Violation, detection: number): Side {
+  const { at, words = violationClause(violation) } = violation.offence ?? {};
+  const [side] = at === undefined ? [] : resolveReference(recording, at, detection);
   return { event: detection, node: violation.peer, ...side, text: words };
 }
 
 /** The message of a violation without its full stop. */
-function clauseOf({ message }: Violation): string {
+function violationClause({ message }: Violation): string {
   return message.replace(/\.$/, '');
 }
 
-function firstMisstep(recording: Recording, sides: readonly number[]): Misstep | null {
-  const local = localBreachIn(recording);
+function firstDeviation(recording: Recording, sides: readonly number[]): Misstep | null {
+  const local = findLocalViolation(recording);
   const { inside } = new Causality(recording).coneOf(sides);
   for (let event = 0; event <= (local?.event ?? recording.length); event++) {
-    const misstep = inside[event] === true ? misstepIn(recording, event) : null;
+    const misstep = inside[event] === true ? findDeviation(recording, event) : null;
     if (misstep !== null) return misstep;
   }
   return local;
 }
 
 /** Returns the violation that the local invariants would have found had they been enabled. */
-function localBreachIn(recording: Recording): Misstep | null {
+function findLocalViolation(recording: Recording): Misstep | null {
   const stricter = withLocalRules(recording);
   if (stricter === recording) return null;
   const violation = stricter.violation!;
-  const side = offenceOf(stricter, violation, stricter.violationAt);
-  return { ...side, text: clauseOf(violation), rule: violation.property };
+  const side = findOffence(stricter, violation, stricter.violationAt);
+  return { ...side, text: violationClause(violation), rule: violation.property };
 }
 
 /**

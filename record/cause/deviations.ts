@@ -18,7 +18,7 @@ export interface Misstep extends Side {
 }
 
 /** A step of a server that is up before and after it. */
-interface Look {
+interface StepContext {
   readonly recording: Recording;
   readonly event: RunEvent;
   readonly before: PeerView;
@@ -26,7 +26,10 @@ interface Look {
 }
 
 /** Each function describes what the server did wrong, without naming it, or returns false. */
-const AUDITS: readonly (readonly [rule: string, audit: (look: Look) => string | false])[] = [
+const DEVIATIONS: readonly (readonly [
+  rule: string,
+  audit: (look: StepContext) => string | false,
+])[] = [
   ['Raft §5.1', obeysOlderTerm],
   ['Raft §5.2', forgetsVote],
   ['Raft §5.2', leadsWithoutMajority],
@@ -38,33 +41,37 @@ const AUDITS: readonly (readonly [rule: string, audit: (look: Look) => string | 
 /**
  * Returns how event `number` deviates from Raft, or null if views and messages show no deviation.
  */
-export function misstepIn(recording: Recording, number: number): Misstep | null {
+export function findDeviation(recording: Recording, number: number): Misstep | null {
   const event = recording.events[number]!;
   const { node } = event;
   if (node === NONE) return null;
   const before = recording.viewAt(node, number);
   const after = recording.viewAt(node, number + 1);
   if (before === null || after === null) return null;
-  for (const [rule, audit] of AUDITS) {
+  for (const [rule, audit] of DEVIATIONS) {
     const words = audit({ recording, event, before, after });
     if (words !== false) return { event: number, node, rule, text: `n${node} ${words}` };
   }
   return null;
 }
 
-function obeysOlderTerm({ event: { arrived, effects }, before, after }: Look): string | false {
+function obeysOlderTerm({
+  event: { arrived, effects },
+  before,
+  after,
+}: StepContext): string | false {
   if (arrived === null || arrived.term === 0 || arrived.term >= before.term) return false;
   const writes = after.role !== 'leader' && effects.some(({ type }) => type === 'appendEntries');
   return writes && `changed its log in term ${before.term} for a message of term ${arrived.term}`;
 }
 
-function forgetsVote({ event, before: { term, votedFor }, after }: Look): string | false {
+function forgetsVote({ event, before: { term, votedFor }, after }: StepContext): string | false {
   // A vote that could not be written was never granted.
   if (event.name === 'refused' || after.term !== term || after.votedFor !== NONE) return false;
   return votedFor !== NONE && `forgot its vote for n${votedFor} within term ${term}`;
 }
 
-function leadsWithoutMajority({ recording, event, before, after }: Look): string | false {
+function leadsWithoutMajority({ recording, event, before, after }: StepContext): string | false {
   if (before.role === 'leader' || after.role !== 'leader') return false;
   const { node, number } = event;
   const claimed = recording.messages.filter(({ vote }) => vote !== NONE);
@@ -85,12 +92,17 @@ function leadsWithoutMajority({ recording, event, before, after }: Look): string
   return `took the lead in term ${after.term} with the votes of ${names} only, which is no majority of ${describeConfiguration(configuration)}${remark}`;
 }
 
-function appendsWithoutLeading({ event, before, after }: Look): string | false {
+function appendsWithoutLeading({ event, before, after }: StepContext): string | false {
   if (event.name !== 'propose' || before.role === 'leader' || after.role === 'leader') return false;
   return after.log.lastIndex > before.log.lastIndex && `appended a command as a ${before.role}`;
 }
 
-function votesForOlderLog({ recording, event: { arrived }, before, after }: Look): string | false {
+function votesForOlderLog({
+  recording,
+  event: { arrived },
+  before,
+  after,
+}: StepContext): string | false {
   if (arrived === null || after.votedFor !== arrived.from || after.leader === arrived.from)
     return false;
   if (before.votedFor === after.votedFor && before.term === after.term) return false;
@@ -100,7 +112,7 @@ function votesForOlderLog({ recording, event: { arrived }, before, after }: Look
   return `voted for n${arrived.from}, whose log ends at ${log.lastIndex}/${log.lastTerm}, although its own ends at ${own.lastIndex}/${own.lastTerm}`;
 }
 
-function commitsByCounting({ recording, before, after }: Look): string | false {
+function commitsByCounting({ recording, before, after }: StepContext): string | false {
   const { role, term, commitIndex, log, progress } = after;
   if (role !== 'leader' || commitIndex <= before.commitIndex) return false;
   const entryTerm = log.entryAt(commitIndex)?.term ?? term;

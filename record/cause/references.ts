@@ -23,14 +23,14 @@ export interface Side {
 }
 
 /** What a server did in an event. */
-interface Deed {
+interface ServerStep {
   readonly before: PeerView;
   readonly after: PeerView;
   readonly effects: readonly Effect[];
 }
 
 /** Describes the step, without its subject, if it is the one being searched for. */
-type Recognise = (deed: Deed) => string | false | undefined;
+type StepMatcher = (deed: ServerStep) => string | false | undefined;
 
 const REACHED = {
   term: 'entered term',
@@ -42,23 +42,33 @@ const REACHED = {
  * Returns the events that `reference` denotes in a finding made at event `found`, ascending. The
  * list is empty if the run does not show them.
  */
-export function eventsOf(recording: Recording, reference: Reference, found: number): Side[] {
+export function resolveReference(
+  recording: Recording,
+  reference: Reference,
+  found: number,
+): Side[] {
   const server = 'server' in reference ? reference.server : null;
   const numbers = server === null ? recording.events.keys() : recording.historyOf(server);
   const past = [...numbers].filter((event) => event <= found);
-  const first = (recognise: Recognise): Side[] => findDeed(recording, server, past, recognise);
-  const last = (recognise: Recognise): Side[] =>
-    findDeed(recording, server, past.filter((event) => event < found).toReversed(), recognise);
+  const first = (recognise: StepMatcher): Side[] =>
+    findServerStep(recording, server, past, recognise);
+  const last = (recognise: StepMatcher): Side[] =>
+    findServerStep(
+      recording,
+      server,
+      past.filter((event) => event < found).toReversed(),
+      recognise,
+    );
   const sent = recording.messages.filter(
     ({ from, sentIn }) => sentIn <= found && from === (server ?? from),
   );
   const sending = (message: RunMessage | undefined, text: string): Side[] =>
     message === undefined || message.sentIn < 0
       ? []
-      : [sideOf(decidedIn(recording, message), message.from, text)];
-  const answer = (isMeant: (each: Answer) => boolean, text: string): Side[] => {
-    for (const each of answersIn(recording)) {
-      if (each.event <= found && isMeant(each)) return [sideOf(each.event, each.node, text)];
+      : [makeSide(decidedIn(recording, message), message.from, text)];
+  const answer = (isMeant: (each: ClientResponse) => boolean, text: string): Side[] => {
+    for (const each of clientResponses(recording)) {
+      if (each.event <= found && isMeant(each)) return [makeSide(each.event, each.node, text)];
     }
     return [];
   };
@@ -96,10 +106,10 @@ export function eventsOf(recording: Recording, reference: Reference, found: numb
         )
         .sort((a, b) => a.event - b.event);
     case 'first-write':
-      return first(({ effects, after }) => firstWriteWords(effects, after.log, reference));
+      return first(({ effects, after }) => describeFirstWrite(effects, after.log, reference));
     case 'last-write':
       return last(({ effects }) =>
-        effects.map((each) => writeWords(each, reference.of)).findLast(Boolean),
+        effects.map((each) => describeWrite(each, reference.of)).findLast(Boolean),
       );
     case 'first-commit': {
       const { index } = reference;
@@ -107,7 +117,7 @@ export function eventsOf(recording: Recording, reference: Reference, found: numb
         ({ after: { commitIndex, log, term } }) =>
           commitIndex >= index &&
           index > 0 &&
-          `committed ${entryWords(index, log.entryAt(index))} in term ${term}`,
+          `committed ${describeEntryAt(index, log.entryAt(index))} in term ${term}`,
       );
     }
     case 'first-apply':
@@ -134,7 +144,7 @@ export function eventsOf(recording: Recording, reference: Reference, found: numb
       const { index } = reference;
       return last(
         ({ effects }) =>
-          effects.some((each) => handedUpTo(each) === index) &&
+          effects.some((each) => lastPassedIndex(each) === index) &&
           `gave index ${index} to its service`,
       );
     }
@@ -166,16 +176,16 @@ export function decidedIn(recording: Recording, { from, sentIn, message }: RunMe
   return recording.historyOf(from).findLast(asks) ?? sentIn;
 }
 
-function sideOf(event: number, node: PeerId, words: string): Side {
+function makeSide(event: number, node: PeerId, words: string): Side {
   return { event, node, text: `n${node} ${words}` };
 }
 
 /** Finds the first of `events` in which `server` (any server if null) takes a matching step. */
-function findDeed(
+function findServerStep(
   recording: Recording,
   server: PeerId | null,
   events: readonly number[],
-  recognise: Recognise,
+  recognise: StepMatcher,
 ): Side[] {
   for (const event of events) {
     const { node: place, touches, effects } = recording.events[event]!;
@@ -183,7 +193,7 @@ function findDeed(
       if (node !== (server ?? node)) continue;
       const before = recording.touchAt(node, event).view;
       const words = recognise({ before, after, effects: node === place ? effects : [] });
-      if (words) return [sideOf(event, node, words)];
+      if (words) return [makeSide(event, node, words)];
     }
   }
   return [];
@@ -210,7 +220,7 @@ function acknowledgements(
  * A response to a client. Runs of decisions have no clients, so responses are derived from the
  * servers' events.
  */
-export interface Answer {
+export interface ClientResponse {
   readonly event: number;
   readonly node: PeerId;
   /** The name of the command or read: `c3.9`. */
@@ -223,8 +233,8 @@ export interface Answer {
  * Yields all responses in order. A server responds to a command when it applies the entry that it
  * accepted for it.
  */
-export function* answersIn(recording: Recording): Generator<Answer> {
-  let open: (Omit<Answer, 'event'> & { readonly term: number })[] = [];
+export function* clientResponses(recording: Recording): Generator<ClientResponse> {
+  let open: (Omit<ClientResponse, 'event'> & { readonly term: number })[] = [];
   for (const { number: event, node, name, asides, effects } of recording.events) {
     for (const aside of asides) {
       if (aside.kind === 'read') {
@@ -250,7 +260,7 @@ export function* answersIn(recording: Recording): Generator<Answer> {
 }
 
 /** `wrote 2/3 no-op after term 2`, if the effects wrote an entry of this index and term to what is now `log`. */
-function firstWriteWords(
+function describeFirstWrite(
   effects: readonly Effect[],
   log: LogView,
   { index, term }: Extract<Reference, { kind: 'first-write' }>,
@@ -258,11 +268,11 @@ function firstWriteWords(
   const entry = effects.map((each) => writtenAt(each, index)).find((each) => each?.term === term);
   if (entry === undefined) return false;
   const previous = log.entryAt(index - 1)?.term ?? log.snapshotTerm;
-  return `wrote ${entryWords(index, entry)}${previous === 0 ? '' : ` after term ${previous}`}`;
+  return `wrote ${describeEntryAt(index, entry)}${previous === 0 ? '' : ` after term ${previous}`}`;
 }
 
 /** Describes what an effect wrote, if it is of the kind `of`. */
-export function writeWords(
+export function describeWrite(
   effect: Effect,
   of: Extract<Reference, { kind: 'last-write' }>['of'],
 ): string | false {
@@ -282,7 +292,7 @@ export function writeWords(
       ? after + 1 + entries.findLastIndex(({ kind }) => kind === 'config')
       : of;
   const entry = writtenAt(effect, index);
-  return entry !== undefined && `wrote ${entryWords(index, entry)}`;
+  return entry !== undefined && `wrote ${describeEntryAt(index, entry)}`;
 }
 
 function writtenAt(effect: Effect, index: number): LogEntry | undefined {
@@ -290,12 +300,12 @@ function writtenAt(effect: Effect, index: number): LogEntry | undefined {
 }
 
 /** Returns the last index that an effect passes to the service, or -1. */
-function handedUpTo(effect: Effect): number {
+function lastPassedIndex(effect: Effect): number {
   if (effect.type === 'apply') return effect.first + effect.entries.length - 1;
   return effect.type === 'applySnapshot' ? effect.snapshot.index : -1;
 }
 
 /** `5/2 c1.7`, or `entry 5` if the log does not show it. */
-function entryWords(index: number, entry: LogEntry | undefined): string {
+function describeEntryAt(index: number, entry: LogEntry | undefined): string {
   return entry === undefined ? `entry ${index}` : entryName(entryFact(index, entry));
 }

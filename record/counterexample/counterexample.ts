@@ -13,13 +13,18 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Conflict } from '../cause/conflict.ts';
 import { compactLog } from '../format/format.ts';
-import { lostMessages, type Necessity, type Verdict } from './necessity.ts';
-import { recordRun, type Exchange, type RunRecord } from './record.ts';
-import { settle } from './settle.ts';
+import { lostMessages, type Necessity, type NecessityVerdict } from './necessity.ts';
+import { recordSteps, type Exchange, type RunRecord } from './record.ts';
+import { normalise } from './settle.ts';
 import { pastOfViolation, conflictBySteps, findWitnesses } from './witnesses.ts';
-import { stepChanges, stepWords, type RecordedStep, type SentMessage } from '../format/steps.ts';
+import {
+  describeStepChanges,
+  describeStep,
+  type RecordedStep,
+  type SentMessage,
+} from '../format/steps.ts';
 
-export interface StoryHeader {
+export interface CounterexampleHeader {
   readonly scenario: string;
   /** Null if the run passed. */
   readonly violation: Violation | null;
@@ -45,7 +50,7 @@ export interface StoryState {
   readonly commit: number | null;
 }
 
-export interface StoryMessage {
+export interface CounterexampleMessage {
   readonly from: PeerId;
   readonly to: PeerId;
   /** One of the peer's `messageKinds`. */
@@ -57,10 +62,10 @@ export interface StoryMessage {
   /** The steps in which it arrived; empty if it never did. */
   readonly arrivesIn: readonly number[];
   /** Whether the violation depends on its loss. Null if it arrives, or is sent in the last step. */
-  readonly loss: Verdict | null;
+  readonly loss: NecessityVerdict | null;
 }
 
-export interface StoryStep {
+export interface CounterexampleStep {
   /** From 1. */
   readonly number: number;
   readonly node: PeerId;
@@ -75,14 +80,14 @@ export interface StoryStep {
   /** The indices in `messages` of the messages sent. */
   readonly sends: readonly number[];
   /** Whether the violation depends on it. */
-  readonly necessary: Verdict;
+  readonly necessary: NecessityVerdict;
   /** For a crash that lost writes, whether the violation depends on that loss. */
-  readonly lostWrites: Verdict | null;
+  readonly lostWrites: NecessityVerdict | null;
   /** Whether the step is in the causal past named by `past`; true if there is none. */
   readonly inPast: boolean;
 }
 
-export interface StoryReference {
+export interface CounterexampleReference {
   /** Number of the step, from 1. */
   readonly step: number;
   /** What happened there: `n1 was elected leader of term 2`. */
@@ -90,7 +95,7 @@ export interface StoryReference {
 }
 
 /** The heal phase after the last decision. It is timed, and is not listed step by step. */
-export interface StoryHealing {
+export interface CounterexampleHealing {
   readonly forUs: Us;
   /** The servers that fail permanently when it begins. All others run. */
   readonly lost: readonly PeerId[];
@@ -101,26 +106,26 @@ export interface StoryHealing {
 }
 
 export interface Story {
-  readonly header: StoryHeader;
+  readonly header: CounterexampleHeader;
   /** The contradicting facts, with step numbers in place of event numbers. */
   readonly conflict: Conflict | null;
-  readonly steps: readonly StoryStep[];
+  readonly steps: readonly CounterexampleStep[];
   /** All messages, in the order they were sent. */
-  readonly messages: readonly StoryMessage[];
+  readonly messages: readonly CounterexampleMessage[];
   /** Earlier steps that the finding refers to. */
-  readonly references: readonly StoryReference[];
+  readonly references: readonly CounterexampleReference[];
   /**
    * Which causal past `inPast` refers to, and the fraction of steps outside it. Null if there is no
    * safety violation.
    */
   readonly past: { readonly of: 'violation' | 'last step'; readonly outsideShare: number } | null;
   /** The heal phase, or null if the run has none. */
-  readonly healing: StoryHealing | null;
+  readonly healing: CounterexampleHealing | null;
   /** The number of runs spent on the necessity analysis; 0 if there was none. */
   readonly necessityRuns: number;
 }
 
-export interface StoryOptions {
+export interface CounterexampleOptions {
   /** What {@link findNecessity} found for the same schedule. */
   readonly necessity?: Necessity | undefined;
 }
@@ -132,58 +137,58 @@ export interface StoryOptions {
 export function tellStory<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
-  { necessity }: StoryOptions = {},
+  { necessity }: CounterexampleOptions = {},
 ): Story {
-  const settled = settle(peer, schedule);
+  const settled = normalise(peer, schedule);
   const count = settled.decisions.length;
   if (necessity !== undefined && necessity.decisions.length !== count) {
     throw new Error(
       `found necessity of ${necessity.decisions.length} decisions, expected the ${count} of this schedule`,
     );
   }
-  const record = recordRun(peer, settled);
+  const record = recordSteps(peer, settled);
   const found = findWitnesses(record);
   const past = pastOfViolation(record, found);
-  const arrivals = arrivalsOf(record);
+  const arrivals = arrivalsByStep(record);
   return {
-    header: headerOf(record),
+    header: buildHeader(record),
     conflict: conflictBySteps(record),
     steps: record.steps.map((step, at) => ({
       number: at + 1,
       node: step.node,
       decision: step.decision,
-      what: stepWords(step, record.messages),
-      state: stateOf(step),
-      changes: stepChanges(step),
+      what: describeStep(step, record.messages),
+      state: stateAfter(step),
+      changes: describeStepChanges(step),
       arrival: arrivals.get(at) ?? -1,
       sends: step.sent,
       necessary: necessity?.decisions[at] ?? 'unknown',
       lostWrites: necessity?.lostWrites.get(at) ?? null,
       inPast: past?.inside[at] ?? true,
     })),
-    messages: messagesOf(record, necessity),
+    messages: buildMessages(record, necessity),
     references: found.witnesses.map(({ step, text }) => ({ step: step + 1, text })),
     past: past === null ? null : { of: past.of, outsideShare: past.outsideShare },
-    healing: settled.heals ? healingOf(record) : null,
+    healing: settled.heals ? buildHealing(record) : null,
     necessityRuns: necessity?.runs ?? 0,
   };
 }
 
-function healingOf({ settled, aftermath }: RunRecord): StoryHealing {
+function buildHealing({ settled, aftermath }: RunRecord): CounterexampleHealing {
   const { schedule, violation } = settled;
   const { durationUs, healAtUs, lostForGood = [] } = schedule.config;
   const isLeaderless = violation?.code === 'no-leader' || violation?.code === 'leaders-change';
   return {
     forUs: durationUs - healAtUs,
     lost: lostForGood,
-    exchanges: isLeaderless ? aftermath.slice(0, MOST_EXCHANGES) : [],
+    exchanges: isLeaderless ? aftermath.slice(0, MAX_EXCHANGES) : [],
   };
 }
 
 /** Enough for the requests and rejections of two servers that block each other. */
-const MOST_EXCHANGES = 4;
+const MAX_EXCHANGES = 4;
 
-function headerOf({ settled, servers, messages }: RunRecord): StoryHeader {
+function buildHeader({ settled, servers, messages }: RunRecord): CounterexampleHeader {
   const { schedule, decisions, violation } = settled;
   return {
     scenario: schedule.scenario,
@@ -193,12 +198,12 @@ function headerOf({ settled, servers, messages }: RunRecord): StoryHeader {
     crashes: decisions.filter((each) => each.do === 'crash').length,
     proposals: decisions.filter((each) => each.do === 'propose').length,
     messages: messages.length,
-    begins: beginningOf(schedule.config, decisions),
+    begins: initialConfiguration(schedule.config, decisions),
   };
 }
 
 /** Returns the initial configuration, or null if all servers vote and that never changes. */
-function beginningOf(
+function initialConfiguration(
   { bootstrap, peers }: SimulationConfig,
   decisions: readonly Decision[],
 ): Configuration | null {
@@ -210,7 +215,7 @@ function beginningOf(
   return { ...everyone, ...bootstrap };
 }
 
-function stateOf({ after, down }: RecordedStep): StoryState {
+function stateAfter({ after, down }: RecordedStep): StoryState {
   if (down !== null) {
     return { role: 'down', term: down.term, vote: down.votedFor, log: down.log, commit: null };
   }
@@ -219,7 +224,7 @@ function stateOf({ after, down }: RecordedStep): StoryState {
 }
 
 /** Maps each step to the message that it receives. */
-function arrivalsOf({ messages }: RunRecord): Map<number, number> {
+function arrivalsByStep({ messages }: RunRecord): Map<number, number> {
   const arrivals = new Map<number, number>();
   messages.forEach(({ arrivedIn }, place) =>
     arrivedIn.forEach((step) => arrivals.set(step, place)),
@@ -227,7 +232,10 @@ function arrivalsOf({ messages }: RunRecord): Map<number, number> {
   return arrivals;
 }
 
-function messagesOf(record: RunRecord, necessity: Necessity | undefined): StoryMessage[] {
+function buildMessages(
+  record: RunRecord,
+  necessity: Necessity | undefined,
+): CounterexampleMessage[] {
   const lost = new Set(lostMessages(record));
   return record.messages.map((message: SentMessage, place) => ({
     from: message.from,

@@ -2,7 +2,7 @@
 import { mermaidText } from '../format/mermaid-text.ts';
 import { isNecessary } from './necessity.ts';
 import { healingWords, lostWriteReason, plainCounts } from './summary.ts';
-import type { Story, StoryStep } from './counterexample.ts';
+import type { Story, CounterexampleStep } from './counterexample.ts';
 
 /** Mermaid rejects longer texts (`maxTextSize`, counted as drawn) and more arrows (`maxEdges`). */
 const MAX_CHARACTERS = 50_000;
@@ -15,41 +15,46 @@ const RESERVED = 4_000;
  * message only if the violation depends on the loss, and a state only where it changes. If the
  * diagram is too long for Mermaid, its first steps are replaced by a note.
  */
-export function printMermaid(story: Story): string {
-  const { servers, violation, scenario } = story.header;
+export function printMermaid(counterexample: Story): string {
+  const { servers, violation, scenario } = counterexample.header;
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`);
   const over = servers > 1 ? `n1,n${servers}` : 'n1';
   const title =
     violation === null ? `No violation (${scenario})` : `${violation.property} is broken`;
-  const { lines, omitted } = newest(story);
+  const { lines, omitted } = renderLastSteps(counterexample);
   const note = (text: string): string => `  Note over ${over}: ${mermaidText(text)}`;
   const left =
-    omitted === 0 ? [] : [note(`The first ${omitted} of ${story.steps.length} steps are omitted`)];
+    omitted === 0
+      ? []
+      : [note(`The first ${omitted} of ${counterexample.steps.length} steps are omitted`)];
   return [
     'sequenceDiagram',
     ...ids.map((id) => `  participant ${id}`),
-    note(`${title} (${plainCounts(story)})`),
+    note(`${title} (${plainCounts(counterexample)})`),
     ...left,
     ...lines,
-    ...healingWords(story).map(note),
-    ...ending(story, over),
+    ...healingWords(counterexample).map(note),
+    ...ending(counterexample, over),
     '',
   ].join('\n');
 }
 
 /** Renders as many of the last steps as fit. */
-function newest(story: Story): { readonly lines: string[]; readonly omitted: number } {
+function renderLastSteps(counterexample: Story): {
+  readonly lines: string[];
+  readonly omitted: number;
+} {
   const kept: string[][] = [];
   let characters = 0;
   let arrows = 0;
-  for (let at = story.steps.length - 1; at >= 0; at--) {
-    const { lines, arrows: more } = stepLines(story, story.steps[at]!);
+  for (let at = counterexample.steps.length - 1; at >= 0; at--) {
+    const { lines, arrows: more } = stepLines(counterexample, counterexample.steps[at]!);
     for (const line of lines) characters += line.length + 1;
     arrows += more;
     if (characters > MAX_CHARACTERS - RESERVED || arrows > MAX_ARROWS) break;
     kept.push(lines);
   }
-  return { lines: kept.toReversed().flat(), omitted: story.steps.length - kept.length };
+  return { lines: kept.toReversed().flat(), omitted: counterexample.steps.length - kept.length };
 }
 
 interface StepLines {
@@ -58,11 +63,11 @@ interface StepLines {
   readonly arrows: number;
 }
 
-function stepLines(story: Story, step: StoryStep): StepLines {
+function stepLines(counterexample: Story, step: CounterexampleStep): StepLines {
   const { number, node } = step;
   const lines: string[] = [];
   let arrows = 0;
-  const message = story.messages[step.arrival];
+  const message = counterexample.messages[step.arrival];
   const label = `${number}. ${step.what}`;
   if (message !== undefined) {
     const { from, to, says } = message;
@@ -77,7 +82,7 @@ function stepLines(story: Story, step: StoryStep): StepLines {
   const reason = lostWriteReason(step);
   if (reason !== null) lines.push(`  Note over n${node}: ${mermaidText(reason)}`);
   for (const place of step.sends) {
-    const sent = story.messages[place]!;
+    const sent = counterexample.messages[place]!;
     if (!isNecessary(sent.loss)) continue;
     arrows++;
     lines.push(
@@ -88,7 +93,7 @@ function stepLines(story: Story, step: StoryStep): StepLines {
 }
 
 /** Describes what a message changed at its receiver; empty if it only caused a reply. */
-function outcome({ changes, number }: StoryStep): string {
+function outcome({ changes, number }: CounterexampleStep): string {
   return changes.length === 0 ? '' : `${number}. ${changes.join(', ')}`;
 }
 

@@ -3,8 +3,8 @@ import { NONE, type Peer } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { findNecessity, type Necessity } from './necessity.ts';
-import { recordRun } from './record.ts';
-import { settle } from './settle.ts';
+import { recordSteps } from './record.ts';
+import { normalise } from './settle.ts';
 import { crash, decided, persist, restart, timeout, TWO_VOTES } from './testing.ts';
 
 const canary = scenarioNamed('canary')!.peer;
@@ -24,7 +24,7 @@ function losses(
   necessity: Necessity,
   decisions: Parameters<typeof decided>[0],
 ): object {
-  const { messages } = recordRun(peer, settle(peer, decided(decisions)));
+  const { messages } = recordSteps(peer, normalise(peer, decided(decisions)));
   return Object.fromEntries(
     [...necessity.losses].map(([place, verdict]) => [
       `${messages[place]!.from} ${messages[place]!.to}`,
@@ -52,7 +52,7 @@ describe('what was necessary', () => {
   test('a crash with the restart behind it', () => {
     const decisions = [timeout(1), timeout(2), crash(1), restart(1)];
     const peer = forgetful(raft, [1]);
-    expect(settle(peer, decided(decisions)).violation?.property).toBe('Restart Truth');
+    expect(normalise(peer, decided(decisions)).violation?.property).toBe('Restart Truth');
     const necessity = findNecessity(peer, decided(decisions), 100);
     expect(necessity.decisions).toEqual(['needed', 'harmless', 'needed', 'needed']);
     expect(necessity.lostWrites.size).toBe(0);

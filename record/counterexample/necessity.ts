@@ -13,9 +13,9 @@ import { withDecisions } from '../../sim/write-down.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
-import { recordRun, type RunRecord } from './record.ts';
+import { recordSteps, type RunRecord } from './record.ts';
 import type { SentMessage } from '../format/steps.ts';
-import { settle } from './settle.ts';
+import { normalise } from './settle.ts';
 
 /**
  * The result of changing one part of the run:
@@ -25,10 +25,10 @@ import { settle } from './settle.ts';
  * - `impossible`: the change cannot be made (a message cannot reach a server that is down).
  * - `unknown`: the budget ran out first.
  */
-export type Verdict = 'needed' | 'other' | 'harmless' | 'impossible' | 'unknown';
+export type NecessityVerdict = 'needed' | 'other' | 'harmless' | 'impossible' | 'unknown';
 
 /** Whether the violation depends on the part that has this verdict. */
-export function isNecessary(verdict: Verdict | null): boolean {
+export function isNecessary(verdict: NecessityVerdict | null): boolean {
   return verdict === 'needed' || verdict === 'other';
 }
 
@@ -41,27 +41,27 @@ export interface Necessity {
    * The verdict for each decision of the normalised schedule. A crash is removed together with the
    * restart after it.
    */
-  readonly decisions: readonly Verdict[];
+  readonly decisions: readonly NecessityVerdict[];
   /**
    * The verdicts for messages that never arrive and were not sent in the last step, by message
    * index. The change is an immediate delivery, so it is the loss or the delay that is necessary.
    */
-  readonly losses: ReadonlyMap<number, Verdict>;
+  readonly losses: ReadonlyMap<number, NecessityVerdict>;
   /**
    * The verdicts for crashes that lose writes, by decision. The change is that all the writes reach
    * the disk.
    */
-  readonly lostWrites: ReadonlyMap<number, Verdict>;
+  readonly lostWrites: ReadonlyMap<number, NecessityVerdict>;
 }
 
 /** One change to a run. */
-interface Question {
+interface Experiment {
   /** The decision at which it is made. */
   readonly at: number;
   readonly changed: () => Decision[];
   /** The index of the decision that must apply for the change to take effect, or -1. */
   readonly crucial: number;
-  readonly answer: (verdict: Verdict) => void;
+  readonly answer: (verdict: NecessityVerdict) => void;
 }
 
 /**
@@ -74,35 +74,35 @@ export function findNecessity<S, M extends PeerMessage>(
   schedule: Schedule,
   maxRuns: number,
 ): Necessity {
-  const settled = settle(peer, schedule);
-  const record = recordRun(peer, settled);
-  const decisions: Verdict[] = settled.decisions.map(() => 'unknown');
-  const losses = new Map<number, Verdict>();
-  const lostWrites = new Map<number, Verdict>();
-  const questions = [
-    ...aboutDecisions(record, decisions),
-    ...aboutLosses(record, losses),
-    ...aboutLostWrites(record, lostWrites),
+  const settled = normalise(peer, schedule);
+  const record = recordSteps(peer, settled);
+  const decisions: NecessityVerdict[] = settled.decisions.map(() => 'unknown');
+  const losses = new Map<number, NecessityVerdict>();
+  const lostWrites = new Map<number, NecessityVerdict>();
+  const experiments = [
+    ...decisionExperiments(record, decisions),
+    ...lossExperiments(record, losses),
+    ...lostWriteExperiments(record, lostWrites),
   ].toSorted((a, b) => b.at - a.at);
   const { violation, heals } = settled;
-  const asked = violation === null ? [] : questions.slice(0, Math.max(0, maxRuns));
+  const asked = violation === null ? [] : experiments.slice(0, Math.max(0, maxRuns));
   const signature = violation === null ? '' : signatureOf(violation);
   for (const { changed, crucial, answer } of asked) {
     const result = runSchedule(peer, withDecisions(settled.schedule, changed(), heals));
     answer(verdictOn(result, crucial, signature));
   }
-  const complete = asked.length === questions.length;
+  const complete = asked.length === experiments.length;
   return { runs: asked.length, complete, decisions, losses, lostWrites };
 }
 
-function verdictOn(result: RunResult, crucial: number, signature: string): Verdict {
+function verdictOn(result: RunResult, crucial: number, signature: string): NecessityVerdict {
   if (result.inapplicable.some(({ at }) => at === crucial)) return 'impossible';
   const { violation } = result;
   if (violation === null) return 'needed';
   return signatureOf(violation) === signature ? 'harmless' : 'other';
 }
 
-function aboutDecisions({ settled }: RunRecord, verdicts: Verdict[]): Question[] {
+function decisionExperiments({ settled }: RunRecord, verdicts: NecessityVerdict[]): Experiment[] {
   const { decisions } = settled;
   return decisions.map((_, at) => ({
     at,
@@ -135,7 +135,7 @@ export function lostMessages({ messages, steps }: RunRecord): number[] {
   );
 }
 
-function aboutLosses(record: RunRecord, verdicts: Map<number, Verdict>): Question[] {
+function lossExperiments(record: RunRecord, verdicts: Map<number, NecessityVerdict>): Experiment[] {
   const { decisions } = record.settled;
   return lostMessages(record).map((place) => {
     verdicts.set(place, 'unknown');
@@ -154,13 +154,16 @@ function arrivalOf({ from, to, kind, nth, says }: SentMessage): Decision {
   return { do: 'deliver', from, to, kind, nth, says };
 }
 
-function aboutLostWrites(record: RunRecord, verdicts: Map<number, Verdict>): Question[] {
+function lostWriteExperiments(
+  record: RunRecord,
+  verdicts: Map<number, NecessityVerdict>,
+): Experiment[] {
   const { decisions } = record.settled;
-  return decisions.flatMap((decision, at): Question[] => {
-    const underWay = record.steps[at]?.ended.length ?? 0;
-    if (decision.do !== 'crash' || decision.writes >= underWay) return [];
+  return decisions.flatMap((decision, at): Experiment[] => {
+    const unfinished = record.steps[at]?.ended.length ?? 0;
+    if (decision.do !== 'crash' || decision.writes >= unfinished) return [];
     verdicts.set(at, 'unknown');
-    const whole: Decision = { ...decision, writes: underWay, torn: null };
+    const whole: Decision = { ...decision, writes: unfinished, torn: null };
     return [
       {
         at,

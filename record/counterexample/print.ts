@@ -2,13 +2,16 @@
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { describeCause, printSides } from '../cause/conflict.ts';
-import type { Story, StoryState, StoryStep } from './counterexample.ts';
+import type { Story, StoryState, CounterexampleStep } from './counterexample.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
 import { healingWords, lostWriteReason, neededLosses, plainCounts, summaryOf } from './summary.ts';
 
 /** Highlights a part of the text. The output must be complete without it. */
-export type StoryStyle = (part: 'broken' | 'reference' | 'lost' | 'faint', text: string) => string;
+export type CounterexampleStyle = (
+  part: 'broken' | 'reference' | 'lost' | 'faint',
+  text: string,
+) => string;
 
 /** Reports indent a counterexample by this many columns. */
 const MARGIN = 2;
@@ -25,45 +28,48 @@ const MIN_TEXT_WIDTH = 24;
  * even if the caller indents them by two. `style` may add only zero-width text, such as colours.
  */
 export function printStory(
-  story: Story,
-  style: StoryStyle = (_part, text) => text,
+  counterexample: Story,
+  style: CounterexampleStyle = (_part, text) => text,
   columns = COLUMNS,
 ): string[] {
   const width = Math.min(Math.max(columns, MIN_WIDTH), MAX_WIDTH) - MARGIN;
-  const markFor = markOf(story);
-  const layout = layoutOf(story, markFor, width);
-  const referred = new Set(story.references.map(({ step }) => step));
-  const lines = headLines(story, style, width);
-  if (story.steps.length > 0) lines.push(...wrap(STEPS_HEADING, width));
-  for (const step of story.steps) {
-    const broken = breaks(story, step);
+  const markFor = stepMarker(counterexample);
+  const layout = computeLayout(counterexample, markFor, width);
+  const referred = new Set(counterexample.references.map(({ step }) => step));
+  const lines = headLines(counterexample, style, width);
+  if (counterexample.steps.length > 0) lines.push(...wrap(STEPS_HEADING, width));
+  for (const step of counterexample.steps) {
+    const broken = isViolatingStep(counterexample, step);
     const part = broken ? 'broken' : referred.has(step.number) ? 'reference' : null;
     const paint = (text: string): string =>
       part !== null ? style(part, text) : step.inPast ? text : style('faint', text);
     lines.push(...stepLines(step, layout, markFor(step), paint));
     const reason = lostWriteReason(step);
     if (reason !== null) lines.push(...asideLines(layout, 'x', reason, style));
-    for (const words of neededLosses(story, step)) {
+    for (const words of neededLosses(counterexample, step)) {
       lines.push(...asideLines(layout, 'x', words, style));
     }
   }
-  const end = endLines(story, style, width);
+  const end = endLines(counterexample, style, width);
   return end.length === 0 ? lines : [...lines, '', ...end];
 }
 
-function headLines(story: Story, style: StoryStyle, width: number): string[] {
-  const { violation, scenario } = story.header;
+function headLines(counterexample: Story, style: CounterexampleStyle, width: number): string[] {
+  const { violation, scenario } = counterexample.header;
   if (violation === null)
-    return [...wrap(printable(`No violation (${scenario}): ${plainCounts(story)}`), width), ''];
+    return [
+      ...wrap(printable(`No violation (${scenario}): ${plainCounts(counterexample)}`), width),
+      '',
+    ];
   const { property, kind, statement, source } = violation;
   return [
     ...wrap(printable(`${property} is violated (${kind})`), width).map((line) =>
       style('broken', line),
     ),
     ...wrap(printable(`${statement} [${source}]`), width - 2).map((line) => `  ${line}`),
-    ...wrap(plainCounts(story), width - 2).map((line) => `  ${line}`),
+    ...wrap(plainCounts(counterexample), width - 2).map((line) => `  ${line}`),
     '',
-    ...conflictLines(story, width),
+    ...conflictLines(counterexample, width),
   ];
 }
 
@@ -91,18 +97,18 @@ interface Layout {
   readonly states: Readonly<Record<keyof StoryState, number>>;
 }
 
-function layoutOf(
+function computeLayout(
   { steps, header }: Story,
-  markFor: (step: StoryStep) => string,
+  markFor: (step: CounterexampleStep) => string,
   width: number,
 ): Layout {
   const widest = (words: (state: StoryState) => string): number =>
     steps.reduce((max, { state }) => Math.max(max, words(state).length), 1);
   const states = {
-    role: widest(roleOf),
-    term: widest(termOf),
-    vote: widest(voteOf),
-    commit: widest(commitOf),
+    role: widest(formatRole),
+    term: widest(formatTerm),
+    vote: widest(formatVote),
+    commit: widest(formatCommit),
     log: Math.min(
       LOG_WIDTH,
       widest(({ log }) => log),
@@ -117,7 +123,7 @@ function layoutOf(
 }
 
 function stepLines(
-  step: StoryStep,
+  step: CounterexampleStep,
   { number, mark: markWidth, node, indent, width, what, states }: Layout,
   mark: string,
   paint: (text: string) => string,
@@ -128,10 +134,10 @@ function stepLines(
   const head = `${String(step.number).padStart(number + 1)} ${marked}${place}  `;
   const log = state.log.length > states.log ? `..${state.log.slice(2 - states.log)}` : state.log;
   const columns = [
-    roleOf(state).padEnd(states.role),
-    termOf(state).padEnd(states.term),
-    voteOf(state).padEnd(states.vote),
-    commitOf(state).padEnd(states.commit),
+    formatRole(state).padEnd(states.role),
+    formatTerm(state).padEnd(states.term),
+    formatVote(state).padEnd(states.vote),
+    formatCommit(state).padEnd(states.commit),
     log,
   ].join(' ');
   if (what < MIN_TEXT_WIDTH) {
@@ -147,17 +153,17 @@ function stepLines(
   );
 }
 
-const roleOf = ({ role }: StoryState): string => (role === 'leader' ? 'LEADER' : role);
-const termOf = ({ term }: StoryState): string => `t${term}`;
-const voteOf = ({ vote }: StoryState): string => (vote === 0 ? '-' : `n${vote}`);
-const commitOf = ({ commit }: StoryState): string => (commit === null ? '-' : `c${commit}`);
+const formatRole = ({ role }: StoryState): string => (role === 'leader' ? 'LEADER' : role);
+const formatTerm = ({ term }: StoryState): string => `t${term}`;
+const formatVote = ({ vote }: StoryState): string => (vote === 0 ? '-' : `n${vote}`);
+const formatCommit = ({ commit }: StoryState): string => (commit === null ? '-' : `c${commit}`);
 
 /** Formats a remark below a step. */
 function asideLines(
   { indent, width }: Layout,
   mark: string,
   text: string,
-  style: StoryStyle,
+  style: CounterexampleStyle,
 ): string[] {
   const lead = ' '.repeat(indent);
   return wrap(printable(text), width - indent - 2).map((line, i) =>
@@ -165,12 +171,15 @@ function asideLines(
   );
 }
 
-function breaks({ header: { violation }, steps }: Story, { number }: StoryStep): boolean {
+function isViolatingStep(
+  { header: { violation }, steps }: Story,
+  { number }: CounterexampleStep,
+): boolean {
   return violation !== null && violation.kind !== 'liveness' && number === steps.length;
 }
 
 /** Returns the marker of each step. If every step is necessary, none gets a `*`. */
-function markOf({ steps }: Story): (step: StoryStep) => string {
+function stepMarker({ steps }: Story): (step: CounterexampleStep) => string {
   const all = steps.every(({ necessary }) => isNecessary(necessary));
   return ({ necessary, inPast }) => {
     const needed = !all && isNecessary(necessary);
@@ -178,21 +187,22 @@ function markOf({ steps }: Story): (step: StoryStep) => string {
   };
 }
 
-function endLines(story: Story, style: StoryStyle, width: number): string[] {
-  const { violation } = story.header;
-  const lines = healingWords(story).flatMap((text) => wrap(text, width));
+function endLines(counterexample: Story, style: CounterexampleStyle, width: number): string[] {
+  const { violation } = counterexample.header;
+  const lines = healingWords(counterexample).flatMap((text) => wrap(text, width));
   if (violation !== null) {
-    const where = violation.kind === 'liveness' ? 'In the end' : `Step ${story.steps.length}`;
+    const where =
+      violation.kind === 'liveness' ? 'In the end' : `Step ${counterexample.steps.length}`;
     const text = printable(`${where}: ${violation.message}`);
     lines.push(...wrap(text, width).map((line) => style('broken', line)));
     lines.push(...foldDrawing(violation.drawing ?? [], width - 2).map((line) => `  ${line}`));
   }
-  for (const { step, text } of story.references) {
+  for (const { step, text } of counterexample.references) {
     // The conflict at the top already shows it.
-    if (step === story.conflict?.earlier?.event) continue;
+    if (step === counterexample.conflict?.earlier?.event) continue;
     lines.push(...wrap(`Step ${step}: ${text}.`, width).map((line) => style('reference', line)));
   }
-  lines.push(...summaryOf(story).flatMap((text) => wrap(text, width)));
+  lines.push(...summaryOf(counterexample).flatMap((text) => wrap(text, width)));
   return lines;
 }
 
@@ -214,14 +224,14 @@ const FENCE = '```';
  * Returns a diagram and the text as two fenced blocks, for pull request comments and web pages. A
  * peer's description of its messages cannot close a block.
  */
-export function printMarkdown(story: Story): string[] {
+export function printMarkdown(counterexample: Story): string[] {
   return [
     `${FENCE}mermaid`,
-    printMermaid(story),
+    printMermaid(counterexample),
     FENCE,
     '',
     `${FENCE}text`,
-    ...printStory(story).map((line) => line.replaceAll(FENCE, "'''")),
+    ...printStory(counterexample).map((line) => line.replaceAll(FENCE, "'''")),
     FENCE,
   ];
 }

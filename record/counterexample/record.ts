@@ -24,10 +24,10 @@ import type {
   UnsentMessage,
   WriteGroup,
 } from '../format/steps.ts';
-import type { Settled } from './settle.ts';
+import type { NormalisedRun } from './settle.ts';
 
 /** A server's view, with its unfinished writes and waiting messages. */
-interface Look {
+interface ServerProgress {
   readonly view: PeerView;
   readonly down: Stored | null;
   readonly held: readonly object[];
@@ -39,9 +39,9 @@ interface Look {
  * Records a normalised run and collects what each decision did. Nothing is frozen, because the run
  * must behave exactly as it did during normalisation.
  */
-export function recordRun<S, M extends PeerMessage>(
+export function recordSteps<S, M extends PeerMessage>(
   given: Peer<S, M>,
-  settled: Settled,
+  settled: NormalisedRun,
 ): RunRecord {
   const recording = new Recording(given, settled.schedule, { strict: false });
   const { peer } = recording;
@@ -58,25 +58,25 @@ export function recordRun<S, M extends PeerMessage>(
     .map((message): SentMessage => {
       const { from, to, kind, nth, sentIn, arrivals } = message;
       const arrivedIn = arrivals.filter((event) => event < events.length).map(stepOf);
-      const told = tell(peer, from, to, message.message);
-      return { ...told, kind, nth, sentIn: stepOf(sentIn), arrivedIn };
+      const summary = summariseMessage(peer, from, to, message.message);
+      return { ...summary, kind, nth, sentIn: stepOf(sentIn), arrivedIn };
     });
   const sent: number[][] = settled.decisions.map(() => []);
   messages.forEach(({ sentIn }, place) => sent[sentIn]?.push(place));
   const groups = recording.worldAt(0).nodes.map(() => new Map<number, WriteGroup>());
-  const looks = recording
+  const captured = recording
     .worldAt(0)
-    .nodes.map((node) => (node.id === NONE ? null : lookAt(peer, node, groups[node.id]!)));
+    .nodes.map((node) => (node.id === NONE ? null : captureServer(peer, node, groups[node.id]!)));
   let position = 0;
   const steps = settled.decisions.map((decision, step): RecordedStep => {
     const start = position;
     while (position < events.length && stepOf(position) <= step) position++;
     const own = events.slice(start, position);
     const node = placeOfDecision(decision);
-    const before = looks[node]!;
+    const before = captured[node]!;
     for (const event of own) noteWrites(groups[node]!, event);
-    const after = lookAt(peer, recording.worldAt(position).nodes[node]!, groups[node]!);
-    looks[node] = after;
+    const after = captureServer(peer, recording.worldAt(position).nodes[node]!, groups[node]!);
+    captured[node] = after;
     const isCrash = decision.do === 'crash';
     const isLost = isCrash || decision.do === 'fail-write';
     // The next incarnation numbers its writes from 1 again.
@@ -140,24 +140,24 @@ function noteWrites(groups: Map<number, WriteGroup>, { effects }: RunEvent): voi
 }
 
 /** Captures a server's state. The writes that it made at start-up belong to no group. */
-function lookAt<S, M extends PeerMessage>(
+function captureServer<S, M extends PeerMessage>(
   peer: CompletePeer<S, M>,
   node: Node<S, M>,
   groups: ReadonlyMap<number, WriteGroup>,
-): Look {
+): ServerProgress {
   const { view, up, disk, held } = node;
   const { term, votedFor, log } = disk;
   if (!up) {
     const down = { term, votedFor, log: compactLog(log) };
     return { view, down, held: [], waiting: [], writes: [] };
   }
-  const waiting = held.map(({ to, message }) => tell(peer, node.id, to, message));
+  const waiting = held.map(({ to, message }) => summariseMessage(peer, node.id, to, message));
   const writes = disk.pendingTokens.map((token) => groups.get(token) ?? { token, effects: [] });
   return { view, down: null, held: held.slice(), waiting, writes };
 }
 
 /** Returns a message's description and its sender's claims. */
-function tell<S, M extends PeerMessage>(
+function summariseMessage<S, M extends PeerMessage>(
   peer: CompletePeer<S, M>,
   from: PeerId,
   to: PeerId,
@@ -179,7 +179,7 @@ export interface Exchange {
 export interface RunRecord {
   /** The messages delivered in the heal phase, most frequent first. */
   readonly aftermath: readonly Exchange[];
-  readonly settled: Settled;
+  readonly settled: NormalisedRun;
   readonly recording: Recording;
   /** The step that an event of the recording belongs to. */
   readonly stepOf: (event: number) => number;

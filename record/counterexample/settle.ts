@@ -13,7 +13,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
 
-export interface Settled {
+export interface NormalisedRun {
   /** The run as a schedule of decisions, with messages named as they are in that run. */
   readonly schedule: Schedule;
   /**
@@ -30,15 +30,18 @@ export interface Settled {
  * Runs `schedule` once or twice and returns it as decisions, without those that were skipped or
  * came after the violation. Idempotent.
  */
-export function settle<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Schedule): Settled {
-  if (schedule.decisions === undefined) return settle(peer, writeDown(peer, schedule).schedule);
-  const watch = new HealWatch();
+export function normalise<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: Schedule,
+): NormalisedRun {
+  if (schedule.decisions === undefined) return normalise(peer, writeDown(peer, schedule).schedule);
+  const watch = new HealObserver();
   const simulation = simulate<S, M>({ peer, ...schedule, observer: watch });
   simulation.run();
   const { violation } = simulation;
   // A safety violation in the heal phase needs steps, so that phase is converted to decisions too.
   if (watch.healed && violation !== null && violation.kind !== 'liveness') {
-    return settle(peer, writeDown(peer, schedule).schedule);
+    return normalise(peer, writeDown(peer, schedule).schedule);
   }
   const decisions = decisionsOf(simulation)!.applied.slice();
   const { healAtUs, durationUs } = schedule.config;
@@ -64,7 +67,7 @@ export function stepEvents<S, M extends PeerMessage>(recording: Recording<S, M>)
     .map(({ number }) => number);
 }
 
-class HealWatch implements Observer {
+class HealObserver implements Observer {
   healed = false;
 
   onEvent({ event }: Parameters<Observer['onEvent']>[0]): void {

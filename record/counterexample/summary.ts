@@ -1,8 +1,8 @@
 /** The text around the steps of a counterexample: its size, why losses mattered, and the legend. */
 import { describeConfiguration } from '../../sim/node/clients.ts';
-import { isNecessary, type Verdict } from './necessity.ts';
+import { isNecessary, type NecessityVerdict } from './necessity.ts';
 import type { Exchange } from './record.ts';
-import type { Story, StoryMessage, StoryStep } from './counterexample.ts';
+import type { Story, CounterexampleMessage, CounterexampleStep } from './counterexample.ts';
 import { formatList, plural } from '../format/format.ts';
 
 /** `6 decisions, 2 servers, no crashes, 1 proposal`. */
@@ -18,8 +18,11 @@ export function plainCounts({ header }: Story): string {
 }
 
 /** Explains the necessary losses among the messages that a step sends, grouping equal messages. */
-export function neededLosses({ messages }: Story, { sends }: StoryStep): string[] {
-  const groups = new Map<string, { readonly first: StoryMessage; readonly to: string[] }>();
+export function neededLosses({ messages }: Story, { sends }: CounterexampleStep): string[] {
+  const groups = new Map<
+    string,
+    { readonly first: CounterexampleMessage; readonly to: string[] }
+  >();
   for (const place of sends) {
     const message = messages[place]!;
     if (!isNecessary(message.loss)) continue;
@@ -38,19 +41,21 @@ export function neededLosses({ messages }: Story, { sends }: StoryStep): string[
  * Explains why the writes lost in a crash matter. Returns null if none were lost or they do not
  * matter.
  */
-export function lostWriteReason({ lostWrites }: StoryStep): string | null {
+export function lostWriteReason({ lostWrites }: CounterexampleStep): string | null {
   if (!isNecessary(lostWrites)) return null;
   return `had the unfinished writes reached the disk, ${otherwise(lostWrites)}`;
 }
 
 /** Describes what would have happened without a necessary part. */
-function otherwise(verdict: Verdict | null): string {
-  return verdict === 'other' ? 'the violation would have been different' : 'no check would have failed';
+function otherwise(verdict: NecessityVerdict | null): string {
+  return verdict === 'other'
+    ? 'the violation would have been different'
+    : 'no check would have failed';
 }
 
 /** Returns the closing remarks, one or two sentences each. */
-export function summaryOf(story: Story): string[] {
-  const { messages } = story;
+export function summaryOf(counterexample: Story): string[] {
+  const { messages } = counterexample;
   const legend =
     messages.length === 0
       ? []
@@ -58,7 +63,12 @@ export function summaryOf(story: Story): string[] {
           '(->N) arrives as step N, (->x) never arrives, (N->) was sent in step N.',
           'On the right: role, term, vote, commit index, and the terms of the log.',
         ];
-  return [...lossSummary(story), ...necessitySummary(story), ...pastSummary(story), ...legend];
+  return [
+    ...lossSummary(counterexample),
+    ...necessitySummary(counterexample),
+    ...pastSummary(counterexample),
+    ...legend,
+  ];
 }
 
 function lossSummary({ messages }: Story): string[] {
@@ -66,11 +76,11 @@ function lossSummary({ messages }: Story): string[] {
   if (lost.length === 0) return [];
   const other = messages.some(({ loss }) => isNecessary(loss)) ? 'other ' : '';
   const does = lost.length === 1 ? 'arrives' : 'arrive';
-  return [`${plural(lost.length, `${other}message`)} never ${does}${whyNot(lost)}.`];
+  return [`${plural(lost.length, `${other}message`)} never ${does}${describeLossVerdicts(lost)}.`];
 }
 
-function whyNot(lost: readonly StoryMessage[]): string {
-  const count = (verdict: StoryMessage['loss']): number =>
+function describeLossVerdicts(lost: readonly CounterexampleMessage[]): string {
+  const count = (verdict: CounterexampleMessage['loss']): number =>
     lost.filter(({ loss }) => loss === verdict).length;
   const harmless = count('harmless');
   const impossible = count('impossible');
@@ -130,11 +140,13 @@ export function healingWords({ healing, steps }: Story): string[] {
   const arrives = steps.length === 0 ? '' : ', except those already in flight';
   return [
     `${when}: ${gone}, and every message arrives${arrives}. A client sends a request, and at least ${forUs / 1_000_000} s pass.`,
-    ...(exchanges.length === 0 ? [] : [`Repeatedly, ${formatList(exchanges.map(exchangeWords))}.`]),
+    ...(exchanges.length === 0
+      ? []
+      : [`Repeatedly, ${formatList(exchanges.map(describeExchange))}.`]),
   ];
 }
 
-function exchangeWords({ from, to, says, count }: Exchange): string {
+function describeExchange({ from, to, says, count }: Exchange): string {
   const receivers = to.map((id) => `n${id}`).join(',');
   return `n${from} sends ${receivers} ${says} (${plural(count, 'message')})`;
 }

@@ -7,10 +7,10 @@ import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { withDecisions } from '../../sim/write-down.ts';
 import { conflictOf, type Conflict, type Side } from '../cause/conflict.ts';
-import { eventsOf } from '../cause/references.ts';
+import { resolveReference } from '../cause/references.ts';
 import { clocksOf, type Cone } from '../causality.ts';
-import { recordRun, type RunRecord } from './record.ts';
-import { settle } from './settle.ts';
+import { recordSteps, type RunRecord } from './record.ts';
+import { normalise } from './settle.ts';
 
 /** An earlier step that the violation refers to. */
 export interface Witness {
@@ -37,7 +37,9 @@ export function findWitnesses(record: RunRecord): Witnesses {
   if (violation === null || last < 0) return { witnesses: [], roots: null };
   const { compares, refersTo } = violation;
   const witnesses = refersTo
-    .flatMap((reference) => eventsOf(record.recording, reference, record.recording.violationAt))
+    .flatMap((reference) =>
+      resolveReference(record.recording, reference, record.recording.violationAt),
+    )
     .map(({ event, text }) => ({ step: record.stepOf(event), text }))
     .filter(
       ({ step }, at, all) => step < last && all.findIndex((each) => each.step === step) === at,
@@ -100,8 +102,8 @@ export function withoutUnrelated<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
 ): Schedule | null {
-  const settled = settle(peer, schedule);
-  const record = recordRun(peer, settled);
+  const settled = normalise(peer, schedule);
+  const record = recordSteps(peer, settled);
   const past = pastOfViolation(record, findWitnesses(record));
   if (past === null || past.outside.length === 0) return null;
   const kept = settled.decisions.filter((_, at) => past.inside[at] === true);

@@ -61,5 +61,5 @@ test('a message that arrives twice is told twice, which the specification refuse
   const config = { ...CALM_CONFIG, durationUs: 2 * SECOND, healAtUs: SECOND, network, peers: 3 };
   const schedule = { scenario: 'calm', seed: { high: 0, low: 1 }, config, faults: [] };
   const text = printEtcdTrace(new Recording(raft, schedule));
-  expect(() => readEtcdTrace(text)).toThrow('a message that is not on its way');
+  expect(() => readEtcdTrace(text)).toThrow('a message that is not in flight');
 });

@@ -35,7 +35,7 @@ interface OwnMessage {
 }
 
 /** Server state that the specification has and our views do not. */
-interface Memory {
+interface SpecState {
   /** Survives a restart, as of the last Ready. */
   commit: number;
   readyCommit: number;
@@ -61,7 +61,7 @@ class TraceWriter {
   private readonly recording: AnyRecording;
   private readonly conf: readonly [readonly string[], readonly string[]];
   private readonly first: readonly string[];
-  private readonly memories: readonly Memory[];
+  private readonly memories: readonly SpecState[];
   /** For each message, its sender's commit index. */
   private readonly commits = new Map<object, number>();
   private lines: string[] = [];
@@ -114,7 +114,7 @@ class TraceWriter {
     const memory = this.memories[node]!;
     if (arrived !== null) {
       const known = this.commits.get(arrived.message) ?? 0;
-      const message = translated(arrived.from, node, arrived.message, known);
+      const message = translateMessage(arrived.from, node, arrived.message, known);
       if (message === null) return;
       this.line(`Receive${EVENT_OF[message.type]}`, node, before, message);
       // Like the specification's followers, whose commit index may be ahead of ours after a
@@ -137,13 +137,13 @@ class TraceWriter {
     const { term, role } = after;
     const { lastIndex } = after.log;
     const write = effects.reduce((last, effect) => ('token' in effect ? effect.token : last), 0);
-    const tellItself = (message: EtcdMessage): void => {
+    const sendToSelf = (message: EtcdMessage): void => {
       this.line(`Send${EVENT_OF[message.type]}`, node, after, message);
       memory.own = [...memory.own, { write, message }];
     };
     if (role === 'candidate' && term > before.term) {
       this.line('BecomeCandidate', node, after);
-      tellItself(etcdMessage(node, node, { type: 'MsgVoteResp', term }));
+      sendToSelf(etcdMessage(node, node, { type: 'MsgVoteResp', term }));
     }
     if (role === 'leader') {
       const log = before.log.lastIndex;
@@ -156,7 +156,7 @@ class TraceWriter {
         this.line('Replicate', node, after, undefined, index);
       }
       if (lastIndex > log) {
-        tellItself(etcdMessage(node, node, { type: 'MsgAppResp', term, index: lastIndex }));
+        sendToSelf(etcdMessage(node, node, { type: 'MsgAppResp', term, index: lastIndex }));
       }
     }
     memory.commit = Math.max(memory.commit, after.commitIndex);
@@ -168,7 +168,7 @@ class TraceWriter {
     for (const effect of effects) {
       if (effect.type !== 'send') continue;
       const { commit } = this.memories[node]!;
-      const message = translated(node, effect.to, effect.message, commit);
+      const message = translateMessage(node, effect.to, effect.message, commit);
       if (message === null) continue;
       this.commits.set(effect.message, commit);
       this.line(`Send${EVENT_OF[message.type]}`, node, after, message);
@@ -276,7 +276,7 @@ function etcdMessage(from: PeerId, to: PeerId, { type, ...fields }: Fields): Etc
  * Translates a message that has the fields of the built-in Raft's messages, and returns null for
  * any other. `commit` is the sender's commit index according to the lines written so far.
  */
-export function translated(
+export function translateMessage(
   from: PeerId,
   to: PeerId,
   message: PeerMessage,

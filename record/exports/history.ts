@@ -48,7 +48,7 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
   const lines = entries.map(({ at, operation, type: step }, index) => {
     const { text, server, index: place } = operation;
     const process = successors.get(operation.process) ?? operation.process;
-    const { type, ...call } = calls.tell(operation, step);
+    const { type, ...call } = calls.describe(operation, step);
     // As in Jepsen, a process with an indeterminate operation is replaced by a new process.
     if (type === 'info' && step === 'ok') successors.set(operation.process, ++newest);
     return jsonText({
@@ -93,7 +93,7 @@ export class Calls {
     this.answered = new Map(operations.map((each) => [each.process, each]));
   }
 
-  tell(operation: Operation, step: Call['type']): Call {
+  describe(operation: Operation, step: Call['type']): Call {
     const { does, text } = operation;
     const answered = this.answered.get(text);
     if (answered === undefined) return { type: step, f: does, value: text };

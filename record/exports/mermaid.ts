@@ -37,15 +37,13 @@ export function printMermaidRun(recording: AnyRecording, options: ExportOptions 
   const { size, schedule, violation, length } = recording;
   const over = size > 1 ? `n1,n${size}` : 'n1';
   const note = (text: string): string => `  Note over ${over}: ${mermaidText(text)}`;
-  const { lines, first } = newest(recording, from, end, over);
+  const { lines, first } = renderLastEvents(recording, from, end, over);
   const title = `${schedule.scenario}, seed ${formatSeed(schedule.seed)}: events ${first} to ${end - 1} of ${length}`;
   return [
     'sequenceDiagram',
     ...Array.from({ length: size }, (_, i) => `  participant n${i + 1}`),
     note(title),
-    ...(first > from
-      ? [note(`Events ${from} to ${first - 1} are omitted: too many to draw`)]
-      : []),
+    ...(first > from ? [note(`Events ${from} to ${first - 1} are omitted: too many to draw`)] : []),
     ...lines,
     ...(violation === null || end < length
       ? []
@@ -59,7 +57,7 @@ export function printMermaidRun(recording: AnyRecording, options: ExportOptions 
 }
 
 /** Renders as many of the last events as fit. */
-function newest(
+function renderLastEvents(
   recording: AnyRecording,
   from: number,
   end: number,
@@ -81,7 +79,7 @@ function newest(
 }
 
 /** The changes that the diagram shows. */
-const TOLD: ReadonlySet<ChangeCode> = new Set<ChangeCode>([
+const SHOWN_CHANGES: ReadonlySet<ChangeCode> = new Set<ChangeCode>([
   'crashed',
   'started',
   'leads',
@@ -104,7 +102,7 @@ function eventLines(recording: AnyRecording, number: number, over: string): Even
   const what = happenedIn(event);
   const place = node === NONE ? over : `n${node}`;
   const changes = changesOf(recording, number)
-    .filter(({ code }) => TOLD.has(code))
+    .filter(({ code }) => SHOWN_CHANGES.has(code))
     .flatMap((change) => describeOutcome(change, event));
   const lines: string[] = [];
   let arrows = 0;
@@ -114,7 +112,7 @@ function eventLines(recording: AnyRecording, number: number, over: string): Even
     if (changes.length > 0) {
       lines.push(`  Note over ${place}: ${mermaidText(changes.join('; '))}`);
     }
-  } else if (isTold(recording, number) || changes.length > 0) {
+  } else if (getsNote(recording, number) || changes.length > 0) {
     lines.push(
       `  Note over ${place}: ${mermaidText([`#${number} ${what}`, ...changes].join('; '))}`,
     );
@@ -131,7 +129,7 @@ function eventLines(recording: AnyRecording, number: number, over: string): Even
  * Whether an event gets a note. Timers that only trigger messages, and routine disk and service
  * events, do not.
  */
-function isTold({ events, peer }: AnyRecording, number: number): boolean {
+function getsNote({ events, peer }: AnyRecording, number: number): boolean {
   const { name, what, notes } = events[number]!;
   if (name === 'timer') return peer.timer(what) === 'election';
   if (name === 'persisted' || name === 'applied') return false;

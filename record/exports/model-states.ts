@@ -14,20 +14,19 @@ import {
 import { serverStateOf, type ServerState } from './trace/server-state.ts';
 
 /** The default window is small, because every state repeats the full state of every server. */
-const MOST_EVENTS = 100;
+const MAX_EVENTS = 100;
 
 export const itf: ExportFormat = {
   name: 'itf',
   description: 'states in the Informal Trace Format, for tools of Apalache and Quint',
   extension: 'itf.json',
-  mostEvents: MOST_EVENTS,
+  mostEvents: MAX_EVENTS,
   print: printItf,
 };
 
 export const tla: ExportFormat = {
   name: 'tla',
-  description:
-    'the server state after each event, in JSON Lines, to check against a TLA+ model',
+  description: 'the server state after each event, in JSON Lines, to check against a TLA+ model',
   extension: 'ndjson',
   print: printTla,
 };
@@ -48,7 +47,7 @@ function big(value: number): Bigint {
  * is invalid.
  */
 export function printItf(recording: AnyRecording, options: ExportOptions = {}): string {
-  const { from, end } = windowOf(recording, options, MOST_EVENTS);
+  const { from, end } = windowOf(recording, options, MAX_EVENTS);
   const { events, size, result } = recording;
   const servers = Array.from({ length: size }, (_, i) =>
     serverStateOf(recording.touchAt(i + 1, from)),

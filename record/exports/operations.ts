@@ -40,7 +40,7 @@ export interface Operation {
   readonly index: number;
 }
 
-interface Open extends Pick<Operation, 'number' | 'process' | 'does' | 'text' | 'from'> {
+interface OpenOperation extends Pick<Operation, 'number' | 'process' | 'does' | 'text' | 'from'> {
   /** Where a server last appended it, if the operation completes when that entry is applied. */
   accepted: {
     readonly node: PeerId;
@@ -54,7 +54,7 @@ interface Open extends Pick<Operation, 'number' | 'process' | 'does' | 'text' | 
 }
 
 /** A client request. */
-interface Asked extends Pick<Operation, 'does' | 'text'> {
+interface ClientRequest extends Pick<Operation, 'does' | 'text'> {
   /** Identifies the operation. */
   readonly key: string;
   readonly client: number;
@@ -71,7 +71,7 @@ export function operationsOf(recording: AnyRecording): Operation[] {
   for (const event of events) {
     const { number, name, node, effects, answers, asides } = event;
     if (name === 'heal') isHealed = true;
-    const asked = askedIn(event);
+    const asked = requestInEvent(event);
     if (asked !== null && !log.isAnswered(asked)) {
       const operation = log.ask(asked, number);
       operation.accepted = null;
@@ -117,7 +117,11 @@ export function inLogOrder<T extends Pick<Operation, 'end' | 'index' | 'does'>>(
 }
 
 /** Returns the client request in an event, or null. */
-function askedIn({ name, asides, happened }: AnyRecording['events'][number]): Asked | null {
+function requestInEvent({
+  name,
+  asides,
+  happened,
+}: AnyRecording['events'][number]): ClientRequest | null {
   for (const aside of asides) {
     if (aside.kind === 'offer' && name === 'propose') {
       const { command } = aside;
@@ -135,7 +139,7 @@ function askedIn({ name, asides, happened }: AnyRecording['events'][number]): As
 
 /** Tracks operations as they begin and end. */
 class OperationLog {
-  readonly open = new Map<string, Open>();
+  readonly open = new Map<string, OpenOperation>();
   readonly done: Operation[] = [];
   private readonly indices: ReadonlyMap<string, number>;
   private readonly busy = new Set<number>();
@@ -148,12 +152,12 @@ class OperationLog {
   }
 
   /** A client's command takes effect once. A copy that arrives after its answer is no new operation. */
-  isAnswered({ key, does, client }: Asked): boolean {
+  isAnswered({ key, does, client }: ClientRequest): boolean {
     return does === 'propose' && client > 0 && this.answered.has(key);
   }
 
   /** Records a request in event `at`, which begins an operation or retries an open one. */
-  ask({ key, does, text, client }: Asked, at: number): Open {
+  ask({ key, does, text, client }: ClientRequest, at: number): OpenOperation {
     const known = this.open.get(key);
     if (known !== undefined) {
       known.lastAsked = at;
@@ -161,7 +165,7 @@ class OperationLog {
     }
     const process = freeProcess(client, this.busy);
     this.busy.add(process);
-    const operation: Open = {
+    const operation: OpenOperation = {
       number: this.began++,
       process,
       does,
@@ -205,7 +209,7 @@ function freeProcess(client: number, busy: ReadonlySet<number>): number {
 function isApplied(
   recording: AnyRecording,
   number: number,
-  { node, index, term, incarnation }: NonNullable<Open['accepted']>,
+  { node, index, term, incarnation }: NonNullable<OpenOperation['accepted']>,
 ): boolean {
   if (recording.events[number]!.node !== node) return false;
   const after = recording.touchAt(node, number + 1);

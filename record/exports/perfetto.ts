@@ -113,9 +113,9 @@ function eventEntries(recording: AnyRecording, window: ExportWindow, timeline: T
       args: {
         event: number,
         vt: timeUs,
-        what: printable(what, MOST_WORDS),
+        what: printable(what, MAX_TEXT),
         ...(message < 0 ? {} : { m: message, from: `n${events[number]!.from}` }),
-        ...(outcome.length > 0 ? { outcome: printable(outcome.join('; '), MOST_WORDS) } : {}),
+        ...(outcome.length > 0 ? { outcome: printable(outcome.join('; '), MAX_TEXT) } : {}),
       },
     });
     for (const sent of left) {
@@ -152,7 +152,7 @@ function violationEntries(
       pid: CLUSTER,
       tid: violation.peer === NONE ? 1 : violation.peer,
       ts: violationAt < length ? timeline.at(violationAt) : timeline.end,
-      args: { event: violationAt, message: printable(violation.message, MOST_WORDS) },
+      args: { event: violationAt, message: printable(violation.message, MAX_TEXT) },
     },
   ];
 }
@@ -164,7 +164,7 @@ const NETWORK = 2;
  * must nest.
  */
 export const ROLES = 100;
-export const MOST_WORDS = 500;
+export const MAX_TEXT = 500;
 
 /** An entry of `traceEvents`; `ts` and `dur` are nanoseconds here and microseconds in the file. */
 export type Entry = Readonly<Record<string, unknown>> & { readonly ts?: number };
@@ -172,11 +172,7 @@ export type Entry = Readonly<Record<string, unknown>> & { readonly ts?: number }
 /**
  * Returns a slice for each interval in which a server keeps its role and term, and its counters.
  */
-function roleEntries(
-  recording: AnyRecording,
-  window: ExportWindow,
-  timeline: Timeline,
-): Entry[] {
+function roleEntries(recording: AnyRecording, window: ExportWindow, timeline: Timeline): Entry[] {
   const { size, events } = recording;
   const entries: Entry[] = [];
   if (window.from === window.end) return entries;
@@ -257,7 +253,7 @@ function networkEntries(
       tid: 1,
     };
     const start = timeline.at(sentIn);
-    const args = { m: number, says: printable(says, MOST_WORDS) };
+    const args = { m: number, says: printable(says, MAX_TEXT) };
     entries.push({ ph: 'b', ...place, ts: start, args });
     const seen = arrivals.filter((arrival) => arrival < window.end);
     for (const arrival of seen.slice(0, -1)) {
@@ -271,8 +267,8 @@ function networkEntries(
         : isOver
           ? start + timeline.lengthOf(sentIn)
           : timeline.end;
-    const told = arrivals.length > 0 && last === undefined ? 'in-flight' : outcome;
-    entries.push({ ph: 'e', ...place, ts: stop, args: { outcome: told } });
+    const shown = arrivals.length > 0 && last === undefined ? 'in-flight' : outcome;
+    entries.push({ ph: 'e', ...place, ts: stop, args: { outcome: shown } });
   }
   return entries;
 }
@@ -291,9 +287,9 @@ export class Timeline {
 
   constructor({ events }: AnyRecording, { from, end }: ExportWindow, time: ExportTime) {
     this.from = from;
-    const told = events.slice(from, end);
+    const shown = events.slice(from, end);
     let last = -1;
-    this.starts = told.map(({ number, timeUs }) => {
+    this.starts = shown.map(({ number, timeUs }) => {
       // Events of the same instant are one nanosecond apart.
       last = time === 'logical' ? number * SPACING_NS : Math.max(timeUs * 1_000, last + 1);
       return last;
@@ -301,10 +297,10 @@ export class Timeline {
     /** For each lane, where its next event begins. */
     const next = new Map<number, number>();
     const lengths: number[] = [];
-    for (let i = told.length - 1; i >= 0; i--) {
-      const { node } = told[i]!;
-      const room = (next.get(node) ?? Infinity) - this.starts[i]!;
-      lengths[i] = Math.min(LENGTH_NS, room);
+    for (let i = shown.length - 1; i >= 0; i--) {
+      const { node } = shown[i]!;
+      const gap = (next.get(node) ?? Infinity) - this.starts[i]!;
+      lengths[i] = Math.min(LENGTH_NS, gap);
       next.set(node, this.starts[i]!);
     }
     this.lengths = lengths;

@@ -17,7 +17,7 @@ import { inLogOrder, operationsOf, type Operation } from './operations.ts';
 
 /** The distance between ranks. The visualiser shifts what it draws by up to 16 units. */
 const STEP = 100;
-const MOST_WORDS = 200;
+const MAX_TEXT = 200;
 
 const TEXT_COLOUR = '#000000';
 const COLOURS = { leader: '#cfe8cf', down: '#d8d8d8', fault: '#f3dfb8', violation: '#f3b8b8' };
@@ -66,7 +66,7 @@ export function printPorcupine(recording: AnyRecording, options: ExportOptions =
           OriginalStart: time(each.from),
           End: isOpen(each) ? never : ranks.get(each.to)!,
           OriginalEnd: isOpen(each) ? '(no response)' : time(each.to),
-          Description: printable(descriptionOf(each), MOST_WORDS),
+          Description: printable(descriptionOf(each), MAX_TEXT),
           Metadata: `events ${each.from} to ${isOpen(each) ? 'none' : each.to}`,
         })),
         PartialLinearizations:
@@ -75,7 +75,7 @@ export function printPorcupine(recording: AnyRecording, options: ExportOptions =
             : [
                 order.map(({ index, text, Index }) => ({
                   Index,
-                  StateDescription: printable(`${index} ${text}`, MOST_WORDS),
+                  StateDescription: printable(`${index} ${text}`, MAX_TEXT),
                 })),
               ],
         Largest: Object.fromEntries(order.map(({ Index }) => [String(Index), 0])),
@@ -86,8 +86,8 @@ export function printPorcupine(recording: AnyRecording, options: ExportOptions =
       Tag: each.tag,
       Start: ranks.get(each.from)!,
       End: ranks.get(each.to)!,
-      Description: printable(each.text, MOST_WORDS),
-      Details: printable(each.details, MOST_WORDS),
+      Description: printable(each.text, MAX_TEXT),
+      Details: printable(each.details, MAX_TEXT),
       Annotation: true,
       TextColor: TEXT_COLOUR,
       BackgroundColor: each.colour,

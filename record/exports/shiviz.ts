@@ -17,12 +17,11 @@ import {
 } from './format/options.ts';
 
 /** ShiViz takes seconds for this many lines, and becomes slow with more. */
-const MOST_EVENTS = 5_000;
-const MOST_WORDS = 300;
+const MAX_EVENTS = 5_000;
+const MAX_TEXT = 300;
 
 /** The first line of the file: the pattern with which ShiViz parses the others. */
-const SHIVIZ_PARSER =
-  '(?<host>\\S+) (?<clock>\\{[^}]*\\}) (?<seq>\\d+) (?<time>\\d+) (?<event>.*)';
+const SHIVIZ_PARSER = '(?<host>\\S+) (?<clock>\\{[^}]*\\}) (?<seq>\\d+) (?<time>\\d+) (?<event>.*)';
 
 /** One line of the log, before it has a clock. */
 interface Entry extends CausalStep {
@@ -35,7 +34,7 @@ export const shiviz: ExportFormat = {
   name: 'shiviz',
   description: 'a log with vector clocks for ShiViz, which draws happens-before',
   extension: 'log',
-  mostEvents: MOST_EVENTS,
+  mostEvents: MAX_EVENTS,
   print: printShiviz,
 };
 
@@ -62,7 +61,7 @@ export function printShiviz(recording: AnyRecording, options: ExportOptions = {}
 
 function entriesOf(recording: AnyRecording, options: ExportOptions, net: number): Entry[] {
   const { events, messages } = recording;
-  const { from, end } = windowOf(recording, options, MOST_EVENTS);
+  const { from, end } = windowOf(recording, options, MAX_EVENTS);
   const entries: Entry[] = [];
   /** Maps each event to its index in `entries`. */
   const places = new Map<number, number>();
@@ -77,12 +76,12 @@ function entriesOf(recording: AnyRecording, options: ExportOptions, net: number)
       cause: message < 0 ? -1 : (places.get(messages[message]!.sentIn) ?? -1),
       number,
       timeUs,
-      words: printable([`${what}${sender}`, ...outcome].join('; '), MOST_WORDS),
+      words: printable([`${what}${sender}`, ...outcome].join('; '), MAX_TEXT),
     });
     for (const sent of left) {
       if (!isDropped(sent)) continue;
       const { from: by, to, says, fate } = sent;
-      const words = printable(`drops n${by} -> n${to} ${says} (${fate})`, MOST_WORDS);
+      const words = printable(`drops n${by} -> n${to} ${says} (${fate})`, MAX_TEXT);
       entries.push({ node: net, cause: place, number, timeUs, words });
     }
   }

@@ -26,13 +26,13 @@ import {
   formatMicros,
   formatSends,
   plural,
-  blobWords,
+  formatBlob,
   formatEntries,
   formatRange,
-  voteWords,
+  formatVotedFor,
   type TracedSend,
 } from './format.ts';
-import { CRASHES, STARTS, describeDiscarded, describeNote, DISK_ERROR_WORDS } from './notes.ts';
+import { CRASHES, STARTS, describeDiscarded, describeNote, DISK_ERROR_TEXT } from './notes.ts';
 
 export interface EventWords {
   /** `n2 <- n1`, `n3`, `world`. */
@@ -114,11 +114,11 @@ export function whoOf({ name, node, from }: Pick<RunEvent, 'name' | 'node' | 'fr
 
 /** Describes what happened, with the reason if the message was discarded. */
 export function happenedIn(event: RunEvent): string {
-  return withReason(whatOf(event), reasonOf(event));
+  return withReason(describeEventOnly(event), reasonOf(event));
 }
 
 /** Describes what happened, without the reason for a discard. */
-function whatOf(event: RunEvent): string {
+function describeEventOnly(event: RunEvent): string {
   return happeningWords(event.name, subjectOf(event));
 }
 
@@ -145,7 +145,7 @@ export function subjectOf({ name, what, notes, touches, happened }: RunEvent): s
     case 'refused':
       // An event rebuilt from a trace does not have the reason.
       if (happened.payload === null) return what;
-      return `${what} (${DISK_ERROR_WORDS[happened.payload as DiskError]})`;
+      return `${what} (${DISK_ERROR_TEXT[happened.payload as DiskError]})`;
     default:
       return what;
   }
@@ -185,16 +185,16 @@ export function describeReceipt(message: string, from: PeerId, again = false): s
 
 /** Describes a change as a consequence of `event`, without repeating the event's own phrase. */
 export function describeOutcome(change: Change, { node, notes }: RunEvent): string[] {
-  if (change.node !== node) return [`n${change.node} ${changeWords(change)}`];
+  if (change.node !== node) return [`n${change.node} ${describeServerChange(change)}`];
   const actions = notes.map((note) => (note.kind === 'intervention' ? note.action.kind : null));
   if (change.code === 'crashed' && actions.includes('crash')) return [];
   if (change.code === 'started' && actions.includes('boot')) return [describeStart(change)];
-  return [changeWords(change)];
+  return [describeServerChange(change)];
 }
 
 /** The state in which a server starts: `follower t2 vote n1`. */
 export function describeStart({ role, term, votedFor }: Change & { code: 'started' }): string {
-  return `${role} t${term} ${voteWords(votedFor)}`;
+  return `${role} t${term} ${formatVotedFor(votedFor)}`;
 }
 
 /** Describes a message that waits for a write. */
@@ -217,20 +217,20 @@ export function sentWords(
 ): string[] {
   const mine = sent.filter(({ from }) => from === node);
   const others = sent.filter(({ from }) => from !== node);
-  const told = (list: typeof sent): string[] => formatSends(list.map(sentText));
+  const format = (list: typeof sent): string[] => formatSends(list.map(sentText));
   return [
-    ...told(mine),
-    ...others.flatMap((each) => told([each]).map((text) => `n${each.from} ${text}`)),
+    ...format(mine),
+    ...others.flatMap((each) => format([each]).map((text) => `n${each.from} ${text}`)),
   ];
 }
 
 /** Describes a change without its subject, the server: `BECOMES LEADER of t3`. */
-export function changeWords(change: Change): string {
+export function describeServerChange(change: Change): string {
   switch (change.code) {
     case 'crashed':
       return CRASHES;
     case 'started':
-      return `${STARTS} with t${change.term} ${voteWords(change.votedFor)}`;
+      return `${STARTS} with t${change.term} ${formatVotedFor(change.votedFor)}`;
     case 'leads':
       // No other server can have voted in a term that begins in this step.
       return `BECOMES LEADER of t${change.term}${change.entersTerm ? ' by its own vote alone' : ''}`;
@@ -251,13 +251,13 @@ export function changeWords(change: Change): string {
     case 'cuts-log':
       return `DELETES its entries after ${change.after}`;
     case 'writes-state':
-      return `writes t${change.term} ${voteWords(change.votedFor)} (w${change.token})`;
+      return `writes t${change.term} ${formatVotedFor(change.votedFor)} (w${change.token})`;
     case 'writes-entries':
       return `writes ${formatEntries(change.first, change.entries) || 'no entries'} (w${change.token})`;
     case 'writes-snapshot':
       return `writes snapshot ${change.index}/${change.term} (w${change.token})`;
     case 'writes-blob':
-      return `${change.appends ? 'appends' : 'writes'} ${blobWords(change)} (w${change.token})`;
+      return `${change.appends ? 'appends' : 'writes'} ${formatBlob(change)} (w${change.token})`;
     case 'applies':
       return `passes ${formatRange(change.first, change.last)} to the service`;
     case 'applies-snapshot':
@@ -277,7 +277,7 @@ export function changeWords(change: Change): string {
 export function labelWords(change: Change): string | null {
   switch (change.code) {
     case 'started':
-      return `STARTS t${change.term} ${voteWords(change.votedFor)}`;
+      return `STARTS t${change.term} ${formatVotedFor(change.votedFor)}`;
     case 'leads':
       return `LEADER t${change.term}`;
     case 'stands':
@@ -290,7 +290,7 @@ export function labelWords(change: Change): string | null {
     case 'commits':
     case 'takes-back-commit':
     case 'reconfigures':
-      return changeWords(change);
+      return describeServerChange(change);
     default:
       return null;
   }
@@ -314,7 +314,7 @@ export function describeDecision(decision: Decision): string {
     case 'persist':
       return `n${decision.node}'s oldest unfinished write is durable`;
     case 'fail-write':
-      return `n${decision.node}'s disk fails its unfinished writes (${DISK_ERROR_WORDS[decision.reason]})`;
+      return `n${decision.node}'s disk fails its unfinished writes (${DISK_ERROR_TEXT[decision.reason]})`;
     case 'apply':
       return `n${decision.node}'s service applies what is committed`;
     case 'snapshot':

@@ -51,7 +51,7 @@ export function formatState(
   const last = `${log.lastIndex}/${log.lastTerm}`;
   const disk = `${stored.lastIndex}/${stored.lastTerm}`;
   const lag = disk === last ? '' : ` disk ${disk}`;
-  return `${role} t${term} ${voteWords(votedFor)} commit ${commitIndex} last ${last}${lag}`;
+  return `${role} t${term} ${formatVotedFor(votedFor)} commit ${commitIndex} last ${last}${lag}`;
 }
 
 export function formatFate(fate: Fate): string {
@@ -85,7 +85,7 @@ export function formatRange(first: number, last: number): string {
 }
 
 /** `blob log (12)`, with its size; `12 to blob log` if they are appended. */
-export function blobWords({
+export function formatBlob({
   key,
   size,
   appends,
@@ -98,7 +98,7 @@ export function blobWords({
 }
 
 /** `vote n1`, `no vote`. */
-export function voteWords(votedFor: PeerId): string {
+export function formatVotedFor(votedFor: PeerId): string {
   return votedFor === NONE ? 'no vote' : `vote n${votedFor}`;
 }
 

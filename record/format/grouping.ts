@@ -18,19 +18,19 @@ export interface JoinedEvents {
 export function joinEvents(events: readonly RunEvent[]): JoinedEvents {
   const words = new Map<number, string>();
   const joined: number[] = [];
-  const cables = new Cables(({ number }, text) => words.set(number, text));
+  const grouper = new LinkChangeGrouper(({ number }, text) => words.set(number, text));
   events.forEach((event, i) => {
     const { number } = event;
-    if (cables.take(event.notes[0], event)) {
-      if (!cables.isFirst(number)) joined.push(number);
+    if (grouper.add(event.notes[0], event)) {
+      if (!grouper.isFirst(number)) joined.push(number);
       return;
     }
-    cables.flush();
+    grouper.flush();
     const before = events[i - 1];
     const isSame = before?.timeUs === event.timeUs && isIdle(before);
     if (isSame && isIdle(event)) joined.push(number);
   });
-  cables.flush();
+  grouper.flush();
   return { joined, words };
 }
 
@@ -41,12 +41,12 @@ function isIdle({ happened, sent, touches, notes }: RunEvent): boolean {
 }
 
 /** An event's number and virtual time. */
-export interface Moment {
+export interface EventTime {
   readonly number: number;
   readonly timeUs: number;
 }
 
-interface Plugged extends Moment {
+interface LinkGroup extends EventTime {
   readonly kind: 'cut' | 'mend';
   readonly links: Link[];
 }
@@ -56,17 +56,17 @@ interface Plugged extends Moment {
  * link by link, in both directions and from each server to itself, so seven servers would take 49
  * lines.
  */
-export class Cables {
-  private open: Plugged | null = null;
-  private readonly tell: (moment: Moment, words: string) => void;
+export class LinkChangeGrouper {
+  private open: LinkGroup | null = null;
+  private readonly emit: (moment: EventTime, words: string) => void;
 
   /** `emit` receives each completed group, with the number and time of its first event. */
-  constructor(tell: (moment: Moment, words: string) => void) {
-    this.tell = tell;
+  constructor(emit: (moment: EventTime, words: string) => void) {
+    this.emit = emit;
   }
 
   /** Adds `note` to the open group if it is a link change, and returns whether it is. */
-  take(note: Note | undefined, { number, timeUs }: Moment): boolean {
+  add(note: Note | undefined, { number, timeUs }: EventTime): boolean {
     if (note?.kind !== 'intervention') return false;
     const { action } = note;
     if (action.kind !== 'cut' && action.kind !== 'mend') return false;
@@ -89,6 +89,6 @@ export class Cables {
     if (open === null || open.links.length === 0) return;
     const verb = open.kind === 'cut' ? 'disconnects' : 'connects';
     const links = open.links.toSorted(([a, b], [c, d]) => a - c || b - d);
-    this.tell(open, `${verb} ${describeLinks(links)}`);
+    this.emit(open, `${verb} ${describeLinks(links)}`);
   }
 }

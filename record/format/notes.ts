@@ -44,7 +44,7 @@ export function describeNote(note: Note): string {
 export const CRASHES = 'CRASHES';
 export const STARTS = 'STARTS from its disk';
 
-export const DISK_ERROR_WORDS: Readonly<Record<DiskError, string>> = {
+export const DISK_ERROR_TEXT: Readonly<Record<DiskError, string>> = {
   full: 'disk full',
   'io-error': 'I/O error',
 };
@@ -68,7 +68,7 @@ export function describeFault(fault: Fault): string {
     case 'stall-disk':
       return `${fault.kind} n${fault.node} by ${fault.extraUs} us ${span}`;
     case 'disk-error':
-      return `disk-error n${fault.node} (${DISK_ERROR_WORDS[fault.reason]}) ${span}`;
+      return `disk-error n${fault.node} (${DISK_ERROR_TEXT[fault.reason]}) ${span}`;
     case 'partition':
     case 'clog':
       return `${fault.kind} (${fault.shape}) ${describeLinks(fault.links)} ${span}`;

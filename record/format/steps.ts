@@ -14,10 +14,10 @@ import { sizeOf } from '../../sim/node/blobs.ts';
 import { describeCommand, describeEntry, describeRequest } from '../../sim/node/clients.ts';
 import type { Decision, MessageName } from '../../sim/schedule/decision.ts';
 import type { Discarded } from '../../sim/world/note.ts';
-import { effectChanges, standingChanges, type Change } from '../changes.ts';
-import { changeWords, describeReceipt, describeStart, happeningWords } from './events.ts';
-import { blobWords, formatList, formatRange, plural, voteWords } from './format.ts';
-import { CRASHES, describeDiscarded, DISK_ERROR_WORDS, STARTS } from './notes.ts';
+import { effectChanges, statusChanges, type Change } from '../changes.ts';
+import { describeServerChange, describeReceipt, describeStart, happeningWords } from './events.ts';
+import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
+import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS } from './notes.ts';
 
 /** A message that was sent. */
 export interface SentMessage extends Omit<Required<MessageName>, 'says'> {
@@ -83,8 +83,8 @@ export interface RecordedStep {
  * Describes a step in one sentence, without its server: `election timer fires: becomes candidate in
  * t1, asks n2 (->3) ...`.
  */
-export function stepWords(step: RecordedStep, messages: readonly SentMessage[]): string {
-  const head = headOf(step);
+export function describeStep(step: RecordedStep, messages: readonly SentMessage[]): string {
+  const head = describeTrigger(step);
   const clauses = step.decision.do === 'crash' ? [] : consequences(step, messages);
   if (step.discarded !== null && clauses.length === 0) {
     return `${head} (${describeDiscarded(step.discarded)})`;
@@ -92,7 +92,7 @@ export function stepWords(step: RecordedStep, messages: readonly SentMessage[]):
   return clauses.length === 0 ? head : `${head}: ${clauses.join(', ')}`;
 }
 
-function headOf(step: RecordedStep): string {
+function describeTrigger(step: RecordedStep): string {
   const { decision, after, ended } = step;
   switch (decision.do) {
     case 'deliver': {
@@ -105,7 +105,7 @@ function headOf(step: RecordedStep): string {
     case 'persist':
       return happeningWords('persisted', describeWrites(ended));
     case 'fail-write':
-      return failureWords(step, decision.reason);
+      return describeWriteFailure(step, decision.reason);
     case 'apply':
       return happeningWords('applied', String(after.lastApplied));
     case 'snapshot':
@@ -115,7 +115,7 @@ function headOf(step: RecordedStep): string {
     case 'ask':
       return happeningWords('ask', describeRequest(decision.request));
     case 'crash':
-      return crashWords(step, decision);
+      return describeCrash(step, decision);
     case 'restart':
       return STARTS;
     case 'disconnect':
@@ -123,7 +123,7 @@ function headOf(step: RecordedStep): string {
   }
 }
 
-function crashWords(
+function describeCrash(
   { ended, unsent }: RecordedStep,
   { writes, torn }: Extract<Decision, { do: 'crash' }>,
 ): string {
@@ -139,34 +139,40 @@ function crashWords(
   describe(kept, 'reached the disk');
   describe(partly, 'reached the disk in part');
   describe(lost, lost.length === 1 ? 'is lost' : 'are lost');
-  return [...words, ...unsentWords(unsent)].join('; ');
+  return [...words, ...describeUnsent(unsent)].join('; ');
 }
 
-function unsentWords({ length }: RecordedStep['unsent']): string[] {
+function describeUnsent({ length }: RecordedStep['unsent']): string[] {
   if (length === 0) return [];
   return [`${plural(length, 'waiting message is', 'waiting messages are')} never sent`];
 }
 
-function failureWords({ ended, unsent }: RecordedStep, reason: DiskError): string {
+function describeWriteFailure({ ended, unsent }: RecordedStep, reason: DiskError): string {
   const failure = happeningWords(
     'refused',
-    `${describeWrites(ended)} (${DISK_ERROR_WORDS[reason]})`,
+    `${describeWrites(ended)} (${DISK_ERROR_TEXT[reason]})`,
   );
-  return [failure, ...unsentWords(unsent)].join('; ');
+  return [failure, ...describeUnsent(unsent)].join('; ');
 }
 
 /** Describes the changes to a step's server (role, log, commit index), but not its messages. */
-export function stepChanges({ decision, node, before, after, effects }: RecordedStep): string[] {
+export function describeStepChanges({
+  decision,
+  node,
+  before,
+  after,
+  effects,
+}: RecordedStep): string[] {
   if (decision.do === 'crash') return [];
   const incarnation = decision.do === 'restart' ? 1 : 0;
-  const became = standingChanges(
+  const became = statusChanges(
     node,
     { up: true, incarnation: 0, view: before },
     { up: true, incarnation, view: after },
   );
   const did = effectChanges(node, before.log.lastIndex, effects);
   const changes = [...became.filter((each) => !isCommit(each)), ...did, ...became.filter(isCommit)];
-  return changes.flatMap(clauseOf);
+  return changes.flatMap(describeLongChange);
 }
 
 function isCommit({ code }: Change): boolean {
@@ -177,12 +183,12 @@ function isCommit({ code }: Change): boolean {
  * The long form of a change. It omits write tokens, because the step that completes a write names
  * its contents.
  */
-function clauseOf(change: Change): string[] {
+function describeLongChange(change: Change): string[] {
   switch (change.code) {
     case 'started':
       return [describeStart(change)];
     case 'writes-entries': {
-      const words = entriesWords(change.first, change.entries);
+      const words = describeEntries(change.first, change.entries);
       return words === '' ? [] : [`writes ${words}`];
     }
     case 'writes-snapshot':
@@ -193,29 +199,29 @@ function clauseOf(change: Change): string[] {
     case 'accepts':
       return [];
     default:
-      return [changeWords(change)];
+      return [describeServerChange(change)];
   }
 }
 
 /** Describes the consequences, most important first: role, log, commit index, writes, messages. */
 function consequences(step: RecordedStep, messages: readonly SentMessage[]): string[] {
   const { begun, sent, waiting } = step;
-  const words = stepChanges(step);
+  const words = describeStepChanges(step);
   const left = sent.map((place) => messages[place]!);
   const mine = left.filter(({ from }) => from === step.node);
-  words.push(...messageWords(mine));
+  words.push(...describeMessages(mine));
   // The other end of a broken connection may react to it.
   for (const other of new Set(left.map(({ from }) => from))) {
     if (other === step.node) continue;
     const theirs = left.filter(({ from }) => from === other);
-    words.push(...messageWords(theirs).map((each) => `n${other} ${each}`));
+    words.push(...describeMessages(theirs).map((each) => `n${other} ${each}`));
   }
   // Entries are already among the changes, and a waiting message is described when it is sent.
   const states = begun.flatMap((write) => write.effects.filter(isHardState));
   if (states.length > 0)
-    words.push(`writes ${states.map((each) => writeWords([each])).join(', ')}`);
+    words.push(`writes ${states.map((each) => describeEffects([each])).join(', ')}`);
   if (begun.length === 0) {
-    const late = messageWords(waiting);
+    const late = describeMessages(waiting);
     words.push(...late.map((each) => `once its writes are durable ${each}`));
   }
   return words;
@@ -226,28 +232,28 @@ function isHardState({ type }: Effect): boolean {
 }
 
 function describeWrites(groups: readonly WriteGroup[]): string {
-  return formatList(groups.map(({ effects }) => writeWords(effects)));
+  return formatList(groups.map(({ effects }) => describeEffects(effects)));
 }
 
 /** Describes the contents of writes: `(t2, vote n1; entry 1 of t2)`. */
-function writeWords(effects: readonly Effect[]): string {
-  const words = effects.map((effect) => oneWrite(effect)).filter((each) => each !== '');
+function describeEffects(effects: readonly Effect[]): string {
+  const words = effects.map((effect) => describeEffect(effect)).filter((each) => each !== '');
   return words.length === 0 ? '(from start-up)' : `(${words.join('; ')})`;
 }
 
-function oneWrite(effect: Effect): string {
+function describeEffect(effect: Effect): string {
   switch (effect.type) {
     case 'saveHardState':
-      return `t${effect.term}, ${voteWords(effect.votedFor)}`;
+      return `t${effect.term}, ${formatVotedFor(effect.votedFor)}`;
     case 'appendEntries':
       return (
-        entriesWords(effect.after + 1, effect.entries) || `entries after ${effect.after} deleted`
+        describeEntries(effect.after + 1, effect.entries) || `entries after ${effect.after} deleted`
       );
     case 'saveSnapshot':
       return `snapshot up to ${effect.snapshot.index}`;
     case 'saveBlob': {
       const { key, data, append: appends = false } = effect;
-      return blobWords({ key, size: sizeOf(data), appends });
+      return formatBlob({ key, size: sizeOf(data), appends });
     }
     case 'send':
     case 'setTimer':
@@ -263,20 +269,20 @@ function oneWrite(effect: Effect): string {
 }
 
 /** `entry 3 of t2`, `entries 3-4 of t1,t2`; empty if there are none. */
-function entriesWords(first: number, entries: readonly LogEntry[]): string {
+function describeEntries(first: number, entries: readonly LogEntry[]): string {
   if (entries.length === 0) return '';
   const terms = [...new Set(entries.map(({ term }) => `t${term}`))].join(',');
   const range = formatRange(first, first + entries.length - 1);
   // A server uses a configuration as soon as it appends it, so the reader needs to see it here.
   const changes = entries.filter(({ kind }) => kind === 'config').map(describeEntry);
-  const told = changes.length === 0 ? '' : ` (${changes.join('; ')})`;
-  return `${entries.length === 1 ? 'entry' : 'entries'} ${range} of ${terms}${told}`;
+  const suffix = changes.length === 0 ? '' : ` (${changes.join('; ')})`;
+  return `${entries.length === 1 ? 'entry' : 'entries'} ${range} of ${terms}${suffix}`;
 }
 
 /** What a message means to its receiver, according to its claims. */
-type Saying = 'vote wanted' | 'vote given' | 'acknowledged' | 'said';
+type MessageIntent = 'vote wanted' | 'vote given' | 'acknowledged' | 'said';
 
-function sayingOf({ from, to, vote, match }: UnsentMessage): Saying {
+function classifyMessage({ from, to, vote, match }: UnsentMessage): MessageIntent {
   if (vote === from) return 'vote wanted';
   if (vote === to) return 'vote given';
   return match > 0 ? 'acknowledged' : 'said';
@@ -289,10 +295,10 @@ type Message = UnsentMessage & { readonly arrivedIn?: readonly number[] };
  * Describes messages, one clause per group of equal ones: `asks n1 (->4) and n3 (->x) for their
  * votes in t1`.
  */
-function messageWords(messages: readonly Message[]): string[] {
+function describeMessages(messages: readonly Message[]): string[] {
   const groups = new Map<string, Message[]>();
   for (const message of messages) {
-    const key = `${sayingOf(message)} ${message.says}`;
+    const key = `${classifyMessage(message)} ${message.says}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [message]);
     else group.push(message);
@@ -304,7 +310,7 @@ function clause(group: readonly Message[]): string {
   const { term, match, says } = group[0]!;
   const all = destinations(group);
   const single = group.length === 1;
-  switch (sayingOf(group[0]!)) {
+  switch (classifyMessage(group[0]!)) {
     case 'vote wanted':
       return `asks ${all} for ${single ? 'its vote' : 'their votes'} in t${term}`;
     case 'vote given':

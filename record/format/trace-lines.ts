@@ -13,11 +13,11 @@ import { printable } from '../../lib/errors.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Note } from '../../sim/world/note.ts';
-import { effectChanges, standingChanges, unsaid, type Standing } from '../changes.ts';
+import { effectChanges, statusChanges, dropRedundant, type ServerStatus } from '../changes.ts';
 import { waitingIn, type RunEvent, type Speaker } from '../recorder/run-event.ts';
 import { RunRecorder, type RecordedWorld } from '../recorder/run-recorder.ts';
-import { Cables } from './grouping.ts';
-import { changeWords, happenedIn, sentText, waitingText, whoOf } from './events.ts';
+import { LinkChangeGrouper } from './grouping.ts';
+import { describeServerChange, happenedIn, sentText, waitingText, whoOf } from './events.ts';
 import { formatAside, formatHead, formatSends, formatState } from './format.ts';
 import { describeNote } from './notes.ts';
 
@@ -36,17 +36,17 @@ export interface TraceOptions {
   readonly sink?: (number: number, lines: readonly string[]) => void;
 }
 
-type NodeLook = TraceSource['nodes'][number];
+type TracedNode = TraceSource['nodes'][number];
 
 /** A server's state after the previous event. */
-interface Remembered<M> extends Standing {
+interface Remembered<M> extends ServerStatus {
   readonly lastIndex: number;
   /** Messages that wait for a write. */
   readonly waiting: readonly { readonly to: PeerId; readonly message: M }[];
 }
 
 /** Events that are best described by their first note: `fault: crash n3 for 120 ms`. */
-const TOLD_BY_NOTES: readonly EventKind[] = [
+const DESCRIBED_BY_NOTE: readonly EventKind[] = [
   EventKind.Fault,
   EventKind.Client,
   EventKind.Disconnect,
@@ -64,7 +64,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   private readonly memory: (Remembered<M> | undefined)[] = [];
   private readonly kept: (readonly string[])[] = [];
   private readonly inEffect = new Set<Fault>();
-  private readonly cables = new Cables(({ number, timeUs }, words) =>
+  private readonly linkChanges = new LinkChangeGrouper(({ number, timeUs }, words) =>
     this.print(number, [formatHead(number, timeUs, 'world', words)]),
   );
 
@@ -80,7 +80,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
 
   /** The lines kept, oldest first. */
   lines(): readonly string[] {
-    this.cables.flush();
+    this.linkChanges.flush();
     return this.kept.flat();
   }
 
@@ -98,8 +98,8 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   protected override take(event: RunEvent<unknown, M>): void {
     // A waiting test wakes up constantly, and whatever it then does is a separate event.
     if (event.happened.kind === EventKind.Wake) return;
-    if (this.cables.take(event.notes[0], event)) return;
-    this.cables.flush();
+    if (this.linkChanges.add(event.notes[0], event)) return;
+    this.linkChanges.flush();
     this.print(event.number, this.linesOf(event));
   }
 
@@ -114,21 +114,21 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   private linesOf(event: RunEvent<unknown, M>): string[] {
     const { happened, number, timeUs } = event;
     const notes = event.notes.map(describeNote);
-    const isNoted = TOLD_BY_NOTES.includes(happened.kind);
+    const isNoted = DESCRIBED_BY_NOTE.includes(happened.kind);
     const note = isNoted ? notes.shift() : undefined;
     const what = note === undefined || event.name === 'propose' ? happenedIn(event) : note;
-    const subject = subjectOf(event);
+    const subject = affectedServer(event);
     const node = this.source.nodes[subject]!;
     const state = subject !== NONE && node.up ? `| ${this.stateOf(node).padEnd(42)}` : '';
     const outcome = this.outcome(event, subject);
     return [
-      `${formatHead(number, timeUs, placeOf(event, subject), what)}${state}${outcome.length > 0 ? `  ${outcome.join('; ')}` : ''}`,
+      `${formatHead(number, timeUs, describePlace(event, subject), what)}${state}${outcome.length > 0 ? `  ${outcome.join('; ')}` : ''}`,
       ...notes.map(formatAside),
-      ...this.source.nodes.flatMap((each) => this.comingsAndGoings(each, event)).map(formatAside),
+      ...this.source.nodes.flatMap((each) => this.describeLifecycle(each, event)).map(formatAside),
     ];
   }
 
-  private stateOf(node: NodeLook): string {
+  private stateOf(node: TracedNode): string {
     return formatState(node.view, node.durable.log);
   }
 
@@ -138,28 +138,31 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     const node = this.source.nodes[subject]!;
     // Crashes and restarts get separate lines.
     const isSame = node.incarnation === before?.incarnation;
-    const became = isSame ? standingChanges(subject, before, { ...node, up: true }) : [];
+    const became = isSame ? statusChanges(subject, before, { ...node, up: true }) : [];
     const did = effectChanges(subject, before?.lastIndex ?? 0, event.effects);
     const left = event.sent.filter(({ from }) => from === subject || subject === NONE);
     const sends = [
       ...left.map(sentText),
       ...waitingIn(event).map((each) => waitingText(this.peer, each)),
     ];
-    return [...[...became, ...unsaid(became, did)].map(changeWords), ...formatSends(sends)];
+    return [
+      ...[...became, ...dropRedundant(became, did)].map(describeServerChange),
+      ...formatSends(sends),
+    ];
   }
 
   /**
    * Describes a server's crash, with the messages that it never sent, and its restart. Also updates
    * its remembered state.
    */
-  private comingsAndGoings(node: NodeLook, event: RunEvent<unknown, M>): string[] {
+  private describeLifecycle(node: TracedNode, event: RunEvent<unknown, M>): string[] {
     const { id, incarnation, up } = node;
     const before = this.memory[id];
     if (before === undefined) {
       this.remember(node, []);
       return [];
     }
-    const begun = id === subjectOf(event) ? waitingIn(event) : [];
+    const begun = id === affectedServer(event) ? waitingIn(event) : [];
     // These messages were waiting for the write that failed.
     const lost = event.name === 'refused' && id === event.node ? before.waiting : [];
     const waiting = [...(lost.length > 0 ? [] : before.waiting), ...begun].filter(
@@ -185,7 +188,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
   }
 
   private remember(
-    { id, incarnation, up, view: shown }: NodeLook,
+    { id, incarnation, up, view: shown }: TracedNode,
     waiting: Remembered<M>['waiting'],
   ): void {
     // Before its first start a server has no state; the placeholder for no server never has one.
@@ -201,12 +204,12 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
  * The server whose state the line shows, or NONE. For a client event, it is the server only if that
  * accepted the command.
  */
-function subjectOf({ happened, node, effects }: RunEvent): PeerId {
+function affectedServer({ happened, node, effects }: RunEvent): PeerId {
   if (happened.kind !== EventKind.Client) return happened.node;
   return effects.some(({ type }) => type === 'proposalAccepted') ? node : NONE;
 }
 
-function placeOf(event: RunEvent, subject: PeerId): string {
+function describePlace(event: RunEvent, subject: PeerId): string {
   const { kind, ordinal, node } = event.happened;
   if (kind !== EventKind.Client) return whoOf({ name: event.name, from: event.from, node });
   const server = event.name === 'propose' ? event.node : subject;

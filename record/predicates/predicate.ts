@@ -18,8 +18,15 @@ import {
   type PredicateFacts,
   type Vocabulary,
 } from './facts.ts';
-import { failure, misspelt, named, tokensOf, type PredicateSource, type Token } from './tokens.ts';
-import { comparable, isFulfilled, ORDERS, valueOf, type Operand } from './values.ts';
+import {
+  syntaxError,
+  misspelt,
+  describeToken,
+  tokenise,
+  type PredicateSource,
+  type Token,
+} from './tokens.ts';
+import { checkComparison, compareValues, OPERATORS, parseOperand, type Operand } from './values.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 export type { Predicate, PredicateFacts, Vocabulary } from './facts.ts';
@@ -40,7 +47,7 @@ export function requirePlaces(predicate: Pick<Predicate, 'nowhere'>, source: str
 }
 
 /** Tracks whether a peer-defined field ever had a comparable value. */
-interface Sighting {
+interface FieldUsage {
   readonly name: string;
   found: boolean;
   missed: boolean;
@@ -61,20 +68,20 @@ class PredicateParser {
   private readonly source: PredicateSource;
   private readonly vocabulary: Vocabulary;
   private readonly tokens: readonly Token[];
-  private readonly sightings: Sighting[] = [];
+  private readonly usages: FieldUsage[] = [];
   private at = 0;
 
   constructor(source: PredicateSource, vocabulary: Vocabulary) {
     this.source = source;
     this.vocabulary = vocabulary;
-    this.tokens = tokensOf(source);
+    this.tokens = tokenise(source);
   }
 
   predicate(): Predicate {
     const matches = this.any();
     if (this.token.kind !== 'end') throw this.unexpected("'&&', '||' or the end");
     const nowhere = (): string[] =>
-      this.sightings.filter(({ found, missed }) => missed && !found).map(({ name }) => name);
+      this.usages.filter(({ found, missed }) => missed && !found).map(({ name }) => name);
     return { text: this.source.text, matches, nowhere };
   }
 
@@ -83,7 +90,7 @@ class PredicateParser {
   }
 
   private unexpected(expected: string): Error {
-    return failure(this.source, this.token.column, named(this.token), expected);
+    return syntaxError(this.source, this.token.column, describeToken(this.token), expected);
   }
 
   private take(): Token {
@@ -189,7 +196,7 @@ class PredicateParser {
   private comparison(): Test {
     const left = this.operand();
     const operator = this.token;
-    if (operator.kind !== 'symbol' || !ORDERS.includes(operator.text)) {
+    if (operator.kind !== 'symbol' || !OPERATORS.includes(operator.text)) {
       if (left.type !== 'boolean' && left.type !== 'open') {
         throw this.unexpected('one of == != < <= > >=');
       }
@@ -199,28 +206,32 @@ class PredicateParser {
     this.at++;
     const { column } = this.token;
     const right = this.operand(left);
-    const trouble = comparable(left, operator.text, right);
+    const trouble = checkComparison(left, operator.text, right);
     if (trouble !== null) {
       const what = this.source.text.slice(column - 1, this.tokens[this.at]!.column - 1).trim();
-      throw failure(this.source, column, `'${what}'`, trouble);
+      throw syntaxError(this.source, column, `'${what}'`, trouble);
     }
     const [readLeft, readRight] = [this.watched(left), this.watched(right)];
     return (facts) => {
       const value = right.read(facts);
-      return isFulfilled(readLeft(facts, value), operator.text, readRight(facts, left.read(facts)));
+      return compareValues(
+        readLeft(facts, value),
+        operator.text,
+        readRight(facts, left.read(facts)),
+      );
     };
   }
 
   /** Returns a reader for `operand` that records whether it had a value comparable with `other`. */
   private watched(operand: Operand): (facts: PredicateFacts, other: unknown) => unknown {
     if (operand.isNowhere === undefined) return (facts) => operand.read(facts);
-    const sighting = { name: operand.name ?? '', found: false, missed: false };
-    this.sightings.push(sighting);
+    const usage = { name: operand.name ?? '', found: false, missed: false };
+    this.usages.push(usage);
     return (facts, other) => {
       const value = operand.read(facts);
-      if (value === undefined) sighting.missed ||= operand.isNowhere!(facts);
-      else if (typeof value !== 'object' || value === null || other === null) sighting.found = true;
-      else sighting.missed = true;
+      if (value === undefined) usage.missed ||= operand.isNowhere!(facts);
+      else if (typeof value !== 'object' || value === null || other === null) usage.found = true;
+      else usage.missed = true;
       return value;
     };
   }
@@ -228,7 +239,7 @@ class PredicateParser {
   /** Parses a value. `other` is the left operand, if this is the right one. */
   private operand(other?: Operand): Operand {
     const { source, vocabulary } = this;
-    return valueOf({ source, token: this.take(), peers: vocabulary.peers }, other);
+    return parseOperand({ source, token: this.take(), peers: vocabulary.peers }, other);
   }
 }
 

@@ -10,8 +10,8 @@ import type { Us } from '../../contract/peer.ts';
 import { countBelow } from '../../lib/ascending.ts';
 import type { Predicate, Vocabulary } from './facts.ts';
 import { parsePredicate } from './predicate.ts';
-import { failure, named, tokensOf, type PredicateSource } from './tokens.ts';
-import { timeOf } from './values.ts';
+import { syntaxError, describeToken, tokenise, type PredicateSource } from './tokens.ts';
+import { parseTime } from './values.ts';
 
 export interface Clause {
   readonly predicate: Predicate;
@@ -56,12 +56,12 @@ function part(text: string, from: number, to: number): string {
 }
 
 function clauseOf(source: PredicateSource, vocabulary: Vocabulary, isFirst: boolean): Clause {
-  const tokens = tokensOf(source);
+  const tokens = tokenise(source);
   const placeOf = (word: string): number =>
     tokens.findIndex(({ kind, text }) => kind === 'word' && text === word);
   const takes = (word: string): boolean => placeOf(word) === 0 && tokens.shift() !== undefined;
   const unexpected = (at: number, expected: string): Error =>
-    failure(source, tokens[at]!.column, named(tokens[at]!), expected);
+    syntaxError(source, tokens[at]!.column, describeToken(tokens[at]!), expected);
   if (!isFirst && !takes('then')) throw unexpected(0, "'then'");
   if (placeOf('then') >= 0)
     throw unexpected(placeOf('then'), "a predicate and a comma before 'then'");
@@ -70,7 +70,7 @@ function clauseOf(source: PredicateSource, vocabulary: Vocabulary, isFirst: bool
   const text = part(source.text, tokens[0]!.column - 1, tokens.at(within)!.column - 1);
   const predicate = parsePredicate(text, vocabulary, source.name);
   if (within < 0) return { predicate, isAbsent, withinUs: null };
-  const withinUs = timeOf(source, tokens[within + 1]!);
+  const withinUs = parseTime(source, tokens[within + 1]!);
   if (tokens[within + 2]!.kind !== 'end') throw unexpected(within + 2, "', then' or the end");
   return { predicate, isAbsent, withinUs };
 }

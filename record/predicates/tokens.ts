@@ -22,7 +22,7 @@ const TOKENS: readonly (readonly [kind: TokenKind, pattern: RegExp])[] = [
 /**
  * Generous for a predicate, and small enough that the recursive parser cannot overflow the stack.
  */
-const LONGEST = 1_000;
+const MAX_LENGTH = 1_000;
 
 /** The text of a predicate, and its name in errors, such as `--break-on`. */
 export interface PredicateSource {
@@ -34,17 +34,17 @@ export interface PredicateSource {
  * Splits a predicate into tokens, the last of which is `end`. Throws RaftSimError E_USAGE on
  * invalid input.
  */
-export function tokensOf(source: PredicateSource): Token[] {
+export function tokenise(source: PredicateSource): Token[] {
   const { text } = source;
   const tokens: Token[] = [];
-  if (text.length > LONGEST) {
+  if (text.length > MAX_LENGTH) {
     const found = `${text.length} characters`;
-    throw failure(source, LONGEST + 1, found, `at most ${LONGEST}`);
+    throw syntaxError(source, MAX_LENGTH + 1, found, `at most ${MAX_LENGTH}`);
   }
   for (let at = skip(text, 0); at < text.length; at = skip(text, at)) {
     const token = tokenAt(text, at);
     if (token === null)
-      throw failure(source, at + 1, quoted(rest(text, at)), WANTED, hint(text, at));
+      throw syntaxError(source, at + 1, quoted(rest(text, at)), WANTED, hint(text, at));
     at += token.length;
     tokens.push(token.token);
   }
@@ -86,7 +86,7 @@ function hint(text: string, at: number): string {
 }
 
 /** Describes a token for an error message. */
-export function named(token: Token): string {
+export function describeToken(token: Token): string {
   return token.kind === 'end' ? 'the end' : quoted(token.text);
 }
 
@@ -95,7 +95,7 @@ function quoted(text: string): string {
 }
 
 /** `--break-on: at column 8: found 'electon', expected ...`. */
-export function failure(
+export function syntaxError(
   { name }: PredicateSource,
   column: number,
   found: string,
@@ -114,5 +114,5 @@ export function misspelt(
   words: readonly string[],
 ): RaftSimError {
   const advice = token.kind === 'end' ? '' : didYouMean(token.text, words);
-  return failure(source, token.column, named(token), expected, advice);
+  return syntaxError(source, token.column, describeToken(token), expected, advice);
 }

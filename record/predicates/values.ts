@@ -2,7 +2,13 @@
 import { NONE, ROLES, type PeerId } from '../../contract/peer.ts';
 import { lacks, placeOf, valueAt, type PlaceType } from '../paths.ts';
 import type { PredicateFacts } from './facts.ts';
-import { failure, misspelt, named, type PredicateSource, type Token } from './tokens.ts';
+import {
+  syntaxError,
+  misspelt,
+  describeToken,
+  type PredicateSource,
+  type Token,
+} from './tokens.ts';
 
 type ValueType = Exclude<PlaceType, 'whole'>;
 
@@ -22,7 +28,7 @@ export interface ValueToken {
   readonly peers: number;
 }
 
-export const ORDERS: readonly string[] = ['==', '!=', '<', '<=', '>', '>='];
+export const OPERATORS: readonly string[] = ['==', '!=', '<', '<=', '>', '>='];
 
 /** What each type can be compared with. */
 const WANTED: Readonly<Record<ValueType, string>> = {
@@ -40,17 +46,17 @@ const UNITS: Readonly<Record<string, number>> = { us: 0, ms: 3, s: 6 };
  * Parses an operand. `other` is the left operand, if this is the right one. Throws RaftSimError
  * E_USAGE.
  */
-export function valueOf(from: ValueToken, other?: Operand): Operand {
+export function parseOperand(from: ValueToken, other?: Operand): Operand {
   const { source, token } = from;
   switch (token.kind) {
     case 'number':
-      return constant(...numberOf(source, token));
+      return constant(...parseNumberToken(source, token));
     case 'text':
       return constant('open', token.text);
     case 'word':
-      return wordOf(from, other);
+      return parseWord(from, other);
     default:
-      throw failure(source, token.column, named(token), WANTED[other?.type ?? 'open']);
+      throw syntaxError(source, token.column, describeToken(token), WANTED[other?.type ?? 'open']);
   }
 }
 
@@ -59,35 +65,35 @@ function constant(type: ValueType, value: unknown): Operand {
 }
 
 /** Parses a time into microseconds. Throws RaftSimError E_USAGE if the token is not a time. */
-export function timeOf(source: PredicateSource, token: Token): number {
-  const [type, value = 0] = token.kind === 'number' ? numberOf(source, token) : [];
+export function parseTime(source: PredicateSource, token: Token): number {
+  const [type, value = 0] = token.kind === 'number' ? parseNumberToken(source, token) : [];
   if (type === 'time') return value;
-  throw failure(source, token.column, named(token), WANTED.time);
+  throw syntaxError(source, token.column, describeToken(token), WANTED.time);
 }
 
 /** Shifts digits rather than multiplying, so that `1.1s` is exactly 1,100,000 us. */
-function numberOf(source: PredicateSource, token: Token): [type: ValueType, value: number] {
+function parseNumberToken(source: PredicateSource, token: Token): [type: ValueType, value: number] {
   const [, whole = '', fraction = '', unit] = /^(\d+)(?:\.(\d+))?(us|ms|s)?$/.exec(token.text)!;
   const places = unit === undefined ? 0 : UNITS[unit]!;
   const value = Number(whole + fraction.padEnd(places, '0'));
   if (fraction.length > places || !Number.isSafeInteger(value)) {
     const expected = unit === undefined ? 'a whole number' : 'a time in whole microseconds';
-    throw failure(source, token.column, named(token), expected);
+    throw syntaxError(source, token.column, describeToken(token), expected);
   }
   return [unit === undefined ? 'number' : 'time', value];
 }
 
-function wordOf({ source, token, peers }: ValueToken, other: Operand | undefined): Operand {
+function parseWord({ source, token, peers }: ValueToken, other: Operand | undefined): Operand {
   const [first = '', ...path] = token.text.split('.');
   const id = /^n([0-9]{1,2})$/.exec(first)?.[1];
   if (id !== undefined && (Number(id) < 1 || Number(id) > peers)) {
-    throw failure(source, token.column, named(token), `a server, n1 to n${peers}`);
+    throw syntaxError(source, token.column, describeToken(token), `a server, n1 to n${peers}`);
   }
   if (path.length === 0) {
     if (id !== undefined && other !== undefined) return constant('peer', Number(id));
     return bareWord(source, token, other);
   }
-  if (id !== undefined) return fieldOf(source, token, Number(id), path);
+  if (id !== undefined) return parseServerField(source, token, Number(id), path);
   if (first !== 'message') {
     throw misspelt(source, token, 'a server before the dot, such as n1, or message', ['message']);
   }
@@ -120,7 +126,7 @@ function termOf(facts: PredicateFacts): unknown {
   return facts.node === NONE ? undefined : facts.valueAt(facts.node, ['term']);
 }
 
-function fieldOf(
+function parseServerField(
   source: PredicateSource,
   token: Token,
   peer: PeerId,
@@ -137,7 +143,12 @@ function fieldOf(
     throw misspelt(source, token, expected, words);
   }
   if (place.type === 'whole') {
-    throw failure(source, token.column, named(token), 'one of its parts, a single value');
+    throw syntaxError(
+      source,
+      token.column,
+      describeToken(token),
+      'one of its parts, a single value',
+    );
   }
   const read = (facts: PredicateFacts): unknown => facts.valueAt(peer, path);
   if (place.type !== 'open') return { type: place.type, read };
@@ -146,7 +157,7 @@ function fieldOf(
 }
 
 /** Returns null if the comparison is well typed, and otherwise what the right operand should be. */
-export function comparable(left: Operand, order: string, right: Operand): string | null {
+export function checkComparison(left: Operand, order: string, right: Operand): string | null {
   const isEquality = order === '==' || order === '!=';
   if (!isEquality && !['number', 'time', 'open'].includes(left.type)) {
     return `${WANTED[left.type]}, after == or !=`;
@@ -158,7 +169,7 @@ export function comparable(left: Operand, order: string, right: Operand): string
 }
 
 /** Evaluates a comparison. Every comparison with a missing value is false. */
-export function isFulfilled(left: unknown, order: string, right: unknown): boolean {
+export function compareValues(left: unknown, order: string, right: unknown): boolean {
   if (left === undefined || right === undefined) return false;
   if (order === '==') return left === right;
   if (order === '!=') return left !== right;

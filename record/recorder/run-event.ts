@@ -89,7 +89,7 @@ export type Aside =
 
 export const NOTHING: readonly never[] = [];
 
-type Told =
+type EventField =
   | 'number'
   | 'name'
   | 'node'
@@ -100,7 +100,7 @@ type Told =
   | 'touches'
   | 'asides';
 
-interface NewEvent<S, M extends PeerMessage> extends Pick<RunEvent<S, M>, Told> {
+interface NewEvent<S, M extends PeerMessage> extends Pick<RunEvent<S, M>, EventField> {
   /** A timer's name, a command's description, or the index up to which a service has applied. */
   readonly about: string | number;
   /** The rolling hash after the event. It is copied at once, because the run keeps updating it. */

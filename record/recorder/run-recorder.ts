@@ -137,20 +137,20 @@ export abstract class RunRecorder<
     if (this.isOver) return;
     if (discarded !== null) this.asides.push({ kind: 'discarded', why: discarded });
     const { envelope } = event;
-    const asides = taken(this.asides);
+    const asides = drain(this.asides);
     const touches = this.touched();
     const offer = asides === NOTHING ? undefined : asides.findLast(isAsked);
     const recorded = new RunEvent<S, M>({
       number,
-      name: nameOf(event, asides),
+      name: classifyEvent(event, asides),
       node: this.placeOf(event, offer?.node ?? NONE, touches),
       happened: event,
       arrived: envelope === null ? null : this.arrivalIn(number, envelope),
       effects: this.effects,
-      sent: taken(this.sent),
+      sent: drain(this.sent),
       touches,
       asides,
-      about: offer === undefined ? this.aboutOf(event) : askedFor(offer),
+      about: offer === undefined ? this.aboutOf(event) : describeRequested(offer),
       rolling: this.source.hash,
     });
     this.effects = NOTHING;
@@ -198,7 +198,7 @@ export abstract class RunRecorder<
 }
 
 /** Empties a list and returns its contents. All empty results share one array. */
-function taken<T>(list: T[]): readonly T[] {
+function drain<T>(list: T[]): readonly T[] {
   if (list.length === 0) return NOTHING;
   // A copy has no spare capacity, unlike an array that grew by pushes.
   const all = list.slice();
@@ -212,7 +212,7 @@ function isAsked(aside: Aside): aside is Asked {
   return aside.kind === 'offer' || aside.kind === 'ask';
 }
 
-function askedFor(asked: Asked): string {
+function describeRequested(asked: Asked): string {
   return asked.kind === 'offer' ? describeCommand(asked.command) : describeRequest(asked.request);
 }
 
@@ -267,7 +267,7 @@ function nameOfRequest(asides: readonly Aside[]): EventName | null {
 }
 
 /** Classifies an event as users see it. */
-export function nameOf({ kind }: SimEvent, asides: readonly Aside[]): EventName {
+export function classifyEvent({ kind }: SimEvent, asides: readonly Aside[]): EventName {
   switch (kind) {
     case EventKind.Deliver:
       return 'deliver';

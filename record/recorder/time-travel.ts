@@ -16,11 +16,11 @@ import type { Simulation } from '../../sim/engine/simulation.ts';
  * events, and more if many faults are still scheduled.
  */
 const FIRST_SPACING = 4_096;
-const MOST = 128;
+const MAX_CHECKPOINTS = 128;
 /** The distance between the checkpoints that a short move back saves. */
 const NEAR = 16;
 /** The maximum number of those checkpoints. */
-const NEAR_MOST = 32;
+const MAX_NEAR = 32;
 
 export class TimeTravel<S, M extends PeerMessage> {
   private readonly simulation: Simulation<S, M>;
@@ -45,7 +45,7 @@ export class TimeTravel<S, M extends PeerMessage> {
         continue;
       }
       this.checkpoints.push(simulation.save());
-      if (this.checkpoints.length <= MOST) continue;
+      if (this.checkpoints.length <= MAX_CHECKPOINTS) continue;
       this.checkpoints = this.checkpoints.filter((_, i) => i % 2 === 0);
       this.spacing *= 2;
     }
@@ -77,7 +77,7 @@ export class TimeTravel<S, M extends PeerMessage> {
   /** Runs up to `position`, saving closely spaced checkpoints just before it. */
   private keepNear(position: number): void {
     const { simulation } = this;
-    this.runTo(Math.max(simulation.position, position - NEAR * NEAR_MOST));
+    this.runTo(Math.max(simulation.position, position - NEAR * MAX_NEAR));
     this.near = [];
     while (simulation.position < position && !simulation.ended) {
       this.near.push(simulation.save());

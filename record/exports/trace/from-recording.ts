@@ -91,10 +91,10 @@ function eventOf<S, M extends PeerMessage>(
     node,
     from,
     message,
-    what: clipped(what),
+    what: truncate(what),
     body: event.arrived === null ? null : plainOf(event.arrived.message),
     note: reasonOf(event),
-    asides: notes.map((note) => clipped(encodeNote(note))),
+    asides: notes.map((note) => truncate(encodeNote(note))),
     crashes: event.crashes.map(({ node: who, survival: { writes, torn }, cause }) => ({
       node: who,
       writes,
@@ -119,17 +119,17 @@ function sendOf(sent: RunMessage): TraceSend {
     to,
     kind,
     nth,
-    says: clipped(says),
+    says: truncate(says),
     fate,
     body: plainOf(message),
   };
 }
 
 /** Text is truncated to this length, because readers reject very long strings. */
-const MOST_WORDS = 1_500;
+const MAX_TEXT = 1_500;
 
-function clipped(text: string): string {
-  return text.length <= MOST_WORDS ? text : `${text.slice(0, MOST_WORDS)}...`;
+function truncate(text: string): string {
+  return text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`;
 }
 
 function effectOf<S, M extends PeerMessage>(
@@ -145,11 +145,11 @@ function effectOf<S, M extends PeerMessage>(
       return [[effect.type, effect.token, effect.snapshot.index, effect.snapshot.term]];
     case 'saveBlob': {
       const { token, key, data, append } = effect;
-      return [[effect.type, token, clipped(key), sizeOf(data), append === true ? 1 : 0]];
+      return [[effect.type, token, truncate(key), sizeOf(data), append === true ? 1 : 0]];
     }
     case 'send': {
       const { to, requires, message } = effect;
-      return requires === 0 ? [] : [[effect.type, to, requires, clipped(peer.describe(message))]];
+      return requires === 0 ? [] : [[effect.type, to, requires, truncate(peer.describe(message))]];
     }
     case 'setTimer':
       return [[effect.type, effect.timer, effect.minUs, effect.maxUs]];
@@ -177,6 +177,6 @@ function violationOf<S, M extends PeerMessage>({
 }: Recording<S, M>): TraceViolation | null {
   if (violation === null) return null;
   const { property, kind, statement, source, message, peer } = violation;
-  const words = clipped(message);
+  const words = truncate(message);
   return { at: violationAt, property, kind, statement, source, message: words, node: peer };
 }

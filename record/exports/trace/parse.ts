@@ -35,10 +35,10 @@ import {
  */
 export function parseTrace(text: string, source: string): Trace {
   argumentsOf('parseTrace').text('text', text).text('source', source);
-  const lines = linesOf(text, source);
+  const lines = splitLines(text, source);
   const [first, ...rest] = lines;
   const digest = new LineDigest();
-  const head = checked(first!, digest, source);
+  const head = verifyLine(first!, digest, source);
   const header = headerOf(head, source);
   const version = fieldOf(head, 'formatVersion');
   const checks = new TraceChecks(header);
@@ -46,7 +46,7 @@ export function parseTrace(text: string, source: string): Trace {
   let violation: Trace['violation'] = null;
   let end: Trace['end'] = null;
   for (const line of rest) {
-    const value = checked(line, digest, source);
+    const value = verifyLine(line, digest, source);
     const place = `line ${line.number}`;
     const fail = (path: string, found: unknown, expected: string): RaftSimError =>
       new RaftSimError('E_SCHEMA', {
@@ -57,11 +57,14 @@ export function parseTrace(text: string, source: string): Trace {
       });
     if (end !== null) throw fail('', value, 'nothing after the end of the run');
     if (fieldOf(value, 'event') !== undefined) {
-      const event = eventOf(shaped(eventSchema, migrateEvent(value, version), place, source), fail);
+      const event = eventOf(
+        validate(eventSchema, migrateEvent(value, version), place, source),
+        fail,
+      );
       checks.event(event, fail);
       trace.events.push(event);
     } else if (fieldOf(value, 'key') !== undefined) {
-      const { key, servers, h } = shaped(keyframeSchema, value, place, source);
+      const { key, servers, h } = validate(keyframeSchema, value, place, source);
       const keyframe = { position: key, hash: h, servers };
       checks.keyframe(keyframe, fail);
       trace.keyframes.push(keyframe);
@@ -70,11 +73,11 @@ export function parseTrace(text: string, source: string): Trace {
         violation: property,
         digest: _,
         ...more
-      } = shaped(violationSchema, value, place, source);
+      } = validate(violationSchema, value, place, source);
       violation = { property, ...more };
       checks.violation(violation, fail);
     } else if (fieldOf(value, 'end') !== undefined) {
-      const { end: events, t, verdict, h } = shaped(endSchema, value, place, source);
+      const { end: events, t, verdict, h } = validate(endSchema, value, place, source);
       end = { events, timeUs: t, verdict, hash: h };
       checks.end(end, violation, fail);
     } else {
@@ -84,7 +87,7 @@ export function parseTrace(text: string, source: string): Trace {
   return { header, ...trace, violation, end };
 }
 
-function shaped<T>(schema: z.ZodType<T>, value: unknown, place: string, source: string): T {
+function validate<T>(schema: z.ZodType<T>, value: unknown, place: string, source: string): T {
   const result = schema.safeParse(value, { jitless: true });
   if (result.success) return result.data;
   const issues = result.error.issues.map((issue) => ({ ...issue, path: [place, ...issue.path] }));
@@ -93,7 +96,7 @@ function shaped<T>(schema: z.ZodType<T>, value: unknown, place: string, source: 
 
 function headerOf(value: unknown, source: string): TraceHeader {
   requireTrace(value, source);
-  const { engine, peer, schedule, walk, unwatched, from, sends } = shaped(
+  const { engine, peer, schedule, walk, unwatched, from, sends } = validate(
     headerSchema,
     value,
     'line 1',
@@ -168,7 +171,7 @@ interface Line {
 }
 
 /** Splits the text into lines, dropping the last one if it is incomplete. */
-export function linesOf(text: string, source: string): Line[] {
+export function splitLines(text: string, source: string): Line[] {
   const lines = text.split('\n').map((each, i) => ({ number: i + 1, text: each }));
   const last = lines.at(-1)!;
   // A truncated line cannot end in a digest.
@@ -185,11 +188,11 @@ export function linesOf(text: string, source: string): Line[] {
 }
 
 /** Verifies a line's digest and parses it. */
-export function checked({ number, text }: Line, digest: LineDigest, source: string): unknown {
+export function verifyLine({ number, text }: Line, digest: LineDigest, source: string): unknown {
   const path = `line ${number}`;
   const match = DIGEST_FIELD.exec(text);
   if (match === null && number === 1) {
-    requireTrace(parsed(text, path, source), source);
+    requireTrace(parseLine(text, path, source), source);
   }
   const body = match === null ? text : `${text.slice(0, match.index)}}`;
   const expected = digest.next(body);
@@ -202,10 +205,10 @@ export function checked({ number, text }: Line, digest: LineDigest, source: stri
       hint: 'This line was edited, or a line before it was edited, added or removed.',
     });
   }
-  return parsed(text, path, source);
+  return parseLine(text, path, source);
 }
 
-function parsed(text: string, path: string, source: string): unknown {
+function parseLine(text: string, path: string, source: string): unknown {
   return inLine(path, source, () => parseCheckedJson(text, source, 'a line of a trace'));
 }
 

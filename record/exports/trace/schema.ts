@@ -9,7 +9,7 @@ import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.t
 import { EFFECTS } from './trace.ts';
 
 const MAX_EVENTS = 10_000_000;
-const MOST_TEXT = 10_000;
+const MAX_TEXT = 10_000;
 
 const number = int(0, Number.MAX_SAFE_INTEGER);
 const integer = int(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
@@ -17,7 +17,7 @@ const node = int(1, MAX_PEERS);
 const place = int(0, MAX_PEERS);
 const position = int(0, MAX_EVENTS);
 const us = int(0, MAX_TIME_US);
-const words = text(MOST_TEXT);
+const words = text(MAX_TEXT);
 const bool = z.custom<boolean>((value) => typeof value === 'boolean', { error: 'true or false' });
 
 export const hash = z.custom<string>(
