@@ -210,7 +210,7 @@ describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
 describe('where things come from', () => {
   const { session } = sessions.find(({ name }) => name.startsWith('bug-double-vote'))!;
 
-  test('the term of a server comes from the event that changed it, and from the message behind that', () => {
+  test('the term of a server comes from the event that changed it, and from the message that caused it', () => {
     session.switchTo(0);
     session.seek(17);
     const { event, before, after, cause } = session.why(5, ['term']);
@@ -300,7 +300,7 @@ describe('places to go to', () => {
   });
 });
 
-test('numbers out of range are refused', () => {
+test('numbers out of range are rejected', () => {
   const { session } = sessions[0]!;
   session.switchTo(0);
   expect(() => session.switchTo(99)).toThrow(RangeError);

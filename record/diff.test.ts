@@ -41,7 +41,7 @@ describe('diff', () => {
     expect(paths(before, after, { compacted: true })).toEqual(['snapshotIndex', '1', '2']);
   });
 
-  test('stops where it is told to, and says so', () => {
+  test('stops at its limit, and says so', () => {
     const of = (value: number): object => ({ list: Array.from({ length: 9 }, () => value) });
     expect(diff(of(1), of(2), { most: 4 })).toMatchObject({ more: 5, isCut: false });
     expect(diff(of(1), of(2), { mostVisits: 4 })).toMatchObject({ more: 0, isCut: true });

@@ -137,7 +137,10 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
     return this.histories[node]?.events ?? [];
   }
 
-  /** The state of server `node` after each event that changed it; the first entry, event -1, is its initial state. */
+  /**
+   * The state of server `node` after each event that changed it; the first entry, event -1, is its
+   * initial state.
+   */
   touchesOf(node: PeerId): Pick<ServerHistory<S>, 'numbers' | 'states'> {
     return this.histories[node]!;
   }

@@ -27,13 +27,13 @@ test('a client reads, and an operator moves the leadership', () => {
   expect(printed('g 20', 'ask n2 transfer n3')).toContain('n2 receives a request: transfer to n3');
 });
 
-test('what the peer does not handle is told', () => {
+test('a request that the peer does not handle is reported', () => {
   expect(() => printed('g 20', 'ask n2 reconfigure n1,n2 n3')).toThrow(
     "the peer does not handle the input 'reconfigure'",
   );
 });
 
-test('what cannot be asked is refused', () => {
+test('an invalid request is rejected', () => {
   expect(() => printed('ask n2 tea')).toThrow('expected read, transfer or reconfigure');
   expect(() => printed('ask n2 transfer n9')).toThrow('expected a server, n1 to n3');
 });

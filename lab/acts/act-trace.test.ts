@@ -42,7 +42,7 @@ const polling: MakeRaft = (peers, me, persister, applyCh, env) => {
 };
 
 describe('a trace of servers in the lab’s own style', () => {
-  test('tells what they do, and not that they poll', async () => {
+  test('shows their actions, but not their polling', async () => {
     const { run, lines, positions } = await told('TestBasicAgree2B', polling);
     expect(run.report.passed).toBe(true);
     const text = lines.join('\n');
@@ -82,7 +82,7 @@ test('a handler that never returns is known when the run ends', async () => {
   );
 });
 
-test('plain data is told on one short line', () => {
+test('plain data is abbreviated to one line', () => {
   expect(brief({ term: 2, data: new Uint8Array(300), none: null })).toBe(
     '{term: 2, data: 300 bytes, none: null}',
   );

@@ -259,7 +259,10 @@ export function* clientResponses(recording: Recording): Generator<ClientResponse
   }
 }
 
-/** `wrote 2/3 no-op after term 2`, if the effects wrote an entry of this index and term to what is now `log`. */
+/**
+ * `wrote 2/3 no-op after term 2`, if the effects wrote an entry of this index and term to what is
+ * now `log`.
+ */
 function describeFirstWrite(
   effects: readonly Effect[],
   log: LogView,

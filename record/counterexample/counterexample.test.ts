@@ -48,7 +48,7 @@ const deaf: Peer = {
     input.type === 'message' ? { state, effects: [] } : (raft as Peer).step(config, state, input),
 };
 
-describe('a story', () => {
+describe('a counterexample', () => {
   test('of two votes, as it is printed', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 100);
     expect(printStory(tellStory(canary, decided(TWO_VOTES), { necessity }))).toEqual([
@@ -135,33 +135,33 @@ describe('a story', () => {
     expect(steps[7]!.state).toEqual({ role: 'leader', term: 1, vote: 1, log: '1,1', commit: 1 });
   });
 
-  test('of a peer whose words mean nothing to the simulator still tells roles and votes', () => {
+  test('of a peer whose words mean nothing to the simulator still shows roles and votes', () => {
     const { steps } = tellStory(saying(canary, 'gibberish'), decided(TWO_VOTES));
     expect(steps[2]!.what).toBe('receives gibberish from n2 (2->): votes for n2 (->x) in t1');
   });
 
-  test('of what nobody should see passes over what does not apply', () => {
+  test('skips decisions that do not apply', () => {
     const decisions = [restart(2), ...TWO_VOTES, timeout(3)];
     const { steps, header } = tellStory(canary, decided(decisions));
     expect(header.decisions).toBe(3);
     expect(steps).toEqual(tellStory(canary, decided(TWO_VOTES)).steps);
   });
 
-  test('with the necessity of another schedule is refused', () => {
+  test('with the necessity of another schedule is rejected', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 1);
     expect(() => tellStory(raft, decided([timeout(1)]), { necessity })).toThrow(
       'found necessity of 3 decisions, expected the 1 of this schedule',
     );
   });
 
-  test('of nothing is told as well', () => {
+  test('of an empty run can be printed', () => {
     expect(printStory(tellStory(raft, decided([])))).toEqual([
       'No violation (calm): 0 decisions, 3 servers, no crashes, no proposals',
       '',
     ]);
   });
 
-  test('of a cluster that does not recover ends behind the last step', () => {
+  test('of a cluster that does not recover ends after the last step', () => {
     const { decisions = [], ...rest } = decided([timeout(1)]);
     const schedule = withDecisions(
       { ...rest, config: { ...CALM_CONFIG, peers: 3 } },
@@ -190,7 +190,7 @@ describe('a story', () => {
   });
 });
 
-describe('a long story', () => {
+describe('a long counterexample', () => {
   test.each(leading(PLANTED, 1))('%s: messages, steps and states fit together', (name, seed) => {
     const { steps, messages, header } = storyOf(name, seed);
     expect(steps).toHaveLength(header.decisions);

@@ -34,7 +34,7 @@ function losses(
 }
 
 describe('what was necessary', () => {
-  test('each decision but the stray one; the loss of a message that would have told the other', () => {
+  test('each decision but the stray one; the loss of a message that would have informed the other', () => {
     const stray = [TWO_VOTES[0]!, timeout(3), ...TWO_VOTES.slice(1)];
     const necessity = findNecessity(canary, decided(stray), 100);
     expect(necessity.decisions).toEqual(['needed', 'harmless', 'needed', 'needed']);
@@ -49,7 +49,7 @@ describe('what was necessary', () => {
     expect(necessity).toMatchObject({ runs: 9, complete: true });
   });
 
-  test('a crash with the restart behind it', () => {
+  test('a crash with the restart after it', () => {
     const decisions = [timeout(1), timeout(2), crash(1), restart(1)];
     const peer = forgetful(raft, [1]);
     expect(normalise(peer, decided(decisions)).violation?.property).toBe('Restart Truth');
@@ -69,7 +69,7 @@ describe('what was necessary', () => {
     expect(findNecessity(raft, decided(kept, 1), 100).lostWrites.size).toBe(0);
   });
 
-  test('something else that breaks is told apart', () => {
+  test('a different violation is distinguished', () => {
     const decisions = [timeout(1), timeout(2), crash(1), restart(1)];
     const peer = forgetful(canary, [1]);
     const necessity = findNecessity(peer, decided(decisions), 100);
@@ -96,7 +96,7 @@ describe('what was necessary', () => {
     expect(findNecessity(canary, decided(TWO_VOTES), 0).runs).toBe(0);
   });
 
-  test('nothing is asked of a run in which nothing breaks', () => {
+  test('a passing run is not analysed', () => {
     const necessity = findNecessity(raft, decided(TWO_VOTES), 100);
     expect(necessity.runs).toBe(0);
     expect(new Set(necessity.decisions)).toEqual(new Set(['unknown']));

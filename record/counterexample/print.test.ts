@@ -75,7 +75,7 @@ function shown(label: string): string {
   return label.replaceAll(/#(\d+);/g, (_, code: string) => String.fromCodePoint(Number(code)));
 }
 
-describe('a story on paper', () => {
+describe('a printed counterexample', () => {
   test.each(HOSTILE)('%s from a peer stays text', (_name, text) => {
     const story = toldInFull(saying(canary, text), TWO_VOTES);
     const lines = printStory(story);
@@ -153,18 +153,21 @@ describe('a story on paper', () => {
     expect([...parts].toSorted()).toEqual(['broken', 'faint', 'lost', 'reference']);
   });
 
-  ciTest('a long story fits, as text and as a diagram that says what it leaves out', () => {
-    const scenario = scenarioNamed('canary')!;
-    const story = tellStory(scenario.peer, drawn(scenario, 11));
-    const lines = printStory(story);
-    expect(lines.length).toBeGreaterThan(story.steps.length);
-    expect(lines.filter((line) => line.length > 78)).toEqual([]);
-    const diagram = printMermaid(story);
-    expect(faultOf(diagram)).toBeNull();
-    expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are left out here\n/);
-    expect(diagram).toContain(`${story.steps.length}. `);
-    expect(diagram.length).toBeGreaterThan(40_000);
-  });
+  ciTest(
+    'a long counterexample fits, as text and as a diagram that says what it leaves out',
+    () => {
+      const scenario = scenarioNamed('canary')!;
+      const story = tellStory(scenario.peer, drawn(scenario, 11));
+      const lines = printStory(story);
+      expect(lines.length).toBeGreaterThan(story.steps.length);
+      expect(lines.filter((line) => line.length > 78)).toEqual([]);
+      const diagram = printMermaid(story);
+      expect(faultOf(diagram)).toBeNull();
+      expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are left out here\n/);
+      expect(diagram).toContain(`${story.steps.length}. `);
+      expect(diagram.length).toBeGreaterThan(40_000);
+    },
+  );
 });
 
 test.each([30, 50, 80, 120])('every line of a counterexample fits %d columns', (columns) => {

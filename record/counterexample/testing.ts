@@ -7,7 +7,10 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 
 export { deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';
 
-/** Three servers whose services take no time, and whose disks take none unless `writeMaxUs` is above 0. */
+/**
+ * Three servers whose services take no time, and whose disks take none unless `writeMaxUs` is above
+ * 0.
+ */
 export function decided(decisions: readonly Decision[], writeMaxUs = 0): Schedule {
   const config = { ...AT_ONCE, disk: { ...AT_ONCE.disk, writeMaxUs } };
   const empty = { scenario: 'calm', seed: { high: 0, low: 1 }, config, faults: [] };

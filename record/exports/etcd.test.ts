@@ -56,7 +56,7 @@ ciTest('whatever is lost or crashes, each message is received once, and after it
   }
 });
 
-test('a message that arrives twice is told twice, which the specification refuses', () => {
+test('a message that arrives twice appears twice, which the specification rejects', () => {
   const network = { ...CALM_CONFIG.network, duplicatePpm: 500_000 };
   const config = { ...CALM_CONFIG, durationUs: 2 * SECOND, healAtUs: SECOND, network, peers: 3 };
   const schedule = { scenario: 'calm', seed: { high: 0, low: 1 }, config, faults: [] };

@@ -165,7 +165,7 @@ function expectPorcupine(recording: AnyRecording): void {
   }
 }
 
-test('each way to end is told', () => {
+test('every outcome is exported', () => {
   const ends = new Set(
     SAMPLES.flatMap((each) => operationsOf(recordingOf(each)).map((o) => o.end)),
   );

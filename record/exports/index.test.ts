@@ -50,7 +50,7 @@ describe('the same run gives the same bytes in another process, time zone and la
 describe.each(NAMES)('%s', (name) => {
   const format = exportNamed(name)!;
 
-  test('a run that ends before its first event can be told', () => {
+  test('a run that ends before its first event can be exported', () => {
     const { peer } = scenarioNamed('calm')!;
     const throwing = {
       ...peer,
@@ -76,7 +76,7 @@ describe.each(NAMES)('%s', (name) => {
     expect(text.replaceAll('\n', '')).toBe(printable(text.replaceAll('\n', '')));
   });
 
-  test('a window that is none is refused', () => {
+  test('an invalid window is rejected', () => {
     const recording = recordingOf(['chaos', 1, 3]);
     const refused = (options: { readonly from?: number; readonly to?: number }): string =>
       errorOf(() => format.print(recording, options)).code;

@@ -56,7 +56,7 @@ test('every message of a window is drawn where it arrives, and every lost one wh
 test('a long run says what it leaves out', () => {
   const recording = recordingOf(['crashes', 3, 5]);
   const text = printMermaidRun(recording);
-  const first = Number(/Events 0 to (\d+) are left out/.exec(text)![1]) + 1;
+  const first = Number(/Events 0 to (\d+) are omitted/.exec(text)![1]) + 1;
   expect(text).toContain(`events ${first} to ${recording.length - 1} of ${recording.length}`);
 });
 

@@ -151,7 +151,10 @@ class OperationLog {
     this.indices = indices;
   }
 
-  /** A client's command takes effect once. A copy that arrives after its answer is no new operation. */
+  /**
+   * A client's command takes effect once. A copy that arrives after the response is not a new
+   * operation.
+   */
   isAnswered({ key, does, client }: ClientRequest): boolean {
     return does === 'propose' && client > 0 && this.answered.has(key);
   }

@@ -42,7 +42,7 @@ ciTest('roles follow one another without a gap', () => {
   expect(entries.some(({ name }) => /^leader T[1-9]/.test(name))).toBe(true);
 });
 
-test('counters tell what servers show', () => {
+test('counters match the views of the servers', () => {
   const recording = recordingOf(['chaos', 2, 5]);
   const { entries } = readPerfetto(printPerfetto(recording));
   const last = new Map<string, unknown>();

@@ -46,7 +46,7 @@ ciTest('nothing comes after what the network dropped but what it drops later', (
   for (const { host, clock } of log) if (host !== 'net') expect(clock.has('net')).toBe(false);
 });
 
-test('a long run is told by its last 5,000 events', () => {
+test('a long run is cut to its last 5,000 events', () => {
   const recording = recordingOf(['snapshots', 7, 5]);
   const own = readShiviz(printShiviz(recording)).filter(({ host }) => host !== 'net');
   expect(own.length).toBe(Math.min(5_000, recording.length));

@@ -4,7 +4,7 @@ import { labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
 import { joinEvents } from './grouping.ts';
 
-test('cables that are plugged in at one moment are told with the first of them', async () => {
+test('simultaneous link changes are grouped with the first of them', async () => {
   const seed = { high: 0, low: 1 };
   const { recording } = await recordLab(labTestNamed('TestPersist12C')!, { peer: raft, seed });
   const { joined, words } = joinEvents(recording.events);

@@ -52,11 +52,11 @@ describe('trace lines', () => {
     });
   });
 
-  test('tell a configuration when it changes, not with every event', () => {
+  test('show a configuration when it changes, not with every event', () => {
     expect(lines().filter((line) => line.includes('uses config'))).toEqual([]);
   });
 
-  test('tell an election: who asks, what is written first, who wins', () => {
+  test('show an election: who asks, what is written first, who wins', () => {
     const all = lines();
     const campaign = all.find((line) => line.includes('becomes candidate'))!;
     expect(campaign).toMatch(
@@ -67,7 +67,7 @@ describe('trace lines', () => {
     );
   });
 
-  test('tell a command from its proposal to its commit', () => {
+  test('show a command from its proposal to its commit', () => {
     const all = lines();
     expect(all.find((line) => line.includes('accepted at'))).toMatch(
       /n[1-3] <- c1 +a client proposes c1\.1 .*writes 2\/1 c1\.1 \(w[0-9]+\); accepted at 2\/1/,

@@ -140,14 +140,14 @@ describe('a predicate does not match', () => {
   });
 });
 
-test('every kind of event is a word, and is told in the help', () => {
+test('every kind of event is a word, and appears in the help', () => {
   for (const kind of EVENT_KINDS) {
     expect(matches(kind, { ...fault, kind })).toBe(true);
     expect(PREDICATE_HELP).toMatch(new RegExp(`\\b${kind}\\b`));
   }
 });
 
-describe('a mistake is told with its place (exit code 2)', () => {
+describe('an error is reported with its column (exit code 2)', () => {
   const TEST = 'a kind of event or message';
   test.each([
     ['', 1, 'the end', TEST, ''],
@@ -200,7 +200,7 @@ describe('a mistake is told with its place (exit code 2)', () => {
   });
 });
 
-ciTest('whatever is written, it is read or refused, never anything else', () => {
+ciTest('any text is either parsed or rejected', () => {
   const words = [
     'deliver',
     'n1',

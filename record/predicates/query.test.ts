@@ -82,7 +82,7 @@ test.each([
   ['crash within 2', "column 14: found '2', expected a time"],
   ['crash within', 'column 13: found the end'],
   ['crash within 2s n1', "column 17: found 'n1'"],
-])('refuses "%s"', (text, says) => {
+])('rejects "%s"', (text, says) => {
   expect(() => parse(text)).toThrow(says);
 });
 

@@ -26,7 +26,10 @@ export interface PerfettoReport {
 
 const KNOWN = new Set(['M', 'X', 's', 'f', 'b', 'n', 'e', 'C', 'i']);
 
-/** Imports a trace as Perfetto does. Throws an error naming the first entry that Perfetto would misread. */
+/**
+ * Imports a trace as Perfetto does. Throws an error naming the first entry that Perfetto would
+ * misread.
+ */
 export function readPerfetto(text: string): PerfettoReport {
   const { traceEvents } = JSON.parse(text) as { readonly traceEvents: readonly TraceEntry[] };
   const fail = (entry: TraceEntry, why: string): Error =>

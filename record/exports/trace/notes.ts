@@ -6,7 +6,9 @@ import { describeCommand, describeRequest } from '../../../sim/node/clients.ts';
 import type { Note } from '../../../sim/world/note.ts';
 import { describeNote } from '../../format/notes.ts';
 
-/** Returns the stored text of a note. Kinds that are not listed are stored as they are displayed. */
+/**
+ * Returns the stored text of a note. Kinds that are not listed are stored as they are displayed.
+ */
 export function encodeNote(note: Note): string {
   if (note.kind === 'lost-for-good') return `n${note.node} is lost for good`;
   if (note.kind === 'disconnected') {

@@ -115,7 +115,7 @@ test('a reworded violation still verifies, but a violation of another check does
   });
 });
 
-test('a window begins with a keyframe and ends where it is told to', () => {
+test('a window begins with a keyframe and ends at the requested event', () => {
   const trace = traceOf(SMALL, { from: 100, to: 149, ...VERSION });
   const read = parseTrace(printTrace(trace), 'run.jsonl');
   expect(read).toEqual(trace);
@@ -229,7 +229,7 @@ ciTest('whatever is done to a trace, reading it ends in a typed error or well', 
   expect(outcomes.get('E_SCHEMA')).toBeGreaterThan(DAMAGES / 4);
 });
 
-describe('what is no trace is refused', () => {
+describe('a file that is not a trace is rejected', () => {
   const CASES: readonly (readonly [string, string, string])[] = [
     ['nothing', '', 'E_EMPTY'],
     ['a schedule file', '{"format":"raft-sim/schedule","formatVersion":2}\n', 'E_FORMAT'],
