@@ -10,12 +10,13 @@ const config: Config = {
   injectGlobals: false,
   restoreMocks: true,
   testSequencer: '<rootDir>/test/sequencer.js',
-  // No test is about time: a busy machine must not fail one.
+  // No test measures time, so the timeout is long enough for a busy machine.
   testTimeout: tierOf() === 'nightly' ? 3_600_000 : 120_000,
-  // All cores: by default Jest leaves one idle, which of two is half of the machine.
+  // By default Jest leaves one core idle, which is half of a two-core machine.
   maxWorkers: '100%',
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/test/compatibility/(stored|projects)/'],
-  // Some fail on purpose, and some are for other runners: testkit/property/examples.ci.test.ts and cli/commands/init/ run them.
+  // Some examples fail on purpose, and some use other test runners. The tests of testkit/property/
+  // and cli/commands/init/ run them.
   testPathIgnorePatterns: [
     '/node_modules/',
     '<rootDir>/examples/',
@@ -25,7 +26,7 @@ const config: Config = {
   globalSetup: '<rootDir>/test/build-program.ts',
   globalTeardown: '<rootDir>/test/remove-program.ts',
   setupFiles: ['<rootDir>/test/setup.ts'],
-  // The one dependency that is an ES module only, and no dependency of what starts Jest.
+  // quickjs-wasi is published only as an ES module, so it must be transpiled for the tests.
   transformIgnorePatterns: ['/node_modules/(?!quickjs-wasi/)'],
   transform: {
     '^.+\\.ts$|/quickjs-wasi/.+\\.js$': [
@@ -36,7 +37,7 @@ const config: Config = {
       },
     ],
   },
-  // A test's global look-ups go through a vm context and cost 130 ns each; these stay fast.
+  // Global lookups in a test go through a vm context and cost 130 ns each. These bypass it.
   sandboxInjectedGlobals: [
     'Math',
     'Object',

@@ -1,10 +1,12 @@
 /**
- * R0, the yardstick: the barest event loop that JavaScript allows. A struct-of-arrays binary heap with 20 events pending;
- * each is handed to one of 5 stub peers (three integer updates), allocates one message of six fields, draws one
- * exponential latency, and is pushed again. Nothing is checked, hashed or recorded. All other figures are ratios to it.
+ * R0, the baseline: a minimal event loop in JavaScript. The other benchmarks are ratios to it.
+ *
+ * It is a struct-of-arrays binary heap with 20 pending events. Each event goes to one of 5 stub
+ * peers (three integer updates), allocates one message of six fields, draws one exponential latency
+ * and is pushed again. Nothing is checked, hashed or recorded.
  */
 
-/** sfc32, inlined here so that the yardstick owes nothing to the code it measures. */
+/** The sfc32 generator, copied here so that the baseline shares no code with the simulator. */
 function sfc32(a: number, b: number, c: number, d: number): () => number {
   return () => {
     const t = (((a + b) | 0) + d) | 0;
@@ -19,7 +21,7 @@ function sfc32(a: number, b: number, c: number, d: number): () => number {
 
 export interface BareResult {
   readonly events: number;
-  /** Equal for equal work. */
+  /** The same for any two runs that did the same work. */
   readonly checksum: number;
 }
 

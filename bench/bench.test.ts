@@ -11,7 +11,7 @@ test('the bare loop does the same work each time', () => {
   expect(bareLoop(10_000).checksum).not.toBe(bareLoop(10_001).checksum);
 });
 
-test('stub peers keep as many messages in flight as they were told', () => {
+test('stub peers keep the requested number of messages in flight', () => {
   const simulation = simulate({
     peer: stubPeer(4),
     seed: { high: 0, low: 1 },
@@ -25,18 +25,18 @@ test('stub peers keep as many messages in flight as they were told', () => {
   expect(simulation.queue.size).toBe(21);
 });
 
-test('a measurement that does not repeat its work is refused', () => {
+test('a case whose checksum changes is rejected', () => {
   let n = 0;
-  const steady = { name: 'steady', run: () => ({ events: 1, proof: 'x' }) };
-  const drifting = { name: 'drifting', run: () => ({ events: 1, proof: String(n++) }) };
+  const steady = { name: 'steady', run: () => ({ events: 1, checksum: 'x' }) };
+  const drifting = { name: 'drifting', run: () => ({ events: 1, checksum: String(n++) }) };
   expect(() => measure([steady, drifting], 2)).toThrow('drifting: 1 after 0');
-  const [figure] = measure([steady], 3);
-  expect(row(figure!, figure!, '1').split('|')).toHaveLength(
+  const [measurement] = measure([steady], 3);
+  expect(row(measurement!, measurement!, '1').split('|')).toHaveLength(
     HEADER.split('\n')[0]!.split('|').length,
   );
 });
 
-test('stub peers are not judged as Raft', () => {
+test('stub peers are not checked against the Raft invariants', () => {
   const config = { ...CALM_CONFIG, healAtUs: 30_000_000, durationUs: 100_000 };
   const schedule = { scenario: 'x', seed: { high: 0, low: 1 }, config, faults: [] };
   expect(runSchedule(stubPeer(1), schedule, { invariants: [] }).violation).toBeNull();

@@ -1,4 +1,4 @@
-/** What is measured: the yardstick, the engine with stub peers, the full simulation under different loads. */
+/** The benchmark cases: the baseline, the engine with stub peers, and full runs under load. */
 import { raft } from '../raft/index.ts';
 import { CALM_CONFIG, DEFAULT_LIMITS, type SimulationConfig } from '../sim/schedule/config.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
@@ -16,7 +16,7 @@ export const R0: Case = {
   name: 'R0: bare loop, 20 pending',
   run: () => {
     const { events, checksum } = bareLoop(2_000_000);
-    return { events, proof: String(checksum) };
+    return { events, checksum: String(checksum) };
   },
 };
 
@@ -36,7 +36,7 @@ export const LOAD = config({
   durationUs: 60_000_000,
 });
 
-/** 5 % loss, and in every 4 seconds a crash and a partition, each of half a second. */
+/** One crash and one partition in every 4 seconds, each lasting half a second. */
 export function chaosFaults(durationUs: number, peers: number): Fault[] {
   const faults: Fault[] = [];
   for (let atUs = 1_000_000, n = 0; atUs < durationUs; atUs += 2_000_000, n++) {
@@ -59,6 +59,7 @@ export function chaosFaults(durationUs: number, peers: number): Fault[] {
   return faults;
 }
 
+/** {@link LOAD} with 5 % message loss. */
 export const CHAOS = { ...LOAD, network: { ...LOAD.network, lossPpm: 50_000 } };
 
 function full(
@@ -76,7 +77,7 @@ function full(
         recorded ? { observer: new DecisionRecorder(completePeer(raft)) } : {},
       );
       if (verdict !== 'pass') throw new Error(`${name}: ${verdict}`);
-      return { events, proof: hash };
+      return { events, checksum: hash };
     },
   };
 }
@@ -97,12 +98,12 @@ function stub(name: string, inFlight: number): Case {
         invariants: [],
       });
       simulation.runTo(1_500_000);
-      return { events: simulation.position, proof: simulation.hash.digest() };
+      return { events: simulation.position, checksum: simulation.hash.digest() };
     },
   };
 }
 
-/** Every case by its key, under which a process of its own can be asked to measure it. */
+/** The cases by key. one.ts takes a key as its argument. */
 export const CASES: Readonly<Record<string, Case>> = {
   'stub-4': stub('engine, 20 pending', 4),
   'stub-40': stub('engine, 200 pending', 40),

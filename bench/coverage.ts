@@ -1,22 +1,22 @@
-/** What counting cells and situations costs: the same events of the chaos scenario with and without it, in turn. */
+/** Measures the cost of coverage counting, by alternating chaos runs with and without it. */
 import { raft } from '../raft/index.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { simulate } from '../sim/simulate.ts';
 import { Tally } from '../sim/coverage/tally.ts';
 
 const SEEDS = 30;
-/** So short that in some rounds nothing disturbs it. */
+/** Short enough that some rounds run without interference from other processes. */
 const EVENTS = 1_500;
 const ROUNDS = 50;
-/** Seeds that are there to warm up. */
+/** The number of extra seeds that only warm up the JIT. */
 const WARM_UP = 10;
 
-interface Part {
+interface Timing {
   readonly ms: number;
   readonly hash: string;
 }
 
-function chaos(low: number, counts: boolean): Part {
+function chaos(low: number, counts: boolean): Timing {
   const seed = { high: 0, low };
   const simulation = simulate({ peer: raft, seed, ...drawSwarm(seed, 5, EVERYTHING) });
   if (!counts) simulation.tally = new Tally();
@@ -25,8 +25,8 @@ function chaos(low: number, counts: boolean): Part {
   return { ms: performance.now() - start, hash: simulation.hash.digest() };
 }
 
-/** Milliseconds that one campaign run spends on reading its counts, in the best of many rounds. */
-function reading(): { readonly ms: number; readonly events: number } {
+/** The time to read the coverage counts of one run, as the best of many rounds. */
+function timeReport(): { readonly ms: number; readonly events: number } {
   const seed = { high: 0, low: 1 };
   const simulation = simulate({ peer: raft, seed, ...drawSwarm(seed, 5, EVERYTHING) });
   simulation.run();
@@ -39,7 +39,7 @@ function reading(): { readonly ms: number; readonly events: number } {
   return { ms, events: simulation.position };
 }
 
-/** Of each seed the least disturbed round counts, with and without. Throws if counting changes what happens. */
+/** Uses the fastest round of each seed. Throws Error if counting changes a run's hash. */
 export function coverageCost(): void {
   let withMs = 0;
   let withoutMs = 0;
@@ -58,9 +58,9 @@ export function coverageCost(): void {
     withoutMs += off;
   }
   const ns = (ms: number): string => ((ms * 1e6) / (SEEDS * EVENTS)).toFixed(0);
-  const { ms, events } = reading();
+  const { ms, events } = timeReport();
   console.log(
-    `counting on / off, chaos, time an event: ${(withMs / withoutMs).toFixed(3)} (target 1.05), ` +
+    `counting on / off, chaos, time per event: ${(withMs / withoutMs).toFixed(3)} (target 1.05), ` +
       `${ns(withMs)} ns and ${ns(withoutMs)} ns, ${SEEDS} seeds of ${EVENTS} events; ` +
       `reading the counts of a run of ${events} events: ${(ms * 1e3).toFixed(0)} us`,
   );

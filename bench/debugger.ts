@@ -1,6 +1,7 @@
 /**
- * What stepping through a run costs: opening a session (running, recording, taking checkpoints), going anywhere, one step
- * in either direction, what a server has there, and memory. Chaos, five servers, no heal phase.
+ * Measures the debugger: opening a session (which runs, records and takes checkpoints), seeking,
+ * stepping in either direction, inspecting a server, and memory. The runs use chaos faults, five
+ * servers and no heal phase.
  */
 import { Session } from '../debugger/session.ts';
 import { serverAt } from '../record/server.ts';
@@ -26,8 +27,8 @@ const LENGTHS = [1_000, 10_000, 100_000, 500_000];
 const SEEKS = 200;
 const STEPS = 1_000;
 
-/** A run of exactly so many events. */
-export function runOf(events: number): Schedule {
+/** A schedule that runs for exactly `events` events. */
+export function chaosSchedule(events: number): Schedule {
   const limits = { ...CHAOS.limits, maxEvents: events };
   const config = { ...CHAOS, durationUs: 1e10, healAtUs: 1e10, limits };
   return { scenario: 'chaos', seed: SEED, config, faults: chaosFaults(1e10, CHAOS.peers) };
@@ -53,11 +54,11 @@ function percentile(values: readonly number[], share: number): number {
 
 export function debuggerCost(): void {
   console.log(
-    '| events | run alone, ms | open, ms | ratio | seek and look, ms: median, worst | step, us | step back, us | MiB |\n' +
+    '| events | run alone, ms | open, ms | ratio | seek and inspect, ms: median, worst | step, us | step back, us | MiB |\n' +
       '| --- | --- | --- | --- | --- | --- | --- | --- |',
   );
   for (const events of LENGTHS) {
-    const schedule = runOf(events);
+    const schedule = chaosSchedule(events);
     const alone = timed(() => simulate({ peer: raft, ...schedule }).run());
     const before = heapMib();
     let session!: Session<unknown, never>;
@@ -73,15 +74,15 @@ export function debuggerCost(): void {
       });
     });
     const steps = Math.min(STEPS, Math.floor(events / 2));
-    const look = (by: number): number =>
+    const timeSteps = (by: number): number =>
       (timed(() => {
         for (let i = 0; i < steps; i++) serverAt(recording, 1, session.step(by));
       }) *
         1e3) /
       steps;
     session.seek(Math.floor(events / 2) - 1);
-    const forwards = look(1);
-    const back = look(-1);
+    const forwards = timeSteps(1);
+    const back = timeSteps(-1);
     const memory = heapMib() - before;
     const [median, worst] = [percentile(seeks, 0.5), percentile(seeks, 1)];
     console.log(
@@ -91,42 +92,45 @@ export function debuggerCost(): void {
   }
 }
 
-/** How long blame takes, and how often it names the marked mistake of a planted bug. */
+/** Measures how long blame takes, and how often it finds the marked event of a planted bug. */
 export function blameCost(): void {
-  const { min: yardstickNs } = measure([R0], 5)[0]!;
+  const { min: baselineNs } = measure([R0], 5)[0]!;
   const { peer, schedule } = drawn('bug-commit-by-counting', 21, 5);
   for (const run of [new Recording(peer, schedule), recordingOfBug('commit-by-counting')]) {
     const ms = timed(() => blame(run));
     console.log(
-      `${run.length} events: ${ms.toFixed(0)} ms, or ${(ms / yardstickNs).toFixed(1)} M events of R0`,
+      `${run.length} events: ${ms.toFixed(0)} ms, or ${(ms / baselineNs).toFixed(1)} M events of R0`,
     );
   }
-  const bugs = Object.entries(MARKS).map(([name, [, , mistake]]) => ({
+  const bugs = Object.entries(MARKS).map(([name, [, , markedEvent]]) => ({
     run: recordingOfBug(name),
-    mistake,
+    markedEvent,
   }));
   const guesses: Record<string, (run: Recording) => number> = {
     blame: (run) => blame(withLocalRules(run)).jump?.event ?? 0,
     'blame --horizon 30': (run) => blame(withLocalRules(run), { horizon: 30 }).jump?.event ?? 0,
-    'blame, by the rules of the file': (run) => blame(run).jump?.event ?? 0,
-    'where the first rule breaks': (run) => withLocalRules(run).violationAt,
+    'blame, with the invariants of the file': (run) => blame(run).jump?.event ?? 0,
+    'first violation': (run) => withLocalRules(run).violationAt,
   };
   for (const [name, guess] of Object.entries(guesses)) {
     // A decision takes one microsecond.
     const near = bugs.filter(
-      ({ run, mistake }) =>
-        Math.abs(run.events[guess(run)]!.timeUs - run.events[mistake]!.timeUs) <= 1,
+      ({ run, markedEvent }) =>
+        Math.abs(run.events[guess(run)]!.timeUs - run.events[markedEvent]!.timeUs) <= 1,
     );
     console.log(`${name}: ${near.length} of ${bugs.length} within one decision of the mark`);
   }
 }
 
-/** A step as an editor takes it, in a run of 100,000 events: the move, the threads, the stack and the state of a server. */
+/**
+ * Measures one step through the debug adapter in a run of 100,000 events. As in an editor, a step
+ * includes the requests for the threads, the stack and one server's state.
+ */
 export async function adapterCost(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-bench-'));
   const editor = new Editor(['--import', 'tsx', 'cli/main.ts']);
   try {
-    const long = runOf(100_000);
+    const long = chaosSchedule(100_000);
     const durationUs = 600_000_000;
     const config = { ...long.config, durationUs, healAtUs: durationUs };
     const faults = chaosFaults(durationUs, config.peers);
@@ -142,10 +146,10 @@ export async function adapterCost(): Promise<void> {
         await editor.values(await editor.scope(''));
         times.push(performance.now() - start);
       }
-      const [median, most, worst] = [0.5, 0.99, 1].map((share) =>
+      const [median, p99, worst] = [0.5, 0.99, 1].map((share) =>
         percentile(times, share).toFixed(1),
       );
-      console.log(`${command}: median ${median} ms, 99 % within ${most} ms, worst ${worst} ms`);
+      console.log(`${command}: median ${median} ms, 99 % within ${p99} ms, worst ${worst} ms`);
     }
   } finally {
     await editor.close();

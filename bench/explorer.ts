@@ -1,6 +1,8 @@
 /**
- * What the explorer's page costs: making it, its size, and in Chromium opening it (until it answers keys), a step and the
- * memory of its script; and a branch. Wants Chromium; a path in CHROMIUM, if it is not where Debian has it.
+ * Measures the explorer page: generation time and size, and in Chromium the time until it responds
+ * to keys, the time per step, the heap size and the time to create a branch.
+ *
+ * Needs Chromium. Set CHROMIUM to its path if that is not /usr/bin/chromium.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +13,7 @@ import { Recording } from '../record/recording.ts';
 import { runPage } from '../explorer/run-page.ts';
 import { ownRaft } from '../scenarios/subject.ts';
 import { Session } from '../debugger/session.ts';
-import { runOf } from './debugger.ts';
+import { chaosSchedule } from './debugger.ts';
 
 const LENGTHS = [1_000, 10_000, 100_000, 500_000];
 const STEPS = 50;
@@ -34,7 +36,7 @@ async function open(browser: Browser, path: string): Promise<Opened> {
   try {
     await page.goto(pathToFileURL(path).href);
     await page.waitForSelector('.row', { timeout: 60_000 });
-    // Since the navigation began, by the clock of the page.
+    // The page's clock starts at the navigation.
     const openMs = await page.evaluate('performance.now()');
     await page.waitForSelector('.replay.verified', { timeout: 120_000 });
     const verifiedMs = await page.evaluate<number>('performance.now()');
@@ -55,13 +57,13 @@ async function open(browser: Browser, path: string): Promise<Opened> {
   }
 }
 
-/** Gives a branch of 6,000 events and a few. */
+/** Chosen so that the branch has just over 6,000 events. */
 const PARENT_EVENTS = 6_250;
 const FORK = PARENT_EVENTS - 200;
-/** How long the reader chooses. The engine warms up meanwhile, and a click at once has to wait for that. */
+/** Pauses before the click. The engine warms up meanwhile, so an immediate click has to wait. */
 const PAUSES_MS = [3_000, 3_000, 3_000, 0];
 
-/** In the page: from the click on "Crash" to the frame after the one that shows the branch. */
+/** A page script that times from the click on "Crash" to the frame after the branch is shown. */
 const TIME_A_CRASH = `new Promise((done) => {
   const start = performance.now();
   [...document.querySelectorAll('#details button')].find((each) => each.textContent === 'Crash').click();
@@ -69,9 +71,12 @@ const TIME_A_CRASH = `new Promise((done) => {
   look();
 })`;
 
-/** The first branch of a fresh page, which is the slowest. Throws Error if it is not the stepper's branch. */
+/**
+ * Times the first branch of a fresh page, which is the slowest. Throws Error if its hash differs
+ * from that of the same branch in the stepper.
+ */
 async function branchCost(browser: Browser, path: string): Promise<void> {
-  const session = new Session(ownRaft, runOf(PARENT_EVENTS));
+  const session = new Session(ownRaft, chaosSchedule(PARENT_EVENTS));
   writeFileSync(path, await runPage(session.recording, { code: {} }));
   session.seek(FORK);
   const { node } = session.recording.events.slice(FORK).find(({ name }) => name === 'timer')!;
@@ -95,7 +100,7 @@ async function branchCost(browser: Browser, path: string): Promise<void> {
   console.log(`\nA branch of ${length} events, with the stepper's hash:\n${times.join('\n')}`);
 }
 
-/** The best of a few rounds counts. */
+/** Prints the best of a few rounds for each run length. */
 export async function explorerCost(): Promise<void> {
   console.log(
     '| events | make, ms | page, MB | open, ms | verified, ms | step, ms of the main thread | heap, MiB |\n' +
@@ -108,7 +113,7 @@ export async function explorerCost(): Promise<void> {
   });
   try {
     for (const events of LENGTHS) {
-      const recording = new Recording(ownRaft, runOf(events));
+      const recording = new Recording(ownRaft, chaosSchedule(events));
       const start = performance.now();
       const html = await runPage(recording, { code: {} });
       const makeMs = performance.now() - start;

@@ -1,4 +1,4 @@
-/** What features cost that can be switched on: extensions of Raft, one at a time, and the judgement of what clients are told. */
+/** Measures optional features: each Raft extension, client checks and the conformance suite. */
 import { checkConformance } from '../testkit/conformance/index.ts';
 import type { OptionValues, Peer } from '../contract/index.ts';
 import { EXTENSIONS, modernRaft, raft } from '../raft/index.ts';
@@ -20,12 +20,12 @@ const OFF: OptionValues = Object.fromEntries(
     typeof usual === 'boolean' ? false : 0,
   ]),
 );
-/** Bounds that a loaded leader meets now and then. */
+/** Numeric limits are set so that a loaded leader sometimes reaches them. */
 const ON: OptionValues = Object.fromEntries(
   Object.keys(EXTENSIONS).map((name) => [name, typeof OFF[name] === 'boolean' ? true : 1_000]),
 );
 
-/** Counts committed entries instead of events: an extension may need messages of its own. */
+/** Counts committed entries instead of events, because an extension may add messages. */
 function committing(name: string, options: OptionValues): Case {
   return {
     name,
@@ -33,12 +33,12 @@ function committing(name: string, options: OptionValues): Case {
       const config = { ...LOAD, durationUs: 10_000_000, healAtUs: 10_000_000, options };
       const schedule = { scenario: 'bench', seed: SEED, config, faults: [] };
       const { committed, hash } = runSchedule(modernRaft, schedule);
-      return { events: committed, proof: hash };
+      return { events: committed, checksum: hash };
     },
   };
 }
 
-/** Commits a second with one extension on, beside all off. */
+/** Compares the commit rate with each extension enabled to the rate with none. */
 export function extensionsCost(): void {
   const single = Object.keys(OFF).map((name) => committing(name, { ...OFF, [name]: ON[name]! }));
   const figures = measure([committing('none', OFF), ...single, committing('all', ON)], ROUNDS);
@@ -67,13 +67,14 @@ function scheduleOf({ draw }: Kind, peer: Peer, low: number): Schedule {
   return { scenario: 'bench', seed, ...suited(peer, seed, draw(seed)) };
 }
 
-/** The same runs with clients whose answers are judged, and with clients who are told nothing. */
+/** Compares runs whose client responses are checked to runs whose clients get no responses. */
 export function clientsCost(): void {
-  console.log('| runs | time with answers judged / without (target 1.05) |\n| --- | --- |');
+  console.log('| runs | time with responses checked / without (target 1.05) |\n| --- | --- |');
   for (const kind of KINDS) {
     const peers = [raft, withClients(raft)];
     const totals = peers.map(() => ({ ms: 0, events: 0 }));
-    // Run by run in turn: a shared machine changes its speed within a second. The first round only warms up.
+    // Alternate run by run, because the speed of a shared machine varies within a second. The first
+    // round is a warm-up.
     for (let round = 0; round <= ROUNDS; round++) {
       for (let low = 1; low <= kind.runs; low++) {
         for (const i of (low + round) % 2 === 0 ? [0, 1] : [1, 0]) {
@@ -86,12 +87,12 @@ export function clientsCost(): void {
         }
       }
     }
-    const [told, judged] = totals.map(({ ms, events }) => ms / events);
-    console.log(`| ${kind.name}, ${kind.runs} runs | ${(judged! / told!).toFixed(2)} |`);
+    const [unchecked, checked] = totals.map(({ ms, events }) => ms / events);
+    console.log(`| ${kind.name}, ${kind.runs} runs | ${(checked! / unchecked!).toFixed(2)} |`);
   }
 }
 
-/** The conformance suite once, as a user's test runner starts it: without warming up. */
+/** Times one run of the conformance suite without a warm-up, as in a user's test runner. */
 export function conformanceCost(): void {
   console.log('| peer | cases that pass | seconds (target 5) |\n| --- | --- | --- |');
   const startMs = performance.now();

@@ -1,4 +1,7 @@
-/** How long the checker of histories takes: for a long one that needs no search, and for some that defeat the search. */
+/**
+ * Measures the linearizability checker on a long history that needs no search, and on histories
+ * that are hard for the search.
+ */
 import { check } from '../linearizability/check.ts';
 import type { Operation } from '../linearizability/model/operation.ts';
 import { register, type RegisterInput } from '../linearizability/model/register.ts';
@@ -10,28 +13,31 @@ import { HEADER, measure, row } from './measure.ts';
 const OPERATIONS = 1_000_000;
 const CLIENTS = 50;
 
-/** Half are writes of values of their own. They take effect in turn, and each overlaps dozens of others. */
+/**
+ * A linearizable history in which half of the operations write unique values. The operations take
+ * effect in order, and each overlaps dozens of others.
+ */
 function longHistory(): readonly Operation<RegisterInput>[] {
   let value: number | null = null;
   const read = { f: 'read' } as const;
   const names = Array.from({ length: CLIENTS }, (_, i) => `c${i}`);
   return Array.from({ length: OPERATIONS }, (_, i): Operation<RegisterInput> => {
     const client = i % CLIENTS;
-    const stray = (salt: number): number => (mix32(salt, i) >>> 8) % (CLIENTS / 2);
-    // The client's number keeps all moments apart.
-    const began = (i + CLIENTS - stray(1)) * CLIENTS + client;
-    const ended = (i + CLIENTS + 1 + stray(2)) * CLIENTS + client;
+    const jitter = (salt: number): number => (mix32(salt, i) >>> 8) % (CLIENTS / 2);
+    // Adding the client's number makes all timestamps distinct.
+    const began = (i + CLIENTS - jitter(1)) * CLIENTS + client;
+    const ended = (i + CLIENTS + 1 + jitter(2)) * CLIENTS + client;
     const process = names[client]!;
-    if (stray(3) % 2 === 0) return { process, input: read, output: value, began, ended };
+    if (jitter(3) % 2 === 0) return { process, input: read, output: value, began, ended };
     value = i;
     return { process, input: { f: 'write', value }, output: null, began, ended };
   }).sort((a, b) => a.began - b.began);
 }
 
-/** For a million operations, nanoseconds an event are milliseconds in all. */
+/** With a million operations, nanoseconds per operation equal milliseconds in total. */
 export function historiesCost(): void {
   const history = longHistory();
-  const run = () => ({ events: OPERATIONS, proof: check(register, history).verdict });
+  const run = () => ({ events: OPERATIONS, checksum: check(register, history).verdict });
   run();
   const peakMib = process.resourceUsage().maxRSS / 1024;
   const [base, long] = measure([R0, { name: 'a million operations', run }], 5);

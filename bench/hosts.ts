@@ -1,4 +1,4 @@
-/** What it costs to host a Raft as it is: the same seeds of the chaos scenario with each host, and with our own peer. */
+/** Measures the overhead of each host, against the built-in Raft on the same chaos seeds. */
 import type { Peer } from '../contract/index.ts';
 import { hostRaft, processPeer, wasmPeer } from '../host/index.ts';
 import { raft } from '../raft/index.ts';
@@ -9,18 +9,18 @@ const SEEDS = 8;
 const EVENTS = 3_000;
 const ROUNDS = 5;
 /** How often a checkpoint is taken and restored. */
-const RETURNS = 20;
+const RESTORES = 20;
 
 interface Cost {
-  /** Microseconds an event. */
+  /** Microseconds per event. */
   readonly event: number;
-  /** Milliseconds, of the whole cluster. */
+  /** Milliseconds for the whole cluster, like `restore`. */
   readonly save: number;
   readonly restore: number;
 }
 
-/** Of each seed the least disturbed round counts. */
-function costOf(peer: Peer): Cost {
+/** Uses the fastest round of each seed. */
+function measureCost(peer: Peer): Cost {
   let ms = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const rounds = Array.from({ length: ROUNDS }, () => {
@@ -35,14 +35,14 @@ function costOf(peer: Peer): Cost {
   simulation.runTo(EVENTS);
   let save = Infinity;
   let restore = Infinity;
-  for (let i = 0; i < RETURNS; i++) {
+  for (let i = 0; i < RESTORES; i++) {
     const start = performance.now();
     const checkpoint = simulation.save();
     const saved = performance.now();
     simulation.runTo(simulation.position + 50);
     const left = performance.now();
     simulation.restore(checkpoint);
-    // A state may be made when it is needed.
+    // A host may restore its state lazily, so the measurement includes the next event.
     simulation.runTo(simulation.position + 1);
     save = Math.min(save, saved - start);
     restore = Math.min(restore, performance.now() - left);
@@ -60,18 +60,18 @@ export async function hostsCost(): Promise<void> {
   const module = new URL('../examples/wasm/raft.wasm', import.meta.url);
   const directory = new URL('../examples/python/', import.meta.url);
   const peers: readonly (readonly [string, Peer])[] = [
-    ['our Raft', raft],
+    ['built-in Raft', raft],
     ['C, as WebAssembly', await wasmPeer({ module })],
     ['a class on timers, in a realm', await hostRaft({ entry })],
     ['the same in QuickJS', await hostRaft({ entry, engine: 'quickjs' })],
     ['Python', processPeer({ command: ['python3', 'raft.py'], directory, startsOver: true })],
   ];
   console.log(
-    '| servers | us/event | speed | save, ms | go back, ms |\n| --- | --- | --- | --- | --- |',
+    '| servers | us/event | speed | save, ms | restore, ms |\n| --- | --- | --- | --- | --- |',
   );
   let base = 0;
   for (const [name, peer] of peers) {
-    const { event, save, restore } = costOf(peer);
+    const { event, save, restore } = measureCost(peer);
     base ||= event;
     const figures = [
       event.toFixed(1),

@@ -1,10 +1,9 @@
 /**
- * The benchmarks behind docs/performance.md. Every figure is a ratio taken in this one call; absolute times hold for this
- * machine only.
+ * The benchmarks for docs/benchmarks.md. Compare the ratios, which are measured within one
+ * invocation. Absolute times apply only to the machine that ran them.
  *
- *     npm run bench              all of them (about five minutes)
- *     npm run bench -- engine    one: engine, full, recording, coverage, strategies, size, log, pending, memory, startup,
- *                                debugger, blame, dap, explorer, hosts, extensions, clients, conformance, histories, campaign
+ *     npm run bench              runs all benchmarks (about five minutes)
+ *     npm run bench -- engine    runs the named ones; see `benches` below for the names
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
@@ -21,30 +20,30 @@ import { explorerCost } from './explorer.ts';
 import { clientsCost, conformanceCost, extensionsCost } from './features.ts';
 import { historiesCost } from './histories.ts';
 import { hostsCost } from './hosts.ts';
-import { HEADER, row, type Figure } from './measure.ts';
+import { HEADER, row, type Measurement } from './measure.ts';
 import { startupCost } from './startup.ts';
 import { strategyCost } from './strategies.ts';
 
-/** A case and the yardstick, measured in a process of their own. */
-function alone(key: string): { readonly base: Figure; readonly figure: Figure } {
+/** Measures a case and the baseline in a separate process. */
+function measureInProcess(key: string): { readonly base: Measurement; readonly measurement: Measurement } {
   const script = fileURLToPath(new URL('one.ts', import.meta.url));
   const output = execFileSync(process.execPath, [...process.execArgv, script, key], {
     encoding: 'utf8',
   });
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- our own script printed it
-  return JSON.parse(output) as { readonly base: Figure; readonly figure: Figure };
+  return JSON.parse(output) as { readonly base: Measurement; readonly measurement: Measurement };
 }
 
 function table(keys: readonly string[], targets: readonly string[]): void {
   console.log(HEADER);
   keys.forEach((key, i) => {
-    const { base, figure } = alone(key);
+    const { base, measurement } = measureInProcess(key);
     if (i === 0) console.log(row(base, base, ''));
-    console.log(row(figure, base, targets[i] ?? ''));
+    console.log(row(measurement, base, targets[i] ?? ''));
   });
 }
 
-/** Nanoseconds an event over the next `events` of a run. */
+/** Runs `events` more events and returns the nanoseconds per event. */
 function timed<S, M extends PeerMessage>(simulation: Simulation<S, M>, events: number): number {
   const from = simulation.position;
   const start = performance.now();
@@ -52,10 +51,10 @@ function timed<S, M extends PeerMessage>(simulation: Simulation<S, M>, events: n
   return ((performance.now() - start) * 1e6) / events;
 }
 
-/** Time an event against the length of the log, in one run that never compacts. */
+/** Measures the time per event as the log grows, in a run that never compacts. */
 function logLength(): void {
   const service = { ...LOAD.service, snapshotEvery: 0 };
-  // Without a heal phase: it would silence the clients, and the log would grow no more.
+  // The heal phase is disabled because it stops the clients, and so the growth of the log.
   const unbounded = { ...LOAD, service, durationUs: 1e11, healAtUs: 1e11 };
   const options = { peer: raft, seed: SEED, faults: [], config: unbounded };
   simulate(options).runTo(1_000_000);
@@ -88,7 +87,7 @@ function mib(bytes: number): string {
   return (bytes / 1_048_576).toFixed(0);
 }
 
-/** Peak memory of ten million events, measured after forced collections on the way. */
+/** Measures memory over ten million events, forcing a garbage collection before each sample. */
 function memory(): void {
   const collect = (globalThis as { gc?: () => void }).gc;
   if (collect === undefined) throw new Error('run with --expose-gc (npm run bench does)');
@@ -108,7 +107,7 @@ function memory(): void {
   console.log(`peak resident: ${(process.resourceUsage().maxRSS / 1024).toFixed(0)} MiB`);
 }
 
-/** What one core does of the default campaign. */
+/** Measures the throughput of chaos seeds on one core. */
 function campaign(): void {
   let events = 0;
   let simulatedUs = 0;
@@ -127,19 +126,19 @@ function campaign(): void {
   const seconds = (performance.now() - start) / 1000;
   console.log(
     `${seeds} seeds of the chaos scenario on one core: ${(seeds / seconds).toFixed(0)} seeds/s, ` +
-      `${Math.round(events / seconds).toLocaleString('en')} events/s, ${Math.round(events / seeds)} events a seed, ` +
-      `${Math.round(simulatedUs / 1e6 / seconds).toLocaleString('en')} simulated seconds a second`,
+      `${Math.round(events / seconds).toLocaleString('en')} events/s, ${Math.round(events / seeds)} events per seed, ` +
+      `${Math.round(simulatedUs / 1e6 / seconds).toLocaleString('en')} simulated seconds per second`,
   );
 }
 
-/** Two runs of one length beside each other: the ratio of their times, each to the yardstick of its own process. */
+/** Measures the cost of recording decisions. Each time is relative to its process's baseline. */
 function recording(): void {
-  const off = alone('chaos');
-  const on = alone('recorded');
-  const ratio = on.figure.min / on.base.min / (off.figure.min / off.base.min);
-  const { events, proof } = on.figure;
+  const off = measureInProcess('chaos');
+  const on = measureInProcess('recorded');
+  const ratio = on.measurement.min / on.base.min / (off.measurement.min / off.base.min);
+  const { events, checksum } = on.measurement;
   console.log(
-    `written down as decisions / not, chaos: ${ratio.toFixed(2)} (target 1.25), ${events} events, hash ${proof}`,
+    `recording decisions on / off, chaos: ${ratio.toFixed(2)} (target 1.25), ${events} events, hash ${checksum}`,
   );
 }
 

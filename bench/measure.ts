@@ -1,31 +1,34 @@
-/** Timing: the cases of a comparison are run in turn, several rounds, so that what else the machine does hits them alike. */
+/**
+ * Times benchmark cases. They are interleaved over several rounds, so that other load on the
+ * machine affects them equally.
+ */
 
 export interface Case {
   readonly name: string;
-  /** Does the work once; returns how many events that were, and something that equal work makes equal. */
-  readonly run: () => { readonly events: number; readonly proof: string };
+  /** Does the work once. Returns the number of events and a checksum of the work. */
+  readonly run: () => { readonly events: number; readonly checksum: string };
 }
 
-export interface Figure {
+export interface Measurement {
   readonly name: string;
-  /** Median over the rounds, and the extremes. */
+  /** The median over the rounds. `min` and `max` are in the same unit. */
   readonly nsPerEvent: number;
   readonly min: number;
   readonly max: number;
   readonly events: number;
-  readonly proof: string;
+  readonly checksum: string;
 }
 
-/** Measures all cases `rounds` times in rotation, after one round to warm up. Throws if a case's proof changes. */
-export function measure(cases: readonly Case[], rounds: number): Figure[] {
+/** Measures `rounds` rounds after one warm-up round. Throws Error if a checksum changes. */
+export function measure(cases: readonly Case[], rounds: number): Measurement[] {
   const times = cases.map((): number[] => []);
   const first = cases.map(({ run }) => run());
   for (let round = 0; round < rounds; round++) {
     cases.forEach(({ name, run }, i) => {
       const start = performance.now();
-      const { events, proof } = run();
+      const { events, checksum } = run();
       times[i]!.push(((performance.now() - start) * 1e6) / events);
-      if (proof !== first[i]!.proof) throw new Error(`${name}: ${proof} after ${first[i]!.proof}`);
+      if (checksum !== first[i]!.checksum) throw new Error(`${name}: ${checksum} after ${first[i]!.checksum}`);
     });
   }
   return cases.map(({ name }, i) => {
@@ -40,13 +43,13 @@ export function measure(cases: readonly Case[], rounds: number): Figure[] {
   });
 }
 
-/** One row of a report; `base` is the figure that the ratio is taken to. */
-export function row(figure: Figure, base: Figure, target: string): string {
-  // Of the least disturbed rounds: a machine that changes its speed while we measure spoils medians, seldom minima.
-  const ratio = base.min / figure.min;
-  const rate = Math.round(1e9 / figure.min).toLocaleString('en');
-  const span = `${figure.min.toFixed(0)}..${figure.max.toFixed(0)}`;
-  return `| ${figure.name} | ${figure.nsPerEvent.toFixed(0)} (${span}) | ${rate} | ${ratio.toFixed(2)} | ${target} | ${figure.events} | ${figure.proof} |`;
+/** Formats one row of a Markdown table, with the speed of `measurement` relative to `base`. */
+export function row(measurement: Measurement, base: Measurement, target: string): string {
+  // Use the fastest rounds: changes in the machine's speed distort medians, but rarely minima.
+  const ratio = base.min / measurement.min;
+  const rate = Math.round(1e9 / measurement.min).toLocaleString('en');
+  const span = `${measurement.min.toFixed(0)}..${measurement.max.toFixed(0)}`;
+  return `| ${measurement.name} | ${measurement.nsPerEvent.toFixed(0)} (${span}) | ${rate} | ${ratio.toFixed(2)} | ${target} | ${measurement.events} | ${measurement.checksum} |`;
 }
 
 export const HEADER =

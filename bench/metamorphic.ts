@@ -1,7 +1,7 @@
 /**
- * How many more events the planted bugs need under each wrapper of the metamorphic suite.
+ * Measures how many more events it takes to find the planted bugs under each metamorphic wrapper.
  *
- *     node --import tsx bench/metamorphic.ts [hunts per bug] [cap in events] [wrapper...]
+ *     node --import tsx bench/metamorphic.ts [trials per bug] [cap in events] [wrapper...]
  *
  * It counts events, not time, so the figures are the same on every machine.
  */
@@ -10,7 +10,7 @@ import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { wrapped, WRAPPERS } from '../test/metamorphic/wrappers.ts';
 
-const [hunts = '3', cap = '1000000', ...asked] = process.argv.slice(2);
+const [trials = '3', cap = '1000000', ...selected] = process.argv.slice(2);
 const conditions = { cap: Number(cap), peersMin: 3, peersMax: 5, series: 0 };
 
 interface Cost {
@@ -21,9 +21,9 @@ interface Cost {
 
 function costsUnder(...names: readonly string[]): readonly Cost[] {
   return PLANTED_BUGS.map((bug) => {
-    const prey = { ...bug, peer: wrapped(bug.peer, ...names) };
-    const results = Array.from({ length: Number(hunts) }, (_, repetition) =>
-      hunt(prey, portfolio, conditions, { oracles: 'all', repetition }),
+    const wrappedBug = { ...bug, peer: wrapped(bug.peer, ...names) };
+    const results = Array.from({ length: Number(trials) }, (_, repetition) =>
+      hunt(wrappedBug, portfolio, conditions, { oracles: 'all', repetition }),
     );
     return {
       logEvents: mean(results.map(({ events }) => Math.log(events))),
@@ -50,5 +50,5 @@ console.log('| wrapper | hides information | events / unwrapped | found | missed
 console.log('| --- | --- | --- | --- | --- |');
 printRow('none', false, plain);
 for (const { name, hides } of WRAPPERS) {
-  if (asked.length === 0 || asked.includes(name)) printRow(name, hides, costsUnder(name));
+  if (selected.length === 0 || selected.includes(name)) printRow(name, hides, costsUnder(name));
 }

@@ -1,6 +1,6 @@
 /**
- * Measures one case beside the yardstick and prints both as JSON. In a process of its own, since what an engine has learnt
- * from one case changes how fast it runs the next.
+ * Measures one case and the baseline, and prints both as JSON. Each case needs a fresh process,
+ * because JIT optimisations for one case change the speed of the next.
  */
 import { CASES, R0 } from './cases.ts';
 import { measure } from './measure.ts';
@@ -10,5 +10,5 @@ const ROUNDS = 15;
 const key = process.argv[2] ?? '';
 const subject = CASES[key];
 if (subject === undefined) throw new Error(`no case '${key}'`);
-const [base, figure] = measure([R0, subject], ROUNDS);
-console.log(JSON.stringify({ base, figure }));
+const [base, measurement] = measure([R0, subject], ROUNDS);
+console.log(JSON.stringify({ base, measurement }));

@@ -1,12 +1,12 @@
 /**
- * How small does the shrinker make failing runs, beside plain delta debugging and the shortest schedules known?
+ * Compares the shrinker with plain delta debugging and with the shortest known schedules.
  *
- *     npm run bench:shrink                          fourteen planted bugs, ten failing runs each (about a quarter of an hour)
- *     npm run bench:shrink -- commit-by-counting    one of them
- *     npm run bench:shrink -- --update              ... and write down schedules shorter than those known
+ *     npm run bench:shrink                         14 bugs, 10 runs each (about 15 minutes)
+ *     npm run bench:shrink -- commit-by-counting   one planted bug
+ *     npm run bench:shrink -- --update             also saves the lengths of new shortest schedules
  *
- * The shortest schedule known of a failure (a bug, and a property broken in certain words) is the best that was ever found
- * here by any means, in `shortest-schedules.json`.
+ * shortest-schedules.json holds the length of the shortest schedule found so far, by any method,
+ * for each planted bug and failure signature.
  */
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { signatureOf } from '../sim/check/signature.ts';
-import { ddmin } from './baselines/ddmin.ts';
+import { ddmin } from './ddmin.ts';
 
 const BUGS = [
   'double-vote',
@@ -51,7 +51,7 @@ interface Shrunk {
   readonly events: number;
   readonly plain: number;
   readonly plainRuns: number;
-  /** By budget. */
+  /** One value per budget, like `runs` and `seconds`. */
   readonly decisions: readonly number[];
   readonly faults: number;
   readonly runs: readonly number[];
@@ -108,8 +108,8 @@ if (args.includes('--json')) {
   process.exit();
 }
 
-/** The runs of one bug, in a process of their own. */
-async function shrunkOf(name: string): Promise<readonly Shrunk[]> {
+/** Shrinks the failing runs of one bug in a separate process. */
+async function shrinkInProcess(name: string): Promise<readonly Shrunk[]> {
   const script = fileURLToPath(import.meta.url);
   const { stdout } = await promisify(execFile)(
     process.execPath,
@@ -119,13 +119,13 @@ async function shrunkOf(name: string): Promise<readonly Shrunk[]> {
   return JSON.parse(stdout) as readonly Shrunk[];
 }
 
-// As many at a time as there are processors; the table comes when all are done.
+// Run one process per core, and print the table when all have finished.
 const names = chosen.length > 0 ? chosen : BUGS;
 const outcomes = new Map<string, readonly Shrunk[]>();
 const waiting = names.slice();
 async function work(): Promise<void> {
   for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
-    outcomes.set(name, await shrunkOf(name));
+    outcomes.set(name, await shrinkInProcess(name));
   }
 }
 await Promise.all(Array.from({ length: availableParallelism() }, work));
@@ -173,7 +173,7 @@ for (const name of names) {
 });
 if (args.includes('--update')) writeFileSync(KNOWN, `${JSON.stringify(known, null, 2)}\n`);
 
-/** Of lengths; a schedule of no decisions at all counts as one. */
+/** The ratio of two schedule lengths. An empty schedule counts as length 1. */
 function ratio(length: number, shortest: number): number {
   return Math.max(1, length) / Math.max(1, shortest);
 }

@@ -1,11 +1,11 @@
-/** The wall time of short commands as whole processes, in multiples of starting Node. */
+/** Measures the wall time of short commands, in multiples of Node's start-up time. */
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const ROUNDS = 15;
 
-/** The first is the unit. */
+/** The first command is the baseline. */
 const COMMANDS: readonly string[] = [
   'node -e 0',
   'node dist/cli/main.js --version',

@@ -1,6 +1,6 @@
 /**
- * What the choices of each strategy cost: the same walks with the walker at work, and with one that reads off a list what
- * the other chose.
+ * Measures the time that each strategy spends choosing events. Each walk runs once with its walker,
+ * and once with a walker that replays the same choices from a list.
  */
 import type { PeerMessage } from '../contract/peer.ts';
 import { raft } from '../raft/index.ts';
@@ -16,23 +16,23 @@ import type { Walker } from '../sim/scheduler/walk/walker.ts';
 
 const SEEDS = 60;
 const ROUNDS = 25;
-/** Seeds that are there to warm up. */
+/** The number of extra seeds that only warm up the JIT. */
 const WARM_UP = 20;
 
 type Chosen = readonly SimEvent[];
 
-/** Where a walk keeps its walker. */
-interface Walking {
+/** The part of a walk's scheduler that holds its walker. */
+interface WalkerHolder {
   walker: Walker;
 }
 
-function walkingOf(simulation: Simulation<unknown, never>): Walking {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the benchmark stands in for a part that nobody else replaces
-  return simulation.queue as unknown as Walking;
+function walkerHolder(simulation: Simulation<unknown, never>): WalkerHolder {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- replaces a private field
+  return simulation.queue as unknown as WalkerHolder;
 }
 
-/** Takes what was chosen in an earlier run of the same walk; messages stay on their links, as nobody looks at them. */
-class ReadOff implements Walker {
+/** Replays the choices of an earlier run. Messages stay on their links, which are never read. */
+class ReplayWalker implements Walker {
   private readonly chosen: Chosen;
   private at = 0;
 
@@ -50,7 +50,7 @@ class ReadOff implements Walker {
   }
 
   clone(): Walker {
-    return new ReadOff(this.chosen);
+    return new ReplayWalker(this.chosen);
   }
 }
 
@@ -59,13 +59,13 @@ function scheduleOf(strategy: Strategy, low: number): Schedule {
   return { scenario: 'walk', seed, ...strategy.draw(seed, 5) };
 }
 
-/** What the walker of `schedule` chooses, in order. */
+/** Returns the events that the walker of `schedule` chooses, in order. */
 function chosenBy(schedule: Schedule): Chosen {
   const simulation = simulate({ peer: raft, ...schedule });
-  const walking = walkingOf(simulation as never);
-  const { walker } = walking;
+  const holder = walkerHolder(simulation as never);
+  const { walker } = holder;
   const chosen: SimEvent[] = [];
-  walking.walker = {
+  holder.walker = {
     next(moves) {
       const event = walker.next(moves);
       if (event !== null) chosen.push(event);
@@ -83,21 +83,21 @@ function timed(
   chosen: Chosen | null,
 ): { readonly ms: number; readonly hash: string; readonly events: number } {
   const simulation = simulate({ peer: raft, ...schedule });
-  if (chosen !== null) walkingOf(simulation as never).walker = new ReadOff(chosen);
+  if (chosen !== null) walkerHolder(simulation as never).walker = new ReplayWalker(chosen);
   const start = performance.now();
   simulation.run();
   const ms = performance.now() - start;
   return { ms, hash: simulation.hash.digest(), events: simulation.position };
 }
 
-/** Of each seed the least disturbed round counts. Throws if what was read off is another walk. */
-function costOf(strategy: Strategy): void {
+/** Uses the fastest round of each seed. Throws Error if the replay has a different hash. */
+function measureCost(strategy: Strategy): void {
   let choosing = 0;
-  let reading = 0;
+  let replaying = 0;
   let events = 0;
   for (let low = 1; low <= WARM_UP + SEEDS; low++) {
     const schedule = scheduleOf(strategy, low);
-    // A share of the portfolio goes by the clock.
+    // Some seeds of the portfolio are timed runs, which have no walker.
     if (schedule.walk === undefined) continue;
     const chosen = chosenBy(schedule);
     let on = Infinity;
@@ -106,7 +106,7 @@ function costOf(strategy: Strategy): void {
       const walked = timed(schedule, null);
       const read = timed(schedule, chosen);
       if (walked.hash !== read.hash) {
-        throw new Error(`${strategy.name}, seed ${low}: what was read off is another walk`);
+        throw new Error(`${strategy.name}, seed ${low}: the replay differs from the walk`);
       }
       on = Math.min(on, walked.ms);
       off = Math.min(off, read.ms);
@@ -114,18 +114,18 @@ function costOf(strategy: Strategy): void {
     }
     if (low <= WARM_UP) continue;
     choosing += on;
-    reading += off;
+    replaying += off;
   }
   const ns = (ms: number): string => ((ms * 1e6) / events).toFixed(0);
   console.log(
-    `| ${strategy.name} | ${(choosing / reading).toFixed(3)} | ${ns(choosing)} | ${ns(reading)} | ${events} |`,
+    `| ${strategy.name} | ${(choosing / replaying).toFixed(3)} | ${ns(choosing)} | ${ns(replaying)} | ${events} |`,
   );
 }
 
 export function strategyCost(): void {
   console.log(
-    '| strategy | choosing / reading off (target 1.15 with coverage) | ns an event, choosing | reading off | events |\n' +
+    '| strategy | choosing / replaying (target 1.15 with coverage) | ns/event, choosing | replaying | events |\n' +
       '| --- | --- | --- | --- | --- |',
   );
-  for (const strategy of allStrategies()) if (strategy.name !== 'timed') costOf(strategy);
+  for (const strategy of allStrategies()) if (strategy.name !== 'timed') measureCost(strategy);
 }

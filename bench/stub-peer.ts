@@ -1,6 +1,6 @@
 /**
- * A peer that does next to nothing: three integer updates and one message for each message. What is left to measure is
- * the engine: queue, network, effects, hash.
+ * A minimal peer that answers each message with three integer updates and one message. Running it
+ * measures only the engine: the queue, the network, effects and hashing.
  */
 import {
   NONE,
@@ -38,7 +38,7 @@ function send(to: PeerId, a: number): Effect<StubMessage> {
   return { type: 'send', to, message: { type: 'Stub', a, b: 0, c: 0 }, requires: 0 };
 }
 
-/** `inFlight` messages a server circulate for ever. */
+/** Each server sends `inFlight` messages at the start, and they circulate forever. */
 export function stubPeer(inFlight: number): Peer<StubState, StubMessage> {
   return {
     name: 'stub',

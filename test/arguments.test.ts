@@ -67,13 +67,13 @@ test.each([
   ['config.peers', { peers: '3' }],
   ['config.raft.heartbeatUs', { raft: { ...SHORT.raft, heartbeatUs: NaN } }],
   ['config.without', { without: 'Vote Once' }],
-])('a run with a wrong %s is refused', (path, change) => {
+])('a run with a wrong %s is rejected', (path, change) => {
   expect(() => runSchedule(raft, { ...short(1), config: { ...SHORT, ...change } })).toThrow(
     `at ${path}:`,
   );
 });
 
-test('an invariant whose only hook is misspelt is refused', () => {
+test('an invariant whose only hook is misspelt is rejected', () => {
   const given = {
     name: 'X',
     kind: 'local',
@@ -112,7 +112,7 @@ const ENTRY_POINTS = [
   property,
 ];
 
-test('every other public function refuses wrong arguments with a RaftSimError', async () => {
+test('every other public function rejects wrong arguments with a RaftSimError', async () => {
   const accepted: string[] = [];
   for (const [name, value] of ENTRY_POINTS.flatMap((exports) => Object.entries(exports))) {
     if (typeof value !== 'function' || UNCHECKED.has(name) || value.prototype instanceof Error)

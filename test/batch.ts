@@ -1,7 +1,7 @@
 /**
  * Runs several test files with one copy of the modules (see sequencer.js).
  *
- * A file that mocks a module or registers something needs modules of its own, and says so with
+ * A file that mocks a module or registers something needs a separate copy. Mark it with
  * `@isolated` in a comment.
  */
 // oxlint-disable import/no-unassigned-import -- their mock and hook apply to the whole batch

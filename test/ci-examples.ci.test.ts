@@ -1,4 +1,7 @@
-/** The examples for CI services: they are well-formed, and their commands do what they say, with a second in the place of minutes. */
+/**
+ * Checks that the example CI configurations are valid, and runs their commands with short time
+ * limits.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -12,7 +15,7 @@ import { nightlyTest } from './tiered-test.ts';
 
 const read = (name: string): string => readFileSync(join('examples/ci', name), 'utf8');
 
-/** The commands of a file, with what a service would put into them. */
+/** The commands of a file, with the CI service's variables substituted. */
 function commandsOf(name: string, part: number): string[][] {
   const text = read(name)
     .replaceAll('${{ github.sha }}', '4f2a91c')
@@ -24,7 +27,7 @@ function commandsOf(name: string, part: number): string[][] {
   return [...commands].map(([, words]) => words!.split(' '));
 }
 
-/** What runs at night, with a history, or what runs for each commit. */
+/** Selects the nightly commands, which keep a history, or the per-commit ones. */
 function isNightly(command: readonly string[]): boolean {
   return command.includes('history');
 }
@@ -85,7 +88,7 @@ test.each(['github.yml', 'github-nightly.yml'])('%s passes its linter', async (n
 
 const hasParallel = spawnSync('parallel', ['--version']).status === 0;
 if (hasParallel) {
-  nightlyTest('parallel.sh comes to what one machine does', async () => {
+  nightlyTest('parallel.sh gives the same result as a single machine', async () => {
     const folder = temporaryFolder();
     const bin = join(folder, 'bin');
     mkdirSync(bin);

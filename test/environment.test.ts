@@ -15,12 +15,12 @@ function create(): Environment {
   );
 }
 
-test('this file has a temporary folder of its own, and folders are made in it', () => {
+test('each test file has a private temporary folder', () => {
   expect(basename(tmpdir())).toMatch(/^raft-sim-tests-/);
   expect(dirname(temporaryFolder())).toBe(tmpdir());
 });
 
-test('what is left in it fails by name, and is removed', async () => {
+test('leftover files are reported by name and removed', async () => {
   const outer = tmpdir();
   const clean = create();
   await clean.teardown();
@@ -35,7 +35,7 @@ test('what is left in it fails by name, and is removed', async () => {
   expect(readdirSync(dirname(inner))).not.toContain(basename(inner));
 });
 
-test('whoever has failed is not blamed for it', async () => {
+test('leftover files are not reported after a failed test', async () => {
   const failing = create();
   mkdirSync(join(process.env['TMPDIR']!, 'raft-sim-left'));
   failing.handleTestEvent({ name: 'test_fn_failure' });

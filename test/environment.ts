@@ -1,16 +1,16 @@
 /**
- * The environment of a test file: Node, with a private folder for temporary files. A suite that leaves anything there fails
- * by name, so a run of all tests leaves the machine as it was.
+ * The Jest environment: Node, with a private temporary folder for each test file. A file that
+ * leaves anything in that folder fails, so the tests cannot litter the machine.
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestEnvironment } from 'jest-environment-node';
 
-/** tsx's cache of translated sources, which belongs to the machine. */
+/** tsx's cache of transpiled sources, which all test files share. */
 const TSX_CACHE = `tsx-${process.geteuid?.() ?? ''}`;
 
-export default class OwnFolder extends TestEnvironment {
+export default class IsolatedEnvironment extends TestEnvironment {
   private readonly path: string;
   private readonly outer: string | undefined;
   private readonly folder: string;

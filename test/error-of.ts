@@ -9,5 +9,5 @@ export function errorOf(body: () => unknown): RaftSimError {
     if (error instanceof RaftSimError) return error;
     throw error;
   }
-  throw new Error('it went well');
+  throw new Error('expected a RaftSimError, but nothing was thrown');
 }

@@ -2,56 +2,56 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { circles, readSources, sourceOf } from '../tools/imports.ts';
-import { complaints, roomOf, unused } from '../tools/import-rules.ts';
+import { findCycles, readSources, parseSource } from '../tools/imports.ts';
+import { importErrors, moduleOf, unusedEdges } from '../tools/import-rules.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { ciTest } from './tiered-test.ts';
 
 const ROOT = resolve('.');
 
-test('nobody enters a room that they may not enter', () => {
-  expect(complaints(readSources(ROOT))).toEqual([]);
+test('the sources follow the import rules', () => {
+  expect(importErrors(readSources(ROOT))).toEqual([]);
 });
 
-test('the table allows nothing that nobody does', () => {
-  expect(unused(readSources(ROOT))).toEqual([]);
+test('the table has no unused edges', () => {
+  expect(unusedEdges(readSources(ROOT))).toEqual([]);
 });
 
-describe('what is complained about', () => {
+describe('the check reports', () => {
   test.each([
-    ['raft/peer.ts', '../sim/run.ts', 'raft may not enter sim'],
-    ['sim/node/node.ts', '../../raft/peer.ts', 'sim/node may not enter raft'],
+    ['raft/peer.ts', '../sim/run.ts', 'raft may not import sim'],
+    ['sim/node/node.ts', '../../raft/peer.ts', 'sim/node may not import raft'],
     [
       'sim/engine/host.ts',
       '../scheduler/walk/walk.ts',
-      'sim/engine may not enter sim/scheduler/walk',
+      'sim/engine may not import sim/scheduler/walk',
     ],
-    ['record/parting.ts', '../scenarios/index.ts', 'record may not enter scenarios'],
-    ['explorer/app/main.tsx', '../../raft/peer.ts', 'explorer/app may not enter raft'],
-    ['cli/main.ts', '../bench/main.ts', 'cli may not enter bench'],
-    ['cli/main.ts', '../raft/testing.ts', 'cli may not enter raft'],
-  ])('%s that imports %s', (path, target, complaint) => {
-    const found = complaints([sourceOf(path, `import { x } from '${target}';\n`)]);
-    expect(found).toEqual([expect.stringContaining(complaint)]);
+    ['record/parting.ts', '../scenarios/index.ts', 'record may not import scenarios'],
+    ['explorer/app/main.tsx', '../../raft/peer.ts', 'explorer/app may not import raft'],
+    ['cli/main.ts', '../bench/main.ts', 'cli may not import bench'],
+    ['cli/main.ts', '../raft/testing.ts', 'cli may not import raft'],
+  ])('%s that imports %s', (path, target, message) => {
+    const found = importErrors([parseSource(path, `import { x } from '${target}';\n`)]);
+    expect(found).toEqual([expect.stringContaining(message)]);
   });
 
-  test('a room without a name', () => {
-    expect(complaints([sourceOf('attic/trunk.ts', '')])).toEqual([
-      expect.stringContaining('attic/trunk.ts is in no room'),
+  test('a folder that is not in the table', () => {
+    expect(importErrors([parseSource('attic/trunk.ts', '')])).toEqual([
+      expect.stringContaining('attic/trunk.ts is in no module'),
     ]);
   });
 
-  test('a circle among folders of one room', () => {
-    const there = sourceOf('record/a/x.ts', "import type { Y } from '../b/y.ts';\n");
-    const back = sourceOf('record/b/y.ts', "import { z } from '../a/z.ts';\n");
-    expect(complaints([there, back])).toEqual([expect.stringContaining('record/a, record/b')]);
-    expect(complaints([there])).toEqual([]);
+  test('a cycle among folders of one module', () => {
+    const there = parseSource('record/a/x.ts', "import type { Y } from '../b/y.ts';\n");
+    const back = parseSource('record/b/y.ts', "import { z } from '../a/z.ts';\n");
+    expect(importErrors([there, back])).toEqual([expect.stringContaining('record/a, record/b')]);
+    expect(importErrors([there])).toEqual([]);
   });
 
   test('nothing about tests and their helpers', () => {
     const text = "import { x } from '../sim/run.ts';\n";
-    expect(complaints([sourceOf('raft/peer.test.ts', text)])).toEqual([]);
-    expect(complaints([sourceOf('raft/testing/x.ts', text)])).toEqual([]);
+    expect(importErrors([parseSource('raft/peer.test.ts', text)])).toEqual([]);
+    expect(importErrors([parseSource('raft/testing/x.ts', text)])).toEqual([]);
   });
 });
 
@@ -67,24 +67,24 @@ ciTest('lint fails on a forbidden import', () => {
   writeFileSync(join(root, 'raft/peer.ts'), "import { x } from '../contract/peer.ts';\n");
   expect(check()).toEqual([0, '']);
   writeFileSync(join(root, 'raft/peer.ts'), "import { x } from '../sim/run.ts';\n");
-  expect(check()).toEqual([1, expect.stringContaining('raft may not enter sim')]);
+  expect(check()).toEqual([1, expect.stringContaining('raft may not import sim')]);
 });
 
 describe('imports are read', () => {
   test.each([
-    ["import { a } from './b.ts';", ['room/b.ts']],
+    ["import { a } from './b.ts';", ['module/b.ts']],
     ["import type {\n  A,\n  B,\n} from '../other/b.ts';", ['other/b.ts']],
-    ["export * from './b.ts';\nexport { c } from './c.ts';", ['room/b.ts', 'room/c.ts']],
-    ["import './b.ts';", ['room/b.ts']],
-    ["const { b } = await import('./b.ts');", ['room/b.ts']],
-    ["new Worker(new URL('./b.ts', import.meta.url));", ['room/b.ts']],
+    ["export * from './b.ts';\nexport { c } from './c.ts';", ['module/b.ts', 'module/c.ts']],
+    ["import './b.ts';", ['module/b.ts']],
+    ["const { b } = await import('./b.ts');", ['module/b.ts']],
+    ["new Worker(new URL('./b.ts', import.meta.url));", ['module/b.ts']],
     ["import { join } from 'node:path';\nconst from = './b.ts';", []],
   ])('%s', (text, imports) => {
-    expect(sourceOf('room/a.ts', text).imports).toEqual(imports);
+    expect(parseSource('module/a.ts', text).imports).toEqual(imports);
   });
 });
 
-test('circles are found, the largest ones', () => {
+test('maximal cycles are found', () => {
   const graph = (edges: readonly string[]): Map<string, Map<string, number>> => {
     const found = new Map<string, Map<string, number>>();
     for (const [from, to] of edges.map((edge) => edge.split('>'))) {
@@ -92,16 +92,16 @@ test('circles are found, the largest ones', () => {
     }
     return found;
   };
-  expect(circles(graph(['a>b', 'b>c', 'a>c']))).toEqual([]);
-  expect(circles(graph(['a>b', 'b>c', 'c>a', 'c>d', 'd>e', 'e>d', 'e>f']))).toEqual([
+  expect(findCycles(graph(['a>b', 'b>c', 'a>c']))).toEqual([]);
+  expect(findCycles(graph(['a>b', 'b>c', 'c>a', 'c>d', 'd>e', 'e>d', 'e>f']))).toEqual([
     ['d', 'e'],
     ['a', 'b', 'c'],
   ]);
 });
 
-test('a room covers the folders below it that have no line of their own', () => {
-  expect(roomOf('sim/check/invariants/index.ts')).toBe('sim/check/invariants');
-  expect(roomOf('record/counterexample/print/text.ts')).toBe('record');
-  expect(roomOf('explorer/app/ui/shell.tsx')).toBe('explorer/app');
-  expect(roomOf('index.ts')).toBe('.');
+test('a module covers the folders below it that have no entry in the table', () => {
+  expect(moduleOf('sim/check/invariants/index.ts')).toBe('sim/check/invariants');
+  expect(moduleOf('record/counterexample/print/text.ts')).toBe('record');
+  expect(moduleOf('explorer/app/ui/shell.tsx')).toBe('explorer/app');
+  expect(moduleOf('index.ts')).toBe('.');
 });

@@ -1,6 +1,6 @@
 /**
- * Runs the command line in separate processes and kills them at random moments, as a power cut would. A seed chooses the
- * moments; how far the process has got by then depends on the machine.
+ * Runs the command line in a separate process and kills it at a random moment, like a power cut. A
+ * seed chooses the moments, but the progress made by then depends on the machine.
  */
 import { existsSync, mkdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
@@ -8,8 +8,8 @@ import { Sequence } from '../sim/random/choose.ts';
 import { ended, startProgram, type Ended } from './program.ts';
 
 /**
- * When to kill: so long after it was started, has printed something, has touched a file for the nth time, or has finished
- * the file that matters (`milestone`) for the nth time.
+ * When to kill: `delayMs` after the process has started, printed something, changed a file for the
+ * nth time, or completed the milestone file for the nth time.
  */
 export interface Kill {
   readonly after: 'start' | 'output' | 'file' | 'milestone';
@@ -17,10 +17,13 @@ export interface Kill {
   readonly delayMs: number;
 }
 
-/** Just after the file that matters was first completed. */
+/** Immediately after the milestone file is first completed. */
 export const AT_MILESTONE: Kill = { after: 'milestone', nth: 1, delayMs: 0 };
 
-/** `count` moments, the first {@link AT_MILESTONE}. Most depend on progress and not on the clock, because machines may be slow. */
+/**
+ * Generates `count` kill points, starting with {@link AT_MILESTONE}. Most depend on progress rather
+ * than time, because machines may be slow.
+ */
 export function drawKills(count: number, seed: number): readonly Kill[] {
   const random = new Sequence({ high: 0, low: seed }, 'kills');
   const others = Array.from({ length: count - 1 }, (): Kill => {
@@ -43,13 +46,13 @@ export function drawKills(count: number, seed: number): readonly Kill[] {
 
 export interface KillOptions {
   readonly args: readonly string[];
-  /** The directory that it runs in. */
+  /** The working directory. */
   readonly cwd: string;
-  /** Left out: the process runs to its end. */
+  /** If omitted, the process runs to completion. */
   readonly kill?: Kill;
-  /** The directory whose files count for `kill`. */
+  /** The directory that is watched for file changes. */
   readonly files?: string;
-  /** The name of the file in it that matters. */
+  /** Matches the name of the milestone file in `files`. */
   readonly milestone?: RegExp;
 }
 
@@ -69,7 +72,7 @@ export function runKilled({ args, cwd, kill, files, milestone }: KillOptions): P
       ? null
       : watch(files, (_event, name) => {
           reached('file');
-          // Removing it also counts as a change.
+          // Removing the file also triggers the watcher.
           if (name === null || milestone?.test(name) !== true) return;
           if (existsSync(join(files, name))) reached('milestone');
         });

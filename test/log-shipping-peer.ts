@@ -1,7 +1,10 @@
 /**
- * A deliberately different protocol behind the same seam: log shipping from a fixed primary. There are no elections (n1
- * leads, in a new term after each of its restarts), the primary sends its whole durable log every time, states are plain
- * objects with an array inside, and a write makes all earlier ones durable. It proves that the simulator knows peers only through the contract.
+ * A peer that is not Raft: log shipping from a fixed primary. It shows that the simulator depends
+ * only on the peer interface.
+ *
+ * There are no elections: n1 leads, in a new term after each restart. The primary sends its whole
+ * durable log every time. States are plain objects that contain an array, and a completed write
+ * makes all earlier ones durable.
  */
 import {
   committedIndex,
@@ -30,7 +33,7 @@ export type ShippingMessage =
 
 export interface ShippingState {
   readonly term: number;
-  /** The write that makes the primary's new term durable, 0 before it is issued; it leads once that is done. */
+  /** The write of the primary's new term, or 0 until issued. It leads once that is durable. */
   readonly termToken: number;
   readonly leads: boolean;
   readonly log: readonly LogEntry[];
@@ -39,7 +42,7 @@ export interface ShippingState {
   readonly commit: number;
   readonly applied: number;
   readonly tokens: number;
-  /** Length of the log that each unfinished write brings to the disk. */
+  /** The log length that each pending write makes durable. */
   readonly writing: readonly (readonly [token: number, length: number])[];
 }
 
@@ -59,7 +62,8 @@ function viewOf(log: readonly LogEntry[]): LogView {
 }
 
 function ship(config: PeerConfig, state: ShippingState): Effect<ShippingMessage>[] {
-  // Only durable entries: a primary that shipped others and lost them in a crash would later ship different ones in their place.
+  // Ship only durable entries. If the primary lost shipped entries in a crash, it would later ship
+  // different ones at the same indices.
   const log = state.log.slice(0, state.held[PRIMARY]);
   const message = { type: 'Ship', term: state.term, log, commit: state.commit } as const;
   const { voters, outgoing, learners } = configurationOf(config, state.log);
@@ -74,7 +78,7 @@ export function configurationIn(log: readonly LogEntry[]): Configuration | undef
   return log.findLast((entry) => entry.kind === 'config')?.configuration;
 }
 
-/** The same, or the one that the cluster began with. */
+/** The newest configuration in the log, or else the initial one. */
 export function configurationOf(
   { bootstrap }: PeerConfig,
   log: readonly LogEntry[],
@@ -82,7 +86,7 @@ export function configurationOf(
   return configurationIn(log) ?? bootstrap;
 }
 
-/** Commits what a majority holds, and hands it to the service. */
+/** Commits the entries that a majority holds, and applies them. */
 function settle(config: PeerConfig, state: ShippingState, seen: number): Result {
   let commit = Math.max(state.commit, Math.min(seen, state.log.length));
   if (config.id === PRIMARY) {
@@ -100,7 +104,7 @@ function settle(config: PeerConfig, state: ShippingState, seen: number): Result 
   };
 }
 
-/** Appends to the log of the primary, or to a copy of it. */
+/** Appends entries to the local log, on the primary or on a follower. */
 export function extend(state: ShippingState, entries: readonly LogEntry[]): Result {
   const token = state.tokens + 1;
   const log = [...state.log, ...entries];
@@ -138,7 +142,7 @@ function onPersisted(config: PeerConfig, state: ShippingState, token: number): R
   };
 }
 
-/** Term and vote go to the disk in a write of their own. */
+/** Moves to `term`, and saves the term and vote in a separate write. */
 function adopt(state: ShippingState, term: number): Result {
   const token = state.tokens + 1;
   return {

@@ -1,4 +1,4 @@
-/** What a Raft with all its extensions has in common with figure 2 of the paper. */
+/** With its extensions disabled, the modern Raft behaves like figure 2 of the paper. */
 import { expect } from '@jest/globals';
 import { FIGURE_2 } from '../raft/core/extensions.ts';
 import { modernRaft, raft } from '../raft/index.ts';
@@ -10,7 +10,7 @@ import { ciTest } from './tiered-test.ts';
 
 const SEEDS = sized({ check: 60, nightly: 20_000 });
 
-/** Nobody asks it for what figure 2 has not. */
+/** Declares no optional inputs, so it receives only those of figure 2. */
 const unasked = { ...modernRaft, inputs: [] };
 
 ciTest('with all extensions off, and without operators, it takes the same steps', () => {

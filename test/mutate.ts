@@ -1,7 +1,10 @@
-/** Damages JSON texts as files get damaged: by accident, by hand, and by attackers. */
+/** Corrupts JSON texts as accidents, careless edits and attackers do. */
 import { Sequence } from '../sim/random/choose.ts';
 
-/** A mutant of `texts[which]`, possibly with parts of the others. Pure: the numbers decide. */
+/**
+ * Returns a mutant of `texts[which]`, which may contain parts of the other texts. The result
+ * depends only on the arguments.
+ */
 export function mutantOf(texts: readonly string[], which: number, number: number): string {
   const random = new Sequence({ high: which, low: number }, 'mutate');
   let text = texts[which]!;
@@ -14,7 +17,7 @@ export function mutantOf(texts: readonly string[], which: number, number: number
 const SNIPPETS = ['{', '}', '[', ']', '"', '\\', ',', ':', '-', '0', '1e999', 'null', '\\u0000'];
 const UNITS = ['\0', '\u{1b}[2J', '\u{feff}', '\u{202e}', '\ud800', 'é', '\u{1f600}', '\r\n'];
 
-/** Changes characters, whatever they mean. */
+/** Changes characters without regard to the JSON structure. */
 function damageText(text: string, random: Sequence): string {
   const at = random.int(0, Math.max(0, text.length - 1));
   const length = random.pick([1, 1, 3, 20, 200]);
@@ -161,7 +164,7 @@ function nested(depth: number): unknown {
   return value;
 }
 
-/** Something of the same type that may well be accepted. */
+/** Returns a value of the same type that is likely to be accepted. */
 function nearby(value: unknown, random: Sequence): unknown {
   if (typeof value === 'number') {
     const factor = random.pick([0, 0.5, 2, 10, 1_000, 1_000_000]);

@@ -1,10 +1,13 @@
-/** Other versions of Node: those that npx has cached, without using the network. To fetch one: npx -y -p node@22 node --version */
+/**
+ * Finds other versions of Node in npx's cache, without using the network. To fetch one, run `npx -y
+ * -p node@22 node --version`.
+ */
 import { execFileSync } from 'node:child_process';
 
-/** The path of that version of Node; null: not on this machine. */
+/** Returns the path of that major version of Node, or null if it is not on this machine. */
 export function nodeBinary(major: string): string | null {
   if (process.versions.node.startsWith(`${major}.`)) return process.execPath;
-  const question = [
+  const args = [
     '--offline',
     '-y',
     '-p',
@@ -15,7 +18,7 @@ export function nodeBinary(major: string): string | null {
     'process.execPath',
   ];
   try {
-    return execFileSync('npx', question, { encoding: 'utf8', stdio: 'pipe' }).trim();
+    return execFileSync('npx', args, { encoding: 'utf8', stdio: 'pipe' }).trim();
   } catch {
     return null;
   }

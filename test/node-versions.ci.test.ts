@@ -62,7 +62,7 @@ for (const { major, binary } of binaries) {
     expect([status, stderr]).toEqual([1, '']);
   });
 
-  test(`Node ${major} judges a history as this one does`, async () => {
+  test(`Node ${major} gives the same verdict on a history`, async () => {
     const args = ['check-history', 'examples/histories/stale-read.edn'];
     expect(run(MAIN, ...args)).toMatchObject({
       status: 1,

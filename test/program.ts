@@ -9,20 +9,20 @@ const TSX = pathToFileURL(createRequire(resolve('package.json')).resolve('tsx'))
 /** Arguments for Node that run the sources. */
 export const SOURCES = ['--import', TSX, resolve('cli/main.ts')];
 
-/** Where build-program.ts has put the package. Programs there may import from it by its name. */
+/** The package that build-program.ts built. Programs in this folder can import it by name. */
 export const PACKAGE = process.env['TEST_PROGRAM']!;
 export const MAIN = join(PACKAGE, 'dist/cli/main.js');
 
 export interface Ended {
   readonly code: number | null;
-  /** The signal that ended it; null if it ended by itself. */
+  /** The signal that killed the process, or null if it exited. */
   readonly signal: NodeJS.Signals | null;
   readonly out: string;
   readonly err: string;
 }
 
 export interface ProgramOptions {
-  /** The directory in which it runs. Left out: ours. */
+  /** The working directory. Default: that of the test. */
   readonly cwd?: string;
   /** Runs the sources through tsx, which takes seconds to start. */
   readonly fromSources?: boolean;
@@ -41,7 +41,7 @@ export function startProgram(args: readonly string[], options: ProgramOptions = 
   });
 }
 
-/** Collects its output until it ends. */
+/** Collects the output of a process until it exits. */
 export function ended(child: Program): Promise<Ended> {
   let out = '';
   let err = '';
@@ -53,7 +53,7 @@ export function ended(child: Program): Promise<Ended> {
   });
 }
 
-/** Runs `raft-sim ...args` to its end. */
+/** Runs `raft-sim ...args` to completion. */
 export function runProgramAlone(args: readonly string[], options?: ProgramOptions): Promise<Ended> {
   return ended(startProgram(args, options));
 }

@@ -1,4 +1,4 @@
-/** Whether there is Python for the example in it. Without it a few tests are skipped, with a note; CI always has it. */
+/** Whether Python is installed. Tests of the Python example are skipped without it. CI has it. */
 import { spawnSync } from 'node:child_process';
 
 export const hasPython = spawnSync('python3', ['--version']).status === 0;

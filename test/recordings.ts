@@ -1,4 +1,4 @@
-/** Recorded runs for the tests of exports: some of each kind, drawn from seeds. */
+/** Sample recordings of each kind of run, for tests of the export formats. */
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { writeDown } from '../sim/write-down.ts';
@@ -6,10 +6,9 @@ import { Recording } from '../record/recording.ts';
 import type { AnyRecording } from '../record/exports/format/options.ts';
 import { leading } from './tier.ts';
 
-/** Name of a scenario, seed, and how many servers. */
 export type Sample = readonly [scenario: string, seed: number, peers: number];
 
-/** Runs by the clock and walks, of the correct peer and of broken ones, with all kinds of faults; 3 to 7 servers. */
+/** Timed runs and walks of correct and buggy peers, with all kinds of faults and 3 to 7 servers. */
 export const SAMPLES: readonly Sample[] = [
   ...leading<Sample>(
     [
@@ -41,7 +40,7 @@ export function scheduleOf([name, low, peers]: Sample): Schedule {
   return { scenario: name, seed, ...scenarioNamed(name)!.draw(seed, peers) };
 }
 
-/** A shortened run, so that a test can afford many: a fifth of the time, with the faults in it. */
+/** Cuts the fault phase of a timed run to a fifth, so that a test can afford many runs. */
 function shortened(schedule: Schedule): Schedule {
   const { config, faults } = schedule;
   if (schedule.walk !== undefined || schedule.decisions !== undefined) return schedule;
@@ -55,7 +54,7 @@ function shortened(schedule: Schedule): Schedule {
 
 const kept = new Map<string, AnyRecording>();
 
-/** The recording of a sample; made once. */
+/** Records a sample. The result is cached. */
 export function recordingOf(sample: Sample): AnyRecording {
   const known = kept.get(sample.join());
   if (known !== undefined) return known;
@@ -65,7 +64,7 @@ export function recordingOf(sample: Sample): AnyRecording {
   return recording;
 }
 
-/** The same run on decisions. */
+/** Records a sample after converting it to decisions. */
 export function decidedRecordingOf(sample: Sample): AnyRecording {
   const { peer } = scenarioNamed(sample[0])!;
   return new Recording(peer, writeDown(peer, shortened(scheduleOf(sample))).schedule);

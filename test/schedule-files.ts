@@ -69,7 +69,10 @@ function fileOf(schedule: Schedule, expect: Expectation | null = null): string {
   return printScheduleFile({ engine, peer: { name: 'raft' }, schedule, expect });
 }
 
-/** The texts of the files: all versions, with faults or decisions, with and without an outcome. All use the raft peer. */
+/**
+ * Returns files of all versions, with faults or decisions, and with or without an expected outcome.
+ * All use the built-in Raft.
+ */
 export function validScheduleFiles(): readonly string[] {
   const config = { ...CALM_CONFIG, peers: 3, durationUs: 3_000_000, healAtUs: 2_000_000 };
   const calm: Schedule = { scenario: 'calm', seed, config, faults: [] };

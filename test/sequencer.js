@@ -5,7 +5,7 @@
  * until V8 has optimised it. The files of a batch share one copy, so a worker warms up once. See
  * batch.ts for what a file must not do in a batch. `BATCH=0` runs every file by itself.
  *
- * This is JavaScript because Jest does not translate a sequencer.
+ * This is JavaScript because Jest does not transpile a sequencer.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import Sequencer from '@jest/test-sequencer';
 
 /** @typedef {Parameters<Sequencer['cacheResults']>[0][number]} Test */
 
-// Jest hands out the module as it is, whichever way it was loaded.
+// The shape of the import depends on how Jest loaded the module.
 const Base = Sequencer.default ?? Sequencer;
 
 /** Fewer files than this gain little, and Jest's report per file is easier to read. */

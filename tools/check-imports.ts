@@ -1,11 +1,11 @@
-/** Fails if a file enters a room that it may not enter, or folders import each other in a circle. */
+/** Fails if a module imports one that the table does not allow, or if folders form a cycle. */
 import { resolve } from 'node:path';
 import { readSources } from './imports.ts';
-import { complaints } from './import-rules.ts';
+import { importErrors } from './import-rules.ts';
 
-const found = complaints(readSources(resolve(process.argv[2] ?? '.')));
-for (const complaint of found) console.error(complaint);
+const found = importErrors(readSources(resolve(process.argv[2] ?? '.')));
+for (const message of found) console.error(message);
 if (found.length > 0) {
-  console.error(`\n${found.length} against the table of rooms, tools/import-rules.ts`);
+  console.error(`\nImport errors: ${found.length}. The rules are in tools/import-rules.ts.`);
   process.exitCode = 1;
 }

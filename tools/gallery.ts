@@ -1,7 +1,10 @@
 /**
- * `npm run gallery [NAME...]`: runs the published Rafts of examples/rafts as they are. What was found in them must still be
- * found, in the simulator and in plain Node, and those in which nothing was found must pass a campaign. Exit code 1 if anything
- * has changed. `--record`: schedules that break the same rule in other steps, as hosts draw other numbers now, are written anew.
+ * `npm run gallery [NAME...]` runs the unmodified third-party Rafts of examples/rafts. Each known
+ * defect must still reproduce, both in the simulator and in plain Node, and Rafts without known
+ * defects must pass a campaign. The exit code is 1 if anything has changed.
+ *
+ * `--record` rewrites schedules that violate the same invariant with a different hash, which
+ * happens when a host changes its random draws.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
@@ -16,10 +19,10 @@ import { runSchedule } from '../sim/run.ts';
 const GALLERY = fileURLToPath(new URL('../examples/rafts', import.meta.url));
 const RUNS = 100;
 const RECORDS = process.argv.includes('--record');
-/** They elect and do not replicate, so no command can commit. */
+/** These implement only leader election, so no command can commit. */
 const ELECTION_ONLY = ['tinyraft'];
 
-/** Null: as it should be; otherwise what has changed. */
+/** A description of what has changed, or null if nothing has. */
 type Check = string | null;
 
 function install(cwd: string): void {
@@ -28,24 +31,24 @@ function install(cwd: string): void {
   if (status !== 0) throw new Error(`npm ci failed in ${cwd}`);
 }
 
-/** The same violation, in the same steps. */
+/** Checks that a schedule still gives the same violation and hash. */
 function replay(peers: readonly Peer[], path: string): Check {
   const { file } = readForAnyPeer(path);
   const peer = peers.find(({ name }) => name === file.peer.name);
   if (peer === undefined) return `no peer ${file.peer.name}`;
   const { violation, hash } = runSchedule(peer, file.schedule);
   if (violation === null) return 'passes';
-  if (violation.property !== file.expect?.property) return `breaks ${violation.property}`;
+  if (violation.property !== file.expect?.property) return `violates ${violation.property}`;
   if (hash === file.expect.hash) return null;
-  if (!RECORDS) return 'takes other steps; --record writes them down';
+  if (!RECORDS) return 'has a different hash; --record updates the file';
   saveRun(peer, file.schedule, path);
   return null;
 }
 
-/** A reproduction ends with exit code 0 if it shows the defect. */
+/** Runs a plain Node reproduction, which exits with 0 if it shows the defect. */
 function reproduce(path: string): Check {
   const { status, stderr } = spawnSync(process.execPath, [path], { timeout: 20_000 });
-  return status === 0 ? null : `ends with ${status}: ${String(stderr).trim().slice(0, 200)}`;
+  return status === 0 ? null : `exits with ${status}: ${String(stderr).trim().slice(0, 200)}`;
 }
 
 function fuzz(peer: Peer, without: readonly string[]): Check {

@@ -1,11 +1,11 @@
 /**
- * Prints the rooms of the house, their size, and how many imports run between them.
+ * Prints each source folder with its size and the number of its imports from other folders.
  *
  *   npm run picture [-- --mermaid] [ROOT]
  */
 import { resolve } from 'node:path';
 import {
-  folderCircles,
+  findFolderCycles,
   folderImports,
   folderOf,
   isProduct,
@@ -18,11 +18,11 @@ const root = resolve(args.find((arg) => !arg.startsWith('--')) ?? '.');
 const sources = readSources(root).filter(({ path }) => isProduct(path));
 console.log((args.includes('--mermaid') ? mermaid : text)(sources));
 
-function linesOf(files: readonly Source[]): number {
+function countLines(files: readonly Source[]): number {
   return files.reduce((sum, { lines }) => sum + lines, 0);
 }
 
-/** A line a folder, and what the house is like as a whole. */
+/** A table with one row per folder, followed by totals. */
 function text(files: readonly Source[]): string {
   const graph = folderImports(files);
   const folders = [...new Set(files.map(({ path }) => folderOf(path)))].toSorted();
@@ -30,32 +30,32 @@ function text(files: readonly Source[]): string {
     const here = files.filter(({ path }) => folderOf(path) === folder);
     const targets = [...(graph.get(folder) ?? [])].toSorted(([, a], [, b]) => b - a);
     const shown = targets.map(([to, count]) => `${to} ${count}`).join(', ');
-    return [folder, String(here.length), String(linesOf(here)), shown] as const;
+    return [folder, String(here.length), String(countLines(here)), shown] as const;
   });
   const width = Math.max(...folders.map((folder) => folder.length));
-  const table = [['room', 'files', 'lines', 'imports from'] as const, ...rows].map(
+  const table = [['folder', 'files', 'lines', 'imports from'] as const, ...rows].map(
     ([folder, count, lines, shown]) =>
       `${folder.padEnd(width)} ${count.padStart(5)} ${lines.padStart(6)}  ${shown}`.trimEnd(),
   );
-  const total = linesOf(files);
+  const total = countLines(files);
   const [biggest] = rows.toSorted((a, b) => Number(b[2]) - Number(a[2]));
   const between = [...graph.values()].flatMap((targets) => [...targets.values()]);
   return [
     ...table,
     '',
-    `${files.length} files, ${total} lines; ${between.reduce((a, b) => a + b, 0)} imports between ${folders.length} rooms`,
-    `biggest room: ${biggest![0]}, ${Math.round((Number(biggest![2]) / total) * 100)} % of all lines`,
-    ...circleLines(files),
+    `${files.length} files, ${total} lines; ${between.reduce((a, b) => a + b, 0)} imports between ${folders.length} folders`,
+    `largest folder: ${biggest![0]}, ${Math.round((Number(biggest![2]) / total) * 100)} % of all lines`,
+    ...cycleLines(files),
   ].join('\n');
 }
 
-function circleLines(files: readonly Source[]): readonly string[] {
-  const found = folderCircles(files);
-  if (found.length === 0) return ['no circle among rooms'];
-  return found.map((circle) => `circle of ${circle.length}: ${circle.join(', ')}`);
+function cycleLines(files: readonly Source[]): readonly string[] {
+  const found = findFolderCycles(files);
+  if (found.length === 0) return ['no import cycles'];
+  return found.map((cycle) => `cycle of ${cycle.length}: ${cycle.join(', ')}`);
 }
 
-/** The folders at the top as a flow chart. */
+/** A Mermaid flowchart of the top-level folders. */
 function mermaid(files: readonly Source[]): string {
   const counts = new Map<string, number>();
   for (const { path, imports } of files) {
@@ -66,7 +66,7 @@ function mermaid(files: readonly Source[]): string {
   }
   const names = [...new Set(files.map(({ path }) => top(path)))].filter((name) => name !== '.');
   const nodes = names.map((name) => {
-    const lines = linesOf(files.filter(({ path }) => top(path) === name));
+    const lines = countLines(files.filter(({ path }) => top(path) === name));
     return `  ${name}["${name}/<br>${lines} lines"]`;
   });
   const arrows = [...counts]

@@ -1,18 +1,18 @@
-/** The rooms of the house, and who may enter which. Whoever needs a new door adds it here, where it can be seen. */
-import { folderCircles, folderOf, isProduct, type Source } from './imports.ts';
+/** The modules of the project and their allowed imports. Add new dependencies to this table. */
+import { findFolderCycles, folderOf, isProduct, type Source } from './imports.ts';
 
 /**
- * What the files of each room may import, besides files of the same room. A room is a folder with all below it that has
- * no line of its own; `sim/*` are all rooms of the simulator. Lower rooms come first.
+ * The other modules that each module may import, from the lowest layer up. A module is a folder,
+ * including the subfolders that have no entry here. `sim/*` stands for all simulator modules.
  */
-export const ROOMS: Readonly<Record<string, readonly string[]>> = {
+export const MODULES: Readonly<Record<string, readonly string[]>> = {
   lib: [],
   contract: [],
   raft: ['contract', 'lib', 'deprecated/contract'],
-  // Whether clients of any system were told the truth.
+  // The linearizability checker, which works on the history of any system.
   linearizability: ['contract', 'lib'],
 
-  // The simulator. It knows of Raft what the contract says.
+  // The simulator. It knows Raft only through the peer contract.
   'sim/random': ['contract', 'lib'],
   'sim/peer': ['contract', 'lib', 'sim/random', 'sim/node', 'deprecated/contract'],
   'sim/peer/mutable': ['contract', 'lib', 'sim/random', 'sim/peer', 'sim/node'],
@@ -37,7 +37,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'sim/schedule',
   ],
   'sim/network': ['contract', 'lib', 'sim/random', 'sim/coverage', 'sim/node', 'sim/schedule'],
-  // What clients, faults and orders may ask of the world, and of one another by way of it.
+  // The interface through which clients, faults and schedulers act on the simulation.
   'sim/world': [
     'contract',
     'sim/random',
@@ -68,7 +68,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'sim/schedule',
     'sim/world',
   ],
-  // The event loop, and what carries out what peers ask for.
+  // The event loop, and the code that executes the effects of peers.
   'sim/engine': [
     'contract',
     'lib',
@@ -88,7 +88,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'deprecated/invariants',
     'deprecated/contract',
   ],
-  // Orders that a simulation is given, by whoever starts it.
+  // Schedulers that the caller passes to a simulation.
   'sim/scheduler/decisions': [
     'contract',
     'lib',
@@ -107,7 +107,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'sim/schedule',
     'sim/world',
   ],
-  // A run from its beginning to its end, and the door.
+  // Whole runs, and the simulator's entry point.
   sim: [
     'contract',
     'lib',
@@ -127,12 +127,12 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'sim/world',
   ],
 
-  // Whoever reads runs, and whoever looks for them.
+  // Recording, searching for and debugging runs.
   record: ['contract', 'lib', 'linearizability', 'sim/*'],
   search: ['contract', 'lib', 'sim/*', 'record'],
   debugger: ['contract', 'lib', 'sim/*', 'record', 'deprecated/debugger'],
 
-  // Whose code runs.
+  // The test suites and scenarios that peers run in.
   lab: ['contract', 'lib', 'linearizability', 'sim/*', 'record', 'deprecated/sim'],
   scenarios: [
     'contract',
@@ -144,7 +144,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     'deprecated/scenarios',
   ],
 
-  // What has files, processes and a clock.
+  // Modules that may use files, processes and the real clock.
   project: ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'lab'],
   campaign: [
     'project',
@@ -160,7 +160,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   'explorer/data': ['contract', 'sim/schedule/file', 'record', 'debugger'],
   explorer: ['contract', 'lib', 'sim/*', 'record', 'project', 'host', 'explorer/data'],
-  // What runs in a page's worker.
+  // The code that runs in the page's web worker.
   'explorer/engine': [
     'contract',
     'lib',
@@ -175,9 +175,9 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   'explorer/app': ['lib', 'sim/node', 'record', 'explorer', 'explorer/data'],
   'testkit/cluster': ['contract', 'lib', 'raft', 'sim/*', 'record', 'testkit/property'],
-  // How far a peer is a Raft, by meanings alone.
+  // The Raft conformance suite. It relies only on the meanings that a peer declares.
   'testkit/conformance': ['contract', 'lib', 'sim/*', 'testkit/property', 'testkit/cluster'],
-  // Rafts as they are, in realms or processes of their own.
+  // Runs unmodified Rafts in separate realms or processes.
   host: ['contract', 'lib', 'sim/node'],
   'testkit/property': ['contract', 'lib', 'sim/*', 'record', 'search', 'project'],
   cli: [
@@ -202,55 +202,57 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   'deprecated/sim': ['contract', 'lib', 'sim/*', 'record', 'deprecated/contract'],
   'deprecated/debugger': ['contract', 'lib', 'sim/schedule', 'record'],
   'deprecated/scenarios': ['raft', 'sim/random', 'scenarios'],
-  // What a user of the package gets.
-  '.': ['raft', 'sim/*', 'record', 'search', 'scenarios', 'project', 'deprecated/sim'],
+  // The library's `run` and `fuzz`.
+  api: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'campaign'],
+  // The entry points of the package.
+  '.': ['lib', 'api', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project', 'deprecated/sim'],
 };
 
-/** Who looks at the house from outside may enter every room, and nobody imports it. */
-const OUTSIDE = ['bench', 'examples', 'test', 'tools'];
+/** Development folders. They may import any module, and no module may import them. */
+const DEVELOPMENT = ['bench', 'examples', 'test', 'tools'];
 
-/** The room that a file belongs to; null: no room that anybody has named. */
-export function roomOf(path: string): string | null {
+/** Returns the module that a file belongs to, or null if the table lists none. */
+export function moduleOf(path: string): string | null {
   for (let folder = folderOf(path); ; folder = folderOf(folder)) {
-    if (folder in ROOMS || OUTSIDE.includes(folder)) return folder;
+    if (folder in MODULES || DEVELOPMENT.includes(folder)) return folder;
     if (!folder.includes('/')) return null;
   }
 }
 
-/** What is wrong with who imports whom, a sentence each; tests and their helpers may import what they like. */
-export function complaints(all: readonly Source[]): readonly string[] {
+/** Returns a message for each forbidden import and cycle. Tests and their helpers are exempt. */
+export function importErrors(all: readonly Source[]): readonly string[] {
   const sources = all.filter(({ path }) => isProduct(path));
   const found: string[] = [];
   for (const { path, imports } of sources) {
-    const from = roomOf(path);
-    if (from === null) found.push(`${path} is in no room that tools/import-rules.ts names`);
-    if (from === null || OUTSIDE.includes(from)) continue;
+    const from = moduleOf(path);
+    if (from === null) found.push(`${path} is in no module of tools/import-rules.ts`);
+    if (from === null || DEVELOPMENT.includes(from)) continue;
     for (const target of imports) {
-      const to = roomOf(target);
-      if (to !== from && !allows(ROOMS[from]!, to)) {
-        found.push(`${path} imports ${target}: ${from} may not enter ${to ?? folderOf(target)}`);
+      const to = moduleOf(target);
+      if (to !== from && !allows(MODULES[from]!, to)) {
+        found.push(`${path} imports ${target}: ${from} may not import ${to ?? folderOf(target)}`);
       }
     }
   }
-  for (const circle of folderCircles(sources)) {
-    found.push(`these folders import each other in a circle: ${circle.join(', ')}`);
+  for (const cycle of findFolderCycles(sources)) {
+    found.push(`these folders form an import cycle: ${cycle.join(', ')}`);
   }
   return found;
 }
 
-function allows(rooms: readonly string[], to: string | null): boolean {
+function allows(modules: readonly string[], to: string | null): boolean {
   if (to === null) return false;
-  return rooms.includes(to) || (rooms.includes('sim/*') && /^sim(?:\/|$)/.test(to));
+  return modules.includes(to) || (modules.includes('sim/*') && /^sim(?:\/|$)/.test(to));
 }
 
-/** Lines of the table that nobody needs: what a room may enter, and does not. */
-export function unused(all: readonly Source[]): readonly string[] {
+/** Returns the allowed imports that no source uses, as `from > to`. */
+export function unusedEdges(all: readonly Source[]): readonly string[] {
   const needed = new Set(
     all
       .filter(({ path }) => isProduct(path))
-      .flatMap(({ path, imports }) => imports.map((to) => `${roomOf(path)} > ${roomOf(to)}`)),
+      .flatMap(({ path, imports }) => imports.map((to) => `${moduleOf(path)} > ${moduleOf(to)}`)),
   );
-  return Object.entries(ROOMS)
-    .flatMap(([from, rooms]) => rooms.map((to) => `${from} > ${to}`))
+  return Object.entries(MODULES)
+    .flatMap(([from, modules]) => modules.map((to) => `${from} > ${to}`))
     .filter((line) => !line.endsWith('*') && !needed.has(line));
 }

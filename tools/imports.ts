@@ -1,4 +1,4 @@
-/** Who imports whom, as read from the sources: files, the folders that they lie in, and circles among folders. */
+/** Reads the import graph from the sources, and finds cycles between folders. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
@@ -6,16 +6,16 @@ import { join, posix } from 'node:path';
 export interface Source {
   readonly path: string;
   readonly lines: number;
-  /** The files of ours that it names, whether their code is run or only their types are used. */
+  /** The project files that it imports, including type-only imports. */
   readonly imports: readonly string[];
 }
 
-/** Pairs of folders, `from > to`, and how many imports run from one to the other. */
+/** The number of imports from each folder to each other folder. */
 export type FolderImports = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
 const SKIPPED = /^(?:node_modules|dist|coverage|\.)/;
 
-/** All that ends up in a run of the program: no tests, none of their helpers, no settings, no declarations. */
+/** Whether a file is product code, rather than a test, test helper, config or declaration file. */
 export function isProduct(path: string): boolean {
   return !/\.test\.tsx?$|(?:^|\/)testing(?:\.ts$|\/)|\.(?:config|d)\.ts$/.test(path);
 }
@@ -30,7 +30,7 @@ export function readSources(root: string): readonly Source[] {
     })
     .filter((path) => /\.tsx?$/.test(path))
     .toSorted()
-    .map((path) => sourceOf(path, readFileSync(join(root, path), 'utf8')));
+    .map((path) => parseSource(path, readFileSync(join(root, path), 'utf8')));
 }
 
 function pathsUnder(root: string, folder: string): string[] {
@@ -42,15 +42,15 @@ function pathsUnder(root: string, folder: string): string[] {
     });
 }
 
-/** A source as it is read from the text of a file. */
-export function sourceOf(path: string, text: string): Source {
+/** Extracts the relative imports and the line count from the text of a file. */
+export function parseSource(path: string, text: string): Source {
   const imports = [...text.matchAll(IMPORT)]
     .map((match) => match.slice(1).find((target) => target !== undefined)!)
     .map((target) => posix.join(posix.dirname(path), target));
   return { path, lines: text.split('\n').length - 1, imports };
 }
 
-/** Statements, `import()`, and workers, which are started by the address of their file. */
+/** Matches import statements, `import()`, and the `new URL()` that starts a worker. */
 const IMPORT = new RegExp(
   [
     /^(?:import|export)\b[^'"]*?\bfrom '(\.[^']+)'/,
@@ -63,12 +63,12 @@ const IMPORT = new RegExp(
   'gm',
 );
 
-/** The folder that a file lies in; `.` is the root. */
+/** The folder of a file. The root is `.`. */
 export function folderOf(path: string): string {
   return posix.dirname(path);
 }
 
-/** The imports that leave a folder. */
+/** Counts the imports between different folders. */
 export function folderImports(sources: readonly Source[]): FolderImports {
   const found = new Map<string, Map<string, number>>();
   for (const { path, imports } of sources) {
@@ -82,8 +82,8 @@ export function folderImports(sources: readonly Source[]): FolderImports {
   return found;
 }
 
-/** Folders each of which can be reached from each other one: the largest such sets of more than one (Tarjan). */
-export function circles(graph: FolderImports): readonly (readonly string[])[] {
+/** Returns the strongly connected components with more than one folder (Tarjan's algorithm). */
+export function findCycles(graph: FolderImports): readonly (readonly string[])[] {
   const number = new Map<string, number>();
   const lowest = new Map<string, number>();
   const open: string[] = [];
@@ -99,14 +99,14 @@ export function circles(graph: FolderImports): readonly (readonly string[])[] {
       }
     }
     if (lowest.get(folder) !== number.get(folder)) return;
-    const circle = open.splice(open.indexOf(folder));
-    if (circle.length > 1) found.push(circle.toSorted());
+    const cycle = open.splice(open.indexOf(folder));
+    if (cycle.length > 1) found.push(cycle.toSorted());
   };
   for (const folder of graph.keys()) if (!number.has(folder)) visit(folder);
   return found;
 }
 
-/** Circles among the folders of these sources. A door stands above the rooms that it leads to, and closes none. */
-export function folderCircles(sources: readonly Source[]): readonly (readonly string[])[] {
-  return circles(folderImports(sources.filter(({ path }) => !/(?:^|\/)index\.ts$/.test(path))));
+/** Finds cycles between folders. Entry points (`index.ts`) are exempt: they only re-export. */
+export function findFolderCycles(sources: readonly Source[]): readonly (readonly string[])[] {
+  return findCycles(folderImports(sources.filter(({ path }) => !/(?:^|\/)index\.ts$/.test(path))));
 }

@@ -1,5 +1,5 @@
 /**
- * Prints the table on partial connectivity in docs/modern-raft.md:
+ * Prints the table on partial connectivity in docs/benchmarks.md:
  *
  *     npm run partial -- 1000     the number of seeds for each cell
  */
@@ -9,9 +9,9 @@ import { tallyPartially } from '../scenarios/partial/tally.ts';
 import type { PartialOutcome } from '../scenarios/partial/trial.ts';
 
 const REASONS: Readonly<Record<Exclude<PartialOutcome['how'], 'commits'>, string>> = {
-  'nobody-can-win': 'nobody can win',
+  'nobody-can-win': 'no server can win',
   'leader-without-majority': 'a leader without a majority stays',
-  'no-leader': 'nobody wins in time',
+  'no-leader': 'no server wins in time',
 };
 
 const COLUMNS = [

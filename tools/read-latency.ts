@@ -1,5 +1,5 @@
 /**
- * Prints the table on reads in docs/modern-raft.md:
+ * Prints the table on read latency in docs/benchmarks.md:
  *
  *     npm run reads -- 100     the number of seeds for each row
  */
@@ -13,7 +13,7 @@ import { simulate } from '../sim/simulate.ts';
 const MS = 1_000;
 const SERVERS = 5;
 
-/** A leader is new for so long. */
+/** A leader counts as new for this long after its election. */
 const NEW_US = 20 * MS;
 
 const ROWS: readonly (readonly [name: string, peer: Peer, options: { leaseReads: boolean }])[] = [
@@ -23,15 +23,15 @@ const ROWS: readonly (readonly [name: string, peer: Peer, options: { leaseReads:
 ];
 
 interface Reads {
-  /** How long the answered ones took. */
+  /** The latency of each answered read. */
   readonly tookUs: Us[];
-  /** Of those that reached a leader which was new: how many there were, and how many it answered at once. */
+  /** The reads that reached a new leader, and how many of them it answered immediately. */
   asked: number;
   atOnce: number;
 }
 
-/** One server after the other crashes, with clocks that drift. */
-function play(peer: Peer, options: { leaseReads: boolean }, low: number, reads: Reads): void {
+/** Runs one seed in which the servers crash in turn and clocks drift, and adds to `reads`. */
+function measureReads(peer: Peer, options: { leaseReads: boolean }, low: number, reads: Reads): void {
   const seed = { high: 0, low };
   const draw = new Sequence(seed, 'reads');
   const faults = Array.from({ length: 9 }, (_, i): Fault => {
@@ -90,7 +90,7 @@ console.log('| a read takes | median | 99 % within | a new leader answers at onc
 console.log('| --- | --- | --- | --- |');
 for (const [name, peer, options] of ROWS) {
   const reads: Reads = { tookUs: [], asked: 0, atOnce: 0 };
-  for (let low = 1; low <= seeds; low++) play(peer, options, low, reads);
+  for (let low = 1; low <= seeds; low++) measureReads(peer, options, low, reads);
   const sorted = reads.tookUs.toSorted((a, b) => a - b);
   const within = (share: number): string =>
     `${(sorted[Math.floor(share * (sorted.length - 1))]! / MS).toFixed(1)} ms`;

@@ -1,4 +1,4 @@
-/** What can run the sample: the engine of this process, or QuickJS within it. */
+/** The JavaScript engines for the golden runs: that of this process, or an embedded QuickJS. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
@@ -8,13 +8,13 @@ import { GOLDEN_RUNS, goldenEvents, goldenHash } from './runs.ts';
 
 export interface Engine {
   readonly name: string;
-  /** What it can run of the sample. */
+  /** The golden runs that this engine supports. */
   readonly runs: readonly string[];
   hash(run: string): Promise<string>;
   events(run: string): readonly string[];
 }
 
-/** V8 in Node, JavaScriptCore in Bun. */
+/** The engine of this process: V8 in Node, or JavaScriptCore in Bun. */
 export function ownEngine(): Engine {
   const { bun, node } = process.versions;
   const name = bun === undefined ? `Node ${node}` : `Bun ${bun}`;
@@ -26,14 +26,14 @@ export function ownEngine(): Engine {
   };
 }
 
-/** What QuickJS lacks of the usual globals. It must be there before any module runs. */
+/** Globals that QuickJS lacks. They must be defined before any module runs. */
 const GLOBALS = `
   const soon = [];
   globalThis.setImmediate = (run) => soon.push(run);
   globalThis.process = { nextTick: (run) => void Promise.resolve().then(run) };
 `;
 
-/** Runs the sample, and has a place for what comes of a promise. */
+/** The entry point inside QuickJS. `begin` starts a run, and `go` polls for its result. */
 const INSIDE = `
   import { goldenEvents, goldenHash } from './runs.ts';
   let found = null;
@@ -48,7 +48,7 @@ const INSIDE = `
   globalThis.events = (run) => JSON.stringify(goldenEvents(run));
 `;
 
-/** The lab guards the modules of Node against servers that are classes. There are neither. */
+/** Stubs Node's modules. The lab imports them only to guard class-based servers, unused here. */
 const withoutNode: Plugin = {
   name: 'without-node',
   setup(bundle) {
@@ -59,7 +59,7 @@ const withoutNode: Plugin = {
   },
 };
 
-/** An interpreter that shares no code with the others. */
+/** Loads the golden runs into QuickJS, an interpreter that shares no code with V8 or Bun. */
 export async function quickJs(): Promise<Engine> {
   const { outputFiles } = await build({
     stdin: { contents: INSIDE, resolveDir: fileURLToPath(new URL('.', import.meta.url)) },

@@ -1,22 +1,25 @@
 /**
- * The golden hashes: what a sample of seeds and the tests of the lab hash to, committed to the repository. Any change of
- * one means that recorded runs no longer replay to the same bytes: bump ENGINE_SEMANTICS and write them anew. A seed of a
- * named scenario must keep its run, so a change to what seeds draw needs a new scenario name.
+ * Checks the golden hashes: the committed hashes of a sample of seeds and of the lab tests.
  *
- *     npm run golden                       compares with hashes.json what the engine of this process gives: Node's, or Bun's
- *     npm run golden -- --engine quickjs   the same for QuickJS
- *     npm run golden -- --every 6          one run in six
- *     npm run golden -- --update           writes the file
- *     npm run golden -- --events 3         prints the events of a run, for another engine to compare its own with
+ * If a hash changes, recorded runs no longer replay identically: bump ENGINE_SEMANTICS and update
+ * the file. A seed of a named scenario must keep its run, so a change to how runs are generated
+ * needs a new scenario name.
  *
- * The exit code is 1 if any differs. Then the first event and the fields are named in which the engine parts from Node.
+ *     npm run golden                       checks hashes.json on this runtime (Node or Bun)
+ *     npm run golden -- --engine quickjs   checks it on QuickJS
+ *     npm run golden -- --every 6          checks every sixth run
+ *     npm run golden -- --update           rewrites hashes.json
+ *     npm run golden -- --events 3         prints the events of one run, to compare engines
+ *
+ * If a hash differs, the script prints the first event and fields in which the engine diverges
+ * from Node, and exits with 1.
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ownEngine, quickJs, type Engine } from './engines.ts';
-import { partingOf } from './parting.ts';
+import { describeDivergence } from './divergence.ts';
 
 const SCRIPT = fileURLToPath(import.meta.url);
 const FILE = fileURLToPath(new URL('hashes.json', import.meta.url));
@@ -25,14 +28,14 @@ export function readGolden(): Record<string, string> {
   return JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, string>;
 }
 
-/** What Node takes for the events of a run. */
+/** Returns the events of a run as a separate Node process computes them. */
 function eventsInNode(run: string): readonly string[] {
   const args = ['--import', 'tsx', SCRIPT, '--events', run];
   const { stdout } = spawnSync('node', args, { encoding: 'utf8', maxBuffer: 2 ** 30 });
   return stdout.split('\n').slice(0, -1);
 }
 
-/** Compares one run in `every`; the number of differences. */
+/** Checks one run in `every`, and returns the number of hashes that differ. */
 async function compare(engine: Engine, every: number): Promise<number> {
   const golden = readGolden();
   const runs = engine.runs.filter((_, i) => i % every === 0);
@@ -41,7 +44,7 @@ async function compare(engine: Engine, every: number): Promise<number> {
     const hash = await engine.hash(run);
     if (hash === golden[run]) continue;
     changed++;
-    const where = partingOf(eventsInNode(run), engine.events(run));
+    const where = describeDivergence(eventsInNode(run), engine.events(run));
     console.log(`${run}: expected ${golden[run]}, got ${hash}${where === '' ? '' : `; ${where}`}`);
   }
   const same = runs.length - changed;

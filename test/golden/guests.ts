@@ -1,4 +1,4 @@
-/** A hosted class takes the same steps in the realms of every engine: three runs, more than 20,000 events. */
+/** Golden runs of a hosted class (over 20,000 events), to compare the realms of Node and Bun. */
 import { hostRaft } from '../../host/host-raft.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -9,7 +9,7 @@ export const GUEST_RUNS: readonly string[] = ['1', '2', '3'].map((seed) => PREFI
 
 let guest: ReturnType<typeof hostRaft> | null = null;
 
-/** As `goldenHash`; null: the run is none of a guest. */
+/** Like `goldenHash`, but returns null if `run` is not one of {@link GUEST_RUNS}. */
 export async function guestHash(run: string): Promise<string | null> {
   if (!run.startsWith(PREFIX)) return null;
   guest ??= hostRaft({ entry: new URL('../guests/glue.ts', import.meta.url) });

@@ -1,11 +1,11 @@
-/** The package as users get it: packed, and installed into a folder of its own. */
+/** Packs the package and installs it into a fresh folder, as a user would. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-/** Shared by all suites of a run of the tests, and removed after it. */
+/** The folder of the tarball. All test files share it, and it is removed after the last. */
 const PACKED = join(PACKAGE, 'packed');
 
 /** A folder in which the package is installed. */
@@ -16,7 +16,7 @@ export class User {
     this.folder = folder;
   }
 
-  /** Runs a command as a user's shell does: without the settings of the npm and the Jest that run this. */
+  /** Runs a shell command without the environment variables of the enclosing npm and Jest. */
   run(command: string, cwd = this.folder): SpawnSyncReturns<string> {
     const { PATH, HOME, TMPDIR } = process.env;
     const env = { PATH, HOME, TMPDIR, NO_COLOR: '1' };
@@ -24,7 +24,7 @@ export class User {
     return spawnSync(command, { cwd, env, shell: true, encoding: 'utf8', maxBuffer });
   }
 
-  /** The output of a command that must end with 0. */
+  /** Runs a command and returns its stdout. Throws Error unless it exits with 0. */
   succeed(command: string, cwd?: string): string {
     const { status, stdout, stderr } = this.run(command, cwd);
     if (status !== 0) throw new Error(`${command} ended with ${status}:\n${stdout}${stderr}`);
@@ -32,7 +32,7 @@ export class User {
   }
 }
 
-/** A new folder with the package, beside `others` from the registry. */
+/** Installs the package, and `others` from the registry, into a new folder. */
 export async function newUser(...others: readonly string[]): Promise<User> {
   const user = new User(temporaryFolder());
   const packages = [await tarball(), ...others].join(' ');
@@ -40,7 +40,7 @@ export async function newUser(...others: readonly string[]): Promise<User> {
   return user;
 }
 
-/** Packing builds the project in place, so only the suite that comes first may do it. */
+/** Packing builds the project in place, so the first caller packs and the others wait. */
 async function tarball(): Promise<string> {
   const done = join(PACKED, 'done');
   if (mkdirSync(PACKED, { recursive: true }) === undefined) {

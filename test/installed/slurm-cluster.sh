@@ -1,5 +1,5 @@
 #!/bin/bash
-# A Slurm cluster of two nodes on this machine, for as long as a command runs: slurm-cluster.sh FOLDER COMMAND...
+# Runs a command with a local two-node Slurm cluster: slurm-cluster.sh FOLDER COMMAND...
 set -euo pipefail
 
 FOLDER=$(realpath "$1")
@@ -44,7 +44,7 @@ if ! pgrep -x munged > /dev/null; then
   pids+=($!)
   sleep 1
 fi
-# Paths must be absolute: with others the step daemon waits for its configuration for ever.
+# Paths must be absolute: otherwise the step daemon waits forever for its configuration.
 slurmctld -D -f "$SLURM_CONF" &
 pids+=($!)
 for node in w1 w2; do

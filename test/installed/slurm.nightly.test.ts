@@ -1,6 +1,7 @@
 /**
- * The example for Slurm on a cluster of two nodes: eight tasks, of which one is killed and started again, come to what one
- * machine does. Needs Debian's slurm-wlm and munge, and root to start them; CI has both.
+ * Runs the Slurm example on a local two-node cluster. Eight tasks, one of which is killed and
+ * restarted, must give the same result as a single machine. Needs Debian's slurm-wlm and munge, and
+ * root to start them; CI has both.
  */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -14,7 +15,7 @@ jest.setTimeout(600_000);
 
 const SEEDS = '1..3000';
 
-/** Kills the third task once it has a journal, and waits for the end of all. */
+/** Kills the third task once it has a journal, and waits for all tasks to finish. */
 const RUN = `
 bash slurm.sh
 until ls results/*.journal > /dev/null 2>&1; do sleep 0.1; done
@@ -29,7 +30,7 @@ scontrol show job 1 --details > jobs.txt
 
 const CLUSTER = resolve('test/installed/slurm-cluster.sh');
 
-/** Whether a cluster comes up here: in some containers its daemons may not do what they must. */
+/** Whether a cluster starts here. In some containers the daemons lack the privileges. */
 function startsCluster(): boolean {
   const programs = ['slurmctld', 'slurmd', 'munged'];
   if (process.getuid?.() !== 0) return false;
@@ -39,7 +40,7 @@ function startsCluster(): boolean {
 }
 
 if (startsCluster()) {
-  test('an array with a task that is killed comes to what one machine does', async () => {
+  test('a job array with a killed task gives the same result as a single machine', async () => {
     const user = await newUser();
     copyFileSync(resolve('examples/ci/slurm.sh'), join(user.folder, 'slurm.sh'));
     writeFileSync(join(user.folder, 'run.sh'), RUN);

@@ -115,7 +115,7 @@ export function isWrite(effect: Effect): effect is Write {
   return 'token' in effect;
 }
 
-/** The peer's opt-in checks, without one whose promise the layer does not keep. */
+/** The peer's opt-in invariants, except `name`, which does not hold under the layer. */
 export function rulesWithout({ rules = [] }: AnyPeer, name: string): readonly string[] {
   return rules.filter((rule) => rule !== name);
 }

@@ -1,6 +1,6 @@
 /**
- * Wrappers that change the shape of a Raft but not whether it is correct. A verdict that differs
- * under one of them depends on the shape of our own Raft.
+ * Wrappers that change how a Raft is structured but not whether it is correct. If a verdict differs
+ * under one of them, the simulator depends on a detail of the built-in Raft.
  */
 import type { Peer } from '../../contract/index.ts';
 import type { AnyPeer } from './layer.ts';

@@ -1,4 +1,4 @@
-/** Clusters in which not every server votes, with a Raft that never changes that: elections, takeovers, liveness. */
+/** Elections, takeovers and liveness in clusters with a fixed set of non-voting servers. */
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { crashBase } from '../../search/crash-points/base.ts';
@@ -18,7 +18,7 @@ import { ciTest } from '../tiered-test.ts';
 
 const SEEDS = sized({ check: 12, nightly: 40_000 });
 
-/** Three of five servers vote; n4 learns, n5 is outside. */
+/** Three of five servers vote. n4 is a learner, and n5 is not a member. */
 const THREE: Bootstrap = { voters: [1, 2, 3], learners: [4] };
 
 function amongThree(config: SimulationConfig): SimulationConfig {
@@ -39,7 +39,7 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 describe.each(['timed', 'macros', 'links', 'uniform'])('strategy %s', (name) => {
-  ciTest('raises no alarm, and nobody without a vote ever leads', () => {
+  ciTest('raises no alarm, and a non-voter never leads', () => {
     const leaders = new Set<number>();
     for (let low = 1; low <= SEEDS; low++) {
       const simulation = simulate({ peer: raft, ...drawn(name, low) });
@@ -66,12 +66,12 @@ test('an exhaustive search does not take a learner for a voter', () => {
     (bootstrap) =>
       searchExhaustively(raft, withBootstrap(plainConfig(2), bootstrap), bounds).levels,
   );
-  // Whichever of the two votes, the other one's timeout is a path of its own.
+  // Whichever of the two votes, the other's timeout is a separate path.
   expect(sizes[0]).toEqual(sizes[1]);
   expect(sizes[0]).not.toEqual(sizes[2]);
 });
 
-test('renamed servers keep their votes, and all vote where none is left who does', () => {
+test('renamed servers keep their votes, and all vote if no voter is left', () => {
   const config = { ...amongThree(plainConfig(5)), lostForGood: [1, 4, 5] };
   const swapped = withPeers(config, 5, (id) => 6 - id);
   expect(swapped).toMatchObject({

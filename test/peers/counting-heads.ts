@@ -1,4 +1,7 @@
-/** A quorum module with a bug that can be switched on: learners are counted as voters. Import it before peers. */
+/**
+ * Mocks the quorum module with an optional bug: learners count as voters. Import this file before
+ * any peer.
+ */
 import { jest } from '@jest/globals';
 import type { Configuration, PeerId } from '../../contract/index.ts';
 import type * as Quorum from '../../contract/quorum.ts';

@@ -40,7 +40,7 @@ ciTest('runs repeat', () => {
   }
 });
 
-ciTest('to leave one event out changes no draw of another', () => {
+ciTest('removing an event does not change the draws of another', () => {
   const whole = writeDown(dicing, drawnFrom(3, 'portfolio')).schedule;
   const decisions = whole.decisions!.slice(0, 150);
   const all = draws({ ...whole, decisions });

@@ -1,10 +1,13 @@
-/** Our Raft with random numbers: each step draws a few, keeps them, and lengthens the election timeout by them. */
+/**
+ * The built-in Raft with randomness. Each step draws random numbers, stores them in its state and
+ * lengthens the election timeout by one of them.
+ */
 import type { Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 export interface DicingState {
   readonly raft: RaftState;
-  /** The draws of the newest step. */
+  /** The numbers drawn in the latest step. */
   readonly drawn: readonly number[];
 }
 

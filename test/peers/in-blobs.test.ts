@@ -1,4 +1,4 @@
-/** A peer that keeps everything in files of its own is crashed and judged like any other, as far as the world can see. */
+/** A peer with blob storage is crashed and checked like any other, as far as it is visible. */
 import { describe, expect, test } from '@jest/globals';
 import { exportNamed } from '../../record/exports/index.ts';
 import { parseTrace } from '../../record/exports/trace/parse.ts';
@@ -39,7 +39,7 @@ ciTest('raises no alarm, liveness included', () => {
   expect(torn).toBeGreaterThan(0);
 });
 
-test('what it forgets is found: its vote', () => {
+test('a forgotten vote is detected', () => {
   const forgetful: typeof inBlobs = {
     ...inBlobs,
     init(config, durable) {
@@ -50,7 +50,7 @@ test('what it forgets is found: its vote', () => {
   expect(broken(runs(forgetful, 'timed'))).toContain('forgot-term');
 });
 
-describe('the report says which rules cannot watch it', () => {
+describe('the report lists the invariants that are disabled for it', () => {
   test('and why', () => {
     const [{ unwatched, evaluations }] = runs(inBlobs, 'timed', 1) as [RunResult];
     expect(describeUnwatched(unwatched)).toBe('9 checks (the log is stored in blobs)');
@@ -75,11 +75,11 @@ test('a crash in the middle of a write to the journal leaves its beginning', () 
   cluster.timeout(1);
   cluster.settle();
   for (const command of ['a', 'b', 'c']) cluster.propose(1, command);
-  // The leader sends what was proposed at the end of the instant; n2 is given all of it at once.
+  // The leader sends the proposals at the end of the instant, so n2 receives them together.
   cluster.timeout(1, 'flush');
   const [message] = cluster.messages().filter(({ to }) => to === 2);
   cluster.deliver(message!);
-  // The cut of the journal, and two of three entries.
+  // The truncation record, and two of three entries.
   cluster.crash(2, { writes: 0, torn: { parts: 0, entries: 3 } });
   cluster.restart(2);
   const { log } = cluster.view(2);

@@ -1,6 +1,7 @@
 /**
- * Our Raft with all that it stores in files of its own: term and vote, a snapshot with what remains of the log behind it, and
- * a journal of all that was written to the log since. A crash may tear the end of the journal.
+ * The built-in Raft with blob storage. It keeps three kinds of file: the term and vote, a snapshot
+ * with the log entries after it, and a journal of all later log writes. A crash may tear the end of
+ * the journal.
  */
 import {
   NONE,
@@ -14,12 +15,12 @@ import {
 } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
-/** The log is cut behind `after`, or extended by an entry. */
+/** A journal record, which truncates the log after an index or appends an entry. */
 type Line = { readonly after: number } | LogEntry;
 
 interface Files {
   readonly vote?: Pick<Durable, 'term' | 'votedFor'>;
-  /** `journal`: the file with what came behind the snapshot. */
+  /** `journal` names the file that holds the writes since this snapshot. */
   readonly base?: {
     readonly snapshot: Snapshot;
     readonly entries: readonly LogEntry[];
@@ -35,7 +36,7 @@ interface State {
 
 const JOURNALS = ['journal 0', 'journal 1'] as const;
 
-/** What Raft finds in the files. */
+/** Recovers Raft's durable state from the files. */
 function read(files: Files): Durable {
   const { vote = { term: 0, votedFor: NONE }, base } = files;
   const start = base?.snapshot.index ?? 0;
@@ -54,7 +55,10 @@ function save(key: string, data: unknown, token: WriteToken): Effect<RaftMessage
   return { type: 'saveBlob', token, key, data };
 }
 
-/** Each write of Raft is one of a file, but a snapshot: it begins a journal as well. So tokens are twice as many. */
+/**
+ * Converts Raft's writes into blob writes. A snapshot needs two, because it also starts a new
+ * journal, so all tokens are doubled.
+ */
 function store(
   before: string,
   { state, effects }: StepResult<RaftState, RaftMessage>,
@@ -98,15 +102,15 @@ export const inBlobs: Peer<State, RaftMessage> = {
     const durable = read(files);
     const { state, effects } = store(journalOf(files), raft.init(config, durable));
     const { snapshot } = durable;
-    // The world does not know the snapshot from which the service has to start.
+    // The simulator cannot see the snapshot inside a blob, so the peer must restore the service.
     return snapshot === null
       ? { state, effects }
       : { state, effects: [{ type: 'applySnapshot', snapshot }, ...effects] };
   },
   step(config, { raft: before, journal }, input) {
-    const told =
+    const innerInput =
       input.type === 'persisted' ? { ...input, token: Math.floor(input.token / 2) } : input;
-    return store(journal, raft.step(config, before, told));
+    return store(journal, raft.step(config, before, innerInput));
   },
   view: (state) => state.raft,
   kinds: raft.kinds,

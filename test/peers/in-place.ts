@@ -1,6 +1,6 @@
 /**
- * Any of the other peers as a class that changes in place: what it shows is the object itself, whose log and book-keeping
- * are arrays that it goes on writing to.
+ * Wraps a pure peer in a mutable class. The view is the object itself, and its log and progress are
+ * arrays that later steps overwrite.
  */
 import type { LogEntry, LogView, Peer, PeerMessage, PeerView } from '../../contract/index.ts';
 
@@ -29,15 +29,15 @@ class Journal implements LogView {
   }
 }
 
-interface Beliefs {
+interface FollowerProgress {
   matchIndex: number;
   nextIndex: number;
 }
 
-/** The fields of `S`, and those of its view. */
+/** A mutable object with the fields of `S` and of its view. */
 export class Changing<S> {
   readonly log = new Journal();
-  readonly progress: (Beliefs | null)[] | null = null;
+  readonly progress: (FollowerProgress | null)[] | null = null;
   #state: S;
 
   constructor(state: S, view: PeerView) {
@@ -52,20 +52,20 @@ export class Changing<S> {
   become(state: S, view: PeerView): void {
     this.#state = state;
     const { log } = this;
-    const books = this.progress ?? [];
+    const progress = this.progress ?? [];
     log.become(view.log);
     view.progress?.forEach((each, id) => {
-      if (each === null) books[id] = null;
+      if (each === null) progress[id] = null;
       else {
         const { matchIndex, nextIndex } = each;
-        books[id] = Object.assign(books[id] ?? {}, { matchIndex, nextIndex });
+        progress[id] = Object.assign(progress[id] ?? {}, { matchIndex, nextIndex });
       }
     });
-    Object.assign(this, state, view, { log, progress: view.progress === null ? null : books });
+    Object.assign(this, state, view, { log, progress: view.progress === null ? null : progress });
   }
 }
 
-/** `saves`: whether it can be saved; if not, only its inputs bring an earlier state back. */
+/** Makes `peer` mutable. Without `saves`, only replaying its inputs restores an earlier state. */
 export function inPlace<S, M extends PeerMessage>(
   peer: Omit<Peer<S, M>, 'save' | 'restore'>,
   { saves }: { readonly saves: boolean },
@@ -82,7 +82,7 @@ export function inPlace<S, M extends PeerMessage>(
       changed.become(state, peer.view(state));
       return { state: changed, effects };
     },
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has taken over all fields of the view
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has all fields of the view
     view: (changed) => changed as unknown as PeerView,
   };
   if (!saves) return changing;

@@ -1,11 +1,11 @@
-/** Our Raft, with its answers to proposals delayed by some steps. */
+/** The built-in Raft, with its answers to proposals delayed by some steps. */
 import type { Effect, Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 interface State {
   readonly raft: RaftState;
   readonly steps: number;
-  /** Delayed answers, with the step in which each leaves. */
+  /** Delayed answers, each with the step in which it is due. */
   readonly waiting: readonly (readonly [step: number, answer: Answer])[];
 }
 
@@ -18,7 +18,7 @@ function isAnswer(effect: Effect<RaftMessage>): effect is Answer {
   return effect.type === 'proposalAccepted' || effect.type === 'requestDropped';
 }
 
-/** Answers `by` steps late; `once`: a request repeated meanwhile gets one answer, the newest. */
+/** Answers `by` steps late. With `once`, a request repeated meanwhile gets only the last answer. */
 export function answeringLate(by: number, once = false): Peer<State, RaftMessage> {
   return {
     name: 'late-answers',

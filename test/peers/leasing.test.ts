@@ -1,4 +1,4 @@
-/** A lease that is over is over before its server does anything else, whoever decides what happens next. */
+/** Under every scheduler, an expired lease ends before its server handles any other event. */
 import { describe, expect, test } from '@jest/globals';
 import type { PeerId } from '../../contract/index.ts';
 import { describeExpected } from '../../record/format/expected.ts';
@@ -24,10 +24,10 @@ import { lending, usedInTurn } from './lending.ts';
 import { lonelyWalk } from './lonely-walker.ts';
 import { ciTest } from '../tiered-test.ts';
 
-/** The same peer without the meaning of its timer: the world may let a lease fire late. */
+/** The same peer without declared lease timers, so the simulator may fire them late. */
 const careless = { ...leasing, name: 'careless', timer: () => null };
 
-/** Runs by the clock under all faults; clocks drift as far as peers are told. */
+/** A timed run with all faults, in which clocks drift up to the bound that peers are given. */
 function byTheClock(low: number): Schedule {
   const seed = { high: 0, low };
   const { config, faults } = strategyNamed('timed')!.draw(seed, 3);
@@ -39,7 +39,7 @@ function byTheClock(low: number): Schedule {
   };
 }
 
-/** The first seed in which `peer` would give a stale answer; null: none does. */
+/** The first seed in which `peer` would give a stale answer, or null. */
 function firstAlarm(
   peer: typeof leasing,
   scheduleOf: (low: number) => Schedule,
@@ -54,7 +54,7 @@ function firstAlarm(
   return null;
 }
 
-/** How many events of a run by the clock came before the end of a lease, at the same server, that was due. */
+/** Counts the events of a timed run that a server handled while its lease timer was overdue. */
 function beforeLeases(peer: typeof leasing, schedule: Schedule): number {
   let count = 0;
   let stepped: Timers[] = [];
@@ -62,7 +62,7 @@ function beforeLeases(peer: typeof leasing, schedule: Schedule): number {
     onStep({ node, input }) {
       // One lease may end after the other.
       if (input?.type === 'timer' && input.timer.startsWith('lease')) return;
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it is one, of which observers see less
+      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- observers get a narrower type
       stepped.push((node as unknown as { readonly timers: Timers }).timers);
     },
     onEvent({ event: { timeUs } }) {
@@ -81,7 +81,7 @@ function beforeLeases(peer: typeof leasing, schedule: Schedule): number {
 const SEEDS = sized({ check: 8, nightly: 5_000 });
 
 describe('no answer is stale', () => {
-  ciTest('by the clock, also after pauses', () => {
+  ciTest('in timed runs, also after pauses', () => {
     const count = (peer: typeof leasing): number => {
       const seeds = Array.from({ length: SEEDS }, (_, i) => i + 1);
       return seeds.reduce((sum, low) => sum + beforeLeases(peer, byTheClock(low)), 0);
@@ -113,7 +113,7 @@ describe('no answer is stale', () => {
     expect(runSchedule(forgetful, { ...schedule, config }).verdict).toBe('pass');
   });
 
-  ciTest('in decisions: those that forget the lease are refused', () => {
+  ciTest('in decisions, where those that skip the lease are rejected', () => {
     const low = firstAlarm(careless, lonelyWalk, SEEDS)!;
     const { best } = shrink(careless, lonelyWalk(low), 400)!;
     expect(runSchedule(careless, best.schedule).violation?.property).toBe('Fresh Reads');
@@ -133,7 +133,7 @@ describe('no answer is stale', () => {
   });
 });
 
-test('a cluster driven by hand says what comes first, and settles it', () => {
+test('a scripted cluster names the overdue timer, and settling fires it', () => {
   const cluster = new Cluster(leasing);
   cluster.timeout(1);
   cluster.settle();
@@ -164,7 +164,7 @@ ciTest('a walk and its decisions are the same run', () => {
 });
 
 ciTest(
-  'runs by the clock are the same as decisions, whether their clocks keep to their bounds or not',
+  'timed runs replay as decisions, whether or not clocks stay within their bounds',
   () => {
     for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
       const seed = { high: 0, low };
@@ -181,12 +181,12 @@ describe('every order of events', () => {
   const bounds = { depth: 20, maxStates: 10_000, crashes: 0, proposals: 2, timeouts: 0 };
   const options = { ...bounds, interchangeable: false, invariants: [usedInTurn] };
 
-  test('lets nobody use an old loan', () => {
+  test('never uses an old loan', () => {
     const { verdict, levels } = searchExhaustively(lending, plainConfig(3), options);
     expect([verdict, levels.length]).toEqual(['exhausted', 13]);
   });
 
-  test('does, if the end of a loan is a timer like any other', () => {
+  test('uses an old loan if the lease timer is an ordinary timer', () => {
     const late = { ...lending, timer: () => null };
     const { violation, schedule } = searchExhaustively(late, plainConfig(3), options);
     expect([violation?.code, schedule?.decisions?.length]).toEqual(['late', 9]);

@@ -1,7 +1,10 @@
 /**
- * Our Raft with leases: a leader answers reads by itself as long as its lease runs (Ongaro's dissertation, §6.4.1). Whoever
- * grants one promises not to vote for the shortest election timeout, and keeps that promise across a restart. The lease
- * counts from the moment in which the leader asked for it, and is shorter by as much as clocks may drift.
+ * The built-in Raft with leases: a leader answers reads locally while its lease is valid (Ongaro's
+ * dissertation, §6.4.1).
+ *
+ * A follower that grants a lease promises not to vote for the minimum election timeout, even across
+ * a restart. The lease starts when the leader requests it, and is shortened by the maximum clock
+ * drift.
  */
 import {
   plainMeaning,
@@ -14,7 +17,7 @@ import {
 } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
-/** A leader asks for a lease, and is granted it. */
+/** A leader's request for a lease, or a follower's grant. */
 interface Renewal {
   readonly type: 'Renew' | 'Renewed';
   readonly term: number;
@@ -27,10 +30,10 @@ export interface LeasingState {
   readonly raft: RaftState;
   /** Whether it has promised not to vote. */
   readonly isBound: boolean;
-  /** As a leader: its newest round, and who has granted that; nobody once it is decided. */
+  /** On a leader: its latest round, and the grants for it. Empty once the round is decided. */
   readonly round: number;
   readonly grants: readonly PeerId[];
-  /** The timer that ends the lease which it holds; empty: it holds none. */
+  /** The timer that ends the current lease, or '' if it holds none. */
   readonly lease: string;
 }
 
@@ -40,19 +43,19 @@ const ELECTION = 'election';
 const PROMISE = 'promise';
 const NO_LEASE = { round: 0, grants: [], lease: '' } as const;
 
-/** Two rounds overlap: that of the lease which runs, and the next one. */
+/** Two timers are needed because the current lease overlaps the next round. */
 const LEASES = ['lease 0', 'lease 1'] as const;
 
 function timerOf(round: number): string {
   return LEASES[round % 2]!;
 }
 
-/** The index up to which it may answer a read by itself; -1: it may not. */
+/** The index at which it may answer a read locally, or -1 if it may not. */
 function readIndex({ raft: { role, term, log, commitIndex }, lease }: LeasingState): number {
   if (role !== 'leader' || lease === '') return -1;
   const newest =
     commitIndex === log.snapshotIndex ? log.snapshotTerm : log.entryAt(commitIndex)?.term;
-  // Before that it does not know what is committed.
+  // A leader knows the commit index only after it has committed an entry of its own term.
   return newest === term ? commitIndex : -1;
 }
 
@@ -66,7 +69,7 @@ function promise({ electionTimeoutMinUs: us }: PeerConfig): Effect<Message> {
   return { type: 'setTimer', timer: PROMISE, minUs: us, maxUs: us };
 }
 
-/** With its heartbeats a leader asks for the next lease, unless it waits for an answer. */
+/** Requests the next lease with a heartbeat, unless a round is still pending. */
 function renew(config: PeerConfig, state: LeasingState): Result {
   const round = state.round + 1;
   const timer = timerOf(round);
@@ -131,7 +134,7 @@ export const leasing: Peer<LeasingState, Message, 'read'> = {
   inputs: ['read'],
   init(config, durable) {
     const { state, effects } = raft.init(config, durable);
-    // It may have promised something before it crashed, unless it has never heard of anybody.
+    // It may have granted a lease before the crash, unless it has never seen a term.
     const isBound = durable.term > 0;
     return {
       state: { raft: state, isBound, ...NO_LEASE },

@@ -1,6 +1,7 @@
 /**
- * A lease and nothing else, small enough to try every order of events. n1 lends one thing to one server at a time, each time
- * under a higher number. Whoever has it may use it when a client asks for that, until its lease is over.
+ * A minimal lease protocol, small enough for exhaustive search. n1 lends a resource to one server
+ * at a time, with increasing loan numbers. The holder uses the resource at a client's request until
+ * its lease expires.
  */
 import {
   NONE,
@@ -19,10 +20,10 @@ interface Message {
 }
 
 interface LendingState {
-  /** Of the lender: how often it has lent, and whether it waits for the end of a loan. */
+  /** On the lender: the number of loans so far, and whether one is outstanding. */
   readonly loans: number;
   readonly isOut: boolean;
-  /** Of the others: whether the lease runs that it asked for, and the loan that it got for it; 0: none. */
+  /** On a borrower: whether the requested lease is unexpired, and the loan granted (0 if none). */
   readonly runs: boolean;
   readonly loan: number;
   /** The last loan that it used. */
@@ -77,7 +78,7 @@ export const lending: Peer<LendingState, Message> = {
     const message: Message = { type: 'Ask', loan: 0 };
     return {
       state: { ...state, runs: true },
-      // The lease counts from here on, whenever it is granted.
+      // The lease starts at the request, regardless of when it is granted.
       effects: [set('lease', us), { type: 'send', to: LENDER, message, requires: 0 }],
     };
   },
@@ -93,7 +94,7 @@ export const lending: Peer<LendingState, Message> = {
   }),
 };
 
-/** The thing is used by one server after the other. */
+/** Loans are used in increasing order. */
 export const usedInTurn: Invariant = invariant({
   name: 'Used In Turn',
   kind: 'end-to-end',

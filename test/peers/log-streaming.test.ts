@@ -1,4 +1,4 @@
-/** A peer that counts on connections: it works on them, and neither without their word nor without them. */
+/** A peer that relies on connections needs both their ordering and their failure reports. */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { onConnections } from '../../scenarios/recipes/connections.ts';
@@ -17,7 +17,7 @@ const SEEDS = sized({ check: 12, nightly: 20_000 });
 
 const STRATEGIES = ['timed', 'uniform', 'links', 'macros'] as const;
 
-/** By datagrams. There is one primary for ever, so it must come back. */
+/** A run on datagrams. The primary is fixed, so it must not fail permanently. */
 function drawn(strategy: string, low: number): Schedule {
   const seed = { high: 0, low };
   const { config, ...rest } = strategyNamed(strategy)!.draw(seed, 3 + (low % 3));
@@ -29,7 +29,7 @@ function connected(schedule: Schedule): Schedule {
   return { ...schedule, ...onConnections(schedule) };
 }
 
-/** The properties that break, each once; and how many runs do not recover. */
+/** The distinct invariants that are violated, and the number of runs that do not recover. */
 function broken(peer: Peer, of: (schedule: Schedule) => Schedule): readonly [string[], number] {
   const runs = STRATEGIES.flatMap((strategy) =>
     Array.from({ length: 20 }, (_, i) => runSchedule(peer, of(drawn(strategy, i + 1)))),
@@ -38,10 +38,10 @@ function broken(peer: Peer, of: (schedule: Schedule) => Schedule): readonly [str
   return [[...new Set(found)], found.length];
 }
 
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what it does not declare never comes
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- undeclared inputs never arrive
 const deaf = { ...logStreaming, name: 'deaf', inputs: [] } as unknown as Peer;
 
-ciTest.each(STRATEGIES)('on connections it keeps all promises and recovers: %s', (strategy) => {
+ciTest.each(STRATEGIES)('on connections it is safe and recovers: %s', (strategy) => {
   let told = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const run: RunResult = runSchedule(logStreaming, connected(drawn(strategy, low)));
@@ -53,7 +53,7 @@ ciTest.each(STRATEGIES)('on connections it keeps all promises and recovers: %s',
 });
 
 describe('it gets stuck', () => {
-  ciTest('if it is not told what failed', () => {
+  ciTest('if failed sends are not reported', () => {
     const [properties, count] = broken(deaf, connected);
     expect(properties).toEqual(['Liveness After Heal']);
     expect(count).toBeGreaterThan(20);
@@ -65,7 +65,7 @@ describe('it gets stuck', () => {
     expect(count).toBeGreaterThan(20);
   });
 
-  test('and a few decisions tell why', () => {
+  test('and a few decisions show why', () => {
     const low = 4;
     const { best } = shrink(deaf, connected(drawn('macros', low)), 500)!;
     expect(best.schedule.config.network.transport).toBe('connections');
@@ -73,7 +73,7 @@ describe('it gets stuck', () => {
   });
 });
 
-ciTest('every order of decisions up to a depth keeps its promises', () => {
+ciTest('every order of decisions up to a depth is safe', () => {
   const config = plainConfig(2, { connected: true });
   const bounds = { depth: 10, maxStates: 10_000, crashes: 1, proposals: 1, timeouts: 1 };
   const { verdict, states } = searchExhaustively(logStreaming, config, bounds);

@@ -1,9 +1,10 @@
 /**
- * Log shipping that counts on connections. The primary (n1, for ever) streams its durable log to each follower: every entry once,
- * and nothing is ever repeated by a timer. A follower passes over what does not follow on from its log, and does not complain.
+ * Log shipping that relies on connections. The fixed primary, n1, streams each durable entry to
+ * each follower once, and never retransmits on a timer. A follower silently ignores entries that do
+ * not continue its log.
  *
- * That gets on if connections keep order and lose nothing without telling, and not otherwise. When the primary is told of a
- * message that may not have arrived, it begins a new round with that follower by asking how far it is.
+ * This makes progress only if connections preserve order and report every loss. When a send fails,
+ * the primary starts a new round with that follower by asking for its log length.
  */
 import {
   committedIndex,
@@ -27,9 +28,9 @@ interface Common {
 
 type Message =
   | (Common & { readonly type: 'Hello' })
-  /** The follower holds so many entries, durably. */
+  /** The length of the follower's durable log. */
   | (Common & { readonly type: 'Have'; readonly length: number })
-  /** The entries behind index `after`, and how many are committed. */
+  /** The entries after index `after`, and the commit index. */
   | (Common & {
       readonly type: 'Stream';
       readonly after: number;
@@ -40,7 +41,7 @@ type Message =
 /** What the primary knows of a follower. */
 interface Follower {
   readonly round: number;
-  /** How much of the log it has been sent; null: it has not said yet how much it has. */
+  /** The length of the log sent so far, or null until the follower reports its length. */
   readonly sent: number | null;
   readonly held: number;
 }
@@ -54,7 +55,7 @@ interface State {
   readonly commit: number;
   readonly applied: number;
   readonly tokens: WriteToken;
-  /** Length of the log behind each unfinished write. */
+  /** The log length that each pending write makes durable. */
   readonly writing: readonly (readonly [token: WriteToken, length: number])[];
   /** By peer id. */
   readonly followers: Readonly<Record<PeerId, Follower>>;
@@ -68,7 +69,7 @@ function send(to: PeerId, message: Message, requires: WriteToken): Effect<Messag
   return { type: 'send', to, message, requires };
 }
 
-/** Asks a follower how far it is. */
+/** Starts a new round by asking a follower for its log length. */
 function greet(state: State, to: PeerId): Result {
   const { term } = state;
   const { round, held } = state.followers[to] ?? { round: 0, held: 0 };
@@ -79,7 +80,7 @@ function greet(state: State, to: PeerId): Result {
   };
 }
 
-/** Sends a follower what is new, if anything is; `commits` if the commit index is. */
+/** Sends a follower any new entries. With `commits`, sends the commit index even without any. */
 function stream(state: State, to: PeerId, commits: boolean): Result {
   const { term, stable, commit, log } = state;
   const follower = state.followers[to];
@@ -102,7 +103,7 @@ function commitUpTo(state: State, seen: number): Result {
   };
 }
 
-/** The primary knows of more that is durable, here or there: commits it, and passes on what is new. */
+/** On the primary, after more entries became durable on any server: commits and streams them. */
 function advance({ peers }: PeerConfig, before: State): Result {
   const heldBy = (id: PeerId): number =>
     id === PRIMARY ? before.stable : (before.followers[id]?.held ?? 0);
@@ -149,7 +150,7 @@ function onMessage(config: PeerConfig, state: State, from: PeerId, message: Mess
     const sent = answersGreeting ? length : follower.sent;
     const next = { ...follower, sent, held: Math.max(follower.held, length) };
     const known = { ...state, followers: { ...state.followers, [from]: next } };
-    // Whoever has just said how far it is may not know what is committed.
+    // A follower that has just answered a Hello may not know the commit index.
     const greeted = answersGreeting ? stream(known, from, true) : { state: known, effects: [] };
     const advanced = advance(config, greeted.state);
     return { state: advanced.state, effects: [...greeted.effects, ...advanced.effects] };
@@ -205,7 +206,8 @@ function step(config: PeerConfig, state: State, input: Input<Message, 'sendFaile
       return onMessage(config, state, input.from, input.message);
     case 'sendFailed': {
       const { to, message } = input;
-      // Those of an earlier round were lost with the same connection, or one before it. Followers wait to be asked.
+      // Failures from earlier rounds belong to a break that was already handled. Followers wait for
+      // the next Hello.
       const isNews = state.leads && state.followers[to]?.round === message.round;
       return isNews ? greet(state, to) : { state, effects: [] };
     }

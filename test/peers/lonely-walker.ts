@@ -1,6 +1,7 @@
 /**
- * A random walk in which one server after the other is cut off for a while: it hears from clients and from nobody else, and
- * its timers run out only if the world insists. So a deposed leader is the last to know.
+ * A random walk that isolates one server at a time. That server receives only client requests, and
+ * its timers fire only when the simulator forces them. A deposed leader therefore learns of its
+ * successor as late as possible.
  */
 import type { PeerId, PeerMessage } from '../../contract/index.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
@@ -11,15 +12,15 @@ import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { STEP_US } from '../../sim/world/scheduler.ts';
 
-/** A server is cut off for so many events. */
-const SPELL = 200;
-/** Of so many moves one is a timer's, and one a client's. */
+/** The number of events for which a server stays isolated. */
+const ISOLATION_EVENTS = 200;
+/** On average, one in this many moves is a timeout and one is a client request. */
 const MOVES = 40;
 
 class LonelyWalker implements Walker {
   private readonly dice: Dice;
   private readonly size: number;
-  private loner: PeerId = 0;
+  private isolated: PeerId = 0;
   private chosen = 0;
 
   constructor(dice: Dice, size: number) {
@@ -28,10 +29,10 @@ class LonelyWalker implements Walker {
   }
 
   next<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
-    // A choice of 0 cuts nobody off.
-    if (this.chosen++ % SPELL === 0) this.loner = this.dice.below(this.size + 1);
+    // A draw of 0 isolates no server.
+    if (this.chosen++ % ISOLATION_EVENTS === 0) this.isolated = this.dice.below(this.size + 1);
     let event: SimEvent | null = null;
-    while (event === null) event = this.move(moves, this.anyone(), this.dice.below(MOVES));
+    while (event === null) event = this.move(moves, this.randomServer(), this.dice.below(MOVES));
     return event;
   }
 
@@ -41,19 +42,19 @@ class LonelyWalker implements Walker {
     kind: number,
   ): SimEvent | null {
     if (kind === 0) return moves.propose(id);
-    if (id === this.loner) return null;
+    if (id === this.isolated) return null;
     if (kind === 1) return moves.timeout(id, this.dice.below(moves.node(id).timers.names.length));
-    const from = this.anyone();
-    return from === this.loner ? null : (moves.runOut(id, true) ?? moves.deliver(from, id, 0));
+    const from = this.randomServer();
+    return from === this.isolated ? null : (moves.runOut(id, true) ?? moves.deliver(from, id, 0));
   }
 
-  private anyone(): PeerId {
+  private randomServer(): PeerId {
     return 1 + this.dice.below(this.size);
   }
 
   clone(): LonelyWalker {
     const copy = new LonelyWalker(this.dice.clone(), this.size);
-    copy.loner = this.loner;
+    copy.isolated = this.isolated;
     copy.chosen = this.chosen;
     return copy;
   }
@@ -61,7 +62,7 @@ class LonelyWalker implements Walker {
 
 registerWalker('lonely', (_plan, dice, size) => new LonelyWalker(dice, size));
 
-/** A walk of this walker among three servers. */
+/** A schedule for this walker with three servers. */
 export function lonelyWalk(low: number, events = 1_500): Schedule {
   const endUs = (events + 1) * STEP_US;
   return {

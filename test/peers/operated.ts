@@ -1,10 +1,9 @@
 /**
- * Our Raft behind clients that also read, and an operator who moves the leadership (Ongaro's dissertation, §6.4 and §3.10).
+ * The built-in Raft with reads and leadership transfer (Ongaro's dissertation, §6.4 and §3.10).
  *
- * A read goes through the log, as an entry that changes nothing: the simplest way that is right. A leader that is to step
- * aside tells its successor to stand for election at once.
- *
- * Not modelled: bringing the successor up to date first. It may lose the election, which costs time and nothing else.
+ * A read goes through the log as a no-op entry, which is the simplest correct method. To transfer
+ * leadership, the leader asks its successor to start an election immediately. It does not bring the
+ * successor up to date first, so the successor may lose, which only costs time.
  */
 import type {
   Effect,
@@ -24,7 +23,7 @@ type Message = RaftMessage | TimeoutNow;
 
 interface State {
   readonly raft: RaftState;
-  /** Reads whose entries are in the log, and where. */
+  /** Pending reads, with the positions of their log entries. */
   readonly reads: readonly {
     readonly id: RequestId;
     readonly index: number;
@@ -34,7 +33,7 @@ interface State {
 
 type Result = StepResult<State, Message>;
 
-/** What Raft does with an input of its own; reads are answered as their entries are committed. */
+/** Passes an input to Raft, and answers the reads whose entries are now committed or lost. */
 function inRaft(config: PeerConfig, state: State, input: Input<RaftMessage>): Result {
   const { state: next, effects } = raft.step(config, state.raft, input);
   const isLost = ({ index, term }: State['reads'][number]): boolean =>
@@ -94,7 +93,7 @@ export const operated: Peer<State, Message, 'read' | 'transfer'> = {
     message.type === 'TimeoutNow' ? null : raft.claims(message, from, to),
 };
 
-/** Answers reads with what the server has committed by its own account, as if nobody else could lead by now. */
+/** A buggy variant: a leader answers reads at its commit index without confirming that it leads. */
 export const hasty: typeof operated = {
   ...operated,
   name: 'hasty',

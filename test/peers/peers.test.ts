@@ -1,4 +1,6 @@
-/** Runs of other peers, which declare more or less of themselves than ours, raise no false alarm. */
+/**
+ * Peers that declare more or fewer optional members than the built-in Raft raise no false alarm.
+ */
 import { describe, expect } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';
@@ -19,7 +21,7 @@ import { preVoting } from './pre-vote.ts';
 import { terse } from './terse.ts';
 import { ciTest } from '../tiered-test.ts';
 
-/** For each of two strategies: by the clock, and as a walk. */
+/** The number of seeds for each of two strategies: timed runs and walks. */
 const SEEDS = sized({ check: 20, nightly: 20_000 });
 
 /** Runs `peer` under all faults and returns the coverage; fails at the first alarm. */
@@ -52,14 +54,14 @@ describe('a peer with the four required members', () => {
   let report: TallyReport | undefined;
   const surveyTerse = () => (report ??= survey(terse));
 
-  ciTest('is run and judged, by what it shows and writes', () => {
+  ciTest('is checked by its view and its writes', () => {
     const found = surveyTerse();
     for (const name of ['leader-elected', 'suffix-truncated', 'older-term-committed'] as const) {
       expect(found.situations[name]).toBeGreaterThan(ours().situations[name] / 2);
     }
   });
 
-  ciTest('says nothing of its messages, and what follows from them is not counted', () => {
+  ciTest('declares no message kinds, so coverage that needs them is not counted', () => {
     const found = surveyTerse();
     expect(found.situations['vote-refused-log']).toBe(0);
     expect(Object.keys(found.cells)).toContain('follower message equal');
@@ -75,14 +77,14 @@ describe('a peer that answers proposals three steps later', () => {
 });
 
 describe('a peer that serves reads and hands its leadership over', () => {
-  ciTest('shows clients nothing that is out of date', () => {
+  ciTest('gives clients no stale reads', () => {
     const { cells } = survey(operated);
     expect(cells['leader read']).toBeGreaterThan(SEEDS);
     expect(cells['leader transfer']).toBeGreaterThan(0);
   });
 
   ciTest.each(['timed', 'portfolio', 'uniform'])(
-    'is found out if it does, in runs drawn by the strategy %s',
+    'is caught if it does, with the strategy %s',
     (name) => {
       const codes = Array.from({ length: 40 }, (_, i) => {
         const seed = { high: 0, low: i + 1 };
@@ -93,17 +95,18 @@ describe('a peer that serves reads and hands its leadership over', () => {
     },
   );
 
-  ciTest('is found out by an exhaustive search, in the fewest decisions', () => {
+  ciTest('is caught by an exhaustive search, in the fewest decisions', () => {
     const bounds = { depth: 14, maxStates: 100_000, crashes: 0, proposals: 2, timeouts: 3 };
     const { violation } = searchExhaustively(hasty, plainConfig(2, { noop: false }), bounds);
     expect(violation?.property).toBe('Fresh Reads');
   });
 });
 
-describe('a Raft with a pre-vote, whose term is one that nobody is in', () => {
-  ciTest('reaches the same situations as ours', () => {
+describe('a Raft whose pre-vote carries a term that no server has reached', () => {
+  ciTest('reaches the same coverage points as the built-in Raft', () => {
     const found = reached(survey(preVoting));
-    // Situations that ours reached only a few times may be missing by chance, and a pre-vote makes elections rarer.
+    // Points that the built-in Raft reached only a few times may be missing by chance, and a
+    // pre-vote makes elections rarer.
     expect(reached(ours(), SEEDS).filter((name) => !found.includes(name))).toEqual([]);
   });
 });

@@ -1,8 +1,8 @@
 /**
- * Our Raft with a pre-vote before each election (Ongaro's dissertation, §9.6). It adds two kinds of message, one of which
- * carries a term that its sender is not in.
+ * The built-in Raft with a pre-vote before each election (Ongaro's dissertation, §9.6). It adds two
+ * kinds of message, one of which carries a term that its sender has not reached.
  *
- * Not modelled: a voter that has recently heard from a leader refuses.
+ * Unlike in the dissertation, a voter that has recently heard from a leader still grants it.
  */
 import type { Effect, Input, Peer, PeerConfig, PeerId, StepResult } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
@@ -27,7 +27,7 @@ type Message = RaftMessage | Poll | PollReply;
 
 interface State {
   readonly raft: RaftState;
-  /** The servers that would vote for it in `nextTerm`, itself included; empty: no pre-vote is under way. */
+  /** The servers that would vote for it in `nextTerm`, including itself. Empty if no pre-vote. */
   readonly supporters: readonly PeerId[];
   readonly nextTerm: number;
 }

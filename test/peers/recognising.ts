@@ -1,4 +1,4 @@
-/** Our Raft with a leader that recognises a repeated request and answers with the same index again. */
+/** The built-in Raft with a leader that answers a repeated request with its original index. */
 import type { Effect, Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 

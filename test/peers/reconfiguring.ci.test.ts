@@ -1,4 +1,4 @@
-/** The judge takes voters from the configurations that servers have written, whatever the peers count. */
+/** The checker takes the voters from the written configurations, not from what peers count. */
 import { expect, test } from '@jest/globals';
 import { countingHeads } from './counting-heads.ts';
 import { Recording } from '../../record/recording.ts';
@@ -13,7 +13,7 @@ import { reconfiguring } from './reconfiguring.ts';
 
 const SEEDS = sized({ check: 4, nightly: 10_000 });
 
-/** Its leader never changes, so it must come back. Its clocks run true, because it has no elections. */
+/** The leader is fixed, so it must restart. Clocks are exact, because there are no elections. */
 function run(low: number, bootstrapOf: (size: number) => Bootstrap | undefined): RunResult {
   const seed = { high: 0, low };
   const size = 3 + (low % 3);
@@ -45,7 +45,7 @@ test('an operator changes it in walks: no alarm', () => {
   for (let low = 1; low <= SEEDS; low++) {
     const seed = { high: 0, low };
     const { config, ...drawn } = uniform.draw(seed, 3 + (low % 3));
-    // As above, its leader must come back.
+    // As above, the leader must restart.
     const schedule = { scenario: 'change', seed, ...drawn, config: withLost(config, []) };
     const { violation, events } = new Recording(reconfiguring, schedule);
     expect([low, violation?.message]).toEqual([low, undefined]);
@@ -56,7 +56,7 @@ test('an operator changes it in walks: no alarm', () => {
   expect(changes).toBeGreaterThan(SEEDS / 4);
 });
 
-test('a quorum module that counts learners is found out by runs', () => {
+test('a quorum module that counts learners is caught', () => {
   const broken = countingHeads(() =>
     Array.from({ length: 30 }, (_, i) => run(i + 1, everybodyVotes).violation?.property),
   );

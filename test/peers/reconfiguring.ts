@@ -1,6 +1,7 @@
 /**
- * Log shipping whose cluster changes while it works, by way of joint configurations: at first by itself, the last server
- * leaves the voters and goes on as a learner, or votes in the end if it did not vote at first; and then as an operator wants it.
+ * Log shipping with membership changes by joint consensus. The first change is automatic: the last
+ * server becomes a learner, and is then promoted if it did not vote initially. An operator requests
+ * the later changes.
  */
 import type { Configuration, Effect, Peer, PeerConfig, StepResult } from '../../contract/index.ts';
 import {
@@ -15,13 +16,15 @@ import {
 
 type Result = StepResult<ShippingState, ShippingMessage>;
 
-/** Whether the primary may append a configuration: the one before it is committed, and so is an entry of its own. */
+/**
+ * Whether the primary may append a configuration: the previous one, or some entry, is committed.
+ */
 function mayChange({ id }: PeerConfig, { leads, log, commit }: ShippingState): boolean {
   const last = log.findLastIndex(({ kind }) => kind === 'config');
   return id === PRIMARY && leads && commit > Math.max(0, last);
 }
 
-/** What follows by itself: a joint configuration ends, and whoever was there from the beginning does not vote for ever. */
+/** The next automatic change, if any: leaving a joint configuration, or moving the last server. */
 function nextChange(config: PeerConfig, { log }: ShippingState): Configuration | null {
   const { peers, bootstrap } = config;
   const { voters, outgoing, learners } = configurationOf(config, log);

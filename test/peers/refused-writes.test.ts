@@ -1,4 +1,6 @@
-/** Disks that refuse writes: who writes again is safe and recovers, who does not care is caught. */
+/**
+ * Failed disk writes: a peer that retries is safe and recovers, one that ignores them is caught.
+ */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { Session } from '../../debugger/session.ts';
@@ -27,7 +29,7 @@ import { ciTest } from '../tiered-test.ts';
 
 const SEEDS = sized({ check: 15, nightly: 10_000 });
 
-/** Peers of which nobody needs to know the states. */
+/** The peers, with their state types erased. */
 const [careful, careless] = [retrying as Peer, ignoring as Peer];
 
 function drawn(peer: Peer, strategy: string, low: number): Schedule {
@@ -51,13 +53,13 @@ describe.each(['timed', 'uniform'])('in runs of %s', (strategy) => {
     expect(refusedIn(results)).toBeGreaterThan(SEEDS / 2);
   });
 
-  test('a peer that does not care is caught', () => {
+  test('a peer that ignores the failure is caught', () => {
     const properties = runs(careless, strategy).map(({ violation }) => violation?.property);
     expect(properties).toContain('Effect Ordering');
   });
 });
 
-ciTest('a run written down as decisions takes the same steps', () => {
+ciTest('a run converted to decisions takes the same steps', () => {
   let refused = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const walk = drawn(careful, 'uniform', low);
@@ -94,7 +96,7 @@ test('nor does a cluster with a version that does not handle it', () => {
   expect(mixedVersions([careful, careful], () => 0).inputs).toEqual(['writeFailed']);
 });
 
-ciTest('shrinking keeps the refused write, without which nothing would have broken', () => {
+ciTest('shrinking keeps the failed write that causes the violation', () => {
   const failing = Array.from({ length: SEEDS }, (_, i) => drawn(careless, 'uniform', i + 1)).find(
     (schedule) => runSchedule(careless, schedule).violation !== null,
   );
@@ -104,7 +106,7 @@ ciTest('shrinking keeps the refused write, without which nothing would have brok
   expect(kinds.length).toBeLessThan(10);
 });
 
-test('an exhaustive search finds the shortest way to break the peer that does not care', () => {
+test('an exhaustive search finds the shortest violation of the peer that ignores it', () => {
   const config = plainConfig(2, { slow: true, noop: false });
   const bounds = { depth: 6, maxStates: 10_000, crashes: 1, proposals: 0, timeouts: 2 };
   const { violation, schedule } = searchExhaustively(careless, config, bounds);
@@ -114,7 +116,7 @@ test('an exhaustive search finds the shortest way to break the peer that does no
   expect(searchExhaustively(careful, config, bounds).verdict).toBe('exhausted');
 });
 
-describe('a refused write is told', () => {
+describe('a failed write is reported', () => {
   const decisions = [
     { do: 'timeout', node: 1, timer: 'election' },
     { do: 'fail-write', node: 1, reason: 'full' },
@@ -128,7 +130,7 @@ describe('a refused write is told', () => {
     decisions,
   };
 
-  test('in stories and trace lines, with the messages that waited for it', () => {
+  test('in counterexamples and trace lines, with the messages that waited for it', () => {
     expect(tellStory(careful, schedule).steps[1]?.what).toBe(
       'disk fails to write (t1, vote n1) (disk full); 2 waiting messages are never sent',
     );

@@ -1,25 +1,25 @@
 /**
- * Our Raft on a disk that may refuse writes: one that keeps what was refused in mind and writes it later, and one that takes it
- * for written. Our Raft itself does not know the input.
+ * Two variants of the built-in Raft that accept `writeFailed`, which Raft itself does not. One
+ * retries failed writes, and the other wrongly treats them as durable.
  */
 import type { Effect, PeerConfig, Peer, StepResult, WriteToken } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
-/** Writes on their way: what Raft calls the last of them, and what the disk does. */
+/** Writes in flight, with the last token in Raft's numbering and in the disk's. */
 interface Batch {
   readonly raft: WriteToken;
   readonly disk: WriteToken;
-  /** The snapshot that they hold, by its index; 0: none. */
+  /** The index of the snapshot that they contain, or 0. */
   readonly snapshot: number;
 }
 
 interface State {
   readonly raft: RaftState;
   readonly lastToken: WriteToken;
-  readonly underWay: readonly Batch[];
-  /** The snapshot that the disk holds for sure. */
+  readonly inFlight: readonly Batch[];
+  /** The index of the latest snapshot known to be durable. */
   readonly storedSnapshot: number;
-  /** Whether it waits before it writes again. */
+  /** Whether it is waiting for the retry timer. */
   readonly waits: boolean;
 }
 
@@ -27,27 +27,27 @@ type Result = StepResult<State, RaftMessage>;
 
 const RETRY = 'retry';
 
-/** Passes on what Raft asks for. While it waits, nothing is written, and what rests on a write is not said. */
+/** Forwards Raft's effects. Until the retry, it drops writes and the messages that need them. */
 function pass(before: State, { state, effects }: StepResult<RaftState, RaftMessage>): Result {
   let { lastToken } = before;
   let snapshot = 0;
   const passed: Effect<RaftMessage>[] = [];
-  const underWay = before.underWay.slice();
+  const inFlight = before.inFlight.slice();
   for (const effect of effects) {
     if (effect.type === 'send' && effect.requires > 0) {
-      const covers = underWay.find((batch) => batch.raft >= effect.requires);
+      const covers = inFlight.find((batch) => batch.raft >= effect.requires);
       if (!before.waits) passed.push({ ...effect, requires: covers?.disk ?? lastToken });
     } else if (!('token' in effect)) passed.push(effect);
     else if (!before.waits) {
       if (effect.type === 'saveSnapshot') snapshot = effect.snapshot.index;
       passed.push({ ...effect, token: ++lastToken });
-      underWay.push({ raft: effect.token, disk: lastToken, snapshot });
+      inFlight.push({ raft: effect.token, disk: lastToken, snapshot });
     }
   }
-  return { state: { ...before, raft: state, lastToken, underWay }, effects: passed };
+  return { state: { ...before, raft: state, lastToken, inFlight }, effects: passed };
 }
 
-/** Writes all that the disk lacks, as it is now. */
+/** Writes the current version of everything that is not yet durable. */
 function writeAgain(state: State): Result {
   const { term, votedFor, snapshot, log, stableIndex } = state.raft;
   const effects: Effect<RaftMessage>[] = [];
@@ -62,19 +62,19 @@ function writeAgain(state: State): Result {
   effects.push({ type: 'appendEntries', token: ++token, after, entries });
   const batch = { raft: state.raft.lastToken, disk: token, snapshot: lacks ? snapshot.index : 0 };
   return {
-    state: { ...state, lastToken: token, underWay: [batch], waits: false },
+    state: { ...state, lastToken: token, inFlight: [batch], waits: false },
     effects,
   };
 }
 
 function written(config: PeerConfig, state: State, token: WriteToken): Result {
-  const done = state.underWay.filter(({ disk }) => disk <= token);
+  const done = state.inFlight.filter(({ disk }) => disk <= token);
   const newest = done.at(-1);
   if (newest === undefined) return { state, effects: [] };
   const storedSnapshot = Math.max(state.storedSnapshot, ...done.map(({ snapshot }) => snapshot));
-  const underWay = state.underWay.slice(done.length);
+  const inFlight = state.inFlight.slice(done.length);
   const input = { type: 'persisted', token: newest.raft } as const;
-  return pass({ ...state, underWay, storedSnapshot }, raft.step(config, state.raft, input));
+  return pass({ ...state, inFlight, storedSnapshot }, raft.step(config, state.raft, input));
 }
 
 const described = {
@@ -85,20 +85,20 @@ const described = {
   describe: (message: RaftMessage) => raft.describe(message),
 };
 
-/** Waits a little, and writes again what the disk refused. */
+/** Retries failed writes after a short delay. */
 export const retrying: Peer<State, RaftMessage, 'writeFailed'> = {
   name: 'retrying',
   inputs: ['writeFailed'],
   init(config, durable) {
     const storedSnapshot = durable.snapshot?.index ?? 0;
     const started = raft.init(config, durable);
-    const empty = { lastToken: 0, underWay: [], storedSnapshot, waits: false };
+    const empty = { lastToken: 0, inFlight: [], storedSnapshot, waits: false };
     return pass({ raft: started.state, ...empty }, started);
   },
   step(config, state, input) {
     if (input.type === 'writeFailed') {
       const effect = { type: 'setTimer', timer: RETRY, minUs: 5_000, maxUs: 20_000 } as const;
-      return { state: { ...state, underWay: [], waits: true }, effects: [effect] };
+      return { state: { ...state, inFlight: [], waits: true }, effects: [effect] };
     }
     if (input.type === 'persisted') return written(config, state, input.token);
     if (input.type === 'timer' && input.timer === RETRY) return writeAgain(state);
@@ -107,7 +107,7 @@ export const retrying: Peer<State, RaftMessage, 'writeFailed'> = {
   ...described,
 };
 
-/** Carries on as if everything that it has written were durable. */
+/** A buggy peer that treats failed writes as durable. */
 export const ignoring: Peer<RaftState, RaftMessage, 'writeFailed'> = {
   name: 'ignoring',
   inputs: ['writeFailed'],

@@ -1,4 +1,4 @@
-/** Our Raft with only the four required members. */
+/** The built-in Raft with only the four required members. */
 import type { Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 

@@ -1,17 +1,17 @@
-/** Our Raft with a clock: it keeps what the clock said in each step, and how long its server has been up at least. */
+/** The built-in Raft with a clock. It stores each reading and a lower bound on its uptime. */
 import type { Clock, Peer, PeerConfig, Us } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 
 export interface TimingState {
   readonly raft: RaftState;
-  /** The interval of the newest step. */
+  /** The clock interval read in the latest step. */
   readonly time: Clock;
   readonly startedUs: Us;
-  /** Certain, whatever the clock's error. */
+  /** A lower bound on the uptime that allows for the clock's uncertainty. */
   readonly upUs: Us;
 }
 
-/** A copy, as what the clock says is valid for one step. */
+/** Copies the reading, because the clock object is valid for only one step. */
 function timeOf({ clock }: PeerConfig): Clock {
   const { earliestUs, latestUs } = clock!;
   return { earliestUs, latestUs };

@@ -1,4 +1,4 @@
-/** Our Raft, which needs no word of connections that break: it is told, and does nothing about it. */
+/** The built-in Raft, extended to accept `sendFailed` and ignore it. */
 import type { Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 

@@ -1,4 +1,6 @@
-/** Our Raft with two more options: a factor for the election timeout, and one without effect. */
+/**
+ * The built-in Raft with two options: a factor for the election timeout, and one without effect.
+ */
 import type { Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 

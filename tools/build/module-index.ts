@@ -26,8 +26,8 @@ export function moduleIndex(root: string): Plugin {
       const modules: Record<string, Record<string, string>> = {};
       const lines: string[] = [];
       for (const [file, names] of await exportsByModule(this, Object.keys(entries))) {
-        // The names behind `export *` are unknown here. Such an index holds no state: a peer gets
-        // a copy of it, whose imports lead to the shared modules.
+        // The names that `export *` covers are unknown here. Such an index holds no state, so a
+        // peer gets a copy of it whose imports lead to the shared modules.
         if (names.includes('*')) continue;
         const aliases = names.map((name) => [name, `m${lines.length}_${name}`] as const);
         modules[file] = Object.fromEntries(aliases);

@@ -6,7 +6,7 @@ import { currentBuild } from './cache.js';
 
 /** The exit code for a failure of raft-sim itself. Node's default, 1, would mean a violation. */
 const INTERNAL_ERROR = 70;
-/** What `git bisect run` needs to hear about a commit that does not build. */
+/** The exit code that makes `git bisect run` skip a commit that does not build. */
 const SKIP_COMMIT = 125;
 
 const root = resolve(import.meta.dirname, '../..');
@@ -30,7 +30,7 @@ async function build() {
 }
 
 const directory = currentBuild(root) ?? (await build());
-// Builds that nobody has started for a while are deleted. A read-only checkout deletes none.
+// Mark the build as used, because unused builds are deleted. A read-only checkout deletes none.
 utimes(directory, new Date(), new Date(), () => {});
 process.setSourceMapsEnabled(true);
 await import(pathToFileURL(join(directory, 'cli/main.js')).href);

@@ -1,14 +1,15 @@
 /**
- * Plain delta debugging (Zeller and Hildebrandt, 2002, with complements, then one decision at a time) over the same
- * decisions, found by their names: what the shrinker has to beat.
+ * Plain delta debugging (Zeller and Hildebrandt, 2002), the baseline for the shrinker. It removes
+ * subsets and their complements, down to single decisions, and uses the same named decisions as the
+ * shrinker.
  */
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
-import type { Peer, PeerMessage } from '../../raft/index.ts';
-import type { Decision } from '../../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../../sim/write-down.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { signatureOf } from '../../sim/check/signature.ts';
-import { simulate } from '../../sim/simulate.ts';
+import { decisionsOf } from '../sim/scheduler/decisions/decision-order.ts';
+import type { Peer, PeerMessage } from '../raft/index.ts';
+import type { Decision } from '../sim/schedule/decision.ts';
+import { withDecisions, writeDown } from '../sim/write-down.ts';
+import type { Schedule } from '../sim/schedule/schedule.ts';
+import { signatureOf } from '../sim/check/signature.ts';
+import { simulate } from '../sim/simulate.ts';
 
 export interface DdminResult {
   readonly decisions: readonly Decision[];
@@ -16,35 +17,35 @@ export interface DdminResult {
 }
 
 /**
- * The decisions that are left; null if `schedule` does not fail as decisions. `atOnce` begins with disks and services
- * that take no time, if the failure allows it, as the shrinker does.
+ * Minimises a failing schedule. Returns null if the failure does not reproduce from its decisions.
+ * Like the shrinker, it first removes disk and service latency if the failure persists without it.
  */
 export function ddmin<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
   maxRuns: number,
 ): DdminResult | null {
-  const written = writeDown(peer, schedule);
-  if (written.violation === null) return null;
-  const signature = signatureOf(written.violation);
-  const heals = written.violation.kind === 'liveness';
-  let world = written.schedule;
+  const recorded = writeDown(peer, schedule);
+  if (recorded.violation === null) return null;
+  const signature = signatureOf(recorded.violation);
+  const heals = recorded.violation.kind === 'liveness';
+  let base = recorded.schedule;
   let runs = 0;
   const attempt = (decisions: readonly Decision[]): readonly Decision[] | null => {
     runs++;
-    const simulation = simulate({ peer, ...withDecisions(world, decisions, heals) });
+    const simulation = simulate({ peer, ...withDecisions(base, decisions, heals) });
     simulation.run();
     const { violation } = simulation;
     if (violation === null || signatureOf(violation) !== signature) return null;
     return decisionsOf(simulation)!.applied;
   };
-  const calm = attemptCalm(world);
-  const before = world;
-  world = calm;
-  let current = attempt(written.schedule.decisions!);
+  const calm = withoutLatency(base);
+  const before = base;
+  base = calm;
+  let current = attempt(recorded.schedule.decisions!);
   if (current === null) {
-    world = before;
-    current = attempt(written.schedule.decisions!);
+    base = before;
+    current = attempt(recorded.schedule.decisions!);
   }
   if (current === null) return null;
   for (let parts = 2; parts <= current.length * 2 && current.length > 1;) {
@@ -58,7 +59,7 @@ export function ddmin<S, M extends PeerMessage>(
   return { decisions: current, runs };
 }
 
-function attemptCalm(schedule: Schedule): Schedule {
+function withoutLatency(schedule: Schedule): Schedule {
   const { disk, service } = schedule.config;
   const config = {
     ...schedule.config,
@@ -68,12 +69,12 @@ function attemptCalm(schedule: Schedule): Schedule {
   return { ...schedule, config };
 }
 
-/** One round: a part alone, or everything but a part. */
+/** One round of ddmin: tries each subset alone, then each complement. */
 function reduce(
   current: readonly Decision[],
   parts: number,
   attempt: (decisions: readonly Decision[]) => readonly Decision[] | null,
-  goesOn: () => boolean,
+  hasBudget: () => boolean,
 ): { readonly decisions: readonly Decision[]; readonly complement: boolean } | null {
   const cuts = Array.from({ length: parts + 1 }, (_, i) =>
     Math.floor((current.length * i) / parts),
@@ -81,7 +82,7 @@ function reduce(
   for (const complement of [false, true]) {
     if (parts === 2 && complement) break;
     for (let i = 0; i < parts; i++) {
-      if (!goesOn()) return null;
+      if (!hasBudget()) return null;
       const from = cuts[i]!;
       const to = cuts[i + 1]!;
       const tried = complement
