@@ -25,7 +25,10 @@ import { startupCost } from './startup.ts';
 import { strategyCost } from './strategies.ts';
 
 /** Measures a case and the baseline in a separate process. */
-function measureInProcess(key: string): { readonly base: Measurement; readonly measurement: Measurement } {
+function measureInProcess(key: string): {
+  readonly base: Measurement;
+  readonly measurement: Measurement;
+} {
   const script = fileURLToPath(new URL('one.ts', import.meta.url));
   const output = execFileSync(process.execPath, [...process.execArgv, script, key], {
     encoding: 'utf8',

@@ -28,7 +28,8 @@ export function measure(cases: readonly Case[], rounds: number): Measurement[] {
       const start = performance.now();
       const { events, checksum } = run();
       times[i]!.push(((performance.now() - start) * 1e6) / events);
-      if (checksum !== first[i]!.checksum) throw new Error(`${name}: ${checksum} after ${first[i]!.checksum}`);
+      if (checksum !== first[i]!.checksum)
+        throw new Error(`${name}: ${checksum} after ${first[i]!.checksum}`);
     });
   }
   return cases.map(({ name }, i) => {

@@ -7,16 +7,7 @@ import { execFileSync } from 'node:child_process';
 /** Returns the path of that major version of Node, or null if it is not on this machine. */
 export function nodeBinary(major: string): string | null {
   if (process.versions.node.startsWith(`${major}.`)) return process.execPath;
-  const args = [
-    '--offline',
-    '-y',
-    '-p',
-    `node@${major}`,
-    '--',
-    'node',
-    '-p',
-    'process.execPath',
-  ];
+  const args = ['--offline', '-y', '-p', `node@${major}`, '--', 'node', '-p', 'process.execPath'];
   try {
     return execFileSync('npx', args, { encoding: 'utf8', stdio: 'pipe' }).trim();
   } catch {

@@ -1,4 +1,4 @@
-/** Runs the program in a separate process, as a user does: with workers, signals and an exit code. */
+/** Runs the command line in a separate process, with real workers, signals and exit codes. */
 import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';

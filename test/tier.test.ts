@@ -4,7 +4,7 @@ import { higherThan, tierOf } from './tier.ts';
 const isRun = (tier: 'check' | 'ci' | 'nightly', path: string): boolean =>
   !higherThan(tier).some((pattern) => new RegExp(pattern).test(path));
 
-test('a file begins with the tier that its name says, and check is that of all others', () => {
+test('a file starts at the tier in its name, or else at check', () => {
   const paths = [
     'raft/peer.test.ts',
     'cli/commands/lab/lab.ci.test.ts',
@@ -15,7 +15,7 @@ test('a file begins with the tier that its name says, and check is that of all o
   expect(paths.map((path) => isRun('nightly', path))).toEqual([true, true, true]);
 });
 
-test('a tier that there is not is refused', () => {
+test('an unknown tier is rejected', () => {
   expect(tierOf('ci')).toBe('ci');
   expect(() => tierOf('daily')).toThrow('TIER: found daily, expected check, ci, nightly');
 });

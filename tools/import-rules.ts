@@ -205,7 +205,17 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   // The library's `run` and `fuzz`.
   api: ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'campaign'],
   // The entry points of the package.
-  '.': ['lib', 'api', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'project', 'deprecated/sim'],
+  '.': [
+    'lib',
+    'api',
+    'raft',
+    'sim/*',
+    'record',
+    'search',
+    'scenarios',
+    'project',
+    'deprecated/sim',
+  ],
 };
 
 /** Development folders. They may import any module, and no module may import them. */

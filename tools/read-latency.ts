@@ -31,7 +31,12 @@ interface Reads {
 }
 
 /** Runs one seed in which the servers crash in turn and clocks drift, and adds to `reads`. */
-function measureReads(peer: Peer, options: { leaseReads: boolean }, low: number, reads: Reads): void {
+function measureReads(
+  peer: Peer,
+  options: { leaseReads: boolean },
+  low: number,
+  reads: Reads,
+): void {
   const seed = { high: 0, low };
   const draw = new Sequence(seed, 'reads');
   const faults = Array.from({ length: 9 }, (_, i): Fault => {

@@ -1,4 +1,4 @@
-/** A peer that draws random numbers is as repeatable as any other, and removing an event changes no other event's draws. */
+/** A peer that draws random numbers is deterministic, and each event's draws are independent. */
 import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import type { Observer } from '../../sim/world/observer.ts';
@@ -15,7 +15,7 @@ function drawnFrom(low: number, strategy: string): Schedule {
   return { scenario: 'dicing', seed, ...strategyNamed(strategy)!.draw(seed, 3) };
 }
 
-/** The draws of each step that handled a message, by the message's name and the receiver's incarnation. */
+/** The draws of each step that handled a message, by message name and receiver's incarnation. */
 function draws(schedule: Schedule): ReadonlyMap<string, readonly number[]> {
   const found = new Map<string, readonly number[]>();
   const observer: Observer = {

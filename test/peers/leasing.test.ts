@@ -163,19 +163,16 @@ ciTest('a walk and its decisions are the same run', () => {
   }
 });
 
-ciTest(
-  'timed runs replay as decisions, whether or not clocks stay within their bounds',
-  () => {
-    for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
-      const seed = { high: 0, low };
-      const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
-      for (const schedule of [byTheClock(low), wild]) {
-        const { schedule: told } = writeDown(leasing, schedule);
-        expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
-      }
+ciTest('timed runs replay as decisions, whether or not clocks stay within their bounds', () => {
+  for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
+    const seed = { high: 0, low };
+    const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
+    for (const schedule of [byTheClock(low), wild]) {
+      const { schedule: told } = writeDown(leasing, schedule);
+      expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
     }
-  },
-);
+  }
+});
 
 describe('every order of events', () => {
   const bounds = { depth: 20, maxStates: 10_000, crashes: 0, proposals: 2, timeouts: 0 };

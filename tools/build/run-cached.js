@@ -1,4 +1,4 @@
-/** `npm run raft-sim`: runs the command line from the cached build, and builds it first if needed. */
+/** `npm run raft-sim`: runs the command line from the cached build, building it first if needed. */
 import { utimes } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
