@@ -28,7 +28,7 @@ import {
 } from './trial.ts';
 
 const names = z.array(text(100)).min(1);
-const caught = z.strictObject({
+const detection = z.strictObject({
   seed,
   peers: int(1, MAX_PEERS),
   property: text(100),
@@ -41,7 +41,7 @@ const stateSchema = z.strictObject({
   hunts: z.array(
     z.strictObject({
       number: count,
-      caught: caught.nullable(),
+      caught: detection.nullable(),
       events: count,
       runs: count,
       limited: count,
@@ -100,8 +100,8 @@ export const bugsKind: CampaignKind<TrialRequest, TrialsState, TrialsOutcome, ne
 export function toTrialsState({ request, trials, elapsedMs }: TrialsOutcome): TrialsState {
   const first = Number(trialRange(request).first);
   return {
-    hunts: trials.map(({ caught: found, events, runs, limited, seconds }, i) => {
-      return { number: first + i, caught: found, events, runs, limited, seconds };
+    hunts: trials.map(({ caught, events, runs, limited, seconds }, i) => {
+      return { number: first + i, caught, events, runs, limited, seconds };
     }),
     elapsedMs,
   };

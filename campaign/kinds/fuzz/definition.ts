@@ -50,7 +50,7 @@ export interface CampaignRequest {
 
 export const MOST_FAILURES = 1_000_000;
 
-const request = z
+const requestSchema = z
   .strictObject({
     scenario: text(100),
     peersMin: int(1, MAX_PEERS),
@@ -73,7 +73,7 @@ const request = z
  * Stored as pairs, because there can be more cells than an object in a file may have fields. The
  * valid names depend on the peer; {@link checkCells} checks them.
  */
-const cells = z
+const cellsSchema = z
   .array(z.tuple([text(200), count]))
   .superRefine((all, context) => {
     const names = new Set<string>();
@@ -85,7 +85,7 @@ const cells = z
   .transform((all) => Object.fromEntries(all));
 const EACH_CELL = 'each cell once';
 
-const totals = z.strictObject({
+const totalsSchema = z.strictObject({
   runs: count,
   violations: count,
   limits: count,
@@ -100,7 +100,7 @@ const totals = z.strictObject({
   tally: z.strictObject({
     faults: each(FAULT_NAMES, z.strictObject({ attempted: count, applied: count })),
     situations: each(SITUATION_NAMES, count),
-    cells,
+    cells: cellsSchema,
   }),
   excused: count,
   excusedSeed: seed.nullable(),
@@ -108,7 +108,7 @@ const totals = z.strictObject({
   ...checkCounts,
 });
 
-const done = z
+const doneSchema = z
   .strictObject({
     lastSeed: seed,
     firstHash: hex(16),
@@ -117,7 +117,7 @@ const done = z
     elapsedMs: count,
     furtherFailures: count,
     limits,
-    totals,
+    totals: totalsSchema,
     failures: z.array(
       z.strictObject({
         seed,
@@ -134,8 +134,8 @@ const done = z
 
 export const fuzzPart: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, FailureReport> = {
   name: 'fuzz',
-  request,
-  done,
+  request: requestSchema,
+  done: doneSchema,
   requestJson: ({ spec, ...rest }) => ({ ...spec, ...rest }),
   doneJson: ({ found, totals: sums, elapsedMs, ...rest }) => ({
     ...rest,
@@ -270,7 +270,7 @@ export function knownScenario(name: string, source: string): Scenario {
     expected: 'the name of a scenario, as shown by raft-sim list',
     hint: didYouMean(
       name,
-      scenarios.map((each) => each.name),
+      scenarios.map((known) => known.name),
     ),
   });
 }
@@ -329,8 +329,8 @@ function checkInvariants(
 export function schedulesDigest(scenario: Scenario, spec: FuzzSpec): string {
   const digest = createHash('sha256');
   for (let value = spec.firstSeed; value < spec.firstSeed + DRAWS && value <= MAX_SEED; value++) {
-    const seed = toSeed(value);
-    digest.update(JSON.stringify(scenario.draw(seed, peersOf(spec, seed))));
+    const next = toSeed(value);
+    digest.update(JSON.stringify(scenario.draw(next, peersOf(spec, next))));
   }
   return digest.digest('hex').slice(0, 16);
 }
@@ -350,13 +350,13 @@ export function corpusDigest(regressions: readonly Regression[]): string {
 function checkRun(
   scenario: Scenario,
   spec: FuzzSpec,
-  seed: bigint,
+  value: bigint,
   hash: string | null,
   source: string,
 ): void {
   // The run would hang again, this time in the main thread.
   if (hash === NO_HASH) return;
-  const { result } = runSeed(scenario, spec, seed);
+  const { result } = runSeed(scenario, spec, value);
   if (result.hash !== hash)
-    throw divergedError(source, `hash ${result.hash} of seed ${seed}`, hash);
+    throw divergedError(source, `hash ${result.hash} of seed ${value}`, hash);
 }

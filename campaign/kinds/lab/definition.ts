@@ -120,7 +120,8 @@ export const labPart: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },
-  async restore({ request: { maxFailures: _, ...spec }, state }, host) {
+  async restore({ request, state }, host) {
+    const { maxFailures: _, ...spec } = request;
     const { sums, found } = state;
     const totals = labTotalsOf(spec, sums);
     const failures = await triageAll(found, host, (note) =>

@@ -48,7 +48,7 @@ function bugs(...args: string[]): Promise<Outcome> {
 /** A terminal that keeps the lines. */
 function keeping(lines: string[]): Terminal {
   return {
-    out: (line) => lines.push(line),
+    out: (text) => lines.push(...text.split('\n')),
     err: (line) => lines.push(line),
     style: (_style, text) => text,
     data: () => undefined,
@@ -202,9 +202,7 @@ describe('what is wrong on the command line is reported (exit code 2)', () => {
   test('and so is a page without a place for tables, before anything is measured (exit code 3)', async () => {
     mkdirSync(join(directory, 'docs'));
     const none = await bugs('--update');
-    expect(none.err).toMatch(
-      /docs\/bug-finding\.md: cannot read the page with the tables.*ENOENT/,
-    );
+    expect(none.err).toMatch(/docs\/bug-finding\.md: cannot read the page with the tables.*ENOENT/);
     writeFileSync(join(directory, 'docs', 'bug-finding.md'), '# Another page');
     const other = await bugs('--update');
     expect(other.err).toContain('docs/bug-finding.md: found no place for tables');

@@ -28,10 +28,11 @@ describe('raft-sim crash-points', () => {
   ciTest('shows a failure, whose file replays and shrinks', async () => {
     const found = await crash('1 --scenario bug-early-ack --peers 3 --decisions 150 --end-to-end');
     expect(found.code).toBe(1);
-    expect(found.out).toMatch(
-      /VIOLATION of .*\n +Property .*\n +Broken .*\n +Crash +after decision [0-9]+, n[1-3] crashes/,
+    const unwrapped = found.out.replaceAll(/\s+/g, ' ');
+    expect(unwrapped).toMatch(
+      /VIOLATION of .* Property .* Broken .* Crash after decision [0-9]+, n[1-3] crashes/,
     );
-    expect(found.out).toContain('--max-failures was reached');
+    expect(unwrapped).toContain('--max-failures was reached');
     const file = join(directory, readdirSync(directory)[0]!);
     expect(found.out).toContain(`replay ${file}`);
     const again = await run('replay', file);

@@ -201,8 +201,10 @@ function listCampaigns(
   campaigns: readonly FoundCampaign[],
   args: readonly string[],
 ): void {
+  // `commandLine` adds --peer and --config itself.
+  const replaced = /^--(?:campaign|peer|config)$/;
   const words = args
-    .filter((arg, i) => !/^--campaign(?:=|$)/.test(arg) && args[i - 1] !== '--campaign')
+    .filter((arg, i) => !replaced.test(arg.split('=')[0]!) && !replaced.test(args[i - 1] ?? ''))
     .map((arg) =>
       arg.replace(
         /^(--[\w-]*=?)?(.*)$/s,

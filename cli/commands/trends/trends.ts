@@ -45,7 +45,7 @@ export function addTrendsCommand(
     .option('--json <file>', 'also write all figures to this file', outputFile('--json'))
     .addHelpText('after', HELP)
     .action((directory: string, flags: TrendsFlags) => {
-      finish(trends(terminal, directory, flags));
+      finish(runTrends(terminal, directory, flags));
     });
 }
 
@@ -53,7 +53,7 @@ export function addTrendsCommand(
  * Returns the exit code. Throws RaftSimError: E_FILE if there is no result, E_USAGE or E_WRITE if a
  * file cannot be written.
  */
-function trends(terminal: Terminal, directory: string, { html, json }: TrendsFlags): ExitCode {
+function runTrends(terminal: Terminal, directory: string, { html, json }: TrendsFlags): ExitCode {
   if (html !== undefined && json !== undefined) {
     requireOther('--json', json, [html], 'another file than that of --html');
   }
