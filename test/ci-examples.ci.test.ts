@@ -74,7 +74,7 @@ test.each(['github-nightly.yml', 'gitlab.yml'])('%s, two nights', async (name) =
     expect(code).toBe(0);
     said.push(err);
   }
-  expect(said[2]).toContain('behind those that the same code has done');
+  expect(said[2]).toContain('(earlier seeds were tested with the same code)');
   const [, , , page] = commands[1]!;
   expect(readFileSync(page!, 'utf8')).toContain('No violation in ');
 });
