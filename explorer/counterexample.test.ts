@@ -45,10 +45,10 @@ describe('decisions as events', () => {
   });
 });
 
-describe('story of a run', () => {
+describe('the counterexample of a run', () => {
   const peer = scenarioNamed('canary')!.peer;
 
-  test('none where nothing broke', () => {
+  test('is empty without a violation', () => {
     expect(counterexampleLines(recordScenario('calm', 1, { maxEvents: 200 }))).toEqual([]);
   });
 

@@ -18,7 +18,7 @@ import {
 import { EntryTable, ServerReader } from './servers/reader.ts';
 import { Unpacker, unzip } from './columns/unpack.ts';
 
-/** Reads the text of the page's element `#run`. Throws Error if it is damaged or of another version. */
+/** Decodes the page's `#run` element. Throws Error if it is damaged or of another version. */
 export async function decodeRun(base64: string): Promise<RunData> {
   return unpackRun(await unzip(base64));
 }

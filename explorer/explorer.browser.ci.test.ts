@@ -76,7 +76,7 @@ async function until(page: Page, condition: string): Promise<void> {
   throw new Error(`timed out waiting for ${condition}`);
 }
 
-/** Navigates by the address, again if need be: the page writes its own address shortly after each change. */
+/** Navigates by URL, with retries, because the page rewrites its URL shortly after each change. */
 async function openTab(page: Page, tab: string): Promise<void> {
   await until(
     page,
@@ -416,7 +416,7 @@ describeInBrowser('the explorer', () => {
     const page = await open('terse.html');
     await openTab(page, 'invariants');
     expect(await page.textContent('.side')).toContain('Disabled: ');
-    expect(await page.textContent('.side')).toContain('the peer does not say what its messages');
+    expect(await page.textContent('.side')).toContain('the peer has no `claims`');
     const whole = await open('bug.html');
     await openTab(whole, 'invariants');
     expect(await whole.textContent('.side')).not.toContain('Disabled');

@@ -95,7 +95,7 @@ function wordsOfChanges(
     .sort();
 }
 
-test('has the rules that did not watch the run, and why', () => {
+test('has the disabled invariants, with reasons', () => {
   const recording = recordScenario('calm', 1, { maxEvents: 60, peer: terse });
   const { unwatched } = runOf(recording);
   expect(unwatched).toEqual(recording.result.unwatched);
@@ -206,7 +206,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     expect([...run.nodes]).toEqual(recording.events.map(({ node }) => node));
   });
 
-  ciTest('tells the same changes as the debugger', () => {
+  ciTest('reports the same changes as the debugger', () => {
     let told = 0;
     for (const number of positionsOf(recording, 300).slice(0, -1)) {
       const found = run.changesIn(number);
@@ -224,7 +224,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     expect(told).toBeGreaterThan(100);
   });
 
-  test('tells of a server that crashes that all is gone, and of one that starts what it begins with', () => {
+  test('reports the lost state of a crash and the initial state of a restart', () => {
     const dead = recording.events.filter(({ crashes }) => crashes.length > 0);
     for (const { number, crashes } of dead) {
       for (const { node } of crashes) {
@@ -252,7 +252,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
 });
 
 describe('payload', () => {
-  test('comes back through gzip and base64, with what is told beside it', async () => {
+  test('comes back through gzip and base64, with its annotations', async () => {
     const recording = recordScenario('canary', 2);
     const telling = {
       story: [{ event: 0, step: '1', node: 1, text: HOSTILE, state: '' }],
@@ -287,7 +287,7 @@ describe('payload', () => {
     }
   });
 
-  test('cuts texts that nobody could read, and says so', () => {
+  test('truncates very long texts, and says so', () => {
     const long = 'x'.repeat(100_000);
     const peer = { ...hostilePeer, describe: () => long };
     const run = runOf(recordScenario('calm', 1, { peer, maxEvents: 200 }));
@@ -302,7 +302,7 @@ describe('payload', () => {
     expect(bytes / recording.length).toBeLessThan(14);
   });
 
-  test('of another version or damaged is refused', () => {
+  test('of another version or damaged is rejected', () => {
     const bytes = packRun(recordScenario('canary', 2), NOTHING);
     const text = new TextDecoder('latin1').decode(bytes);
     const other = Uint8Array.from(text.replace('"version":4', '"version":2'), (c) =>

@@ -41,7 +41,7 @@ describe("the explorer's page", () => {
     ]);
   });
 
-  test('asks nobody for anything', () => {
+  test('makes no network requests', () => {
     const { script } = { script: between(html, '<script type="module">', '</script>') };
     expect(html.replace(script, '')).not.toMatch(/ (?:src|href|srcset)=|@import|url\(/);
     expect(script).not.toMatch(/https?:\/\/(?!www\.w3\.org\/)/);

@@ -1,4 +1,4 @@
-/** Branches in a real browser, in pages that the built program has written. The stepper gives the expected results. */
+/** Runs branches in pages that the built program wrote, and compares them with the stepper's. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';

@@ -93,13 +93,13 @@ describe('a class on timers and promises', () => {
     expect(runSchedule(peer, drawn('timed', 1)).violation).toBeNull();
   });
 
-  ciTest('is found to store nothing, if nobody does it for it', async () => {
+  ciTest('fails if its adapter persists nothing', async () => {
     const peer = await hosted('forgetful-glue');
     const broken = runs(peer, 'timed').map(({ violation }) => violation?.property);
     expect(broken).toContain('State Machine Safety');
   });
 
-  test('is blamed for promises that nobody looks after', async () => {
+  test('is blamed for unhandled rejections', async () => {
     const [first] = runs(await hosted('failing-glue'), 'timed');
     expect(first!.violation).toMatchObject({
       code: 'threw',
@@ -107,7 +107,7 @@ describe('a class on timers and promises', () => {
     });
   });
 
-  test('that needs what a realm does not have is refused, with all of that', async () => {
+  test('is rejected with a list of the modules that a realm lacks', async () => {
     const entry = fileURLToPath(new URL('../test/program.ts', import.meta.url));
     await expect(hostRaft({ entry })).rejects.toMatchObject({
       code: 'E_SYNTAX',

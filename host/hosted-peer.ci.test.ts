@@ -10,7 +10,7 @@ jest.setTimeout(120_000);
 
 const directory = temporaryFolder();
 
-test('is fuzzed, and the report names the rules that did not watch', async () => {
+test('is fuzzed, and the report names the disabled invariants', async () => {
   const entry = pathToFileURL(resolve('test/guests/glue.ts')).href;
   const text = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft({ entry: new URL('${entry}') });\n`;
   writeFileSync(join(directory, 'peer.ts'), text);

@@ -1,4 +1,4 @@
-/** Guests that reach for what a realm does not have, or fall over: a clear word each, with the line, in both engines. */
+/** Guests that throw or use what a realm lacks get a clear error with its line, in both engines. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -58,7 +58,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
     if (!name.includes('text')) expect(told).toMatch(/, at .*\.js:3:\d+$/);
   });
 
-  ciTest('asks for the time is told that of the cluster, in one zone', async () => {
+  ciTest('reads the clock gets virtual time in UTC', async () => {
     const date = 'new Date(); const at = d.getTime() + d.getHours() + d.getTimezoneOffset()';
     const code = `const d = ${date}; if (at !== 10 || Date.now() !== 10 || process.hrtime()[1] !== 1e7) throw d;`;
     expect(await outcome(engine, 'clock', code)).toBe('');
@@ -67,7 +67,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
     expect(await outcome(engine, 'midnight', midnight)).toBe('');
   });
 
-  test.each(['fs', 'node:net'])('imports %s is refused', async (name) => {
+  test.each(['fs', 'node:net'])('imports %s is rejected', async (name) => {
     const entry = join(folder, 'imports.js');
     writeFileSync(entry, `import * as all from '${name}';\nexport default () => all;\n`);
     await expect(hostRaft({ entry, engine })).rejects.toThrow(

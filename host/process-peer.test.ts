@@ -38,7 +38,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(committed).toBeGreaterThan(SEEDS);
   });
 
-  test('leads alone, if there is nobody else', () => {
+  test('leads a single-server cluster', () => {
     const alone = { ...drawn('timed', 1), config: { ...CALM_CONFIG, peers: 1 }, faults: [] };
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });
@@ -120,14 +120,14 @@ describe('a program is blamed that', () => {
     });
   });
 
-  ciTest('hangs, though whoever waits for it can do nothing', () => {
+  ciTest('hangs while the simulator is blocked on it', () => {
     const hanging = program('if (n > 1) for (;;); console.log("{}")', 1);
     const { violation } = runSchedule(hanging, drawn('timed', 3));
     expect(violation?.message).toMatch(/did not answer in time and was killed/);
   });
 });
 
-test('a command that does not start is a mistake of whoever wrote it', () => {
+test('a command that does not start is a usage error', () => {
   const error = errorOf(() => processPeer({ command: ['no-such-program'] }));
   expect(error).toMatchObject({ code: 'E_USAGE', found: expect.stringContaining('ENOENT') });
 });

@@ -38,7 +38,7 @@ describe('own changes', () => {
     ]);
   });
 
-  test('what the view tells is told there', () => {
+  test('omits what the view already shows', () => {
     const before = { ...VIEW, votes: 1 };
     const after = { ...VIEW, term: 2, role: 'candidate' as const, votes: 3 };
     const told = privateChanges({ state: before, view: before }, { state: after, view: after });
@@ -47,7 +47,7 @@ describe('own changes', () => {
     expect(changes({ term: 'x' }, { term: 'y' })).toEqual(['state.term: "x" -> "y"']);
   });
 
-  test('of a book on the others, what the view does not tell', () => {
+  test('includes the progress fields that the view lacks', () => {
     const known = (matchIndex: number, mode: string): PeerView => ({
       ...VIEW,
       progress: [null, { matchIndex, nextIndex: matchIndex + 1, mode } as never],
@@ -87,7 +87,7 @@ describe('own changes', () => {
     ]);
   });
 
-  test('too many changes are counted, too many values are not looked at, and both are said', () => {
+  test('reports when it reaches the limit on changes or on visited values', () => {
     const of = (count: number, value: number): object => ({
       list: Array.from({ length: count }, () => value),
     });

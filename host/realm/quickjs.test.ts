@@ -1,4 +1,4 @@
-/** The guests of ../host-raft.test.ts in QuickJS: the same runs, and what only an engine of one's own can do. */
+/** The guests of ../host-raft.test.ts in QuickJS: identical runs, and QuickJS-only features. */
 import { expect } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';

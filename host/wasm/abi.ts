@@ -70,7 +70,10 @@ export interface WasmMessage extends PeerMessage {
 /** For each message kind, the names of the 64-bit numbers at the start of its body. */
 export type Fields = Readonly<Partial<Record<WasmMessage['type'], readonly string[]>>>;
 
-/** `AppendEntries term 3 prev 5 prevTerm 2, 40 bytes`; `AppendEntries t3, 64 bytes` if no numbers are named. */
+/**
+ * Describes a message as `AppendEntries term 3 prev 5 prevTerm 2, 40 bytes`, or as
+ * `AppendEntries t3, 64 bytes` if no fields are named.
+ */
 export function describeMessage({ type, claims, body }: WasmMessage, fields: Fields): string {
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
   const names = fields[type] ?? [];

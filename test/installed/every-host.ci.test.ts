@@ -12,7 +12,7 @@ import { nightlyTest } from '../tiered-test.ts';
 
 jest.setTimeout(600_000);
 
-/** A class that is hosted by somebody who stores nothing. */
+/** A hosted class whose adapter persists nothing. */
 const GUEST = ['glue.ts', 'forgetful-glue.ts', 'timed-raft.ts'];
 
 const HOSTS = [

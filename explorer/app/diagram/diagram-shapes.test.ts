@@ -119,7 +119,7 @@ describe('messages', () => {
     expect(texts(shapes)).toContain('RequestVote t1 last 0/0 (discarded)');
   });
 
-  test('one that was on its way as the run ended fades out', () => {
+  test('one still in flight at the end fades out', () => {
     const shapes = shapesOf(runWith({ outcome: 'in-flight' }));
     expect(messageLines(shapes)).toMatchObject([{ fades: true }]);
     expect([...heads(shapes), ...crosses(shapes)]).toEqual([]);
@@ -207,7 +207,7 @@ describe('the selected event', () => {
     expect(byMessage.get(2)).toMatchObject({ ink: 'future', alpha: 1 });
   });
 
-  test('has none of that unless somebody asks', () => {
+  test('highlights nothing by default', () => {
     for (const { ink, alpha } of messageLines(shapesOf(given, { event: 2 }))) {
       expect(['past', 'future']).not.toContain(ink);
       expect(alpha).toBe(1);

@@ -124,7 +124,7 @@ export function rulerShapes(scene: Scene, window: Viewport, emphasis: Emphasis):
     ...(hasRuler(window.width) ? times(scene, window, emphasis) : []),
     ...(scene.rows.pitch < MIN_TEXT_PITCH ? [] : idleGaps(scene, window)),
     ...faults(scene, window),
-    ...pins(scene, window),
+    ...conflictBadges(scene, window),
   ];
 }
 
@@ -148,7 +148,7 @@ function times(scene: Scene, window: Viewport, emphasis: Emphasis): Shape[] {
   return shapes;
 }
 
-function pins(scene: Scene, window: Viewport): Shape[] {
+function conflictBadges(scene: Scene, window: Viewport): Shape[] {
   return [...scene.pins].flatMap(([event, sign]) =>
     scene.rows.has(event)
       ? pinShapes(sign, marginX(window) + 6, scene.rows.yOf(event) - window.top)

@@ -128,7 +128,7 @@ describe('filters', () => {
     ['msg:x', 'x is not a number'],
     ['node:n', ' is not a number'],
     ['is:here', 'only is:dropped'],
-  ])('%s is told to be wrong', (text, why) => {
+  ])('%s is invalid', (text, why) => {
     expect(parseFilter(text, 3)).toEqual({ kind: 'wrong', why: expect.stringContaining(why) });
   });
 

@@ -45,7 +45,7 @@ describe('the matrix of logs', () => {
     expect(matrix).toMatchObject({ leader: 1, first: 1, last: 6 });
   });
 
-  test('tells of each server what it has at an index', () => {
+  test('shows what each server has at an index', () => {
     const { cells } = matrixRow(matrix, 5);
     expect(cells[0]).toMatchObject({ kind: 'entry', term: 2, command: 'a', committed: true });
     expect(cells[1]).toMatchObject({ kind: 'entry', term: 2, command: 'x', committed: false });

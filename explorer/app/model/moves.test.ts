@@ -99,7 +99,7 @@ describe('moves', () => {
 });
 
 describe('lanes', () => {
-  test('tell role and term at a position, and the stretches of a window', () => {
+  test('give the role and term at a position, and the spans of a range', () => {
     expect(lanes.of(1)).toEqual([
       { from: 0, to: 1, role: 'follower', term: 0 },
       { from: 1, to: 3, role: 'candidate', term: 1 },

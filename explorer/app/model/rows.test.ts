@@ -8,7 +8,7 @@ const folds = [
 ];
 
 describe('rows', () => {
-  test('a fold takes a row of its own, above the event behind the gap', () => {
+  test('a fold takes its own row, above the event after the gap', () => {
     const rows = new Rows(5, folds);
     expect(rows.count).toBe(7);
     expect([0, 1, 2, 3, 4].map((event) => rows.rowOf(event))).toEqual([0, 1, 3, 5, 6]);
@@ -23,7 +23,7 @@ describe('rows', () => {
     ]);
   });
 
-  test('events that are told together share a row', () => {
+  test('joined events share a row', () => {
     const rows = new Rows(8, [{ before: 5, gapUs: 50_000 }], [2, 3, 6]);
     expect(rows.count).toBe(6);
     expect([0, 1, 2, 3, 4, 5, 6, 7].map((event) => rows.rowOf(event))).toEqual([

@@ -3,7 +3,7 @@ import { sceneOf } from '../diagram/scene.ts';
 import { fakeRun } from '../fake-run.ts';
 import { outlineViolation, rangeStats } from './summary.ts';
 
-/** Event k makes n1 the leader of term 8 (k + 1). Events 0 and 8 conflict; odd ones are in nobody's past. */
+/** Event k elects n1 in term 8 (k + 1). Events 0 and 8 conflict; odd ones are in no past. */
 const { run, lanes, hueOf, landmarks } = sceneOf(
   fakeRun({
     servers: 1,

@@ -130,17 +130,20 @@ interface GoToBoxProps {
   readonly go: (at: number) => void;
 }
 
+function eventLabel(position: number): string {
+  return position === 0 ? START : `#${position - 1}`;
+}
+
 /** Displays the number of the selected event, and goes to the event or time that the user types. */
 function GoToBox({ run, at, place, go }: GoToBoxProps) {
-  const label = (position: number): string => (position === 0 ? START : `#${position - 1}`);
-  const [text, setText] = useState(label(at));
-  useEffect(() => setText(label(at)), [at]);
+  const [text, setText] = useState(eventLabel(at));
+  useEffect(() => setText(eventLabel(at)), [at]);
   const to = parseGoTo(run, text);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     if (to === null) return;
     go(to);
-    setText(label(to));
+    setText(eventLabel(to));
     place.current?.blur();
   };
   return (
@@ -154,7 +157,7 @@ function GoToBox({ run, at, place, go }: GoToBoxProps) {
         value={text}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
         onFocus={({ currentTarget }) => currentTarget.select()}
-        onBlur={() => setText(label(at))}
+        onBlur={() => setText(eventLabel(at))}
       />
     </form>
   );

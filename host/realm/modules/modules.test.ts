@@ -39,7 +39,7 @@ describe.each([
     expect(heard).toEqual(['leaves']);
   });
 
-  test('throw an error that nobody listens for', () => {
+  test('throw an error that has no listener', () => {
     expect(() => new Events().emit('error', new Error('lost'))).toThrow('lost');
     expect(() => new Events().emit('error', 'gone')).toThrow('gone');
   });

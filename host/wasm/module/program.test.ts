@@ -18,7 +18,7 @@ test('a module of a compiler is accepted', () => {
   });
 });
 
-describe('refused by name', () => {
+describe('rejected with a reason', () => {
   test.each([
     [
       'an operating system',

@@ -34,7 +34,7 @@ export function Outcome({ branches, at, open, go, commands }: Props) {
     if (all.length > 1 || problem !== '') scrollTo(0, 0);
   }, [current, problem]);
   const isComparing = origin !== null && mode === 'beside';
-  const title = isComparing ? 'Comparison' : conflict === null ? 'Summary' : 'Counterexample';
+  const expandLabel = isComparing ? 'Comparison' : conflict === null ? 'Summary' : 'Counterexample';
   const goToButton = (
     title: string,
     event: number,
@@ -95,7 +95,7 @@ export function Outcome({ branches, at, open, go, commands }: Props) {
             title="Expand or collapse (y)"
             onClick={commands.outcome}
           >
-            <span aria-hidden="true">{open ? '▾' : '▸'}</span> {title}
+            <span aria-hidden="true">{open ? '▾' : '▸'}</span> {expandLabel}
           </button>
         </div>
       </div>

@@ -1,7 +1,7 @@
 /** The Invariants panel: the result of each enabled invariant, and why others were disabled. */
+import { plural } from '../../../../record/format/format.ts';
 import { describeUnwatched } from '../../../../record/format/rules.ts';
 import type { InvariantData, RunData } from '../../../data/run-data.ts';
-import { countText } from '../../model/text.ts';
 import { EventLink } from '../shared/components.tsx';
 
 export function InvariantsPanel({
@@ -50,7 +50,7 @@ function Invariant({
         <span class="sign">{violated ? '✖' : '✓'}</span>
         <b>{name}</b>
         <span class="muted">{kind}</span>
-        <span class="count">{violated ? 'violated' : `held ${countText(evaluations)} times`}</span>
+        <span class="count">{violated ? 'violated' : `held ${plural(evaluations, 'time')}`}</span>
       </p>
       <p>
         {statement} <span class="muted">[{source}]</span>
