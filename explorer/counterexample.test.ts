@@ -59,6 +59,12 @@ describe('the counterexample of a run', () => {
     const steps = story.filter(({ step }) => step !== '');
     expect(steps).toHaveLength(best.decisions.length);
     for (const { event, node } of steps) expect(recording.events[event]!.node).toBe(node);
+    // References between steps use event numbers, and lead to deliveries.
+    const text = story.map((line) => line.text).join('\n');
+    const arrivals = [...text.matchAll(/\(->#(\d+)\)/g)].map(([, event]) => Number(event));
+    expect(arrivals.length).toBeGreaterThan(0);
+    for (const event of arrivals) expect(recording.events[event]!.name).toBe('deliver');
+    expect(text).not.toMatch(/\(->\d|\(\d+->|step N/);
   });
 
   test('none of a run that is too long to read', () => {

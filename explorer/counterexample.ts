@@ -44,14 +44,26 @@ export function counterexampleLines<S, M extends PeerMessage>(
       event: events[i]!,
       step: `${number}${!areAllNeeded && isNecessary(necessary) ? '*' : ''}${inPast ? '' : '~'}`,
       node,
-      text: what + asides.map((text) => ` (${text})`).join(''),
+      text: numberByEvent(what, events) + asides.map((text) => ` (${text})`).join(''),
       state: formatState(state),
     };
   });
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
-  // The legend of the arrows applies only to the terminal's layout.
-  const summary = summaryOf(story).filter((text) => !text.includes('(->N)'));
-  return [...steps, ...remarks(heal, healingWords(story)), ...remarks(-1, summary)];
+  const healing = healingWords(story).map((text) => text.replace(/^After step \d+ /, 'Then '));
+  const summary = summaryOf(story).map((text) => (text.startsWith('(->N)') ? LEGEND : text));
+  return [...steps, ...remarks(heal, healing), ...remarks(-1, summary)];
+}
+
+const LEGEND = '(->#N) arrives in event #N, (->x) never arrives, (#N->) was sent because of #N.';
+
+/** Converts the step numbers in `(->3,5)` and `(1->)` to event numbers, which the page uses. */
+function numberByEvent(text: string, events: readonly number[]): string {
+  return text.replaceAll(/\(->[\d,]+\)|\(\d+->\)/g, (reference) =>
+    reference.replaceAll(/\d+/g, (step) => {
+      const event = events[Number(step) - 1] ?? -1;
+      return event < 0 ? `step ${step}` : `#${event}`;
+    }),
+  );
 }
 
 function remarks(event: number, texts: readonly string[]): StoryLine[] {

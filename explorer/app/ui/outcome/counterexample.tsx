@@ -163,12 +163,7 @@ export function Steps({ scene: { run, landmarks, pins }, at, go }: StepsProps) {
   return (
     <div class="counterexample">
       <h3>
-        Steps{' '}
-        <span class="muted">
-          {isWhole
-            ? plural(lines.filter(({ step }) => step !== '').length, 'step')
-            : 'key events only'}
-        </span>
+        {isWhole ? plural(lines.filter(({ step }) => step !== '').length, 'step') : 'Key events'}
       </h3>
       <ol ref={list} class="steps" tabIndex={0} aria-label="Steps of the counterexample">
         {lines.map(({ event, step, node, text, state }, i) => (
