@@ -25,6 +25,8 @@ import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { TRACE_FORMAT, type Trace } from '../../record/exports/trace/trace.ts';
 import { compareTrace, scheduleOfTrace } from '../../record/exports/trace/verify.ts';
 import { describeDecision } from '../../record/format/decisions.ts';
+import { sentenceOf } from '../../record/format/events.ts';
+import { formatMicros } from '../../record/format/format.ts';
 import { describeReason } from '../../record/format/reasons.ts';
 import { Recording } from '../../record/recording.ts';
 import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
@@ -32,8 +34,8 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { isTimed, grouped, invocation, label, plural, shellQuote } from '../output/format.ts';
 import { commandLine, fileTarget, ruleOptions, seedTarget } from '../terminal/commands.ts';
-import { grouped, invocation, label, plural, shellQuote } from '../terminal/format.ts';
 import { usageError } from './parse.ts';
 import { choiceOf, withOption, withoutOption } from './rules.ts';
 import { defaultScenario, peersOfSeed, scenarioOfSeed, strategyOption } from './scenario.ts';
@@ -417,6 +419,13 @@ export function requireViolation(
     found: 'a run without a violation',
     expected: 'a failing run',
   });
+}
+
+/** An event and its outcome on one line. The time is omitted where the run has no clock. */
+export function describeRunEvent(recording: Recording, number: number): string {
+  const sentence = sentenceOf(recording, number);
+  const { timeUs } = recording.events[number]!;
+  return isTimed(number + 1, timeUs) ? sentence : sentence.replace(` ${formatMicros(timeUs)}`, '');
 }
 
 /** A target and its options, as DAP and MCP clients send them. */

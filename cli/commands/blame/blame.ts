@@ -4,11 +4,10 @@ import { wilson } from '../../../campaign/kinds/hunt/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { withLocalRules } from '../../../record/cause/conflict.ts';
-import { sentenceOf } from '../../../record/format/events.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { blame, type BlameOptions, type Blame } from '../../../search/blame/blame.ts';
 import { filled } from '../../options/filled.ts';
-import { openRun } from '../../options/open-run.ts';
+import { describeRunEvent, openRun } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
@@ -119,7 +118,7 @@ function describeJump(recording: Recording, { futures, jump }: Blame): string[] 
   const isClear = wilson(before, futures).high < wilson(after, futures).low;
   const doubt = isClear ? '' : '; that may be noise, so try more --futures';
   return [
-    `${label('Blame')}${sentenceOf(recording, event)}`,
+    `${label('Blame')}${describeRunEvent(recording, event)}`,
     `${label('Rise')}from ${percent(before / futures)} % to ${percent(after / futures)} %${doubt}`,
   ];
 }

@@ -9,7 +9,7 @@ test.each([
   [
     [FILE, fileOfBug('forgotten-vote')],
     4,
-    /after 4 events in common:\n +Only in B +#4 .* n2 election timer/,
+    /after 4 events in common:\n +Only in B +#4 n2 election timer/,
   ],
   [[FILE, '2', '--scenario', 'canary'], 4, /B: 2: 187 events, violates Vote Once/],
   [[FILE], 2, /either a second run or --against FILE/],

@@ -4,11 +4,10 @@ import { printable } from '../../../lib/errors.ts';
 import { exportNamed } from '../../../project/config/load-peer.ts';
 import { loadComparisonPeer } from '../../../project/config/under-test.ts';
 import { align, differencesOf, type Alignment, type Row } from '../../../record/compare/align.ts';
-import { sentenceOf } from '../../../record/format/events.ts';
 import { Recording } from '../../../record/recording.ts';
 import { textOf } from '../../../sim/node/values.ts';
 import { filled } from '../../options/filled.ts';
-import { openRun } from '../../options/open-run.ts';
+import { describeRunEvent, openRun } from '../../options/open-run.ts';
 import { usageError } from '../../options/parse.ts';
 import { isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
@@ -120,15 +119,15 @@ function diffLines(
 const formatValue = (value: unknown): string => (value === undefined ? 'nothing' : textOf(value));
 
 function differenceLines([left, right]: Pair<Recording>, { a, b }: Row): string[] {
-  if (b < 0) return [`${label('Only in A')}${sentenceOf(left, a)}`];
-  if (a < 0) return [`${label('Only in B')}${sentenceOf(right, b)}`];
+  if (b < 0) return [`${label('Only in A')}${describeRunEvent(left, a)}`];
+  if (a < 0) return [`${label('Only in B')}${describeRunEvent(right, b)}`];
   const fields = differencesOf(left, a, right, b).map(
     ({ path, before, after }) => `${path}: ${formatValue(before)} | ${formatValue(after)}`,
   );
   if (fields.length === 0) fields.push('the same outcome, but after another event at this server');
   return [
-    `${label('A')}${sentenceOf(left, a)}`,
-    `${label('B')}${sentenceOf(right, b)}`,
+    `${label('A')}${describeRunEvent(left, a)}`,
+    `${label('B')}${describeRunEvent(right, b)}`,
     ...fields.map((field, i) => `${label(i === 0 ? 'Differs' : '')}${field}`),
   ];
 }

@@ -164,7 +164,7 @@ describe('--break-on', () => {
     const args = ['3', '--scenario', 'calm', '--peers', '3'];
     const expected = await traced(
       args,
-      / election timer runs out | RequestVote(Reply)? t\S+ [^|]*\|/,
+      / election timer fires | RequestVote(Reply)? t\S+ [^|]*\|/,
     );
     expect(expected.length).toBeGreaterThan(3);
     const predicate = 'timer election || RequestVote || RequestVoteReply';
@@ -172,8 +172,8 @@ describe('--break-on', () => {
     expect((await started[0]!.ended).code).toBe(0);
   });
 
-  test('goes with the others: all that are given hold', async () => {
-    const elections = await traced(CANARY, /election timer runs out/);
+  test('combines with the other options', async () => {
+    const elections = await traced(CANARY, /election timer fires/);
     const expected = [...new Set([...elections, 100, 186])].sort((a, b) => a - b);
     expect(expected.length).toBeGreaterThan(3);
     const flags = ['--inspect-at', '100', '--break-at-violation', '--break-on', 'timer election'];
@@ -193,7 +193,7 @@ describe('--break-on', () => {
     expect(await tool.evaluate(crash, 'event.kind')).toBe('a server crashes');
     expect(await tool.evaluate(crash, 'before')).toMatchObject({ server, up: true });
     let frames = await tool.resume();
-    while ((await tool.evaluate(frames!, 'event.kind')) !== 'a server starts again') {
+    while ((await tool.evaluate(frames!, 'event.kind')) !== 'a server restarts') {
       frames = await tool.resume();
     }
     expect(tool.placeOf(frames!)).toMatchObject({ functionName: 'beforeInit' });

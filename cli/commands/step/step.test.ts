@@ -44,7 +44,7 @@ describe('moving', () => {
     expect(answer(await stepped(['u deliver RequestVote at n5'])).at(-1)).toMatch(/^=> +#16 /);
     expect(answer(await stepped(['g end', 'ru crash'])).at(-1)).toContain('CRASHES');
     expect(answer(await stepped(['r'])).at(-1)).toContain('becomes candidate in t1');
-    expect(answer(await stepped(['rx m2'])).at(-1)).toMatch(/^nothing|^m2 does not arrive ahead$/);
+    expect(answer(await stepped(['rx m2'])).at(-1)).toMatch(/^nothing|^m2 does not arrive later$/);
     expect(answer(await stepped(['rx m3', 'tx m3'])).at(-1)).toMatch(/^=> +#15 /);
   });
 
@@ -60,7 +60,11 @@ describe('moving', () => {
       expect.any(String),
       next,
     ]);
-    expect(answer(await stepped(['g end', 'cause']))).toEqual([...card, '   back to 1491', next]);
+    expect(answer(await stepped(['g end', 'cause']))).toEqual([
+      ...card,
+      '   back to before #1491',
+      next,
+    ]);
   });
 
   test('to the violation, which is told', async () => {
@@ -104,12 +108,12 @@ describe('looking', () => {
   ciTest('servers, logs, messages, pasts', async () => {
     expect(answer(await stepped(['g 400', 's']))).toHaveLength(5);
     const logs = answer(await stepped(['g 108', 'log 4'])).join('\n');
-    expect(logs).toMatch(/n4 \/1 +1 +1 +1 +\(1\) +commit 4/);
+    expect(logs).toMatch(/n4 L1 +1 +1 +1 +\(1\) +commit 4/);
     expect(logs).toContain('believes n1 holds up to 4, next 5');
     expect(answer(await stepped(['g 400', 'p n4.log'])).join('\n')).toMatch(/ 5 {2}t1 c1\.2/);
     expect(answer(await stepped(['p n4.timers']))[0]).toMatch(/^n4\.timers\.election: \d+$/);
     expect(answer(await stepped(['m m3']))).toEqual(
-      expect.arrayContaining(['  delivered', '  left in #15', '  arrives in #16', '  term: 1']),
+      expect.arrayContaining(['  delivered', '  sent in #15', '  arrives in #16', '  term: 1']),
     );
     expect(answer(await stepped(['past 30']))[0]).toMatch(/ could have led to #30$/);
     expect(answer(await stepped(['future 30']))[0]).toMatch(/ could come from #30$/);
@@ -126,16 +130,14 @@ describe('looking', () => {
     );
   });
 
-  ciTest('rules that do not watch are named', async () => {
+  ciTest('disabled invariants are named', async () => {
     const canary = ['canary', 1, 3] as const;
-    expect(answer(await stepThrough(canary, ['i'])).join('\n')).not.toContain('unwatched');
+    expect(answer(await stepThrough(canary, ['i'])).join('\n')).not.toContain('Disabled');
     const rules = { without: ['Vote Once'] };
-    expect(answer(await stepThrough(canary, ['i'], {}, rules)).at(-1)).toBe(
-      'unwatched: Vote Once (left out)',
-    );
+    expect(answer(await stepThrough(canary, ['i'], {}, rules)).at(-1)).toBe('Disabled  Vote Once');
   });
 
-  test('what is watched is told after each move', async () => {
+  test('what is watched is printed after each move', async () => {
     expect(answer(await stepped(['w n5.term', 'g 17']))).toContain('   n5.term: 1');
     expect(answer(await stepped(['w n5.term', 'w n5.term']))).toEqual(['nothing is watched']);
   });
@@ -145,7 +147,7 @@ describe('looking', () => {
       '  why n2.FIELD                     the event that last changed the field, and',
       '                                   the messages that led to it',
     ]);
-    expect(await mistakes(['help wy'])).toContain('expected a command; help lists them');
+    expect(await mistakes(['help wy'])).toContain("Unknown command 'wy'");
   });
 
   test('everything fits into 80 columns, with no word broken', async () => {
@@ -189,17 +191,19 @@ describe('what if', () => {
   test('a message that is dropped, and the way back', async () => {
     const lines = await stepped(['g 16', 'drop m3', 'br', 'br 0']);
     expect(lines).toContain('branch 1: m3 is dropped (before #16 of branch 0)');
-    expect(lines.some((line) => line.startsWith('=> 1  of 0 at 16: m3 is dropped'))).toBe(true);
+    expect(
+      lines.some((line) => line.startsWith('=> 1  m3 is dropped (before #16 of branch 0)')),
+    ).toBe(true);
     expect(answer(lines).at(-1)).toMatch(/^=> +#1[0-9] /);
   });
 
   test('a pending event that is chosen comes next', async () => {
     const all = answer(await stepped(['g 14', 'ls']));
-    expect(all[0]).toContain("0  n2's election timer runs out  (in #14, due at 328983 us)");
-    const place = all.findIndex((line) => line.includes("n1's election timer runs out"));
+    expect(all[0]).toContain("0  #14    n2's election timer fires (due at 328983 us)");
+    const place = all.findIndex((line) => line.includes("n1's election timer fires"));
     const lines = await stepped(['g 14', `pick ${place}`, 'b']);
-    expect(lines).toContain("branch 1: at 14 of 0, n1's election timer runs out");
-    expect(lines.at(-1)).toContain('n1        election timer runs out: becomes candidate in t1');
+    expect(lines).toContain("branch 1: n1's election timer fires (before #14 of branch 0)");
+    expect(lines.at(-1)).toContain('n1        election timer fires: becomes candidate in t1');
   });
 
   test('what happens next is listed first, also in a branch where a message has arrived twice', async () => {
@@ -207,7 +211,7 @@ describe('what if', () => {
     const all = answer(lines);
     const here = Number(/^branch 1 before #(\d+)/.exec(lines[lines.length - all.length - 1]!)![1]);
     expect(all[0]).toBe(
-      `    0  m12 AppendEntriesReply t1 match 1 from n5 reaches n2 once more  (in #${here})`,
+      `=>  0  #${here}    n2 receives m12 AppendEntriesReply t1 match 1 from n5 again`,
     );
     expect(all.some((line) => line.includes('a client proposes c2.1 to n2'))).toBe(true);
   });
@@ -271,7 +275,7 @@ describe('mistakes', () => {
     expect(await mistakes([command])).toContain(`E_USAGE: ${message}`);
   });
 
-  test('one does not keep a script from going on', async () => {
+  test('one does not keep a script from continuing', async () => {
     const { lines, code } = await stepSession(['calm', 1, 3], ['n', 'bogus', 'n', 'drop', 's']);
     expect(lines.filter((line) => line.startsWith('raft-sim: '))).toHaveLength(2);
     expect(answer(lines)).toHaveLength(3);

@@ -6,7 +6,7 @@ import { DebugSession, Event, Response } from '@vscode/debugadapter';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { refuse } from '../../../debugger/stepper/command.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
-import { sentenceOf } from '../../../record/format/events.ts';
+import { describeRunEvent } from '../../options/open-run.ts';
 import { endOfInput, errorText, keepStdoutClean } from '../../terminal/protocol.ts';
 import { NO_CODE } from '../code/trace.ts';
 import {
@@ -246,6 +246,6 @@ function exceptionAt({ session }: Debuggee): { exceptionId: string; description:
   if (words !== undefined) return { exceptionId: violation!.property, description: words };
   return {
     exceptionId: eventTitle(recording, position),
-    description: next === null ? '' : sentenceOf(recording, position),
+    description: next === null ? '' : describeRunEvent(recording, position),
   };
 }

@@ -4,7 +4,7 @@ import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import type { Direction } from '../../../debugger/session.ts';
 import { refuse } from '../../../debugger/stepper/command.ts';
 import { printable } from '../../../lib/errors.ts';
-import { sentenceOf } from '../../../record/format/events.ts';
+import { describeRunEvent } from '../../options/open-run.ts';
 import { nowMs } from '../../terminal/clock.ts';
 import { errorText } from '../../terminal/protocol.ts';
 import { type Breakpoint, Breakpoints } from './breakpoints.ts';
@@ -82,7 +82,7 @@ export class Controller {
     move(debuggee);
     this.running = null;
     if (reason === 'step' && session.recording === recording && session.position > from) {
-      this.print([sentenceOf(recording, from)], { source, line: from + firstLine });
+      this.print([describeRunEvent(recording, from)], { source, line: from + firstLine });
     }
     this.client.afterwards(() => this.stopped({ reason, threadId }, session.position < from));
   }

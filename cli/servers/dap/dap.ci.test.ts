@@ -115,7 +115,7 @@ test('frames below the top show the past', async () => {
     Servers: 'n5',
     Messages: 'n1 -> n4 (arrives in #184)',
     Timers: 'n4 election',
-    Pending: 'from n1 reaches n4',
+    Pending: 'n4 receives m95 RequestVote t3 last 4/1 from n1',
     Invariants: 'breaks in #186',
   })) {
     expect(JSON.stringify(await editor.values(await editor.scope(name, 2)))).toContain(holds);
@@ -264,7 +264,7 @@ export const mine = createRaftPeer({
   await set('mine.ts', { line: 5, condition: 'crash' } as { line: number });
   await set('vote.ts', { line: 3, logMessage: '{votedFor} then {candidate}' } as { line: number });
   expect(await at('reverseContinue')).toBe(0);
-  expect(transcript()).toContain('"0 then 4\\n"');
+  expect(transcript()).toContain('"0 then 5\\n"');
 });
 
 test('steps into a hosted class, and stops at a breakpoint in it', async () => {

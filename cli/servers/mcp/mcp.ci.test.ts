@@ -81,11 +81,11 @@ test.each([
   ['goto', { to: 'violation' }, /=> +#10 /],
   ['events', { around: 1 }, /#3 .*\n=> +#4 [^\n]*$/],
   ['find', { predicate: 'elected' }, /^matches: 2\n#8 .*\n#10 /],
-  ['servers', {}, /n2 \?1 +candidate t1 vote n2/],
+  ['servers', {}, /n2 C1 +candidate t1 vote n2/],
   ['print', { name: 'm0' }, /arrives in #4/],
   ['why', { field: 'n2.votedFor' }, /0 -> 2 in #2 /],
   ['code', { function: 'onRequestVote' }, /granted = true\n.*voter\.ts:\d+ if \(granted\)/],
-  ['pending', {}, /^ +0 +m0 RequestVote/],
+  ['pending', {}, /^=> +0 +#4 +n2 receives m0 RequestVote/],
   ['what_if', { command: 'drop m0' }, /verdict pass: no violation of Election Safety/],
   ['blame', {}, /Blame +#2 /],
 ])('%s', async (tool, args, says) => {

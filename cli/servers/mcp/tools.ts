@@ -5,9 +5,8 @@ import { z } from 'zod';
 import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { Session } from '../../../debugger/session.ts';
 import { BRANCHING } from '../../../debugger/stepper/branching.ts';
-import { commandNamed, refuse } from '../../../debugger/stepper/command.ts';
+import { refuse } from '../../../debugger/stepper/command.ts';
 import { conflictOf, withLocalRules } from '../../../record/cause/conflict.ts';
-import { sentenceOf } from '../../../record/format/events.ts';
 import {
   parsePredicate,
   PREDICATE_HELP,
@@ -18,7 +17,7 @@ import { blame } from '../../../search/blame/blame.ts';
 import { partText } from '../../../sim/node/values.ts';
 import { blameLines } from '../../commands/blame/blame.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
-import { NamedRun, openNamedRun } from '../../options/open-run.ts';
+import { describeRunEvent, NamedRun, openNamedRun } from '../../options/open-run.ts';
 import type { Place } from '../code/scripts.ts';
 import { listCalls, findHandler, NO_CODE, traceCode } from '../code/trace.ts';
 
@@ -91,7 +90,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       if (found.length === 0) requirePlaces(predicate, 'find');
       return [
         `matches: ${found.length}`,
-        ...found.slice(0, MATCHES_SHOWN).map(({ number }) => sentenceOf(recording, number)),
+        ...found.slice(0, MATCHES_SHOWN).map(({ number }) => describeRunEvent(recording, number)),
       ];
     },
   ),
@@ -123,17 +122,24 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
         refuse('code', String(event), `an event below ${recording.length}`);
       const lines =
         name === undefined ? callLines(recording, event) : functionLines(recording, event, name);
-      return [sentenceOf(recording, event), ...lines];
+      return [describeRunEvent(recording, event), ...lines];
     },
   ),
   pending: tool('Lists everything that could happen next, numbered for what_if.', {}, (stepper) =>
-    stepper.answer('ls'),
+    stepper.answer('ls all'),
   ),
   what_if: tool(
     `Branches off at the position, continues, and reports whether the violation still occurs. The other tools then look at the branch.\n${WHAT_IFS.map(({ names, usage, help }) => `${names[0]} ${usage}: ${help}`).join('\n')}`,
     { command: z.string().describe('drop m77; crash n2; br 0') },
     (stepper, { command }) => {
-      commandNamed(WHAT_IFS, command.trim().split(/\s/)[0]!);
+      const name = command.trim().split(/\s/)[0]!;
+      if (!WHAT_IFS.some(({ names }) => names.includes(name))) {
+        refuse(
+          'what_if',
+          `'${name}'`,
+          `one of ${WHAT_IFS.map(({ names }) => names[0]).join(', ')}`,
+        );
+      }
       return stepper.answer(command);
     },
   ),
