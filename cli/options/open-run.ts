@@ -287,19 +287,17 @@ export function isFromOtherEngine({ header: { engine } }: Trace): boolean {
 /** A trace has no digest of the peer's code, so only another engine excuses a difference. */
 function checkTrace(resolved: ResolvedRun & { kind: 'trace' }, given?: Recording): FileStatus {
   const { trace, source, options } = resolved;
-  const status = (line: string, isStale: boolean): FileStatus => {
-    return { rows: labelled('File', [line]), isStale, divergence: null };
-  };
   const stored = trace.header.schedule;
-  if (applyRuleFlags(stored, options) !== stored) return status(OTHER_RULES, true);
+  if (applyRuleFlags(stored, options) !== stored) return oneLineStatus(OTHER_RULES, true);
   const { scenario, schedule } = toRunnable(resolved);
   const difference = compareTrace(trace, given ?? new Recording(scenario.peer, schedule));
-  if (difference === null) return status('reproduced: the same events as in the trace', false);
+  if (difference === null)
+    return oneLineStatus('reproduced: the same events as in the trace', false);
   const { event, recorded, found } = difference;
   if (isFromOtherEngine(trace)) {
     const version = printable(trace.header.engine.version);
     const line = `NOT reproduced: the trace is from version ${version}, and this run differs from #${event} on`;
-    return status(line, true);
+    return oneLineStatus(line, true);
   }
   return diverged(
     new RaftSimError('E_DIVERGED', {
@@ -311,6 +309,10 @@ function checkTrace(resolved: ResolvedRun & { kind: 'trace' }, given?: Recording
       hint: 'The peer or the simulator has changed since, or the trace was edited.',
     }),
   );
+}
+
+function oneLineStatus(line: string, isStale: boolean): FileStatus {
+  return { rows: labelled('File', [line]), isStale, divergence: null };
 }
 
 function diverged(divergence: RaftSimError): FileStatus {

@@ -52,10 +52,12 @@ export async function resolveExport(wanted: Export): Promise<Export> {
   });
 }
 
+function hasMethods(holder: unknown, ...names: string[]): boolean {
+  return names.every((name) => typeof Reflect.get(Object(holder), name) === 'function');
+}
+
 /** Recognises pure peers and lab classes. A lab factory looks like any other function. */
 function looksLikePeer(value: unknown): boolean {
-  const hasMethods = (holder: unknown, ...names: string[]): boolean =>
-    names.every((name) => typeof Reflect.get(Object(holder), name) === 'function');
   return typeof value === 'function'
     ? hasMethods(value.prototype, 'start', 'getState')
     : hasMethods(value, 'init', 'step');

@@ -23,7 +23,6 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
 import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/system-error.ts';
-import { unreadable } from '../files/read-text.ts';
 import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
 
 /** A transpiled module. It is plain data, so workers can receive it. */
@@ -73,13 +72,15 @@ export async function translate(path: string): Promise<UserModule> {
 
 function checkFile(path: string): void {
   let found = 'a directory or device';
+  let problem = `it is ${found}`;
   try {
     if (statSync(path).isFile()) return;
   } catch (error) {
-    found = describeSystemError(error);
+    found = problem = describeSystemError(error);
   }
   const expected = 'a JavaScript or TypeScript module that exports a peer';
-  throw unreadable(path, found, expected);
+  const message = `${path}: cannot read ${expected}: ${problem}`;
+  throw new RaftSimError('E_FILE', { source: path, found, expected, message });
 }
 
 let folder: string | null = null;

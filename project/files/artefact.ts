@@ -129,7 +129,7 @@ function replaceFile(path: string, text: string, mode = 0o644): void {
 }
 
 /** Files that this process has written. */
-const written = new Set<string>();
+const writtenPaths = new Set<string>();
 
 /**
  * Removes the temporary files that killed processes left for `path`. This is skipped once this
@@ -137,8 +137,8 @@ const written = new Set<string>();
  * 100,000 shards takes longer than the write.
  */
 function discardAbandoned(path: string): void {
-  if (written.has(path) && existsSync(path)) return;
-  written.add(path);
+  if (writtenPaths.has(path) && existsSync(path)) return;
+  writtenPaths.add(path);
   const start = `.${basename(path)}.`;
   for (const name of readdirSync(dirname(path))) {
     const pid = name.startsWith(start)

@@ -75,7 +75,7 @@ function bisect(terminal: Terminal, path: string): ExitCode {
   return CODES[commit];
 }
 
-/** The invariant whose violation the file recorded. Throws RaftSimError if the file is unusable. */
+/** The invariant whose violation the file recorded. Throws RaftSimError if it is unusable. */
 function readViolatedInvariant(path: string): string {
   const { expect, schedule } = readForAnyPeer(path).file;
   if (expect?.property == null) {

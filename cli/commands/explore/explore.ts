@@ -8,7 +8,7 @@ import { MOST_EVENTS, runPage } from '../../../explorer/run-page.ts';
 import { printable } from '../../../lib/errors.ts';
 import { requireWritableDirectory, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { formatMicros } from '../../../record/format/format.ts';
-import { Recording } from '../../../record/recording.ts';
+import type { Recording } from '../../../record/recording.ts';
 import { filled } from '../../options/filled.ts';
 import {
   recordResolved,

@@ -162,10 +162,7 @@ nightlyTest(
 describe('--break-on', () => {
   test('stops before each event that matches, and in a run that passes ends with 0', async () => {
     const args = ['3', '--scenario', 'calm', '--peers', '3'];
-    const expected = await traced(
-      args,
-      / election timer fires | RequestVote(Reply)? t\S+ [^|]*\|/,
-    );
+    const expected = await traced(args, / election timer fires | RequestVote(Reply)? t\S+ [^|]*\|/);
     expect(expected.length).toBeGreaterThan(3);
     const predicate = 'timer election || RequestVote || RequestVoteReply';
     expect(await stopsOf([...args, '--break-on', predicate])).toEqual(expected);
