@@ -242,10 +242,6 @@ function formatSummary(result: Findings, scenario: Scenario, options: ScenarioOp
   const { verdict, runs, passed, violations, limits, failures, notChecked } = result;
   const servers = scenario.size ?? options.servers ?? DEFAULT_SERVERS;
   const title = { pass: 'PASS', violation: 'FAIL', limit: 'INCONCLUSIVE' }[verdict];
-  const row = (label: string, text: string): string[] =>
-    wrapBelow(`  ${label.padEnd(12)}${printable(text)}`, 14, COLUMNS);
-  const rowIf = (count: number, label: string, text: string): string[] =>
-    count > 0 ? row(label, text) : [];
   const skipped = (label: string, status: CheckResult['status']): string[] => {
     const names = notChecked.filter((each) => each.status === status).map(({ name }) => name);
     return rowIf(names.length, label, names.join(', '));
@@ -265,4 +261,12 @@ function formatSummary(result: Findings, scenario: Scenario, options: ScenarioOp
         : [`Seed ${seed}, shrunk:`, shrunk.text]),
     ]),
   ].join('\n');
+}
+
+function row(label: string, text: string): string[] {
+  return wrapBelow(`  ${label.padEnd(12)}${printable(text)}`, 14, COLUMNS);
+}
+
+function rowIf(count: number, label: string, text: string): string[] {
+  return count > 0 ? row(label, text) : [];
 }

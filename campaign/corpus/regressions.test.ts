@@ -83,7 +83,7 @@ describe('in a test', () => {
     expect(replayRegression(new URL(`file://${path}`), raft).outcome).toBe('pass');
   });
 
-  test('decisions that no longer apply are passed over', () => {
+  test('decisions that no longer apply are skipped', () => {
     const path = join(directory, 'x.json');
     writeFileSync(path, text.replace('"timer":"election"', '"timer":"gone"'));
     const { outcome, inapplicable } = replayRegression(path, raft);

@@ -10,14 +10,15 @@ import { printScheduleFile, type ScheduleFile } from '../../sim/schedule/file/sc
 import { signatureOf } from '../../sim/check/signature.ts';
 import { exportUnderTest } from '../../project/config/under-test.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
-import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { regressionTest, testFileName } from './test-file.ts';
 import { compare, replay } from '../failures/replay.ts';
 
 export interface SaveRequest {
-  /** The schedule file. */
+  /** The path from which `file` was read, for error messages. */
   readonly source: string;
+  readonly file: ScheduleFile;
+  readonly scenario: Scenario;
   /** Lower-case letters, digits and dashes. */
   readonly name: string;
   readonly directory: string;
@@ -37,10 +38,10 @@ export interface SavedRegression {
 
 /**
  * Throws RaftSimError: E_USAGE if the name is taken or the run has no violation, E_DIVERGED if a
- * generated schedule now gives another run, E_WRITE, and the errors of `readSchedule`.
+ * generated schedule now gives another run, and E_WRITE.
  */
-export function saveRegression({ source, name, directory, force }: SaveRequest): SavedRegression {
-  const { file, scenario } = readSchedule(source);
+export function saveRegression(request: SaveRequest): SavedRegression {
+  const { source, file, scenario, name, directory, force } = request;
   const scheduleName = `${name}.json`;
   const tested = scenario.planted ? null : exportUnderTest();
   const testName = testFileName(name, directory, tested);
@@ -84,6 +85,7 @@ function nameTaken(path: string): RaftSimError {
     source: path,
     found: 'a file of that name',
     expected: 'none yet',
+    message: `${path} already exists`,
     hint: 'Choose another name with --as, or replace it with --force.',
   });
 }

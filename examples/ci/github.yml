@@ -21,6 +21,7 @@ jobs:
         with:
           name: results-${{ matrix.part }}
           path: results
+          include-hidden-files: true
 
   report:
     needs: fuzz

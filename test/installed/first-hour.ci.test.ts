@@ -48,10 +48,8 @@ test('every entry of the package loads without fast-check, except that for prope
 });
 
 test('a failure that is saved has a test, which fails until the bug is fixed', () => {
-  const [file] = readdirSync(join(folder, 'failures')).filter((name) =>
-    name.endsWith('.shrunk.json'),
-  );
-  const printed = user.succeed(`npx --no raft-sim save failures/${file} --as two-votes`);
+  const [file] = readdirSync(join(folder, 'failures/.shrunk'));
+  const printed = user.succeed(`npx --no raft-sim save failures/.shrunk/${file} --as two-votes`);
   const saved = /^ {2}Run +(.+)$/m.exec(printed)![1]!;
   expect(user.run('npm test').stdout).toContain('violation of Vote Once');
   expect(user.run(saved).stdout).toContain('violation of Vote Once');

@@ -134,7 +134,7 @@ describe('a scripted cluster', () => {
     );
   });
 
-  test('breaks connections, and tells whoever wants to know', () => {
+  test('breaks connections, and notifies peers that handle it', () => {
     const cluster = new Cluster(logStreaming, { servers: 2, transport: 'connections' });
     cluster.timeout(1, 'start');
     cluster.persist(1);
@@ -160,7 +160,7 @@ describe('a scripted cluster', () => {
     expect(() => cluster.view(4)).toThrow('server 4: expected 1 to 3');
   });
 
-  test('throws where a property breaks, with the story, and gives the run away as a schedule', () => {
+  test('throws a violation with its counterexample, and returns the run as a schedule', () => {
     const forgetful: RaftLike = {
       ...raft,
       step: (config, state, input) => raft.step(config, { ...state, votedFor: 0 }, input),

@@ -3,9 +3,9 @@ import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeValue, didYouMean, RaftSimError, printable } from '../../lib/errors.ts';
 import { contractCases } from '../cluster/index.ts';
-import { FactCluster } from './fact-cluster.ts';
+import { FactCluster } from './facts/fact-cluster.ts';
 import { FACTS } from './facts/index.ts';
-import { whatIsMissing, type Feature } from './features.ts';
+import { whatIsMissing, type Feature } from './facts/features.ts';
 import { play, SCENARIOS } from './scenarios.ts';
 
 /**

@@ -139,7 +139,7 @@ ciTest('a module in WebAssembly conforms, but for what it has not', async () => 
   for (const { check } of facts) expect(check).not.toThrow();
 });
 
-nightlyTest('a protocol with a fixed leader is found out by what it cannot survive', () => {
+nightlyTest('a protocol with a fixed leader fails the cases that need a new leader', () => {
   const failures = checkConformance(logShipping).filter(({ outcome }) => outcome === 'fails');
   expect(failures).toEqual([
     {

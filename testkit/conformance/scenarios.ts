@@ -6,8 +6,8 @@ import type { OptionValues, Peer, PeerId } from '../../contract/index.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault, Link } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { handles, Nonconformity } from './fact-cluster.ts';
-import type { Feature } from './features.ts';
+import { handles, Nonconformity } from './facts/fact-cluster.ts';
+import type { Feature } from './facts/features.ts';
 import { runForTest, throwIfFailed } from '../property/failure.ts';
 
 export interface Scenario {

@@ -38,7 +38,7 @@ function messageOf(run: () => void): string {
 }
 
 describe('a failure', () => {
-  test('is reported with the story of the simplest schedule that fails', () => {
+  test('is reported with the counterexample of the simplest schedule that fails', () => {
     expect(FAILED.numShrinks).toBeGreaterThan(0);
     const error = FAILED.errorInstance as SafetyViolation;
     expect(error.schedule).toEqual(SHRUNK);
@@ -75,7 +75,7 @@ describe('recorded schedules as examples', () => {
   recordSchedule(join(directory, '2-votes.json'), doubleVote, SHRUNK);
   const examples = schedulesFrom(directory).map((schedule): [Schedule] => [schedule]);
 
-  test('run before anything is drawn', () => {
+  test('run before anything is generated', () => {
     const { asked, property } = votes();
     const result = fc.check(property, { examples, seed: 1 });
     expect(asked.slice(0, 2)).toEqual([emptySchedule(), SHRUNK]);
@@ -95,7 +95,7 @@ describe('recorded schedules as examples', () => {
     expect(asked).toEqual(first.counterexample);
   });
 
-  test('replay what was drawn behind them', () => {
+  test('replay what was generated after them', () => {
     const [calm] = examples;
     const first = fc.check(votes().property, { examples: [calm!], seed: 3, numRuns: 1_000 });
     const { asked, property } = votes();

@@ -22,7 +22,7 @@ test('a run that passes is safe', () => {
   );
 });
 
-test('one that breaks a property is not, and tells how it came about', () => {
+test('a run with a violation fails with its counterexample', () => {
   const result = simulate(doubleVote, VOTES_TWICE);
   expect(result).not.toBeSafe();
   expect(() => expect(result).toBeSafe()).toThrow(
@@ -30,13 +30,13 @@ test('one that breaks a property is not, and tells how it came about', () => {
   );
 });
 
-test('one that was cut short is neither', () => {
+test('a run that reached a limit fails with and without not', () => {
   const result = simulate(raft, CUT_SHORT);
   expect(() => expect(result).toBeSafe()).toThrow(/^Nothing proven: /);
   expect(() => expect(result).not.toBeSafe()).toThrow(/^Nothing proven: /);
 });
 
-test('what is no result is refused', () => {
+test('rejects a value that is not a result', () => {
   expect(() => expect(CALM).toBeSafe()).toThrow(
     'toBeSafe: got an object, expected the result of simulate(peer, schedule)',
   );

@@ -31,7 +31,7 @@ test('a directory gives its files in order of their names', () => {
   expect(schedulesFrom(directory).map(({ scenario }) => scenario)).toEqual(['a.json', 'b.json']);
 });
 
-test('what is recorded says what came of it', () => {
+test('a recorded file includes the outcome', () => {
   const path = join(directory, 'new', 'mine.json');
   recordSchedule(path, logShipping, SCHEDULE);
   const file = parseScheduleFile(readFileSync(path, 'utf8'), path);
@@ -39,7 +39,7 @@ test('what is recorded says what came of it', () => {
   expect(file.expect?.hash).toBe(runSchedule(logShipping, SCHEDULE).hash);
 });
 
-test('what is wrong is said by code and place', () => {
+test('errors have a code and a path', () => {
   const code = (source: string | string[]): unknown => {
     try {
       return schedulesFrom(source);

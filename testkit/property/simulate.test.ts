@@ -78,7 +78,7 @@ describe('simulate', () => {
     expect(strict.story()[0]).toMatch(/^all \d+ events; /);
   });
 
-  test('checks the properties that it is told to', () => {
+  test('checks the properties that are passed to it', () => {
     const { evaluations } = simulate(raft, CALM, { invariants: endToEndInvariants });
     expect(Object.keys(evaluations)).toHaveLength(endToEndInvariants.length);
   });
@@ -133,7 +133,7 @@ describe('expectSafe', () => {
     expect('cause' in plain).toBe(false);
   });
 
-  test('tells less of a result that has no story', () => {
+  test('prints no counterexample for a bare result', () => {
     const error = caught(() => expectSafe(runSchedule(doubleVote, TWO_CANDIDATES)));
     expect(error).toMatchObject({ schedule: null, property: 'Vote Once' });
     expect(error.message).not.toMatch(/Shrunk|Saved/);
@@ -148,7 +148,7 @@ describe('expectSafe', () => {
     expect(error.message).toContain('\nall 20 events');
   });
 
-  test('refuses what is no result', () => {
+  test('rejects a value that is not a result', () => {
     expect(() => expectSafe(null as never)).toThrow(TypeError);
     expect(() => expectSafe(raft as never)).toThrow(
       'expectSafe: got an object, expected the result of simulate(peer, schedule)',
@@ -172,7 +172,7 @@ describe('the file of a failure', () => {
   }
 
   test('holds the shrunk run, and the message says how to name the peer', () => {
-    const [{ message }, path] = save({ ...doubleVote } as Peer, TWO_CANDIDATES);
+    const [{ message }, path] = save({ ...doubleVote }, TWO_CANDIDATES);
     expect(schedulesFrom(path)[0]!.decisions).toHaveLength(3);
     expect(message).toMatch(/ step \S+\.json\nAdd --peer FILE#EXPORT/);
   });
@@ -212,14 +212,14 @@ describe('the file of a failure', () => {
 describe('a protocol with messages of its own', () => {
   const calmish = schedules({ durationUs: { max: 3_000_000 }, clients: { min: 1, max: 3 } });
 
-  ciTest('is safe under all that is drawn', () => {
+  ciTest('is safe under generated schedules', () => {
     fc.assert(
       fc.property(calmish, (schedule) => expectSafe(simulate(logShipping, schedule))),
       { numRuns: 40 },
     );
   });
 
-  ciTest('is told in its own words when it is not', () => {
+  ciTest('has its own timer names in a counterexample', () => {
     const hasty: typeof logShipping = {
       ...logShipping,
       step(config, state, input) {

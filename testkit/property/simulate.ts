@@ -53,7 +53,7 @@ export function simulate<S, M extends PeerMessage>(
     const shared = fileNames.get(givenSchedule);
     const name = shared?.get(peer) ?? `property-${hash.slice(0, 8)}.json`;
     shared?.set(peer, name);
-    return saveFailure(peer as Peer, failing, violation, join(failures, name), peerModule);
+    return saveFailure(peer, failing, violation, join(failures, name), peerModule);
   };
   return runForTest(peer, schedule, options, save);
 }

@@ -48,7 +48,7 @@ function write(name: string, file: ScheduleFile): string {
   return path;
 }
 
-/** A drawn run with its outcome, as `fuzz` writes it. */
+/** A generated run with its outcome, as `fuzz` writes it. */
 function drawn(name: string, number: number): ScheduleFile {
   const scenario = scenarioNamed(name)!;
   const seed = parseSeed(String(number))!;
@@ -73,7 +73,7 @@ function save(source: string, name: string, ...more: readonly string[]): Promise
 
 describe('raft-sim save', () => {
   ciTest(
-    'writes a drawn failure down as decisions, with a test, and the result replays',
+    'saves a generated failure as decisions, with a test, and the result replays',
     async () => {
       const { code, out } = await save(write('x.json', drawn('canary', 11)), 'my-bug');
       expect(code).toBe(0);
@@ -108,7 +108,13 @@ describe('raft-sim save', () => {
     expect(parsed(join(corpus, 'figure-8.json'))).toEqual(parsed(source));
   });
 
-  test('refuses to overwrite, unless it is forced to', async () => {
+  test('accepts a trace', async () => {
+    const trace = join(directory, 'x.jsonl');
+    await run('export', 'trace', write('x.json', parsed(TWO_VOTES)), '-o', trace);
+    expect((await save(trace, 'a-bug')).out).toContain('Saved a-bug: violation of Vote Once');
+  });
+
+  test('overwrites only with --force', async () => {
     await save(TWO_VOTES, 'x');
     const path = join(corpus, 'x.json');
     writeFileSync(path, 'mine');
@@ -146,7 +152,7 @@ describe('raft-sim save', () => {
     expect(readdirSync(corpus)).toEqual(['x.test.ts']);
   });
 
-  ciTest('refuses what does not fail, and what it does not understand', async () => {
+  ciTest('rejects a passing run and invalid input', async () => {
     const passing = await save(write('calm.json', drawn('calm', 1)), 'x');
     expect([passing.code, passing.err]).toEqual([
       2,
@@ -206,7 +212,7 @@ describe('the test that it writes', () => {
     },
   );
 
-  test('imports what is there: files of this package, or the package, for the runner in use', () => {
+  test('imports the sources or the package, and the runner in use', () => {
     const inside = regressionTest({ ...request, directory: resolve('test/not/there') });
     expect(inside).toContain(`from '../../../campaign/regression.ts'`);
     expect(inside).toContain(`import { expect, test } from '@jest/globals';`);
@@ -323,7 +329,7 @@ describe('replaying decisions when the code has changed', () => {
     expect([code, out]).toEqual([4, '']);
   });
 
-  test('passes over them if told to, and lists ten', async () => {
+  test('skips them with --lenient, and lists ten', async () => {
     const { code, out } = await run('replay', write('x.json', missing(12)), '--lenient');
     expect(out).toContain('Skipped    12 of 15 decisions, which no longer applied:');
     expect(out.match(/^ {4}decisions\[/gm)).toHaveLength(10);
@@ -332,13 +338,13 @@ describe('replaying decisions when the code has changed', () => {
     expect(code).toBe(1);
   });
 
-  test('has nothing to pass over in a drawn run', async () => {
+  test('rejects --lenient for a seed', async () => {
     expect((await run('replay', '1', '--lenient')).code).toBe(2);
   });
 });
 
 describe('raft-sim fuzz', () => {
-  test('refuses a corpus that is bad or not there (exit code 3)', async () => {
+  test('rejects an invalid or missing corpus (exit code 3)', async () => {
     const none = await run('fuzz', '--seeds', '1', '--regressions', join(directory, 'none'));
     expect([none.code, none.err]).toEqual([3, expect.stringContaining('E_FILE')]);
     writeFileSync(join(directory, 'x.json'), '');

@@ -2,12 +2,19 @@
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
-import { saveRegression, type SavedRegression } from '../../../campaign/corpus/save.ts';
+import {
+  saveRegression,
+  type SavedRegression,
+  type SaveRequest,
+} from '../../../campaign/corpus/save.ts';
 import { testCommand } from '../../../campaign/corpus/test-file.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { printable } from '../../../lib/errors.ts';
 import { grouped, label, plural, shellQuote, invocation } from '../../terminal/format.ts';
+import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
+import { resolveRun, toRunnable } from '../../options/open-run.ts';
+import { isSeed } from '../../options/target.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -47,7 +54,7 @@ export function addSaveCommand(
   program
     .command('save')
     .description('add a failing schedule and a test to the regression corpus')
-    .argument('<file>', 'the path of a schedule file')
+    .argument('<file>', 'a schedule file or a trace')
     .requiredOption('--as <name>', 'its name in the corpus', parseName)
     .option(
       '--directory <directory>',
@@ -58,10 +65,19 @@ export function addSaveCommand(
     .option('--force', 'replace a schedule of the same name')
     .addHelpText('after', SAVE_HELP)
     .action((source: string, { as: name, directory, force }: SaveFlags) => {
-      const saved = saveRegression({ source, name, directory, force: force === true });
+      const opened = openFile(source);
+      const saved = saveRegression({ source, ...opened, name, directory, force: force === true });
       print(terminal, name, saved);
       finish(ExitCode.Pass);
     });
+}
+
+function openFile(path: string): Pick<SaveRequest, 'file' | 'scenario'> {
+  // This command has no options to describe the run of a seed, so digits are a file name.
+  const resolved = resolveRun(isSeed(path) ? `./${path}` : path, { command: 'save' });
+  const { scenario, schedule } = toRunnable(resolved);
+  if (resolved.kind === 'schedule') return { scenario, file: resolved.file };
+  return { scenario, file: fileOfRun(scenario.peer, schedule, recordRun(scenario.peer, schedule)) };
 }
 
 function parseName(text: string): string {
@@ -92,7 +108,9 @@ function print(terminal: Terminal, name: string, saved: SavedRegression): void {
     line('', `${grouped(length)} of ${plural(count, 'decision')} do not apply to the current code`);
   }
   const replay = commandLine(`replay ${shellQuote(schedulePath)}`);
-  line('Replay', terminal.style('cyan', scenario.planted ? replay : `${replay} --lenient`));
+  // Without a digest of the peer's code, `replay` cannot know that a fix has changed the run.
+  const needsLenient = !scenario.planted && file.peer.code === undefined;
+  line('Replay', terminal.style('cyan', needsLenient ? `${replay} --lenient` : replay));
   if (count > SMALL) {
     line('Hint', `${commandLine('shrink FILE')} first gives a shorter test`);
   }

@@ -1,5 +1,5 @@
 /** Facts about commitment (Raft §5.3, §5.4.2). */
-import type { FactCluster } from '../fact-cluster.ts';
+import type { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const FIVE = { servers: 5 } as const;

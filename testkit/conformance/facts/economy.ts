@@ -3,7 +3,7 @@
  * or writes more is just as safe, but costs more to run.
  */
 import type { MessageMeaning } from '../../../contract/index.ts';
-import type { FactCluster } from '../fact-cluster.ts';
+import type { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const COMMANDS = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'] as const;

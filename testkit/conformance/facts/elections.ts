@@ -1,6 +1,6 @@
 /** Facts about elections and votes (Raft §5.1, §5.2, §5.4.1). */
 import type { Hold } from '../../cluster/index.ts';
-import type { FactCluster } from '../fact-cluster.ts';
+import type { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const FIVE = { servers: 5 } as const;

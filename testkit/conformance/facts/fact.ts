@@ -1,7 +1,7 @@
 /** A fact: what every Raft does in one situation, whatever its messages are called. */
-import type { Feature } from '../features.ts';
+import type { Feature } from './features.ts';
 import type { ClusterOptions } from '../../cluster/index.ts';
-import type { FactCluster } from '../fact-cluster.ts';
+import type { FactCluster } from './fact-cluster.ts';
 
 export interface Fact {
   /** The title of the case. Users' `deviations` refer to it, so it must not change. */

@@ -4,7 +4,7 @@ import { INTERRUPTED_CHANGE_FACTS, MEMBERSHIP_FACTS } from './membership.ts';
 import { COMMITMENT_FACTS } from './commitment.ts';
 import { ECONOMY_FACTS } from './economy.ts';
 import { ELECTION_FACTS, VOTE_FACTS } from './elections.ts';
-import type { Feature } from '../features.ts';
+import type { Feature } from './features.ts';
 import type { Fact } from './fact.ts';
 import { LEADERSHIP_FACTS } from './leadership.ts';
 import { PERSISTENCE_FACTS } from './persistence.ts';

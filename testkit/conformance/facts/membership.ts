@@ -1,6 +1,6 @@
 /** Facts about membership changes (Dissertation, chapter 4; Raft §6). */
 import type { Configuration, PeerId } from '../../../contract/index.ts';
-import type { FactCluster } from '../fact-cluster.ts';
+import type { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 /** Three voters and two learners. */

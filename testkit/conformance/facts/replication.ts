@@ -1,5 +1,5 @@
 /** Facts about log replication (Raft §5.3). */
-import type { FactCluster } from '../fact-cluster.ts';
+import type { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 const FIVE = { servers: 5 } as const;

@@ -1,5 +1,5 @@
 /** Facts about snapshots (Raft §7). */
-import type { FactCluster } from '../fact-cluster.ts';
+import type { FactCluster } from './fact-cluster.ts';
 import type { Fact } from './fact.ts';
 
 /** Makes n1 the leader, and compacts entries that n3 has missed. */

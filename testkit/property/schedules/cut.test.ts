@@ -17,7 +17,7 @@ test('a cut has the links that it was made of', () => {
   );
 });
 
-test('whoever is cut off is recognised', () => {
+test('recognises the servers that are cut off', () => {
   const both: Link[] = [
     [2, 1],
     [1, 2],

@@ -59,7 +59,7 @@ function expectValid(schedule: Schedule): void {
 const sample = (options: ScheduleOptions, numRuns: number): Schedule[] =>
   fc.sample(schedules(options), { numRuns, seed: 7 });
 
-describe('what is drawn', () => {
+describe('a generated schedule', () => {
   test.each(leading(OPTIONS, 4))('is a valid schedule file and plain data: %j', (options) => {
     fc.assert(fc.property(schedules(options), expectValid));
   });
@@ -152,7 +152,7 @@ describe('what it shrinks to', () => {
     const isFine = (schedule: Schedule): boolean => {
       seen.push(schedule);
       random = (random * 1_103_515_245 + 12_345) % 2_147_483_648;
-      // Shrinking must not always jump to a world without faults.
+      // Shrinking must not always jump to a schedule without faults.
       return random % 3 !== 0 || schedule.faults.length < seen.length % 3;
     };
     for (let seed = 1; seed <= sized({ check: 8, nightly: 20 }); seed++) {

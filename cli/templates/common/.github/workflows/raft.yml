@@ -20,4 +20,6 @@ jobs:
         with:
           name: failures
           path: failures
+          # Shrunk schedules are in failures/.shrunk.
+          include-hidden-files: true
           if-no-files-found: ignore

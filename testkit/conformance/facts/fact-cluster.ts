@@ -2,13 +2,13 @@
  * The public `Cluster` with the assertions that facts need. Facts select messages and timers by
  * meaning, never by name, so that any peer can run in it.
  */
-import type { Command, OptionalInput, Peer, PeerId, PeerMessage } from '../../contract/index.ts';
-import { RaftSimError } from '../../lib/errors.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import { messageKey, type MessageFilter } from '../cluster/links.ts';
-import type { ClusterOptions } from '../cluster/options.ts';
-import { runForTest } from '../property/failure.ts';
+import type { Command, OptionalInput, Peer, PeerId, PeerMessage } from '../../../contract/index.ts';
+import { RaftSimError } from '../../../lib/errors.ts';
+import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import { messageKey, type MessageFilter } from '../../cluster/links.ts';
+import type { ClusterOptions } from '../../cluster/options.ts';
+import { runForTest } from '../../property/failure.ts';
 
 /**
  * The peer contradicts a case, although it violates no invariant. The message ends with the last

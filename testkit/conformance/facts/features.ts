@@ -2,7 +2,7 @@
  * The optional features of a Raft. They are inferred from what the peer declares to the simulator.
  * A case that needs an undeclared feature is reported as missing, with what to declare.
  */
-import type { MessageMeaning, Peer } from '../../contract/index.ts';
+import type { MessageMeaning, Peer } from '../../../contract/index.ts';
 import { FactCluster, handles } from './fact-cluster.ts';
 
 /** Each feature, and what a peer must declare to have it. */
