@@ -204,7 +204,8 @@ function runSeeds(
 
 /**
  * Repeats a run to detect an impure peer. With `strict`, states and messages are frozen, so that
- * mutating one violates the peer contract. Returns such a violation, or null if the run is the same.
+ * mutating one violates the peer contract. Returns such a violation, or null if the run is the
+ * same.
  */
 function repeat(
   peer: Peer,

@@ -177,7 +177,9 @@ export class Cluster<S, M extends PeerMessage> {
     this.execute({ do: 'deliver', from, to, kind, nth });
   }
 
-  /** Crashes a server. `survival` says which of its unfinished writes reach the disk. Default: none. */
+  /**
+   * Crashes a server. `survival` says which of its unfinished writes reach the disk. Default: none.
+   */
   crash(server: PeerId, { writes, torn }: Survival = { writes: 0, torn: null }): void {
     this.execute({ do: 'crash', node: server, writes, torn });
   }

@@ -1,6 +1,7 @@
 /**
  * The contract between a peer and the simulator, as cases for any test runner. They run the peer in
- * small clusters under faults and check its effects. They do not check that its protocol is correct.
+ * small clusters under faults and check its effects. They do not check that its protocol is
+ * correct.
  */
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { SafetyViolation } from '../property/failure.ts';
@@ -15,7 +16,10 @@ import { argumentsOf } from '../../lib/arguments.ts';
 export interface ContractCase {
   /** A test name. Conformance `deviations` refer to it, so it must not change. */
   readonly name: string;
-  /** Throws {@link SafetyViolation} if the peer breaks the rule, or Error if two identical runs differ. */
+  /**
+   * Throws {@link SafetyViolation} if the peer breaks the rule, or Error if two identical runs
+   * differ.
+   */
   check(): void;
 }
 
@@ -50,7 +54,8 @@ export interface ContractOptions {
 }
 
 /**
- * Cases that any correct peer passes. The first case to be checked executes the runs; all cases share them.
+ * Cases that any correct peer passes. The first case to be checked executes the runs; all cases
+ * share them.
  *
  * @example
  * for (const { name, check } of contractCases(mine)) test(name, check);

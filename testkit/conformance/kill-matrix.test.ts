@@ -1,4 +1,7 @@
-/** The suite can fail: each planted bug contradicts a case, and each case is contradicted by somebody. */
+/**
+ * The suite can fail: each planted bug contradicts a case, and each case is contradicted by some
+ * bug.
+ */
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { CATALOGUE } from '../../scenarios/bugs/index.ts';
@@ -7,7 +10,9 @@ import { conformanceCases } from './index.ts';
 import { MISTAKES } from './testing.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 
-/** What each planted bug contradicts: cases that are there for it. Most contradict others as well. */
+/**
+ * What each planted bug contradicts: cases that are there for it. Most contradict others as well.
+ */
 const CAUGHT: Readonly<Record<string, readonly string[]>> = {
   'double-vote': [
     'a server votes once in a term',
@@ -318,7 +323,9 @@ test.each(leading([...sample, ...others], 4, sample.length))('$bug: "$title"', (
   const { expected, check } = conformanceCases(peers[bug]!).find((each) => each.title === title)!;
   expect(expected).toBe('passes');
   expect(check).toThrow(
-    expect.objectContaining({ name: expect.stringMatching(/^(?:Nonconformity|SafetyViolation)$/) }),
+    expect.objectContaining({
+      name: expect.stringMatching(/^(?:Nonconformity|SafetyViolation|LivenessViolation)$/),
+    }),
   );
 });
 

@@ -26,9 +26,14 @@ import {
 
 /** `checks`, `without` and `with` select checks, on top of what the schedule selects. */
 export interface SimulateOptions extends CheckOptions, RuleChoice {
-  /** The directory in which `expectSafe` and `toBeSafe` save a failure; null for none. Default: `failures`. */
+  /**
+   * The directory in which `expectSafe` and `toBeSafe` save a failure; null for none. Default:
+   * `failures`.
+   */
   readonly failures?: string | null | undefined;
-  /** The module that exports the peer, as `FILE` or `FILE#EXPORT`. It completes the printed command. */
+  /**
+   * The module that exports the peer, as `FILE` or `FILE#EXPORT`. It completes the printed command.
+   */
   readonly peerModule?: string | undefined;
 }
 

@@ -102,7 +102,9 @@ function usesModules(directory: string, manifest: Manifest | null): boolean {
   return readManifest(findUpwards(directory, 'package.json'))?.type === 'module';
 }
 
-/** Whether a file below `directory` may depend on the module type. Scripts may lack an extension. */
+/**
+ * Whether a file below `directory` may depend on the module type. Scripts may lack an extension.
+ */
 function hasSources(directory: string): boolean {
   if (!existsSync(directory)) return false;
   try {

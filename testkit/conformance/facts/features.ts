@@ -21,7 +21,9 @@ export const FEATURES = {
 
 export type Feature = keyof typeof FEATURES;
 
-/** Describes the first `needed` feature that `peer` lacks or `lacks` lists; null if there is none. */
+/**
+ * Describes the first `needed` feature that `peer` lacks or `lacks` lists; null if there is none.
+ */
 export function whatIsMissing(
   peer: Peer,
   needed: readonly Feature[],

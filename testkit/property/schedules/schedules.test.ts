@@ -49,7 +49,10 @@ function isPlain(value: unknown): boolean {
   );
 }
 
-/** Throws if they differ. Compares texts for speed: equal texts are equal schedules, with fields in the same order. */
+/**
+ * Throws if they differ. Compares texts for speed: equal texts are equal schedules, with fields in
+ * the same order.
+ */
 function expectValid(schedule: Schedule): void {
   if (!isPlain(schedule)) throw new Error('not plain data');
   const back = throughFile(schedule);
