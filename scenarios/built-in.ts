@@ -4,7 +4,7 @@ import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { suited } from '../sim/faults/suited.ts';
 import { EVERYTHING, drawSwarm, type SwarmOptions } from '../sim/faults/swarm.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
-import { doubleVote } from './bugs/votes/double-vote.ts';
+import { doubleVote } from './bugs/votes.ts';
 import { CLOCK_BUGS } from './bugs/clocks.ts';
 import { PLANTED_BUGS, type PlantedBug } from './bugs/index.ts';
 import { faultsOnConnections, onConnections } from './recipes/connections.ts';

@@ -8,12 +8,12 @@ import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { mixedVersions } from '../sim/peer/mixed-versions.ts';
 import type { Drawn } from '../sim/schedule/schedule.ts';
 import { audited } from './audit/audited.ts';
-import { drawPartial } from './partial/draw.ts';
+import { drawPartial } from './partial/graphs.ts';
 import { onConnections } from './recipes/connections.ts';
 import { faultNames, OPERATIONS } from './recipes/fault-names.ts';
 import type { Scenario } from './recipes/scenario.ts';
 import { withUnevenLeases } from './recipes/uneven-leases.ts';
-import { drawUsurpers } from './recipes/usurpers.ts';
+import { drawUsurpers } from './recipes/adversaries.ts';
 import { ownRaft, peerUnderTest, withClients } from './subject.ts';
 
 export const modernPeer = withClients(modernRaft);

@@ -5,7 +5,7 @@
 import type { Peer } from '../contract/peer.ts';
 import { withMembers } from '../lib/with-members.ts';
 import { raft } from '../raft/index.ts';
-import { keyValue } from './services/key-value.ts';
+import { keyValue } from './key-value.ts';
 
 /** The paper's Raft, as it is tested. */
 export const ownRaft: Peer = withClients(raft);

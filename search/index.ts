@@ -1,4 +1,4 @@
-/** The search for failing schedules: strategies that draw them, and shrinking that minimises them. */
+/** The search for failing schedules: strategies that generate them, shrinking, and blame. */
 export { shrink, shrinking } from './shrink/shrink.ts';
 export type { ShrinkProgress, ShrinkResult } from './shrink/shrink.ts';
 export type { Failing } from './shrink/trial.ts';

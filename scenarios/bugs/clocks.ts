@@ -6,8 +6,7 @@ import type { PeerConfig } from '../../contract/index.ts';
 import { createGuardedRaftPeer, guardedRaft } from '../../raft/index.ts';
 import { USURPERS, type Recipe } from '../recipes/recipes.ts';
 import { withUnevenLeases } from '../recipes/uneven-leases.ts';
-import type { PlantedBug } from './planting/planted-bug.ts';
-import { configured } from './planting/planting.ts';
+import { configured, type PlantedBug } from './planting.ts';
 
 /** Leases that outlast an election. */
 export const LONG_LEASES: Recipe = {

@@ -2,20 +2,20 @@
  * The planted bugs: mistakes that implementations of Raft have made or that its authors warn of, each in a copy of the
  * correct peer that differs by nothing else. A simulator that is any good finds every one of them.
  */
-import { APPEND_BUGS } from './appends/index.ts';
-import { COMMITMENT_BUGS } from './commitment/index.ts';
-import { ELECTION_BUGS } from './elections/index.ts';
-import { LEADERSHIP_BUGS } from './leadership/index.ts';
-import { MEMBERSHIP_BUGS } from './membership/index.ts';
-import { PERSISTENCE_BUGS } from './persistence/index.ts';
-import type { CatalogueEntry, LabBug, PlantedBug } from './planting/planted-bug.ts';
-import { PROGRESS_BUGS } from './progress/index.ts';
-import { READ_BUGS } from './reads/index.ts';
-import { SESSION_BUGS } from './sessions/index.ts';
-import { SNAPSHOT_BUGS } from './snapshots/index.ts';
-import { VOTE_BUGS } from './votes/index.ts';
+import { APPEND_BUGS } from './appends.ts';
+import { COMMITMENT_BUGS } from './commitment.ts';
+import { ELECTION_BUGS } from './elections.ts';
+import { LEADERSHIP_BUGS } from './leadership.ts';
+import { MEMBERSHIP_BUGS } from './membership.ts';
+import { PERSISTENCE_BUGS } from './persistence.ts';
+import type { CatalogueEntry, LabBug, PlantedBug } from './planting.ts';
+import { PROGRESS_BUGS } from './progress.ts';
+import { READ_BUGS } from './reads.ts';
+import { SESSION_BUGS } from './sessions.ts';
+import { SNAPSHOT_BUGS } from './snapshots.ts';
+import { VOTE_BUGS } from './votes.ts';
 
-export type { LabBug, PlantedBug } from './planting/planted-bug.ts';
+export type { LabBug, PlantedBug } from './planting.ts';
 
 /** All of them, with what finds each. */
 export const CATALOGUE: readonly CatalogueEntry[] = [

@@ -5,7 +5,7 @@ import { LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { CATALOGUE, LAB_BUGS, type LabBug } from './index.ts';
-import { sendingWithHeartbeats } from './planting/planting.ts';
+import { sendingWithHeartbeats } from './planting.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

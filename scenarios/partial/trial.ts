@@ -1,8 +1,8 @@
 /** Whether a cluster that elected a leader goes on committing once its servers reach each other only in part, and why not. */
 import type { OptionValues, Peer, PeerId, PeerMessage, Us } from '../../contract/index.ts';
-import { Sequence, type Seed } from '../../sim/random/choose.ts';
-import type { Simulation } from '../../sim/engine/simulation.ts';
 import { whyNobodyCanLead, type Obstacle } from '../../sim/check/liveness/electability.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
+import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Link } from '../../sim/schedule/fault.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -87,4 +87,32 @@ function cutPartially(
 function runUntil(simulation: Simulation<unknown, PeerMessage>, timeUs: Us): void {
   simulation.wakeAt(timeUs, 0);
   while (!simulation.ended && simulation.takeWoken() !== 0) simulation.runTo(Infinity);
+}
+
+/** Many trials of one graph, added up. */
+
+export interface PartialTally {
+  /** How often trials ended in which way. */
+  readonly counts: Readonly<Record<PartialOutcome['how'], number>>;
+  /** The median time until a new entry was committed, among the trials in which one was; null: in none. */
+  readonly medianUs: Us | null;
+}
+
+/** Tries the seeds from 1 to `seeds` with five servers. */
+export function tallyPartially(
+  peer: Peer,
+  graph: Graph,
+  options: OptionValues,
+  seeds: number,
+): PartialTally {
+  const counts = { commits: 0, 'nobody-can-win': 0, 'leader-without-majority': 0, 'no-leader': 0 };
+  const times: Us[] = [];
+  for (let low = 1; low <= seeds; low++) {
+    const outcome = tryPartially(peer, { graph, peers: 5, options, seed: { high: 0, low } });
+    if (outcome === undefined) continue;
+    counts[outcome.how]++;
+    if (outcome.how === 'commits') times.push(outcome.afterUs);
+  }
+  times.sort((a, b) => a - b);
+  return { counts, medianUs: times[times.length >> 1] ?? null };
 }

@@ -5,11 +5,8 @@
 import { macros } from '../../search/strategies/macros.ts';
 import { EVERYTHING, drawLost, drawSwarm } from '../../sim/faults/swarm.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
-import { drawFigure8 } from './figure-8.ts';
-import { drawLastOrders } from './last-orders.ts';
-import { drawMinorities } from './minorities.ts';
+import { drawFigure8, drawLastOrders, drawMinorities, drawUsurpers } from './adversaries.ts';
 import type { Scenario } from './scenario.ts';
-import { drawUsurpers } from './usurpers.ts';
 
 /** What a scenario is besides its name and its peer. */
 export interface Recipe extends Pick<Scenario, 'draw' | 'faults'> {

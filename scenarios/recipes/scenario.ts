@@ -1,9 +1,11 @@
 /** A scenario: a named family of runs. It says which peer runs and how a seed becomes a schedule. */
-import type { Peer } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/random/choose.ts';
-import type { Drawn } from '../../sim/schedule/schedule.ts';
-import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { OptionalInput } from '../../contract/index.ts';
+import type { Peer } from '../../contract/peer.ts';
+import type { FaultName } from '../../sim/coverage/tally.ts';
+import type { Seed } from '../../sim/random/choose.ts';
+import type { RuleChoice } from '../../sim/schedule/config.ts';
+import { choosesNothing, withRules } from '../../sim/schedule/rule-choice.ts';
+import type { Drawn } from '../../sim/schedule/schedule.ts';
 
 /** An optional input, or log compaction. */
 export type ScenarioFeature = OptionalInput | 'snapshots';
@@ -28,4 +30,18 @@ export interface Scenario {
   readonly features?: readonly ScenarioFeature[] | undefined;
   /** How the run with this seed goes. Pure. */
   draw(seed: Seed, peers: number): Drawn;
+}
+
+/** A scenario whose runs are watched by other rules. */
+
+/** The same runs of the same peer: only what ends them may be another rule. */
+export function watchedBy(scenario: Scenario, rules: RuleChoice): Scenario {
+  if (choosesNothing(rules)) return scenario;
+  return {
+    ...scenario,
+    draw(seed, peers) {
+      const drawn = scenario.draw(seed, peers);
+      return { ...drawn, config: withRules(drawn.config, rules) };
+    },
+  };
 }

@@ -1,21 +1,32 @@
 /**
- * The blame curve: how likely a failure was at each point of its run. From points along the run, random walks take over; the
- * share of them that break the same property is that likelihood. Its largest rise marks the decision that sealed the failure.
+ * Computes the blame curve: the probability of a failure at each point of its run. Random walks
+ * start from points along the run, and the probability is the fraction of them that violate the
+ * same invariant. The largest rise marks the decision that made the failure likely.
  *
- * That need not be a step in which the code went wrong: it may be the crash that a wrong recovery had been waiting for.
+ * That decision need not be a step in which the code misbehaved. It may be the crash that exposes a
+ * faulty recovery.
  */
+import type { PeerMessage } from '../../contract/peer.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import { countBelow } from '../../lib/ascending.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { Recording } from '../../record/recording.ts';
+import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
+import { sequenceOf } from '../../sim/node/clients.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import type { Takeover } from '../../sim/scheduler/walk/takeover.ts';
+import { WalkOrder } from '../../sim/scheduler/walk/walk-order.ts';
+import { simulate } from '../../sim/simulate.ts';
 import { takingTime, withDecisions } from '../../sim/write-down.ts';
-import { Futures } from './futures.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
+import { BASE_PLAN } from '../strategies/uniform.ts';
 
 export interface BlameOptions {
-  /** Evenly spaced points to begin with, at least 2. Default: 40. */
+  /** The initial number of evenly spaced points, at least 2. Default: 40. */
   readonly positions?: number | undefined;
   /** Walks from each point, at least 1. Default: 50. */
   readonly futures?: number | undefined;
-  /** Events of each walk. Default: four for each server, which is one round of replication. */
+  /** Events per walk. Default: four per server, which is one round of replication. */
   readonly horizon?: number | undefined;
 }
 
@@ -26,23 +37,30 @@ export interface BlamePoint {
   readonly failing: number;
 }
 
-/** Plain data. */
+/** A blame curve. It can be serialized as JSON. */
 export interface Blame {
   readonly property: string;
   readonly futures: number;
   readonly horizon: number;
-  /** Ascending. */
+  /** Sorted by position. */
   readonly points: readonly BlamePoint[];
-  /** The event at which the curve rises most, with the failing walks before and after it; null: it never rises. */
+  /**
+   * The event at which the curve rises most, with the number of failing walks before and after it.
+   * Null if the curve never rises.
+   */
   readonly jump: { readonly event: number; readonly before: number; readonly after: number } | null;
 }
 
-/** Whether a cluster recovers is decided by the heal phase. A short walk before it only makes the futures differ. */
+/**
+ * The default horizon for liveness failures. The heal phase decides whether a cluster recovers, so
+ * the walk only has to make the futures differ.
+ */
 const BEFORE_HEAL = 2;
 
 /**
- * The blame curve of a failing run. Deterministic. Throws RaftSimError: E_USAGE if nothing broke, or if the run cannot go on in
- * another order (a script drove it, or its peer needs a clock); E_TIMING if the order of its events alone does not fail.
+ * Computes the blame curve of a failing run, deterministically. Throws RaftSimError E_USAGE if the
+ * run has no violation or cannot be continued in another order (it is scripted, or its peer needs a
+ * clock), and E_TIMING if the order of its events alone does not reproduce the failure.
  *
  * @example
  * const { jump } = blame(new Recording(peer, schedule)); // { event: 8, before: 3, after: 41 }
@@ -63,7 +81,7 @@ export function blame(recording: Recording, options: BlameOptions = {}): Blame {
   };
   const { length } = run.schedule.decisions!;
   for (let i = 0; i < positions; i++) measure(Math.round((i * length) / (positions - 1)));
-  // Half of a rise may be less than another rise, so all are compared again after each cut.
+  // Half of one rise may be smaller than another rise, so compare all after each bisection.
   let rise = steepest(failing);
   for (; rise !== null && rise.to - rise.from > 1; rise = steepest(failing)) {
     measure((rise.from + rise.to) >> 1);
@@ -79,7 +97,7 @@ export function blame(recording: Recording, options: BlameOptions = {}): Blame {
   return { property, futures, horizon, points, jump };
 }
 
-/** The neighbours between which the count rises most; the first of equals. */
+/** Returns the adjacent points between which the count rises most. The first wins a tie. */
 function steepest(failing: ReadonlyMap<number, number>): { from: number; to: number } | null {
   const taken = [...failing.keys()].sort((a, b) => a - b);
   const rises = taken.slice(1).map((to, i) => failing.get(to)! - failing.get(taken[i]!)!);
@@ -112,4 +130,90 @@ function onDecisions(recording: Recording): Recording {
     expected: `a violation of ${violation.property} when the run is repeated as an order of events`,
     hint: 'Shrink the run first, and blame the file that this writes.',
   });
+}
+
+
+/** A message that never arrives counts as lost once this many others have been sent after it. */
+const LINGERS = 16;
+
+/** Runs random walks that take over a failing run at one of its decisions. */
+class Futures {
+  private readonly run: Recording;
+  private readonly simulation: Simulation<unknown, PeerMessage>;
+  private readonly horizon: number;
+  /** Checkpoints of the original run, keyed by the number of decisions taken. */
+  private readonly saved = new Map<number, Checkpoint>();
+  private readonly offered: number;
+
+  /**
+   * `run` must be a failing run of decisions. Each walk chooses `horizon` events, followed by a
+   * heal phase if the run has one.
+   */
+  constructor(run: Recording, horizon: number) {
+    this.run = run;
+    this.horizon = horizon;
+    this.simulation = simulate({ peer: run.peer, ...run.schedule });
+    this.saved.set(0, this.simulation.save());
+    // Sessions ignore a command with an older number.
+    this.offered = run.schedule.decisions!.reduce(
+      (most, each) =>
+        each.do === 'propose' && typeof each.command === 'number'
+          ? Math.max(most, sequenceOf(each.command))
+          : most,
+      0,
+    );
+  }
+
+  /**
+   * Starts `count` walks after `taken` decisions, and returns how many violate the same invariant
+   * as the run.
+   */
+  failing(taken: number, count: number): number {
+    const { simulation, horizon } = this;
+    const checkpoint = this.goTo(taken);
+    const messages = this.messages();
+    const plan = { events: horizon, writesAtOnce: false, appliesAtOnce: false, walker: BASE_PLAN };
+    // Create all walks before running any, because their constructors read the simulated time.
+    const walks = Array.from({ length: count }, (_, variant) => {
+      const offered = this.offered + 4 * variant;
+      return new WalkOrder(simulation, plan, { ...messages, variant, offered });
+    });
+    return walks.filter((queue) => {
+      simulation.restore({ ...checkpoint, queue });
+      simulation.run();
+      return simulation.violation?.property === this.run.violation!.property;
+    }).length;
+  }
+
+  private goTo(taken: number): Checkpoint {
+    const { simulation, saved } = this;
+    simulation.restore(saved.get(Math.max(...[...saved.keys()].filter((each) => each <= taken)))!);
+    while (!simulation.ended && decisionsOf(simulation)!.applied.length < taken) {
+      simulation.runTo(simulation.position + 1);
+    }
+    const checkpoint = simulation.save();
+    saved.set(taken, checkpoint);
+    return checkpoint;
+  }
+
+  /**
+   * Selects the messages that a walk inherits: recent ones, and those that arrive later in the run.
+   * A run of decisions never discards a message.
+   */
+  private messages(): Pick<Takeover, 'pending' | 'arrived'> {
+    const { queue, position, network } = this.simulation;
+    const all = queue.messages().toSorted((a, b) => a.event.ordinal - b.event.ordinal);
+    if (network.connections !== null) {
+      const pending = all.filter(({ again }) => !again).map(({ event }) => event);
+      return { pending: [...queue.pending(), ...pending], arrived: [] };
+    }
+    const alive = all.filter(({ event }, place) => {
+      const { arrivals } = this.run.messages[event.ordinal]!;
+      return place >= all.length - LINGERS || countBelow(arrivals, position) < arrivals.length;
+    });
+    return {
+      pending: alive.filter(({ again }) => !again).map(({ event }) => event),
+      arrived: alive.filter(({ again }) => again).map(({ event }) => event),
+    };
+  }
 }

@@ -1,4 +1,4 @@
-/** The run that crashes are inserted into: any schedule as decisions, followed by a heal phase. */
+/** Builds the run into which crashes are inserted: a list of decisions, then a heal phase. */
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerMessage, Us } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
@@ -9,21 +9,22 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 
-/** Length of the heal phase of a schedule that has none, if election timeouts are not unusually long. */
+/** The minimum length of the heal phase that is added to a schedule without one. */
 const HEAL_PHASE_US: Us = 10_000_000;
-/** The cluster gets time for more elections than liveness requires. */
+/** An added heal phase lasts at least this many election timeouts, more than liveness requires. */
 const HEAL_PHASE_ELECTIONS = 25;
 
 export interface CrashBase {
-  /** Decisions each of which can be carried out, and a heal phase. Plain data. */
+  /** A schedule with a heal phase whose decisions are all applicable. */
   readonly schedule: Schedule;
-  /** The violation that occurs without any further crash; the decisions then end just before it. */
+  /** The violation that occurs without an inserted crash. The decisions end just before it. */
   readonly violation: Violation | null;
 }
 
 /**
- * Converts `schedule` to decisions, at most `maxDecisions` of them, up to its heal phase or just before a violation. Disks
- * and services take time in it; otherwise no crash could fall between a write and its completion.
+ * Converts `schedule` to at most `maxDecisions` decisions, ending at its heal phase or just before
+ * a violation. Disks and services are made asynchronous, so that a crash can fall between a write
+ * and its completion.
  */
 export function crashBase<S, M extends PeerMessage>(
   peer: Peer<S, M>,

@@ -1,9 +1,12 @@
 /**
- * What follows a crash. One continuation is the rest of the run, with the server back at once or down until the faults stop.
- * Most of its decisions no longer apply, though, so there are *takeovers* as well. The server's last messages arrive and are
- * answered while its own writes are still pending; it crashes and restarts. Then one server wins an election and replicates
- * in a majority of the crashed server and those that know least. If the crash made the server forget a promise, nobody in
- * this majority remembers it.
+ * Continuations: what happens after an inserted crash.
+ *
+ * The simplest continuation is the rest of the run, with the server restarted at once or down until
+ * the faults stop. Most of those decisions no longer apply, so there are also *takeovers*. In a
+ * takeover, the server's last messages are delivered and answered while its writes are pending, and
+ * then it crashes and restarts. A candidate wins an election and replicates to a majority made of
+ * the crashed server and the least up-to-date ones. If the crash lost a vote or an acknowledged
+ * entry, no server in this majority remembers it.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { electorateOf } from '../../sim/check/quorum.ts';
@@ -11,16 +14,16 @@ import type { Simulation } from '../../sim/engine/simulation.ts';
 
 export interface Takeover {
   readonly kind: 'takeover';
-  /** Who stands for election; it may be the crashed server itself. */
+  /** The candidate. It may be the crashed server itself. */
   readonly by: PeerId;
   /** Whether the candidate has missed everything since just before it got its newest term or entries. */
   readonly behind: boolean;
 }
 
-/** The run goes on, with the crashed server back at once or down until the faults stop; or a takeover follows. */
+/** The run continues, with the crashed server restarted or down, or a takeover follows. */
 export type Continuation = { readonly kind: 'restart' | 'down' } | Takeover;
 
-/** The continuations in a cluster of this size. */
+/** Returns all continuations for a cluster of `size` servers. */
 export function continuationsFor(size: number): readonly Continuation[] {
   const takeovers = [false, true].flatMap((behind) =>
     Array.from({ length: size }, (_, i): Continuation => ({ kind: 'takeover', by: i + 1, behind })),
@@ -28,7 +31,7 @@ export function continuationsFor(size: number): readonly Continuation[] {
   return [{ kind: 'restart' }, { kind: 'down' }, ...takeovers];
 }
 
-/** In words: `it restarts at once`. */
+/** Describes a continuation, for example as `it restarts at once`. */
 export function describeContinuation(node: PeerId, continuation: Continuation): string {
   switch (continuation.kind) {
     case 'restart':
@@ -45,8 +48,8 @@ export function describeContinuation(node: PeerId, continuation: Continuation): 
 }
 
 /**
- * The smallest majority with `node` and `by`, completed by the voters that know least: the lowest terms, then the oldest
- * logs. Empty if too few of them are up, or if `by` has no vote.
+ * Returns the smallest majority that contains `node` and `by`, filled with the least up-to-date
+ * voters: lowest term first, then oldest log. Empty if too few are up or `by` is not a voter.
  */
 export function partyOf<S, M extends PeerMessage>(
   { nodes }: Simulation<S, M>,

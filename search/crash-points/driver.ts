@@ -1,19 +1,19 @@
-/** Drives a run on decisions step by step, offering each decision in turn and skipping those that do not apply. */
+/** Drives a simulation one decision at a time, skipping decisions that are not applicable. */
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { refusal } from '../../sim/scheduler/refusal.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
-/** Rounds of an exchange; an election with replication takes about five. */
+/** The maximum number of message rounds in a takeover. One normally takes about five. */
 const MAX_ROUNDS = 12;
 
-/** A message stream: from, to, kind. */
+/** The messages of one kind on one link. */
 type Stream = readonly [from: PeerId, to: PeerId, kind: string];
 
 export class Driver<S, M extends PeerMessage> {
   private readonly simulation: Simulation<S, M>;
-  /** The list that the simulation runs on. Appending a decision makes it happen. */
+  /** The list from which the simulation reads its decisions. */
   private readonly script: Decision[];
 
   constructor(simulation: Simulation<S, M>, script: Decision[]) {
@@ -21,9 +21,9 @@ export class Driver<S, M extends PeerMessage> {
     this.script = script;
   }
 
-  /** Carries out a decision, if that is possible now. Returns whether it was. */
+  /** Executes a decision if it is applicable now, and returns whether it was. */
   offer(decision: Decision): boolean {
-    // A decision that cannot be carried out would end the list, and the run would enter its heal phase.
+    // An inapplicable decision would exhaust the list and start the heal phase.
     if (this.simulation.ended) return false;
     const reason = refusal(this.simulation, decision);
     if (reason?.code === 'lease-over') {
@@ -53,7 +53,7 @@ export class Driver<S, M extends PeerMessage> {
     this.deliverSince(seen, others, [id]);
   }
 
-  /** `by` stands for election, and the servers of `party` exchange messages until none is left. */
+  /** Makes `by` start an election, then delivers messages within `party` until none is left. */
   takeOver(by: PeerId, party: readonly PeerId[]): void {
     const seen = this.counts(party, party);
     const timer = this.simulation.nodes[by]!.timers.running('election');

@@ -8,8 +8,7 @@ import { withDecisions } from '../../sim/write-down.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { crashBase } from './base.ts';
-import { crashAt, describeCrashPoint, type CrashPoint } from './crash-point.ts';
-import { findCrashPoints } from './find.ts';
+import { crashAt, describeCrashPoint, findCrashPoints, type CrashPoint } from './find.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const persist = (node: number): Decision => ({ do: 'persist', node });

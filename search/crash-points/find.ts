@@ -1,18 +1,55 @@
 /**
- * Finds the crash points of a run on decisions. Relevant are a server's decisions that change its disk, its pending writes or
- * its held messages: the crash before each of them, and every outcome of a crash after it.
+ * Finds the crash points of a run. At a crash point, a server crashes at a given position and its
+ * disk keeps a given part of the pending writes. Random crashes rarely hit most of these points,
+ * but there are few enough to try them all.
  *
- * Only its own decisions change a server. So all crashes between two of them are equivalent: they commute with whatever other
- * servers do meanwhile. The interval from one decision to the next is a *stay*, and each outcome on disk counts once per stay.
+ * A decision is relevant if it changes the server's disk, pending writes or held messages. The
+ * crash points are the crash before each such decision and every outcome of a crash after it.
+ *
+ * Only a server's own decisions change it, so all crashes between two of them are equivalent: they
+ * commute with what other servers do meanwhile. Each outcome on disk therefore counts once per
+ * interval between two decisions.
  */
-import type { Durable, Peer, PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
-import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
+import type { PeerId, Durable, Peer, PeerMessage, PeerView } from '../../contract/peer.ts';
+import { describeDecision } from '../../record/format/decisions.ts';
 import type { Disk } from '../../sim/node/disk.ts';
 import type { HeldSend, Node } from '../../sim/node/node.ts';
+import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { simulate } from '../../sim/simulate.ts';
-import type { CrashKind, CrashPoint } from './crash-point.ts';
+import type { Survival } from '../../sim/schedule/survival.ts';
 import { outcomesOf, sameDurable } from '../../sim/scheduler/survivals.ts';
+import { simulate } from '../../sim/simulate.ts';
+
+/**
+ * When the crash happens: before a write is issued; during a write, of which the disk keeps some or
+ * all; after the write is durable but before the messages that waited for it are sent; or after
+ * they are sent.
+ */
+export const CRASH_KINDS = ['before-write', 'in-write', 'before-send', 'after-write'] as const;
+
+export type CrashKind = (typeof CRASH_KINDS)[number];
+
+/** A position at which a server crashes, and what its disk keeps. Serializable as JSON. */
+export interface CrashPoint {
+  /** The number of decisions executed before the crash. */
+  readonly position: number;
+  readonly node: PeerId;
+  readonly survival: Survival;
+  readonly kind: CrashKind;
+}
+
+/** Returns the crash decision of a crash point. */
+export function crashAt({ node, survival: { writes, torn } }: CrashPoint): Decision {
+  return { do: 'crash', node, writes, torn };
+}
+
+/** Describes a crash point, for example as `after decision 12, n3 crashes`. */
+export function describeCrashPoint(point: CrashPoint): string {
+  const { position } = point;
+  const place = position === 0 ? 'before the first decision' : `after decision ${position}`;
+  return `${place}, ${describeDecision(crashAt(point))}`;
+}
+
 
 export interface CrashPoints {
   /** In order of position. */
@@ -21,9 +58,9 @@ export interface CrashPoints {
   readonly ways: number;
 }
 
-/** A server between two of its decisions. */
+/** The interval between two decisions of one server. */
 interface Stay {
-  /** The number of decisions carried out when it began. */
+  /** The number of decisions executed when it began. */
   readonly since: number;
   /** Whether it began with the completion of a write. */
   readonly afterWrite: boolean;
@@ -36,7 +73,9 @@ interface Stay {
   ways: number;
 }
 
-/** `schedule` runs on decisions each of which can be carried out (see {@link crashBase}). */
+/**
+ * Finds the crash points of `schedule`, whose decisions must all be applicable (see `crashBase`).
+ */
 export function findCrashPoints<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
@@ -58,7 +97,7 @@ export function findCrashPoints<S, M extends PeerMessage>(
     if (changed) search.look(id, stay, before, stay.changed ? stay.since : i);
     const silent = isSilent(decision, before, after) && simulation.network.sent === sent;
     const known = changed && silent ? (stay.outcomes ?? []) : [];
-    // The writes that a server issues at start are pending from then on.
+    // A restart can issue writes, which are then pending.
     const begun = changed || (decision.do === 'restart' && after.disk.pendingWrites > 0);
     const next = stayFrom(i + 1, decision.do === 'persist', begun, known);
     stays[id] = next;
@@ -72,7 +111,7 @@ class Search {
   readonly points: CrashPoint[] = [];
   ways = 0;
 
-  /** Adds a server's crashes during one of its stays, unless they were added before. */
+  /** Adds the crash points of one interval, unless they were already added. */
   look(node: PeerId, stay: Stay, still: Still, position: number): void {
     if (stay.outcomes === null) {
       const { different, ways } = outcomesOf(still.disk);
@@ -123,7 +162,7 @@ function hasChanged(before: Still, after: Still): boolean {
   );
 }
 
-/** Whether a write is durable and only the server itself knows. */
+/** Whether the decision made a write durable without any effect that other servers can see. */
 function isSilent(decision: Decision, { held, view }: Still, after: Still): boolean {
   return (
     decision.do === 'persist' &&
@@ -132,4 +171,10 @@ function isSilent(decision: Decision, { held, view }: Still, after: Still): bool
     view.role === after.view.role &&
     view.commitIndex === after.view.commitIndex
   );
+}
+
+/** Returns at most `count` evenly spaced items, in their original order. */
+export function sampleEvenly<T>(items: readonly T[], count: number): readonly T[] {
+  if (items.length <= count) return items;
+  return Array.from({ length: count }, (_, i) => items[Math.floor((i * items.length) / count)]!);
 }

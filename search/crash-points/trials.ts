@@ -1,6 +1,6 @@
 /**
- * Crashes a server at given points of a run and checks the outcome. Each point with each continuation is a run of its own,
- * which starts from a checkpoint before the crash.
+ * Crashes a server at given points of a run and checks the outcome. Each pair of a point and a
+ * continuation is a separate run that starts from a checkpoint before the crash.
  */
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
@@ -14,22 +14,22 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { continuationsFor, partyOf, type Continuation, type Takeover } from './continuation.ts';
-import { crashAt, type CrashPoint } from './crash-point.ts';
+import { crashAt, type CrashPoint } from './find.ts';
 import { Driver } from './driver.ts';
 
-/** At most this many decisions of the run follow a crash: later ones have little to do with it. */
+/** The maximum number of original decisions replayed after a crash. Later ones are unrelated. */
 const MAX_REST = 500;
-/** The number of events between two checks whether a run has recovered. */
+/** The number of events between checks for recovery. */
 const ASK_EVERY = 32;
 
-/** A crash that breaks something. Plain data. */
+/** A crash that leads to a violation. Serializable as JSON. */
 export interface CrashFinding {
   readonly point: CrashPoint;
   readonly continuation: Continuation;
   readonly violation: Violation;
   /** Whether the violation occurred before the crash, because other servers had answered at once. */
   readonly beforeCrash: boolean;
-  /** The whole run as decisions, each of which can be carried out. */
+  /** The whole run, as applicable decisions. */
   readonly schedule: Schedule;
 }
 
@@ -43,7 +43,7 @@ export interface CrashOutcome {
   readonly limits: number;
 }
 
-/** The world after this many of the given decisions. */
+/** A checkpoint taken after `position` of the original decisions. */
 interface Place {
   readonly position: number;
   readonly world: Checkpoint;
@@ -59,16 +59,16 @@ export class CrashTrials<S, M extends PeerMessage> {
   private readonly script: Decision[] = [];
   private readonly start: Place;
   private here: Place;
-  /** In the run under way. */
+  /** Whether the inserted crash has happened in the current run. */
   private hasCrashed = false;
-  /** By server: the places of the decisions that gave it a new term or changed its log. */
+  /** For each server, the positions of the decisions that changed its term or its log. */
   private readonly learnt: readonly (readonly number[])[];
-  /** By server: where it was held back last. */
+  /** For each server, the latest checkpoint from which it was held back. */
   private readonly heldBack = new Map<PeerId, Place>();
 
   /**
-   * `base` runs on decisions, each of which can be carried out, and has a heal phase (see base.ts); `continuations` may
-   * follow each crash.
+   * `base` must consist of applicable decisions and have a heal phase (see base.ts). Each crash is
+   * tried with every one of `continuations`.
    */
   constructor(
     peer: Peer<S, M>,
@@ -86,10 +86,10 @@ export class CrashTrials<S, M extends PeerMessage> {
     this.learnt = this.findLearnt();
   }
 
-  /** Tries one point. Quick if the points come in order of position. */
+  /** Tries one point. This is fastest when points are tried in order of position. */
   try(point: CrashPoint): CrashOutcome {
     let outcome: CrashOutcome = { runs: 0, events: 0, findings: [], limits: 0 };
-    // Once for all its short runs: laying them takes longer than a dozen events.
+    // Install the tripwires once for all continuations: it costs more than a dozen events.
     withTripwires(() => {
       this.here = this.placeAt(point.position, this.here);
       for (const continuation of this.continuations) {
@@ -122,7 +122,10 @@ export class CrashTrials<S, M extends PeerMessage> {
     };
   }
 
-  /** Goes to the crash. Returns the position at which the run departs from the given one; null if it cannot get there. */
+  /**
+   * Advances to the crash. Returns the position at which this run diverges from the original, or
+   * null if the continuation is impossible.
+   */
   private begin({ position, node }: CrashPoint, continuation: Continuation): number | null {
     if (continuation.kind !== 'takeover' || !continuation.behind) {
       this.returnTo(this.here);
@@ -141,7 +144,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     return from;
   }
 
-  /** Carries out the crash and what follows at once. Returns false if that is impossible here. */
+  /** Executes the crash and the start of its continuation. Returns false if that is impossible. */
   private crash(point: CrashPoint, continuation: Continuation): boolean {
     const { driver, simulation } = this;
     const { node } = point;
@@ -163,7 +166,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     return true;
   }
 
-  /** Runs to the end, or until the cluster has recovered: nothing after that concerns the crash. */
+  /** Runs to the end, or until the cluster has recovered from the crash. */
   private recover(): void {
     const { simulation } = this;
     while (!simulation.ended) {
@@ -178,7 +181,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     }
   }
 
-  /** The world at `position`, starting from `known` if that is no later. */
+  /** Returns a checkpoint at `position`, starting from `known` unless that is later. */
   private placeAt(position: number, known: Place): Place {
     if (position === known.position) return known;
     this.returnTo(position < known.position ? this.start : known);

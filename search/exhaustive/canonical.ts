@@ -1,21 +1,22 @@
 /**
- * Writes a value down so that two values have the same text if and only if they are structurally equal. A text and no
- * digest: a search that took two states for one because their digests collide would prove nothing.
+ * Serializes values so that two have the same text if and only if they are structurally equal. The
+ * text is not hashed, because a collision would merge distinct states and void the result.
  */
 import type { LogView } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 
 /**
- * The canonical text of plain data, maps, sets and bytes included, independent of the order of keys. An instance of a class is
- * taken for its enumerable fields, which holds for the classes of this simulator.
+ * Returns the canonical text of plain data, maps, sets and bytes, independent of key order. A class
+ * instance is represented by its enumerable fields, which suffices for the simulator's classes.
  */
 export function canonical(value: unknown): string {
   return write(value, false);
 }
 
 /**
- * The same for what a peer made. Of a log, which may hide how it keeps its entries, what it shows counts. Throws RaftSimError
- * E_USAGE for any other instance of a class and for functions: what they hide could decide what the peer does next.
+ * Returns the canonical text of a value created by a peer. A log is represented by its visible
+ * entries. Throws RaftSimError E_USAGE for other class instances and for functions, whose hidden
+ * state could affect what the peer does next.
  */
 export function canonicalState(value: unknown): string {
   return write(value, true);
@@ -41,7 +42,7 @@ function write(value: unknown, ofPeer: boolean): string {
   }
 }
 
-/** What peers make never changes, and most of a state is the same as before: its text is kept. */
+/** Caches the text of peer values, which are immutable and mostly shared between states. */
 const texts = new WeakMap<object, string>();
 
 function remembered(value: object): string {

@@ -1,22 +1,21 @@
 /**
- * Takes a cluster from one state to the next by one move. There is one simulation, whose servers and ledger are exchanged
- * for those of the state: a move touches one server, so only that one is copied.
+ * Computes the successor of a cluster state for one move. A single simulation is reused by swapping
+ * in the state's servers and ledger. Only the servers that the move can affect are copied.
  */
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { Simulation } from '../../sim/engine/simulation.ts';
+import { ANY_INCARNATION, arrivalOf, EventKind, type SimEvent } from '../../sim/node/events.ts';
+import type { Node } from '../../sim/node/node.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import { eventOf } from '../../sim/scheduler/event-of.ts';
-import type { Order } from '../../sim/world/order.ts';
+import { leaseEndBefore } from '../../sim/scheduler/named-events.ts';
+import type { Order, Waiting } from '../../sim/world/order.ts';
+import type { Reason } from '../../sim/world/reason.ts';
 import type { World } from '../../sim/world/world.ts';
-import { ANY_INCARNATION, arrivalOf, type SimEvent } from '../../sim/node/events.ts';
-import type { Violation } from '../../sim/check/violation.ts';
-import type { Ledger } from '../../sim/check/ledger.ts';
-import type { Node } from '../../sim/node/node.ts';
-import { Simulation } from '../../sim/engine/simulation.ts';
 import { canonical } from './canonical.ts';
-import { carriedBy, load } from './connections.ts';
-import { Interner } from './interner.ts';
-import { isElection, placeOfMove, type Move } from './moves.ts';
-import { NOW_US, OneMove } from './one-move.ts';
+import { carriedBy, load, isElection, placeOfMove, type Move } from './moves.ts';
 import { endless, type SearchOptions } from './options.ts';
 import {
   forsake,
@@ -42,9 +41,9 @@ export class Engine<S, M extends PeerMessage> {
   constructor(peer: Peer<S, M>, given: SimulationConfig, options: SearchOptions) {
     const config = endless(given);
     const { invariants } = options;
-    // A history of clients would make each state another one.
+    // Record no client history, because it would make all states distinct.
     const start = { peer, config, faults: [], seed: SEED, invariants, machine: null };
-    // Boots its servers, to throw if that is not possible.
+    // Boot the servers once, so that an error in `init` is thrown here.
     const order = (world: World<S, M>): Order => new OneMove(world);
     void new Simulation<S, M>({ ...start, order });
     this.simulation = new Simulation<S, M>({ ...start, order, startDown: true });
@@ -53,7 +52,7 @@ export class Engine<S, M extends PeerMessage> {
     this.options = options;
   }
 
-  /** The state in which all servers have just started, and what has broken by then. */
+  /** Returns the state just after all servers have started, and any violation up to then. */
   initial(): { readonly state: State; readonly violation: Violation | null } {
     const { simulation, queue } = this;
     for (let id = 1; id <= simulation.size; id++) {
@@ -73,7 +72,7 @@ export class Engine<S, M extends PeerMessage> {
     return { state, violation: simulation.violation };
   }
 
-  /** What becomes of `state` by `move`; of a state behind a violation only the violation is of interest. */
+  /** Applies `move` to `state`. If there is a violation, the returned state is meaningless. */
   after(state: State, move: Move): { readonly state: State; readonly violation: Violation | null } {
     const { simulation, queue } = this;
     const place = placeOfMove(move, (number) => this.messages.at(number));
@@ -90,7 +89,7 @@ export class Engine<S, M extends PeerMessage> {
     return { state: this.describe(state, move, node), violation: simulation.violation };
   }
 
-  /** Whether connections carry the messages, which keep their order then. */
+  /** Whether messages travel over connections, which preserve their order. */
   get isConnected(): boolean {
     return this.simulation.network.connections !== null;
   }
@@ -100,7 +99,7 @@ export class Engine<S, M extends PeerMessage> {
     return id === place || timers.leases.length > 0 || this.isConnected;
   }
 
-  /** What is on its way and what has arrived: `sorted`, unless connections carry it. */
+  /** Returns the in-flight and delivered messages: those of the connections, or else `sorted`. */
   private carried(sorted: Pick<State, 'messages' | 'arrived'>): typeof sorted {
     const inFlight = this.simulation.network.connections?.inFlight;
     return inFlight === undefined ? sorted : carriedBy<M>(inFlight, (each) => this.numberOf(each));
@@ -120,12 +119,12 @@ export class Engine<S, M extends PeerMessage> {
       const envelope = carried ?? { ...this.messages.at(move.message), nth: 0, number: 0 };
       return arrivalOf(envelope, NOW_US);
     }
-    // The present incarnation is always called by the same number.
+    // The current incarnation always has the same number.
     if (move.do === 'restart') node.incarnation = GONE;
     return eventOf(this.simulation, move);
   }
 
-  /** The state that the simulation is in behind a move. */
+  /** Captures the state of the simulation after a move. */
   private describe(before: State, move: Move, node: Node<S, M>): State {
     const { simulation, queue } = this;
     const { ledger } = simulation;
@@ -165,7 +164,7 @@ export class Engine<S, M extends PeerMessage> {
     };
   }
 
-  /** `on` with what has been sent, but for answers to whoever is gone. */
+  /** Adds the sent messages to `on`, except replies to incarnations that have crashed. */
   private travel(sent: readonly SimEvent<M>[], on: readonly number[]): number[] {
     const numbers = on.slice();
     for (const { envelope } of sent) {
@@ -174,7 +173,10 @@ export class Engine<S, M extends PeerMessage> {
     return numbers.sort(ascending);
   }
 
-  /** What is on its way when `dead` has crashed: answers to it are lost, and it cannot be answered any more. */
+  /**
+   * Updates messages after `dead` crashes: replies to it are lost, and its own messages can no
+   * longer be answered.
+   */
   private orphaned(numbers: readonly number[], dead: PeerId): number[] {
     const left: number[] = [];
     for (const number of numbers) {
@@ -204,4 +206,93 @@ function withNumber(numbers: readonly number[], number: number): readonly number
 
 function ascending(a: number, b: number): number {
   return a - b;
+}
+
+
+/** The time of every move. It is constant because peers see no clock. */
+const NOW_US = 1;
+
+/** A scheduler that yields one event and then the events that follow from it immediately. */
+class OneMove<S, M extends PeerMessage> implements Order {
+  readonly timed = false;
+  private readonly nodes: readonly Node<S, M>[];
+  due: SimEvent[] = [];
+  /** Notifications of a broken connection, which come before all other events. */
+  private readonly news: SimEvent[] = [];
+  sent: SimEvent<M>[] = [];
+  private readonly writesAtOnce: boolean;
+  private readonly appliesAtOnce: boolean;
+
+  constructor({ nodes, config: { disk, service } }: World<S, M>) {
+    this.nodes = nodes;
+    this.writesAtOnce = disk.writeMaxUs === 0;
+    this.appliesAtOnce = service.applyMaxUs === 0;
+  }
+
+  get size(): number {
+    return this.due.length + this.news.length;
+  }
+
+  push(event: SimEvent): void {
+    const { Deliver, Persisted, Applied, SendFailed } = EventKind;
+    if (event.kind === Deliver) this.sent.push(event as SimEvent<M>);
+    else if (event.kind === SendFailed) this.news.push(event);
+    else if (
+      event.kind === Persisted ? this.writesAtOnce : event.kind === Applied && this.appliesAtOnce
+    ) {
+      this.due.push(event);
+    }
+  }
+
+  pop(): SimEvent | null {
+    const news = this.news.shift();
+    if (news !== undefined) return news;
+    const [due] = this.due;
+    if (due === undefined) return null;
+    return leaseEndBefore(this.nodes, due, NOW_US) ?? this.due.shift()!;
+  }
+
+  pending(): SimEvent[] {
+    return [...this.news, ...this.due];
+  }
+
+  handOver(): void {
+    throw new Error('a search has no heal phase');
+  }
+
+  messages(): readonly Waiting[] {
+    return [];
+  }
+
+  find(): Reason {
+    // The search identifies messages by interned number and never looks them up by name.
+    return { code: 'not-on-its-way' };
+  }
+
+  clone(): OneMove<S, M> {
+    throw new Error('a search keeps states, not queues');
+  }
+}
+
+/**
+ * Maps equal values to one small integer. There are far fewer server states than cluster states, so
+ * a cluster state is stored as a few integers (collapse compression; Holzmann, SPIN 1997).
+ */
+class Interner<T> {
+  private readonly numbers = new Map<string, number>();
+  private readonly things: T[] = [];
+
+  /** Returns the number for `text`, counting from 0. Keeps the first value seen for each text. */
+  number(text: string, thing: T): number {
+    const known = this.numbers.get(text);
+    if (known !== undefined) return known;
+    const next = this.things.length;
+    this.numbers.set(text, next);
+    this.things.push(thing);
+    return next;
+  }
+
+  at(number: number): T {
+    return this.things[number]!;
+  }
 }

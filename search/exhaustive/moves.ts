@@ -1,12 +1,13 @@
-/** What can happen next in a state: decisions, with the numbers of messages in place of their names. */
+/** Enumerates the moves of a state. A move is a decision with interned message numbers. */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
-import type { Decision } from '../../sim/schedule/decision.ts';
-import { crashesOf, diskErrorsOf, enabledAt } from '../../sim/scheduler/enabled.ts';
+import type { InFlight } from '../../sim/network/in-flight.ts';
 import { commandOf, requestOf } from '../../sim/node/clients.ts';
-import { leaseBefore } from '../../sim/scheduler/leases.ts';
+import type { Envelope } from '../../sim/node/envelope.ts';
 import type { Node } from '../../sim/node/node.ts';
 import type { Timers } from '../../sim/node/timers.ts';
-import { connectionMoves } from './connections.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
+import { crashesOf, diskErrorsOf, enabledAt } from '../../sim/scheduler/enabled.ts';
+import { leaseBefore } from '../../sim/scheduler/leases.ts';
 import type { SearchOptions } from './options.ts';
 import type { State, Travelling } from './state.ts';
 
@@ -15,21 +16,24 @@ export type Move =
   | Exclude<Decision, { readonly do: 'deliver' }>;
 
 export interface MoveOptions extends SearchOptions {
-  /** Whether clients read as well; a read counts as a proposal. Default: no. */
+  /** Whether clients also read. A read counts as a proposal. Default: false. */
   readonly reads?: boolean;
-  /** Whether disks refuse writes, which counts as a crash. Default: no. */
+  /** Whether writes can fail. A failed write counts as a crash. Default: false. */
   readonly diskErrors?: boolean;
 }
 
 /** All commands of a search come from one client. */
 const CLIENT = 1;
 
-/** Whether the move is an election timeout, which has a bound of its own. */
+/** Whether the move is an election timeout, which has a separate bound. */
 export function isElection(move: Move, { timers }: { readonly timers: Timers }): boolean {
   return move.do === 'timeout' && timers.meaningOf(move.timer) === 'election';
 }
 
-/** All moves of a state, in a fixed order. `nodes` are its servers from n1 on, `messageAt` knows messages by number. */
+/**
+ * Returns all moves of a state in a fixed order. `nodes` lists its servers starting with n1, and
+ * `messageAt` looks up an interned message.
+ */
 export function movesOf<S, M extends PeerMessage>(
   state: State,
   nodes: readonly Node<S, M>[],
@@ -45,7 +49,7 @@ export function movesOf<S, M extends PeerMessage>(
       if (slot >= 0) return [{ do: 'timeout', node: node.id, timer: timers.names[slot]! }];
     }
   }
-  // Servers at which nothing has happened yet are interchangeable: the next one represents them.
+  // Servers at which nothing has happened yet are interchangeable, so try only the first.
   const reach = interchangeable ? state.touched + 1 : nodes.length;
   const moves: Move[] = [];
   const arrivals = (numbers: readonly number[], again: boolean): void => {
@@ -67,7 +71,7 @@ export function movesOf<S, M extends PeerMessage>(
   return moves;
 }
 
-/** Whether a server can hear of anything: it is up, and no lease is over that has yet to fire. */
+/** Whether a server can take input: it is up and has no expired lease timer waiting to fire. */
 function isFree<S, M extends PeerMessage>(node: Node<S, M>): boolean {
   return node.up && leaseBefore(node) < 0;
 }
@@ -103,10 +107,76 @@ function localMoves<S, M extends PeerMessage>(
   if (diskErrors) moves.push(...diskErrorsOf(node));
 }
 
-/** The server at which a move takes place; of two, the one named first. */
+/** Returns the server at which a move happens, or the first if it involves two. */
 export function placeOfMove<M extends PeerMessage>(
   move: Move,
   messageAt: (number: number) => Travelling<M>,
 ): PeerId {
   return move.do === 'deliver' ? messageAt(move.message).to : move.node;
+}
+
+
+/**
+ * With connections, a state lists the in-flight and last delivered messages link by link, in order.
+ * A move can then affect every server, because a restart notifies all connected servers.
+ */
+type Carried = Pick<State, 'messages' | 'arrived'>;
+
+/** Loads the messages of a state into the connections. Returns those in flight, in order. */
+export function load<M extends PeerMessage>(
+  inFlight: InFlight,
+  { messages, arrived }: Carried,
+  known: { at(number: number): Travelling<M> },
+): readonly Envelope<M>[] {
+  // Negative numbers cannot collide with those of messages sent later.
+  let name = 0;
+  const envelopeOf = (number: number): Envelope<M> => ({
+    ...known.at(number),
+    nth: 0,
+    number: --name,
+  });
+  const onTheWay = messages.map(envelopeOf);
+  inFlight.load(onTheWay, arrived.map(envelopeOf));
+  return onTheWay;
+}
+
+/** Returns the messages that the connections currently hold. */
+export function carriedBy<M extends PeerMessage>(
+  inFlight: InFlight,
+  numberOf: (message: Travelling<M>) => number,
+): Carried {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what arrives is what this peer sent
+  const numbersOf = (all: readonly Envelope[]): number[] => (all as Envelope<M>[]).map(numberOf);
+  return { messages: numbersOf(inFlight.onTheWay), arrived: numbersOf(inFlight.arrived) };
+}
+
+/**
+ * Returns the moves that deliver the next message of a link or break a connection. Servers with an
+ * id above `reach` are skipped.
+ */
+function connectionMoves<M extends PeerMessage>(
+  { messages, arrived }: Carried,
+  nodes: readonly { readonly up: boolean }[],
+  messageAt: (number: number) => Travelling<M>,
+  reach: PeerId,
+): Move[] {
+  const moves: Move[] = [];
+  const links = new Set<string>();
+  for (const message of messages) {
+    const { from, to } = messageAt(message);
+    const link = `${from} ${to}`;
+    if (links.has(link)) continue;
+    links.add(link);
+    if (to <= reach && nodes[to - 1]!.up) moves.push({ do: 'deliver', message, again: false });
+  }
+  const pairs = new Set<string>();
+  for (const message of [...messages, ...arrived]) {
+    const { from, to } = messageAt(message);
+    const [node, other] = from < to ? [from, to] : [to, from];
+    const pair = `${node} ${other}`;
+    if (other > reach || pairs.has(pair)) continue;
+    pairs.add(pair);
+    moves.push({ do: 'disconnect', node, other });
+  }
+  return moves;
 }

@@ -4,36 +4,39 @@ import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts
 import type { Invariant } from '../../sim/check/invariant.ts';
 
 export interface SearchOptions {
-  /** The most decisions in a path; at least 1. */
+  /** The maximum number of decisions in a path, at least 1. */
   readonly depth: number;
   /** The search stops after this many distinct states. */
   readonly maxStates: number;
-  /** The most of each in a path. Where a disk refuses a write, that counts as a crash. */
+  /** The maximum number of crashes in a path. A failed write counts as a crash. */
   readonly crashes: number;
+  /** The maximum number of proposals in a path. */
   readonly proposals: number;
-  /** The most election timeouts in a path; other timers are unlimited. */
+  /** The maximum number of election timeouts in a path. Other timers are unlimited. */
   readonly timeouts: number;
-  /** Whether a message may arrive more than once. Default: no. */
+  /** Whether a message may be delivered more than once. Default: false. */
   readonly duplicates?: boolean | undefined;
-  /** Whether services capture snapshots. Default: no. */
+  /** Whether services take snapshots. Default: false. */
   readonly snapshots?: boolean | undefined;
   /**
-   * Whether a timer without a delay fires before anything else happens, as it mostly does by the clock. Default: yes. If
-   * not, some failures have shorter paths: a leader may never send what it was asked for.
+   * Whether a zero-delay timer fires before anything else, as it usually does in timed runs.
+   * Default: true. If false, some failures have shorter paths, because a leader may never send a
+   * proposed entry.
    */
   readonly promptAtOnce?: boolean | undefined;
   /**
-   * Whether servers differ only in their numbers. The search then tries one order in which they first act, instead of all.
-   * Default: yes, if all of them vote at first. Set it to false for a peer that compares server numbers.
+   * Whether servers differ only in their ids. The search then tries only one order in which they
+   * first act. Default: true if all are initially voters. Set it to false for a peer that compares
+   * ids.
    */
   readonly interchangeable?: boolean | undefined;
-  /** The properties to check; those that the configuration asks for unless told otherwise. */
+  /** The invariants to check. Default: those that the configuration enables. */
   readonly invariants?: readonly Invariant[] | undefined;
 }
 
 /**
- * The simplest cluster for a search: disks and services finish at once, unless they are `slow`. `connected`: connections carry
- * the messages.
+ * Returns the simplest configuration for a search. Disks and services finish immediately unless
+ * `slow` is set. With `connected`, messages travel over connections.
  */
 export function plainConfig(
   peers: number,
@@ -60,7 +63,7 @@ export function plainConfig(
   };
 }
 
-/** The same cluster, in a run that never ends by itself. */
+/** Returns the same cluster configuration without any limit that would end the run. */
 export function endless(config: SimulationConfig): SimulationConfig {
   const forEver = Number.MAX_SAFE_INTEGER;
   return {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
-import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
+import { doubleVote } from '../../scenarios/bugs/votes.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed, Sequence } from '../../sim/random/choose.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -11,8 +11,7 @@ import { shrink } from '../shrink/shrink.ts';
 import { Engine } from './engine.ts';
 import { movesOf, type Move } from './moves.ts';
 import { plainConfig, type SearchOptions } from './options.ts';
-import { searchExhaustively, type SearchResult } from './search.ts';
-import { scheduleOf } from './path.ts';
+import { searchExhaustively, scheduleOf, type SearchResult } from './search.ts';
 import { keyOf, type State } from './state.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';

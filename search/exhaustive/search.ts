@@ -1,26 +1,41 @@
 /**
- * Tries every order of decisions up to a depth, breadth first. So the first violation found has the fewest decisions
- * possible, and if none is found, none exists within these bounds.
+ * Breadth-first search over all orders of decisions up to a depth. The first violation found has
+ * the fewest possible decisions; if none is found, none exists within the bounds.
  *
- * Each state is expanded once, where it is first reached: after the fewest decisions, and so with the most left. Loss needs
- * no decision, because a message need not arrive. That makes two reductions sound. Equal states are merged. And a move that
- * changes neither a server nor the ledger, and sends nothing, is skipped, because it enables nothing new.
+ * Each state is expanded once, when it is first reached and so has the most decisions left. Message
+ * loss needs no decision, because a message need not be delivered. This makes two reductions sound:
+ * equal states are merged, and a move that changes neither a server nor the ledger and sends
+ * nothing is skipped, because it enables nothing new.
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
+import { ANY_INCARNATION } from '../../sim/node/events.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import { runSchedule } from '../../sim/run.ts';
+import type { SimulationConfig } from '../../sim/schedule/config.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import type { Sent } from '../../sim/scheduler/decisions/message-pool.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { withDecisions } from '../../sim/write-down.ts';
 import { Engine } from './engine.ts';
 import { movesOf, type Move, type MoveOptions } from './moves.ts';
 import type { SearchOptions } from './options.ts';
-import { scheduleOf } from './path.ts';
-import { keyOf, stateOf, type State, type Travelling } from './state.ts';
+import {
+  keyOf,
+  stateOf,
+  GONE,
+  messageText,
+  PRESENT,
+  type State,
+  type Travelling,
+} from './state.ts';
 
 export interface SearchResult {
-  /** `exhausted`: no path within the bounds breaks a property. `limit`: there were too many states. */
+  /** `exhausted`: no path within the bounds has a violation. `limit`: `maxStates` was reached. */
   readonly verdict: 'violation' | 'exhausted' | 'limit';
   /** Distinct states, including the initial one. */
   readonly states: number;
@@ -28,7 +43,7 @@ export interface SearchResult {
   readonly transitions: number;
   /** The number of decisions up to which every path was tried. */
   readonly deepest: number;
-  /** New states by the number of decisions that lead to them. */
+  /** The number of new states at each depth. */
   readonly levels: readonly number[];
   /** A shortest path to a violation. */
   readonly schedule?: Schedule | undefined;
@@ -47,7 +62,10 @@ export interface SearchProgress {
 /** States expanded between two reports of progress. */
 const BATCH = 500;
 
-/** Searches to the end. Deterministic; throws what the peer's `init` throws, and RaftSimError E_USAGE for a peer whose states cannot be compared. */
+/**
+ * Runs a search to completion, deterministically. Throws what the peer's `init` throws, and
+ * RaftSimError E_USAGE if the peer's states cannot be compared.
+ */
 export function searchExhaustively<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   config: SimulationConfig,
@@ -59,7 +77,7 @@ export function searchExhaustively<S, M extends PeerMessage>(
 }
 
 export class ExhaustiveSearch<S, M extends PeerMessage> {
-  /** null while there is work left. */
+  /** Null until the search has finished. */
   result: SearchResult | null = null;
   private readonly peer: Peer<S, M>;
   private readonly config: SimulationConfig;
@@ -71,7 +89,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
   private readonly keys: string[] = [];
   private readonly parents: number[] = [];
   private readonly moves: (Move | null)[] = [];
-  /** New states by depth, up to those that are being found. */
+  /** The number of new states at each depth, including the incomplete one. */
   private readonly levels: number[] = [1];
   private transitions = 0;
   /** The depth of the states being expanded, in decisions. */
@@ -90,7 +108,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
     this.peer = peer;
     this.config = config;
     const { inputs } = completePeer(peer);
-    // A server that votes and one that learns are not interchangeable.
+    // Voters and learners are not interchangeable.
     const interchangeable = options.interchangeable !== false && config.bootstrap === undefined;
     this.options = {
       ...options,
@@ -110,7 +128,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
     return { states: keys.length, transitions, depth, levels };
   }
 
-  /** Expands some states. */
+  /** Expands one batch of states. */
   advance(): void {
     withTripwires(() => {
       for (let i = 0; i < BATCH && this.result === null; i++) this.step();
@@ -141,7 +159,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
       this.transitions++;
       const { state: after, violation } = engine.after(state, move);
       if (violation !== null) return this.broken([...this.pathTo(from), move], violation);
-      // On a connection what arrives makes way for the next.
+      // On a connection, even a delivery without effect unblocks the next message.
       if (!engine.isConnected && leadsNowhere(state, after)) continue;
       const key = keyOf(after);
       if (!this.seen.has(key)) this.add(key, from, move);
@@ -182,11 +200,66 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
   }
 }
 
-/** Whether a move changed nothing except what can still happen. */
+/** Whether a move changed no server or ledger and added no message. */
 function leadsNowhere(before: State, after: State): boolean {
   return (
     after.ledger === before.ledger &&
     after.nodes.every((number, i) => number === before.nodes[i]) &&
     after.messages.length + after.arrived.length <= before.messages.length + before.arrived.length
   );
+}
+
+
+/**
+ * Converts a path of moves to an ordinary schedule, in which messages are named by their order of
+ * sending. `scenario` names the peer in files.
+ */
+export function scheduleOf<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  config: SimulationConfig,
+  path: readonly Move[],
+  messageAt: (number: number) => Travelling<M>,
+  { invariants }: Pick<SearchOptions, 'invariants'>,
+  scenario = peer.name,
+): Schedule {
+  const decisions: Decision[] = [];
+  const world = { scenario, seed: { high: 0, low: 0 }, config, faults: [] };
+  for (const move of path) {
+    if (move.do !== 'deliver') {
+      decisions.push(move);
+      continue;
+    }
+    // Short runs are cheap, so replay the prefix to find each message.
+    const so = simulate<S, M>({
+      peer,
+      invariants,
+      ...withDecisions(world, decisions, false),
+    });
+    so.run();
+    const { from, to, ...travelling } = messageAt(move.message);
+    const wanted = messageText({ from, to, ...travelling });
+    const inFlight = so.network.connections?.inFlight;
+    const isMeant = (each: Sent): boolean =>
+      inFlight === undefined
+        ? each.again === move.again && textOf(so, each) === wanted
+        : each.name.from === from && each.name.to === to && inFlight.isNext(each.event.envelope!);
+    const sent = decisionsOf(so)!.pool.all().find(isMeant);
+    if (sent === undefined) throw new Error(`a search took a message that is not there: ${wanted}`);
+    decisions.push({ do: 'deliver', ...(move.again ? { again: true } : {}), ...sent.name });
+  }
+  return withDecisions(world, decisions, false);
+}
+
+/** Returns the text by which the search identifies a message of an ordinary run. */
+function textOf<S, M extends PeerMessage>({ nodes }: Simulation<S, M>, { event }: Sent): string {
+  const { envelope } = event;
+  const { from, fromIncarnation, to, incarnation } = envelope!;
+  const isPresent = (id: number, number: number): boolean =>
+    nodes[id]!.up && nodes[id]!.incarnation === number;
+  return messageText({
+    ...envelope!,
+    incarnation:
+      incarnation === ANY_INCARNATION ? incarnation : isPresent(to, incarnation) ? PRESENT : GONE,
+    fromIncarnation: isPresent(from, fromIncarnation) ? PRESENT : GONE,
+  });
 }

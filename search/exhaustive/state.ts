@@ -1,18 +1,19 @@
 /**
- * A state of the whole cluster, as the numbers of its parts, and all of it that decides what can happen from here on:
+ * A cluster state, stored as the interned numbers of its parts. It holds everything that determines
+ * future behavior:
  *
- * - each server that is up with the state of its peer, its disk (unfinished writes included), the messages that wait for a
- *   write, the running timers, its service and the log that it believes to have written; of one that is down the disk;
- * - the messages on their way, whether they answer the present incarnation of their receiver, and whether their sender is
- *   still of the incarnation that sent them (an answer would not reach another one);
- * - the whole ledger. Invariants compare what happens with what the ledger remembers (votes given, entries written and
- *   committed, who led each term), so two paths that lead to equal servers but have different pasts may differ in what is a
- *   violation later: they must not be merged. What an invariant reads beyond the ledger is the nodes as they are, and of one
- *   that is down only its disk;
- * - what is left of the bounds.
+ * - For each running server: the peer state, the disk with its pending writes, the messages held
+ *   for a write, the running timers, the service, and the log that it believes it has written.
+ *   For a server that is down: the disk.
+ * - The messages in flight, and whether their sender and receiver incarnations are still current,
+ *   because a reply reaches only the incarnation that sent the request.
+ * - The whole ledger. Invariants compare events with its history of votes, entries and leaders, so
+ *   paths with equal servers but different histories must not be merged. Besides the ledger,
+ *   invariants read only the current state of running servers and the disks of the others.
+ * - The part of each bound that has been used.
  *
- * Left out is what merely names a random draw or an instant (how often a timer was set, a disk written): runs on decisions
- * draw nothing, and peers see no clock. Incarnations are renamed: the present one is 1, all earlier ones are 0.
+ * Counters that only name a random draw or an instant are omitted, because runs of decisions use no
+ * randomness and peers see no clock. The current incarnation is renamed to 1 and earlier ones to 0.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
@@ -24,7 +25,7 @@ import { savedState } from '../../sim/peer/mutable/states.ts';
 import type { Timers } from '../../sim/node/timers.ts';
 import { canonical, canonicalState } from './canonical.ts';
 
-/** The present incarnation of every server, and all that came before it. */
+/** The canonical numbers of a server's current incarnation and of all earlier ones. */
 export const PRESENT = 1;
 export const GONE = 0;
 
@@ -32,18 +33,18 @@ export interface State {
   /** The numbers of the servers n1, n2, ... */
   readonly nodes: readonly number[];
   readonly ledger: number;
-  /** The numbers of the messages on their way, ascending; equal messages have equal numbers. */
+  /** The messages in flight, in ascending order. Equal messages have equal numbers. */
   readonly messages: readonly number[];
-  /** The numbers of those that have arrived and may do so again, ascending, each once. */
+  /** The delivered messages that may be duplicated, in ascending order, without repeats. */
   readonly arrived: readonly number[];
   readonly crashes: number;
   readonly proposals: number;
   readonly timeouts: number;
-  /** Nothing has happened yet at servers beyond this one, if servers are interchangeable. */
+  /** If servers are interchangeable, the highest id at which anything has happened. */
   readonly touched: number;
 }
 
-/** A message on its way. */
+/** A message in flight. */
 export interface Travelling<M extends PeerMessage> extends Omit<Envelope<M>, 'nth' | 'number'> {
   /** PRESENT if it answers that incarnation of its receiver, or ANY_INCARNATION. */
   readonly incarnation: number;
@@ -58,7 +59,7 @@ export function keyOf(state: State): string {
   return `${nodes.join()};${ledger};${messages.join()};${arrived.join()};${bounds}`;
 }
 
-/** The state of a key. */
+/** The inverse of {@link keyOf}. */
 export function stateOf(key: string): State {
   const [nodes = [], [ledger] = [], messages = [], arrived = [], bounds = []] = key
     .split(';')
@@ -108,7 +109,7 @@ export function nodeText<S, M extends PeerMessage>(node: Node<S, M>): string {
   ].join(' ');
 }
 
-/** Of each lease that runs, what decides when it is over. Nothing for peers without leases, whose states stay short. */
+/** Serializes what determines the expiry of each running lease. Empty without leases. */
 function leaseTexts(timers: Timers): string[] {
   return timers.leases
     .filter(({ slot }) => timers.isRunning(slot))
@@ -123,7 +124,7 @@ function diskText(disk: Disk): string {
   const files = blobs.size === 0 ? '' : canonicalState(blobs);
   const durable = `${term} ${votedFor} ${canonicalState(snapshot)} ${logText(log)}${files} ${durableToken}`;
   if (disk.pendingWrites === 0) return durable;
-  // When the last of them will be done and how many there have been matters to runs by the clock only.
+  // The completion time and the write count matter only in timed runs.
   const copy = disk.clone();
   copy.lastCompletionUs = 0;
   copy.writes = 0;
@@ -144,7 +145,10 @@ function logText({
   return text;
 }
 
-/** What waits at a node for a write as an answer to the present incarnation of `to` has nobody to answer any more. */
+/**
+ * Marks the node's held replies to `to` as addressed to a crashed incarnation. Returns whether
+ * there were any.
+ */
 export function forsake<S, M extends PeerMessage>(node: Node<S, M>, to: PeerId): boolean {
   const isAnswer = (each: { readonly to: PeerId; readonly incarnation: number }): boolean =>
     each.to === to && each.incarnation === PRESENT;

@@ -1,8 +1,15 @@
-/** Which passes shrinking consists of, and in which order. */
-import { dropServers, mergeServers } from './fewer-servers.ts';
-import { endAlone, leaveOut, leaveOutByName, leaveOutKinds, leaveOutRounds } from './leave-out.ts';
-import type { Pass } from './pass.ts';
-import { calmTheWorld, plainNames, simplerWords } from './simplify.ts';
+/**
+ * The shrinking passes. Each removes decisions, removes servers, or simplifies what remains. The
+ * lists at the end of the file give their order.
+ */
+import { NONE, type PeerId } from '../../contract/peer.ts';
+import { commandOf } from '../../sim/node/clients.ts';
+import { withBootstrap } from '../../sim/schedule/bootstrap.ts';
+import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
+import { withLost } from '../../sim/schedule/lost-for-good.ts';
+import { renamed, withoutServers, withPeers, mapped } from './rename.ts';
+import type { Pass } from './trial.ts';
 
 /** For a run as it was found, thousands of decisions long. */
 export const BEGINNING: readonly Pass[] = [endAlone, calmTheWorld, leaveOutKinds, leaveOut];
@@ -19,4 +26,340 @@ export const PASSES: readonly Pass[] = [
 ];
 
 /** When nothing more is found. Names do not matter to what can be left out. */
+export const FINISHING: readonly Pass[] = [leaveOut, leaveOutByName, plainNames];
+
+/** Passes that remove decisions. */
+
+/**
+ * Tries only the end of the run, from a fresh start, because the beginning is often irrelevant. Each end is twice as long as
+ * the one before.
+ */
+const endAlone: Pass = {
+  name: 'the end alone',
+  *offer(base) {
+    const { decisions } = base;
+    for (let length = 16; length < decisions.length; length *= 2) {
+      if ((yield { base, decisions: decisions.slice(-length) }) !== null) return;
+    }
+  },
+};
+
+/**
+ * Removes halves, quarters and so on down to single decisions: delta debugging without complements
+ * (Zeller and Hildebrandt, 2002). It works backward from the end, because a removal changes the
+ * meaning of later decisions.
+ */
+const leaveOut: Pass = {
+  name: 'leave decisions out',
+  *offer(start) {
+    let current = start;
+    const half = Math.floor(start.decisions.length / 2);
+    for (let size = half; size >= 1; size = Math.floor(size / 2)) {
+      let to = current.decisions.length;
+      let width = size;
+      while (to > 0) {
+        const from = Math.max(0, to - width);
+        const { decisions } = current;
+        const rest = [...decisions.slice(0, from), ...decisions.slice(to)];
+        const shorter = yield { base: current, decisions: rest };
+        if (shorter !== null) {
+          current = shorter;
+          // Earlier decisions are unaffected, and ranges next to a superfluous one often are too.
+          to = Math.min(from, current.decisions.length);
+          width *= 2;
+        } else if (width > size) {
+          width = size;
+        } else {
+          to = from;
+        }
+      }
+    }
+  },
+};
+
+/**
+ * Removes all decisions of a kind, then half of them, and so on: all heartbeats, a server's crashes, all proposals. Where
+ * decisions of a kind only compensate for one another, removing ranges of the run cannot separate them from the rest.
+ */
+const leaveOutKinds: Pass = {
+  name: 'leave kinds out',
+  *offer(start) {
+    let current = start;
+    const kinds = [...new Set(start.decisions.map(kindOf))];
+    const { length } = start.decisions;
+    for (const kind of kinds) {
+      const count = start.decisions.filter((each) => kindOf(each) === kind).length;
+      // In a long run, small groups would cost too many runs. The range pass comes next.
+      const least = length > MAX_FOR_ROUNDS ? count / 8 : 2;
+      for (let size = count; size >= least; size = Math.floor(size / 2)) {
+        for (let end = Infinity; end > 0;) {
+          const places = placesOf(current.decisions, kind);
+          end = Math.min(end, places.length);
+          const out = new Set(places.slice(Math.max(0, end - size), end));
+          if (out.size === 0) break;
+          const decisions = current.decisions.filter((_, i) => !out.has(i));
+          current =
+            (yield { base: current, decisions }) ??
+            (yield { base: current, decisions, replacesLost: true }) ??
+            current;
+          end -= size;
+        }
+      }
+    }
+  },
+};
+
+function placesOf(decisions: readonly Decision[], kind: string): number[] {
+  return decisions.flatMap((decision, i) => (kindOf(decision) === kind ? [i] : []));
+}
+
+function kindOf(decision: Decision): string {
+  switch (decision.do) {
+    case 'deliver':
+      return decision.kind;
+    case 'timeout':
+      return decision.timer;
+    default:
+      return decision.do;
+  }
+}
+
+/**
+ * Removes round trips (a message and its reply) and single decisions from the middle of an
+ * exchange. Later messages take the place of the removed ones.
+ */
+const leaveOutRounds: Pass = {
+  name: 'leave rounds out',
+  *offer(start) {
+    let current = start;
+    if (current.decisions.length > MAX_FOR_ROUNDS) return;
+    for (let i = current.decisions.length - 1; i >= 0; i--) {
+      const { decisions, lineage } = current;
+      const last = decisions[i];
+      if (last === undefined) continue;
+      const cause = lineage.get(last)?.cause;
+      if (cause?.do === 'deliver') {
+        const rest = decisions.filter((each) => each !== last && each !== cause);
+        const shorter = yield { base: current, decisions: rest, replacesLost: true };
+        if (shorter !== null && shorter.decisions.length < decisions.length) {
+          current = shorter;
+          continue;
+        }
+      }
+      const rest = decisions.filter((each) => each !== last);
+      const shorter = yield { base: current, decisions: rest, replacesLost: true };
+      if (shorter !== null && shorter.decisions.length < decisions.length) current = shorter;
+    }
+  },
+};
+
+/** The maximum length of a schedule for the expensive fine-grained passes. */
+const MAX_FOR_ROUNDS = 200;
+
+/**
+ * Makes the result 1-minimal as it is stored in a file, where messages are identified by name
+ * alone, without lineage.
+ */
+const leaveOutByName: Pass = {
+  name: 'leave single decisions out',
+  *offer(start) {
+    let current = start;
+    for (let at = current.decisions.length - 1; at >= 0; at--) {
+      const { decisions } = current;
+      const rest = decisions.filter((_, i) => i !== at);
+      const shorter = yield { base: current, decisions: rest, lineage: new Map() };
+      if (shorter === null) continue;
+      current = shorter;
+      // After a removal, every decision is a candidate again.
+      at = current.decisions.length;
+    }
+  },
+};
+
+// --- Removing servers ---
+
+/** Drops servers, trying the smallest cluster first. */
+const dropServers: Pass = {
+  name: 'drop servers',
+  *offer(start) {
+    const { config } = start.schedule;
+    const ids = Array.from({ length: config.peers }, (_, i) => i + 1);
+    for (let peers = 1; peers < config.peers; peers++) {
+      for (const kept of subsets(ids, peers)) {
+        const names = new Map(kept.map((id, i): [PeerId, PeerId] => [id, i + 1]));
+        const nameOf = (id: PeerId): PeerId | undefined => names.get(id);
+        const smaller = withPeers(config, peers, nameOf);
+        if ((yield { base: start, ...renamed(start, nameOf), config: smaller }) !== null) return;
+      }
+    }
+  },
+};
+
+/**
+ * Merges two servers into one: voters that only complete a majority can be one server. It also merges two pairs at once,
+ * because a cluster of four needs as many votes as one of five.
+ */
+const mergeServers: Pass = {
+  name: 'merge servers',
+  *offer(start) {
+    let current = start;
+    for (let merged = true; merged;) {
+      merged = false;
+      for (const gone of merges(current.schedule.config.peers)) {
+        const smaller = yield withoutServers(current, gone);
+        if (smaller === null) continue;
+        current = smaller;
+        merged = true;
+        break;
+      }
+    }
+  },
+};
+
+/** Yields maps from each removed server to the one that takes over its decisions, or NONE. */
+function* merges(peers: number): Generator<ReadonlyMap<PeerId, PeerId>> {
+  const ids = Array.from({ length: peers }, (_, i) => i + 1);
+  for (const gone of ids) {
+    for (const into of ids) if (into !== gone) yield new Map([[gone, into]]);
+  }
+  if (peers < 4) return;
+  for (const [first, second] of subsets(ids, 2) as Iterable<[PeerId, PeerId]>) {
+    const others = [NONE, ...ids.filter((id) => id !== first && id !== second)];
+    for (const into of others) {
+      for (const also of others) {
+        yield new Map([
+          [first, into],
+          [second, also],
+        ]);
+      }
+    }
+  }
+}
+
+function* subsets<T>(items: readonly T[], size: number): Generator<T[]> {
+  if (size === 0) {
+    yield [];
+    return;
+  }
+  for (let i = 0; i + size <= items.length; i++) {
+    for (const rest of subsets(items.slice(i + 1), size - 1)) yield [items[i]!, ...rest];
+  }
+}
+
+// --- Simplifying the configuration, the decisions and the names ---
+
+/**
+ * Moves the configuration toward the calm default: all servers vote and restart, clocks do not
+ * drift, and disks and services take no time.
+ */
+const calmTheWorld: Pass = {
+  name: 'calm the world',
+  *offer(start) {
+    let current = start;
+    for (const calmer of CALMER) {
+      const { config } = current.schedule;
+      const tried = calmer(config);
+      if (JSON.stringify(tried) === JSON.stringify(config)) continue;
+      current = (yield { base: current, decisions: current.decisions, config: tried }) ?? current;
+    }
+  },
+};
+
+const CALMER: readonly ((config: SimulationConfig) => SimulationConfig)[] = [
+  (config) => withBootstrap(config, undefined),
+  (config) => withLost(config, []),
+  (config) => withLost(config, config.lostForGood?.slice(1) ?? []),
+  (config) => withLost(config, config.lostForGood?.slice(0, -1) ?? []),
+  (config) => ({ ...config, clocks: { ...config.clocks, ratePpm: [], unbounded: undefined } }),
+  (config) => ({ ...config, clocks: { ratePpm: [] } }),
+  (config) => ({ ...config, disk: { ...config.disk, writeMinUs: 0, writeMaxUs: 0 } }),
+  (config) => ({ ...config, service: { ...config.service, applyMinUs: 0, applyMaxUs: 0 } }),
+  (config) => ({ ...config, raft: CALM_CONFIG.raft }),
+  (config) => ({
+    ...config,
+    raft: { ...CALM_CONFIG.raft, noopOnElection: config.raft.noopOnElection },
+  }),
+  (config) => ({
+    ...config,
+    raft: {
+      ...CALM_CONFIG.raft,
+      maxEntriesPerMessage: config.raft.maxEntriesPerMessage,
+      maxInflight: config.raft.maxInflight,
+    },
+  }),
+  (config) => ({
+    ...config,
+    // Keep the transport, because peers may rely on its guarantees.
+    network: { ...CALM_CONFIG.network, transport: config.network.transport },
+    clients: { ...CALM_CONFIG.clients, count: 0 },
+    limits: CALM_CONFIG.limits,
+    disk: {
+      ...CALM_CONFIG.disk,
+      writeMinUs: config.disk.writeMinUs,
+      writeMaxUs: config.disk.writeMaxUs,
+    },
+  }),
+];
+
+/** Simplifies crashes so that they lose all pending writes, or at least tear none. */
+const simplerWords: Pass = {
+  name: 'simplify decisions',
+  *offer(start) {
+    let current = start;
+    for (let i = 0; i < current.decisions.length; i++) {
+      for (const simpler of simplerThan(current.decisions[i]!)) {
+        const decisions = current.decisions.with(i, simpler);
+        const accepted = yield { base: current, decisions };
+        if (accepted === null) continue;
+        current = accepted;
+        break;
+      }
+    }
+  },
+};
+
+function simplerThan(decision: Decision): Decision[] {
+  if (decision.do !== 'crash') return [];
+  const { node, writes, torn } = decision;
+  const simpler: Decision[] = [];
+  if (writes > 0) simpler.push({ do: 'crash', node, writes: 0, torn: null });
+  if (torn !== null) simpler.push({ do: 'crash', node, writes, torn: null });
+  return simpler;
+}
+
+function serversIn(decision: Decision): PeerId[] {
+  if (decision.do === 'deliver') return [decision.from, decision.to];
+  return decision.do === 'disconnect' ? [decision.node, decision.other] : [decision.node];
+}
+
+/** Renumbers servers in order of appearance, and commands from one. */
+const plainNames: Pass = {
+  name: 'rename',
+  *offer(start) {
+    const { peers } = start.schedule.config;
+    const order: PeerId[] = [];
+    for (const decision of start.decisions) {
+      for (const place of serversIn(decision)) if (!order.includes(place)) order.push(place);
+    }
+    for (let id = 1; id <= peers; id++) if (!order.includes(id)) order.push(id);
+    const nameOf = (id: PeerId): PeerId => order.indexOf(id) + 1;
+    const config = withPeers(start.schedule.config, peers, nameOf);
+    const named = (yield { base: start, ...renamed(start, nameOf), config }) ?? start;
+    let count = 0;
+    const plain = mapped(named, (decision) =>
+      decision.do === 'propose' ? { ...decision, command: commandOf(1, ++count) } : decision,
+    );
+    yield { base: named, ...plain };
+  },
+};
+
+// --- The order of the passes ---
+
+/** Run once on the original schedule, which may have thousands of decisions. */
+export const BEGINNING: readonly Pass[] = [endAlone, calmTheWorld, leaveOutKinds, leaveOut];
+
+/** Run whenever the schedule has changed. The most effective passes come first. */
+export const PASSES: readonly Pass[] = [calmTheWorld, dropServers, mergeServers, leaveOutKinds, leaveOutRounds, leaveOut, simplerWords];
+
+/** Run once at the end. Renaming comes last because it does not affect what can be removed. */
 export const FINISHING: readonly Pass[] = [leaveOut, leaveOutByName, plainNames];

@@ -1,4 +1,4 @@
-/** The same decisions at servers of other names. */
+/** Renumbers and removes servers in decisions and configurations. */
 import type { PeerId, PeerRequest } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
@@ -9,14 +9,15 @@ import type { Candidate, Failing } from './trial.ts';
 
 type Told = Pick<Failing, 'decisions' | 'lineage'>;
 
-/** Renames the servers; what happens at, or comes from, one without a new name is left out. */
+/** Renames the servers. Decisions that involve a server without a new name are dropped. */
 export function renamed(told: Told, nameOf: (id: PeerId) => PeerId | undefined): Told {
   return mapped(told, (decision) => renameOne(decision, nameOf));
 }
 
 /**
- * `config` for so many servers of other names, at most one for each: who votes, who is lost for good and whose clock is wrong
- * goes by the names. Lost voters that would make up more than a minority are not lost any more.
+ * Adapts `config` to `peers` renamed servers; `nameOf` must be injective. Voters, permanent
+ * failures and clock drift follow the renaming. Permanent failures are dropped as needed to keep
+ * them a minority of the voters.
  */
 export function withPeers(
   config: SimulationConfig,
@@ -46,7 +47,7 @@ export function withPeers(
   );
 }
 
-/** Other decisions in the place of these, or none; each message comes from what its cause has become. */
+/** Replaces or drops each decision, and updates the lineage to match. */
 export function mapped(
   { decisions, lineage }: Told,
   next: (decision: Decision) => Decision | undefined,
@@ -65,7 +66,7 @@ export function mapped(
   return { decisions: [...now.values()], lineage: origins };
 }
 
-/** The decision at servers of other names; undefined if one of them has none. */
+/** Renames the servers in one decision. Returns undefined if one of them has no new name. */
 export function renameOne(
   decision: Decision,
   nameOf: (id: PeerId) => PeerId | undefined,
@@ -78,7 +79,7 @@ export function renameOne(
   const node = nameOf(decision.node);
   if (decision.do === 'disconnect') {
     const other = nameOf(decision.other);
-    // Two servers that have become one are not connected.
+    // Merged servers have no connection between them.
     const isGone = node === undefined || other === undefined || node === other;
     return isGone ? undefined : { ...decision, node, other };
   }
@@ -88,7 +89,7 @@ export function renameOne(
   return request && { ...decision, node, request };
 }
 
-/** The request for servers of other names; undefined if nobody is left whom it is about. */
+/** Renames the servers in a request. Returns undefined if its target or all voters are gone. */
 function renameRequest(
   request: PeerRequest,
   nameOf: (id: PeerId) => PeerId | undefined,
@@ -103,7 +104,7 @@ function renameRequest(
   return voters.length === 0 ? undefined : { ...request, voters, learners };
 }
 
-/** Each once, as two servers may have become one. */
+/** Renames a list of servers and removes the duplicates that merging creates. */
 function namesOf(
   ids: readonly PeerId[],
   nameOf: (id: PeerId) => PeerId | undefined,
@@ -112,8 +113,8 @@ function namesOf(
 }
 
 /**
- * Fewer servers: what each of `gone` did, another one does (its value, which must stay), or nobody (NONE). The others are
- * numbered anew.
+ * Removes the keys of `gone` and renumbers the remaining servers. Each removed server's decisions
+ * move to its value in the map, which must be a remaining server, or are dropped for NONE.
  */
 export function withoutServers(failing: Failing, gone: ReadonlyMap<PeerId, PeerId>): Candidate {
   const { config } = failing.schedule;

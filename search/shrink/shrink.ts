@@ -1,7 +1,9 @@
 /**
- * Minimises a failing schedule. It converts the schedule to decisions, removes as many as it can, and searches around the
- * rest, until it finds nothing more or the budget is spent. Every intermediate result breaks the same property in the same
- * way (after Zeller and Hildebrandt's delta debugging, Hypothesis' shrinker and DEMi, Scott et al., NSDI 2016). Deterministic.
+ * Minimizes a failing schedule, deterministically. The shrinker converts the schedule to decisions,
+ * removes as many as it can, and searches around the result, until it finds nothing more or the
+ * budget is spent. Every intermediate result violates the same invariant in the same way. It
+ * follows delta debugging (Zeller and Hildebrandt), the Hypothesis shrinker, and DEMi (Scott et
+ * al., NSDI 2016).
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Seed } from '../../sim/random/choose.ts';
@@ -9,27 +11,27 @@ import { writeDown } from '../../sim/write-down.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
-import type { Offers } from './pass.ts';
+import { Trials, type Offers, type Failing } from './trial.ts';
 import { BEGINNING, FINISHING, PASSES } from './passes.ts';
-import { research } from './research.ts';
-import { Trials, type Failing } from './trial.ts';
+import { research } from './neighbors.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 
 export interface ShrinkProgress {
-  /** What was given, as decisions, and its number of events. */
+  /** The original run, as decisions. */
   readonly first: Failing;
+  /** The number of events in the original run. */
   readonly eventsGiven: number;
   readonly runs: number;
-  /** What is being tried. */
+  /** The name of the current pass. */
   readonly pass: string;
   readonly best: Failing;
 }
 
 export interface ShrinkResult {
-  /** What was given, as decisions. */
+  /** The original run, as decisions. */
   readonly first: Failing;
-  /** Number of events of the run that was given. */
+  /** The number of events in the original run. */
   readonly eventsGiven: number;
   readonly best: Failing;
   /** The number of runs used. */
@@ -39,8 +41,8 @@ export interface ShrinkResult {
 }
 
 /**
- * Shrinks with at most `maxRuns` runs. Returns null if `schedule` does not break a property with this peer. Throws
- * RaftSimError E_TIMING if it does, but not as a mere order of events.
+ * Shrinks with at most `maxRuns` runs. Returns null if `schedule` has no violation with this peer.
+ * Throws RaftSimError E_TIMING if the order of its events alone does not reproduce the violation.
  */
 export function shrink<S, M extends PeerMessage>(
   peer: Peer<S, M>,
@@ -56,7 +58,10 @@ export function shrink<S, M extends PeerMessage>(
   }
 }
 
-/** The same, run by run: whoever drives it may stop at any time, and the progress yielded last holds the best so far. */
+/**
+ * Like {@link shrink}, but yields after every run. The caller may stop at any time; the last
+ * progress holds the best result so far.
+ */
 export function shrinking<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: ScheduleLike,
@@ -82,7 +87,7 @@ function* shrinkSteps<S, M extends PeerMessage>(
   return { first, eventsGiven: written.events, best, runs: trials.runs, isMinimal };
 }
 
-/** The search around the result is done in so many parts, with a look between them at what it made superfluous. */
+/** The local search is split into this many rounds, with the removal passes in between. */
 const ROUNDS = 4;
 
 class Shrinker<S, M extends PeerMessage> {
@@ -104,7 +109,7 @@ class Shrinker<S, M extends PeerMessage> {
   *run(seed: Seed): Generator<ShrinkProgress> {
     const { trials, maxRuns } = this;
     for (const { name, offer } of BEGINNING) yield* this.try(name, offer(this.best), maxRuns);
-    // What the passes could do nothing about; they would not the next time.
+    // The passes are deterministic, so skip them on a schedule that they failed to reduce.
     let exhausted: Failing | null = null;
     for (let round = 1; round <= ROUNDS; round++) {
       const end = maxRuns - reserve(this.best);
@@ -155,8 +160,8 @@ function isNotWorse(a: Failing, b: Failing): boolean {
 function notTold(): RaftSimError {
   return new RaftSimError('E_TIMING', {
     source: 'the schedule',
-    found: 'a failure to recover that does not recur when the same events happen in the same order',
+    found: 'a liveness failure that does not recur when the same events happen in the same order',
     expected: 'one that depends on the order of events',
-    hint: 'It depends on how long things take, which shrinking cannot preserve. Look at the election timeouts.',
+    hint: 'The failure depends on timing, which shrinking cannot preserve. Check the election timeouts.',
   });
 }

@@ -1,34 +1,40 @@
-/** Tries a schedule of decisions: does it still break the same property in the same way? */
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+/** Runs candidate schedules and checks whether they still fail in the same way. */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import { signatureOf } from '../../sim/check/signature.ts';
+import type { Violation } from '../../sim/check/violation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import type { Lineage } from '../../sim/scheduler/decisions/lineage.ts';
-import { withDecisions } from '../../sim/write-down.ts';
-import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { signatureOf } from '../../sim/check/signature.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import type { Lineage } from '../../sim/scheduler/decisions/lineage.ts';
 import { simulate } from '../../sim/simulate.ts';
+import { withDecisions } from '../../sim/write-down.ts';
 
 /** A schedule of decisions that fails. */
 export interface Failing {
   readonly schedule: Schedule;
-  /** Those of the schedule: each was carried out, the last one breaks the property (or the heal phase behind it does). */
+  /**
+   * The schedule's decisions, all applicable. The last one, or the heal phase after it, causes the
+   * violation.
+   */
   readonly decisions: readonly Decision[];
   readonly lineage: Lineage;
   readonly violation: Violation;
-  /** Messages that were sent and never arrived, as decisions that would let them, with where they come from. */
+  /**
+   * Decisions that would deliver the messages that were sent but never delivered, with their
+   * origins.
+   */
   readonly spare: Lineage;
-  /** Number of events executed, with those that follow from a decision at once. */
+  /** The number of events executed, including those that follow immediately from a decision. */
   readonly events: number;
 }
 
-/** A candidate: decisions taken from a failing run, perhaps in a simpler world. */
+/** Decisions derived from a failing run, possibly with a simpler configuration. */
 export interface Candidate {
   /** Where the decisions come from. */
   readonly base: Failing;
   readonly decisions: readonly Decision[];
-  /** If not that of `base`. */
+  /** Default: the lineage of `base`. */
   readonly lineage?: Lineage;
   readonly config?: SimulationConfig;
   /** See `SimulationOptions.replacesLost`. */
@@ -41,9 +47,9 @@ export class Trials<S, M extends PeerMessage> {
   private readonly peer: Peer<S, M>;
   private readonly heals: boolean;
   private readonly signature: string;
-  /** What is being shrunk. */
+  /** The schedule that is being shrunk. */
   private original: Schedule | null = null;
-  /** By the size of a cluster: whether it does not recover although nothing has happened to it. */
+  /** For each cluster size, whether the liveness failure occurs without any decisions. */
   private readonly stillborn = new Map<number, boolean>();
 
   /** `violation` is the one to reproduce. */
@@ -53,13 +59,13 @@ export class Trials<S, M extends PeerMessage> {
     this.signature = signatureOf(violation);
   }
 
-  /** The failure that a schedule of decisions ends in; null if it passes or fails in another way. */
+  /** Runs the original schedule. Returns null if it passes or fails in another way. */
   first(schedule: Schedule): Failing | null {
     this.original = schedule;
     return this.attempt(schedule, undefined);
   }
 
-  /** The failure that a candidate ends in, with what it consists of; null if it passes or fails in another way. */
+  /** Runs a candidate. Returns null if it passes or fails in another way. */
   run({ base, decisions, lineage, config, replacesLost }: Candidate): Failing | null {
     const world = config === undefined ? base.schedule : { ...base.schedule, config };
     const schedule = withDecisions(world, decisions, this.heals);
@@ -68,8 +74,8 @@ export class Trials<S, M extends PeerMessage> {
   }
 
   /**
-   * Whether a cluster does not recover because of its size alone, which the one that is being shrunk would: that is another
-   * bug. A Raft that waits for a second server commits nothing without one.
+   * Whether a smaller cluster fails to recover only because of its size, which is a different bug.
+   * For example, a Raft that waits for a second server commits nothing without one.
    */
   private isOfItsSize(schedule: Schedule): boolean {
     const { original } = this;
@@ -109,4 +115,14 @@ export class Trials<S, M extends PeerMessage> {
       events: simulation.position,
     };
   }
+}
+
+
+/** Yields candidates and receives for each the resulting failure, or null if it did not fail. */
+export type Offers = Generator<Candidate, void, Failing | null>;
+
+/** A way to simplify a failing schedule. Passes are pure and independent of the peer. */
+export interface Pass {
+  readonly name: string;
+  readonly offer: (start: Failing) => Offers;
 }

@@ -1,18 +1,18 @@
-/** The registry of strategies: the command line names them, nothing else does. */
+/** The registry that maps names to strategies. */
 import { Registry } from '../../lib/registry.ts';
 import { links } from './links.ts';
 import { macros } from './macros.ts';
-import { portfolio } from './portfolio.ts';
+import { portfolio, timed } from './portfolio.ts';
 import type { Strategy } from './strategy.ts';
-import { timed } from './timed.ts';
 import { uniform } from './uniform.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 const strategies = new Registry<Strategy>('strategy');
 
 /**
- * From now on `strategy` is found by its name, also as part of a scenario's: `chaos@newest-first`. Throws RaftSimError
- * E_USAGE if the name is taken. A strategy whose runs are walks registers their walker as well.
+ * Registers `strategy` under its name, which can also follow a scenario's: `chaos@newest-first`.
+ * Throws RaftSimError E_USAGE if the name is taken. A strategy that generates walks must also
+ * register its walker.
  *
  * @example
  * registerWalker('newest-first', () => new NewestFirst());
@@ -40,12 +40,12 @@ function checkStrategy(strategy: Strategy, source: string): void {
 
 for (const each of [portfolio, uniform, links, macros, timed]) registerStrategy(each);
 
-/** All strategies: those that come with the simulator, then a user's, in the order in which they were registered. */
+/** Returns all strategies in order of registration, starting with the built-in ones. */
 export function allStrategies(): readonly Strategy[] {
   return strategies.all;
 }
 
-/** The strategy of this name; undefined if there is none. */
+/** Returns the strategy with this name, or undefined if there is none. */
 export function strategyNamed(name: string): Strategy | undefined {
   argumentsOf('strategyNamed').text('name', name);
   return strategies.get(name);

@@ -1,12 +1,14 @@
 /**
- * Each link has a priority, and the next message comes from the link with the highest. So some links starve for long
- * stretches while others run ahead. This is PCT (Burckhardt et al., ASPLOS 2010) with a directed link, or a server's disk and
- * service, as the thread: `depth` times in a run, at a drawn moment, the running thread drops to the lowest priority.
+ * A walk in which each link has a priority and the next message comes from the highest one, so some
+ * links starve while others run ahead. This is PCT (Burckhardt et al., ASPLOS 2010), where a thread
+ * is a directed link or a server's disk and service. At `depth` random points in a run, the running
+ * thread drops to the lowest priority.
  *
- * In a variant, each message has its own priority, drawn when it is sent. When a message arrives, those that race with it
- * (go to the same server) draw new ones: partial order sampling (Yuan et al., CAV 2018).
+ * In a variant, each message gets a random priority when it is sent. When a message is delivered,
+ * the other messages to the same server get new priorities. This is partial order sampling (Yuan et
+ * al., CAV 2018).
  *
- * Timers, proposals and crashes are not threads: they come at drawn moments, as in the uniform walk.
+ * Timers, proposals and crashes are not threads. They happen at random, as in the uniform walk.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { Sequence, threshold } from '../../sim/random/choose.ts';
@@ -21,12 +23,12 @@ import type { Strategy } from './strategy.ts';
 import { BASE_PLAN, MOVE_KINDS, UniformWalker, type UniformPlan } from './uniform.ts';
 import { drawWorld, WALK_EVENTS, walkOf } from './world.ts';
 
-/** Plain data. */
+/** The parameters of one walk. Serializable as JSON. */
 export interface LinksPlan extends WalkerPlan {
   readonly kind: 'links';
   /** Moves that priorities do not decide. */
   readonly outside: UniformPlan;
-  /** How often one of these moves comes next. */
+  /** The probability that the next move is one of those. */
   readonly outsidePpm: number;
   /** The moves before which the running thread drops to the lowest priority, ascending. */
   readonly changes: readonly number[];
@@ -42,13 +44,12 @@ const OUTSIDE: UniformPlan = {
   weights: MOVE_KINDS.map((kind, i) => (INTERNAL.has(kind) ? 0 : BASE_PLAN.weights[i]!)),
 };
 
-/** More than any known bug needs: most need fewer than four such moments. */
+/** The maximum number of priority changes. Most known bugs need fewer than four. */
 const MAX_DEPTH = 8;
 
 export const links: Strategy = {
   name: 'links',
-  description:
-    'a walk in which the link with the highest priority goes first (PCT, or POS per message)',
+  description: 'a walk that delivers by link priority (PCT) or message priority (POS)',
   faults: ['crash', 'write-lost', 'write-torn', 'lost-for-good'],
   draw: (seed, peers) => {
     const draw = new Sequence(seed, 'links');
@@ -79,14 +80,14 @@ export class LinksWalker implements Walker {
   private readonly size: number;
   private readonly outside: UniformWalker;
   private readonly outsideLimit: number;
-  /** Highest first; by number where each message has a priority of its own. */
+  /** Sorted by descending priority, or by server ids if priorities are per message. */
   private readonly threads: Thread[];
-  /** Of each message, by its number, where each has a priority of its own. */
+  /** The priority of each message by ordinal, if priorities are per message. */
   private ranks: number[] = [];
   private changed = 0;
   private lowest = -1;
 
-  /** Without `threads` they are drawn. */
+  /** If `threads` is omitted, their priorities are random. */
   constructor(plan: LinksPlan, dice: Dice, size: number, threads?: Thread[]) {
     this.plan = plan;
     this.dice = dice;
@@ -139,7 +140,7 @@ export class LinksWalker implements Walker {
     return -1;
   }
 
-  /** The same where a link is as high as the highest of its messages. */
+  /** Like {@link highest}, but a link has the highest priority of its messages. */
   private highestOfMessages<S, M extends PeerMessage>(moves: Moves<S, M>): number {
     const { threads, ranks } = this;
     let best = -1;
@@ -163,7 +164,7 @@ export class LinksWalker implements Walker {
     return best;
   }
 
-  /** The message of a link that goes first. */
+  /** Returns the position on a link of the message to deliver next. */
   private placeOf<S, M extends PeerMessage>(moves: Moves<S, M>, from: number, to: number): number {
     if (!this.plan.perMessage) return 0;
     const { ranks } = this;
@@ -186,7 +187,7 @@ export class LinksWalker implements Walker {
     return event;
   }
 
-  /** The messages that could have arrived instead of this one draw new priorities. */
+  /** Gives new priorities to the messages that raced with the delivered one. */
   private race<S, M extends PeerMessage>(moves: Moves<S, M>, to: number): void {
     for (let from = 1; from <= this.size; from++) {
       for (const { ordinal } of moves.onLink(from, to)) {
@@ -209,7 +210,7 @@ const RANKS = 1 << 30;
 
 function drawThreads(dice: Dice, size: number): Thread[] {
   const threads: Thread[] = [];
-  // Of the numbers from * (size + 1) + to those that name nobody are drawn as well; walks stay as they were.
+  // Id 0 is not a server, but skipping its random draws would change the walk of every seed.
   for (let from = 0; from <= size; from++) {
     for (let to = 0; to <= size; to++) {
       const priority = dice.below(RANKS);

@@ -1,11 +1,12 @@
 /**
- * The macro walk mixes random moves with macros, which are steps that mean something in Raft: elect a server with certain
- * voters, replicate to certain followers, compact a log that somebody still needs, deliver an old message. Uniform walks
- * rarely reach a bug that needs several leaderships in a row. (Netrix steers walks by hand-written filters of this kind,
- * Dragoi et al., VMCAI 2024; here they are drawn.)
+ * The macro walk mixes random moves with macros, which are meaningful sequences in Raft: elect a
+ * server with chosen voters, replicate to chosen followers, compact entries that a follower still
+ * needs, deliver an old message. Uniform walks rarely reach a bug that needs several successive
+ * leaders. Netrix (Dragoi et al., VMCAI 2024) guides walks with similar filters, which the user
+ * writes; here they are generated randomly.
  *
- * A walker may read roles, terms and logs, which a real adversary could not. Its moves are those that any network and any
- * operator can make.
+ * A walker may read roles, terms and logs, which a real adversary could not. It makes only moves
+ * that a network or an operator could make.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { Sequence, threshold } from '../../sim/random/choose.ts';
@@ -18,19 +19,27 @@ import type { WalkerPlan } from '../../sim/schedule/walk-plan.ts';
 import { burst, Director, type Habits } from './macros/director.ts';
 import { bounce, calm, late, listener } from './macros/disorder.ts';
 import { comeback, duel, reign, unfit } from './macros/elections.ts';
-import { isOperable, operate, OPERATES_ONE_IN } from './macros/operations.ts';
-import { isReadable, read, READS_ONE_IN } from './macros/reads.ts';
+import {
+  isOperable,
+  operate,
+  OPERATES_ONE_IN,
+  isReadable,
+  read,
+  READS_ONE_IN,
+  retry,
+} from './macros/clients.ts';
 import { compact, hasty, overtake, relapse, replicate, revenant } from './macros/replications.ts';
-import { retry } from './macros/retries.ts';
 import { Script, type ScriptHabits, type Step } from './macros/script.ts';
 import type { Strategy } from './strategy.ts';
 import { BASE_PLAN, UniformWalker, type UniformPlan } from './uniform.ts';
 import { drawWorld, walkOf } from './world.ts';
 
 interface Macro {
-  /** How often it is chosen, in walks without a theme. */
+  /** The relative frequency of the macro in walks without a theme. */
   readonly weight: number;
-  /** One in this many ends with {@link unfit}, which exposes any damage; 0: none does. */
+  /**
+   * One execution in this many is followed by {@link unfit} to expose any damage. 0 means never.
+   */
   readonly exposedOneIn: number;
   steps<S, M extends PeerMessage>(director: Director<S, M>): Step[];
 }
@@ -57,7 +66,7 @@ type MacroName = keyof typeof MACROS;
 
 const MACRO_NAMES = Object.keys(MACROS) as readonly MacroName[];
 
-/** The theme of a walk: macros that it chooses this many times as often. Swarm testing, with a purpose. */
+/** Each walk has a theme, which multiplies the weights of some macros, as in swarm testing. */
 const THEMES: readonly Partial<Record<MacroName, number>>[] = [
   {},
   {},
@@ -67,7 +76,7 @@ const THEMES: readonly Partial<Record<MacroName, number>>[] = [
   { bounce: 4 },
 ];
 
-/** The weights of the macros under each theme, by place in MACRO_NAMES. */
+/** The weights of the macros under each theme, in the order of MACRO_NAMES. */
 const WEIGHTS: readonly (readonly number[])[] = THEMES.map((theme) =>
   MACRO_NAMES.map((name) => MACROS[name].weight * (theme[name] ?? 1)),
 );
@@ -76,21 +85,21 @@ function someBurst<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   return burst(director.someLeader() || director.anyone(), 1 + director.dice.below(4));
 }
 
-/** Plain data. */
+/** The parameters of one walk. Serializable as JSON. */
 export interface MacroPlan extends WalkerPlan, Habits, ScriptHabits {
   readonly kind: 'macros';
   readonly base: UniformPlan;
-  /** By place in MACRO_NAMES. */
+  /** In the order of MACRO_NAMES. */
   readonly weights: readonly number[];
-  /** How often a macro begins when none is under way; otherwise the walk makes a single random move. */
+  /** The probability of starting a macro when none is running, instead of a random move. */
   readonly macroPpm: number;
-  /** How often a random move interrupts a macro between two steps. */
+  /** The probability that a random move interrupts a macro between two steps. */
   readonly asidePpm: number;
 }
 
 export const macros: Strategy = {
   name: 'macros',
-  description: 'a walk that elects, replicates, compacts and lets old messages arrive on purpose',
+  description: 'a walk guided toward elections, replication and compaction',
   faults: ['crash', 'write-lost', 'write-torn', 'lost-for-good'],
   draw: (seed, peers) => {
     const draw = new Sequence(seed, 'macros');

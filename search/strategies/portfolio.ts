@@ -1,22 +1,30 @@
-/**
- * Several strategies in turn: each finds bugs that the others find hardly ever, and none is best for all (see
- * docs/bug-finding.md for the evidence). Which one a seed gets is drawn, so that each spends its share of the *events*: a
- * run by the clock is as long as some eighteen walks.
- */
+/** The default strategy, which mixes all others, and the timed strategy. */
+import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { links } from './links.ts';
 import { macros } from './macros.ts';
 import type { Strategy } from './strategy.ts';
-import { timed } from './timed.ts';
 import { uniform } from './uniform.ts';
+
+/** Timed runs with latencies, timers and a random subset of faults (see sim/faults/swarm.ts). */
+export const timed: Strategy = {
+  name: 'timed',
+  description: 'timed runs, each with a random subset of faults and adversaries',
+  faults: EVERYTHING.faults,
+  draw: (seed, peers) => drawSwarm(seed, peers, EVERYTHING),
+};
+
 
 interface Member {
   readonly strategy: Strategy;
-  /** How often it is chosen, in runs. */
+  /** The relative number of runs. */
   readonly weight: number;
 }
 
-/** Shares of events: macros 77 %, uniform 10 %, links 8 %, timed 5 %. */
+/**
+ * The weights give these shares of events: macros 77 %, uniform 10 %, links 8 %, timed 5 %. A timed
+ * run has about as many events as eighteen walks.
+ */
 const MEMBERS: readonly Member[] = [
   { strategy: macros, weight: 770 },
   { strategy: uniform, weight: 100 },
@@ -26,9 +34,13 @@ const MEMBERS: readonly Member[] = [
 
 const TOTAL = MEMBERS.reduce((sum, { weight }) => sum + weight, 0);
 
+/**
+ * Chooses a strategy randomly for each seed. Each finds bugs that the others rarely find, and none
+ * is best for all (see docs/benchmarks.md).
+ */
 export const portfolio: Strategy = {
   name: 'portfolio',
-  description: 'all strategies in turn, by shares of events: the default',
+  description: 'a weighted mix of the other strategies (the default)',
   faults: ['crash', 'write-lost', 'write-torn', 'lost-for-good'],
   draw: (seed, peers) => memberFor(seed).draw(seed, peers),
 };

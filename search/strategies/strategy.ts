@@ -1,15 +1,15 @@
-/** A strategy: a way to look for bugs. It draws each run from a seed, whatever peer it is that runs. */
+/** A strategy generates runs from seeds, independently of the peer under test. */
 import type { Seed } from '../../sim/random/choose.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 
 export interface Strategy {
-  /** Lower-case letters, digits and dashes; the name by which the command line refers to it. */
+  /** The name on the command line: lower-case letters, digits and dashes. */
   readonly name: string;
   /** One line for lists and reports. */
   readonly description: string;
-  /** The faults that many runs of it, taken together, must have applied. */
+  /** The faults that a large campaign with this strategy must have applied at least once. */
   readonly faults: readonly FaultName[];
-  /** How the run with this seed goes, with `peers` servers. Pure. */
+  /** Generates the run for `seed` with `peers` servers. Must be pure. */
   draw(seed: Seed, peers: number): Drawn;
 }

@@ -25,11 +25,11 @@ export const MOVE_WEIGHTS = {
   persist: 60,
   /** A service applies. */
   apply: 30,
-  /** A timer without a delay runs out. */
+  /** A zero-delay timer fires. */
   prompt: 40,
-  /** A timer of a leader runs out. */
+  /** A leader's timer fires. */
   heartbeat: 5,
-  /** A timer of any other server runs out. */
+  /** Any other server's timer fires. */
   election: 2,
   propose: 5,
   capture: 1,
@@ -41,16 +41,16 @@ export type MoveKind = keyof typeof MOVE_WEIGHTS;
 
 export const MOVE_KINDS = Object.keys(MOVE_WEIGHTS) as readonly MoveKind[];
 
-/** Plain data. */
+/** The parameters of one walk. Serializable as JSON. */
 export interface UniformPlan extends WalkerPlan {
   readonly kind: 'uniform';
-  /** By place in MOVE_KINDS. */
+  /** In the order of MOVE_KINDS. */
   readonly weights: readonly number[];
-  /** How often the oldest message of a link arrives, and not any other. */
+  /** The probability that a link delivers its oldest message instead of a random one. */
   readonly inOrderPpm: number;
 }
 
-/** With more timers than this, half the choices go by meaning, or elections would become rare. */
+/** With more timers than this, half of the choices go by meaning, to keep elections frequent. */
 const FEW_TIMERS = 8;
 
 /** A walk ends after this many impossible moves in a row. */
@@ -64,15 +64,15 @@ export const BASE_PLAN: UniformPlan = {
 
 export const uniform: Strategy = {
   name: 'uniform',
-  description: 'a random walk: what happens next is drawn, with fixed weights',
+  description: 'a random walk with a fixed weight for each kind of event',
   faults: ['crash', 'write-lost', 'write-torn', 'lost-for-good'],
   draw: (seed, peers) => walkOf(drawWorld(seed, peers), BASE_PLAN),
 };
 
-/** By list of weights; plans share few of them. */
+/** Caches {@link kindsOf}. Plans share a few lists of weights. */
 const KINDS = new WeakMap<readonly number[], Uint8Array>();
 
-/** Each kind of move, by its place in MOVE_KINDS, as often as it weighs. */
+/** Returns a lookup table in which each index into MOVE_KINDS appears as often as its weight. */
 function kindsOf(weights: readonly number[]): Uint8Array {
   let kinds = KINDS.get(weights);
   if (kinds === undefined) {
@@ -88,7 +88,7 @@ function numberOf(kind: MoveKind): number {
   return MOVE_KINDS.indexOf(kind);
 }
 
-// It takes ten tries per event, a fifth longer where names are compared.
+// An event takes about ten attempts. Comparing names instead of numbers would be 20 % slower.
 const DELIVER = numberOf('deliver');
 const AGAIN = numberOf('again');
 const LOSE = numberOf('lose');
@@ -104,7 +104,7 @@ const CRASH = numberOf('crash');
 export class UniformWalker implements Walker {
   private readonly plan: UniformPlan;
   private readonly dice: Dice;
-  /** Each kind of move, as often as it weighs: looked up for every try, of which many find nothing to do. */
+  /** The lookup table from {@link kindsOf}. It is read on every attempt, so it must be fast. */
   private readonly kinds: Uint8Array;
   private readonly inOrder: number;
 

@@ -1,4 +1,7 @@
-/** The worlds that walks take place in, drawn alike for every walker, so that strategies can be compared. */
+/**
+ * Generates the configuration of a walk. It is the same for all walkers, so strategies can be
+ * compared.
+ */
 import type { Us } from '../../contract/peer.ts';
 import { Sequence, seedOf, type SeedLike } from '../../sim/random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
@@ -21,7 +24,7 @@ const HEALS_ONE_IN = 4;
 /** In one of this many heal phases, leaders send frequent heartbeats. */
 const EAGER_ONE_IN = 3;
 
-/** How many heal phases in a million leave some servers down. */
+/** The probability that some servers stay down during a heal phase. */
 const LOSING_PPM = 500_000;
 
 const MS = 1_000;
@@ -29,14 +32,17 @@ const MS = 1_000;
 /** Length of a heal phase: more than 20 election timeouts (see liveness.ts). */
 const HEAL_PHASE_US: Us = 5_700 * MS;
 
-/** What surrounds a walk. */
+/** The environment of a walk. */
 export interface WalkWorld {
   readonly config: SimulationConfig;
   /** Everything about a walk except the walker. */
   readonly plan: Omit<WalkPlan, 'walker'>;
 }
 
-/** What the peers are told, whether disks and services take steps of their own, and whether a heal phase follows. */
+/**
+ * Generates the environment of a walk: the peers' settings, whether disks and services are
+ * asynchronous, and whether a heal phase follows.
+ */
 export function drawWorld(givenSeed: SeedLike, peers: number): WalkWorld {
   const seed = seedOf(givenSeed, 'drawWorld');
   argumentsOf('drawWorld').integer('peers', peers, 1);
@@ -77,7 +83,7 @@ export function drawWorld(givenSeed: SeedLike, peers: number): WalkWorld {
   };
 }
 
-/** A run in which a walker walks through this world. */
+/** Combines an environment and a walker into a run. */
 export function walkOf(world: WalkWorld, walker: WalkerPlan): Drawn {
   argumentsOf('walkOf').object('world', world, 'config', 'plan').object('walker', walker, 'kind');
   const { config, plan } = world;

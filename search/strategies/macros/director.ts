@@ -7,13 +7,13 @@ import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import { takeOut } from '../../../lib/take-out.ts';
 import type { Step } from './script.ts';
 
-/** The probabilities behind the exchanges of one walk. Plain data. */
+/** The probabilities that shape the exchanges of one walk. */
 export interface Habits {
-  /** How often answers do not arrive. */
+  /** The probability that replies are not delivered. */
   readonly unansweredPpm: number;
-  /** How often writes stay pending, or are lost in a crash. */
+  /** The probability that writes stay pending or are lost in a crash. */
   readonly unwrittenPpm: number;
-  /** The usual candidates. */
+  /** The preferred candidates. */
   readonly cast: readonly PeerId[];
 }
 
@@ -53,12 +53,12 @@ export class Director<S, M extends PeerMessage> {
     return electorateOf(this.moves.node(id).configuration).filter((voter) => voter !== id);
   }
 
-  /** How many of its {@link voters} a server needs besides its own vote. */
+  /** Returns the number of votes that a server needs besides its own. */
   needed(id: PeerId): number {
     return electorateOf(this.moves.node(id).configuration).length >> 1;
   }
 
-  /** `count` of the servers, or all, in random order. */
+  /** Returns up to `count` of the servers, in random order. */
   some(servers: readonly PeerId[], count: number): PeerId[] {
     const rest = servers.slice();
     const chosen: PeerId[] = [];
@@ -93,17 +93,17 @@ export class Director<S, M extends PeerMessage> {
     return 0;
   }
 
-  /** A server that leads, mostly the newest leader; 0 if there is none. */
+  /** Returns a leader, usually the newest, or 0 if there is none. */
   someLeader(): PeerId {
     return (this.oneIn(4) ? this.oldLeader() : 0) || this.newestLeader();
   }
 
-  /** Whether answers arrive this time. */
+  /** Randomly decides whether replies are delivered. */
   answers(): boolean {
     return !this.dice.happens(this.unansweredLimit);
   }
 
-  /** A server's writes complete, stay pending, or are lost in a crash. */
+  /** Appends steps in which a server's writes complete, stay pending, or are lost in a crash. */
   private written(steps: Step[], at: PeerId): void {
     if (!this.dice.happens(this.unwrittenLimit)) steps.push({ do: 'settle', at });
     else if (this.oneIn(3)) steps.push({ do: 'crash', at }, { do: 'restart', at });
@@ -114,14 +114,14 @@ export class Director<S, M extends PeerMessage> {
     return { do: this.oneIn(2) ? 'propose' : 'timeout', at: leader };
   }
 
-  /** Delivers a leader's messages to its followers, and their answers if they are to arrive. */
+  /** Delivers a leader's messages to its followers, and their replies if `answered` is set. */
   round(leader: PeerId, followers: readonly PeerId[], answered: boolean): Step[] {
     const steps: Step[] = [{ do: 'flush', at: leader }];
     this.written(steps, leader);
     for (const follower of followers) {
-      steps.push({ do: 'carry', from: leader, to: follower });
+      steps.push({ do: 'deliverNewest', from: leader, to: follower });
       this.written(steps, follower);
-      if (answered) steps.push({ do: 'carry', from: follower, to: leader });
+      if (answered) steps.push({ do: 'deliverNewest', from: follower, to: leader });
     }
     if (answered) this.written(steps, leader);
     return steps;
@@ -156,9 +156,9 @@ export function bounced(at: PeerId): Step[] {
 /** Each of the others in turn gets a message from `from`, finishes its writes, and answers. */
 export function exchanged(from: PeerId, others: readonly PeerId[]): Step[] {
   return others.flatMap((at): Step[] => [
-    { do: 'carry', from, to: at },
+    { do: 'deliverNewest', from, to: at },
     { do: 'settle', at },
-    { do: 'carry', from: at, to: from },
+    { do: 'deliverNewest', from: at, to: from },
   ]);
 }
 

@@ -18,7 +18,7 @@ export function late<S, M extends PeerMessage>(
   return steps;
 }
 
-/** A server that old messages may mislead: a leader, a candidate, or any other. */
+/** Picks a server to receive old messages: a leader, a candidate, or any server. */
 export function listener<S, M extends PeerMessage>({ dice, moves }: Director<S, M>): PeerId {
   const wanted = dice.pick(['leader', 'candidate', 'anyone'] as const);
   const first = dice.below(moves.size);
@@ -40,7 +40,7 @@ export function bounce<S, M extends PeerMessage>(director: Director<S, M>): Step
   return steps;
 }
 
-/** Delivers all pending messages. */
+/** Delivers up to four pending messages per link, and lets every server finish its work. */
 export function calm<S, M extends PeerMessage>({ moves }: Director<S, M>): Step[] {
   const steps: Step[] = [];
   for (let from = 1; from <= moves.size; from++) {

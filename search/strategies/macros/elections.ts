@@ -6,7 +6,7 @@ import { bounced, burst, exchanged, type Director } from './director.ts';
 import { late } from './disorder.ts';
 import type { Step } from './script.ts';
 
-/** A leadership: an election, some proposals, and replication to some followers or none. */
+/** One term of leadership: an election, some proposals, and replication to any followers. */
 export function reign<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const { dice, moves } = director;
   const candidate = nextCandidate(director);
@@ -21,7 +21,7 @@ export function reign<S, M extends PeerMessage>(director: Director<S, M>): Step[
   return steps;
 }
 
-/** Chooses a candidate that can win, if there is one, and occasionally one that cannot. Usual candidates take turns. */
+/** Chooses a candidate, usually one that can win. The preferred candidates take turns. */
 function nextCandidate<S, M extends PeerMessage>(director: Director<S, M>): PeerId {
   const { dice, moves, cast } = director;
   let candidate = director.anyone();
@@ -58,7 +58,7 @@ function isNewer(a: PeerView, b: PeerView): boolean {
   return terms > 0 || (terms === 0 && a.log.lastIndex > b.log.lastIndex);
 }
 
-/** A server asks as many of these voters as it needs, and repeats the request until they answer. */
+/** A candidate requests votes from as many of `voters` as it needs, and retries if it loses. */
 export function elect<S, M extends PeerMessage>(
   director: Director<S, M>,
   candidate: PeerId,
@@ -68,7 +68,7 @@ export function elect<S, M extends PeerMessage>(
   const willing = voters.length < needed ? director.voters(candidate) : voters;
   const asked = director.some(willing, needed);
   const steps = campaign(director, candidate, asked);
-  steps.push({ do: 'insist', at: candidate, voters: asked });
+  steps.push({ do: 'retryElection', at: candidate, voters: asked });
   return steps;
 }
 
@@ -87,7 +87,7 @@ function campaign<S, M extends PeerMessage>(
 /** One round of vote requests and their answers. */
 export function ballot(candidate: PeerId, voters: readonly PeerId[]): Step[] {
   return [
-    { do: 'outbid', at: candidate, voters },
+    { do: 'raiseTerm', at: candidate, voters },
     { do: 'settle', at: candidate },
     ...exchanged(candidate, voters),
     { do: 'settle', at: candidate },
@@ -95,8 +95,8 @@ export function ballot(candidate: PeerId, voters: readonly PeerId[]): Step[] {
 }
 
 /**
- * A server that lacks committed entries stands for election. A correct cluster rejects it; a faulty one loses those entries
- * for good.
+ * A server that lacks committed entries starts an election. A correct cluster rejects it; a faulty
+ * one loses those entries permanently.
  */
 export function unfit<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const { moves, dice } = director;
@@ -146,37 +146,40 @@ export function duel<S, M extends PeerMessage>(director: Director<S, M>): Step[]
   const gap = moves.node(a).view.term - moves.node(b).view.term;
   for (let i = Math.min(3, Math.max(0, -gap)); i >= 0; i--) steps.push({ do: 'timeout', at: a });
   for (let i = Math.min(3, Math.max(0, gap)); i >= 0; i--) steps.push({ do: 'timeout', at: b });
-  // Their term is two ahead of that of the voters, who can ask for votes in the one between.
+  // Put the candidates two terms ahead, so that a voter can campaign in the term in between.
   if (isAnnounced) steps.push({ do: 'timeout', at: a }, { do: 'timeout', at: b });
   steps.push({ do: 'settle', at: a }, { do: 'settle', at: b });
   const crashes = isAnnounced || director.oneIn(3);
   for (const voter of voters) {
     const [first, second] = director.oneIn(2) ? [a, b] : [b, a];
     if (isAnnounced) steps.push(...told(first, voter));
-    steps.push({ do: 'carry', from: first, to: voter });
+    steps.push({ do: 'deliverNewest', from: first, to: voter });
     if (!crashes || director.oneIn(2)) steps.push({ do: 'settle', at: voter });
-    if (director.answers()) steps.push({ do: 'carry', from: voter, to: first });
+    if (director.answers()) steps.push({ do: 'deliverNewest', from: voter, to: first });
     if (crashes) steps.push(...bounced(voter));
     if (director.oneIn(3)) steps.push({ do: 'again', at: first });
     if (director.oneIn(3)) {
       // If that vote made it the leader, it now has messages for its voters.
       steps.push({ do: 'settle', at: first });
-      steps.push({ do: 'carry', from: first, to: voter }, { do: 'settle', at: voter });
+      steps.push({ do: 'deliverNewest', from: first, to: voter }, { do: 'settle', at: voter });
     }
-    steps.push({ do: 'carry', from: second, to: voter }, { do: 'settle', at: voter });
-    if (director.answers()) steps.push({ do: 'carry', from: voter, to: second });
+    steps.push({ do: 'deliverNewest', from: second, to: voter }, { do: 'settle', at: voter });
+    if (director.answers()) steps.push({ do: 'deliverNewest', from: voter, to: second });
   }
   return director.oneIn(2) ? steps : [...steps, ...late(director, a), ...late(director, b)];
 }
 
-/** A server learns of the term of `candidate` before it has a chance to vote in it: it is refused a vote in an older one. */
+/**
+ * Makes a server learn the term of `candidate` without voting in it: its own vote request from an
+ * older term is rejected.
+ */
 function told(candidate: PeerId, at: PeerId): Step[] {
   return [
     { do: 'timeout', at },
     { do: 'settle', at },
-    { do: 'carry', from: at, to: candidate },
+    { do: 'deliverNewest', from: at, to: candidate },
     { do: 'settle', at: candidate },
-    { do: 'carry', from: candidate, to: at },
+    { do: 'deliverNewest', from: candidate, to: at },
     { do: 'settle', at },
   ];
 }
@@ -195,7 +198,7 @@ export function comeback<S, M extends PeerMessage>(director: Director<S, M>): St
   return [...steps, ...late(director, candidate), ...late(director, candidate)];
 }
 
-/** The receiver of most pending messages from past terms; 0 if there are none. */
+/** Returns the server with the most pending messages from past terms, or 0 if there are none. */
 function mostAwaited<S, M extends PeerMessage>({ moves }: Director<S, M>): PeerId {
   const { newestLeaderTerm } = moves.world.ledger;
   let best = 0;

@@ -1,11 +1,12 @@
-/** Tells Raft's own messages from auxiliary ones, which must not displace them in a macro. */
-import type { PeerId, PeerMessage } from '../../../contract/index.ts';
+/** Helpers that let macros skip auxiliary messages and get a candidate through a pre-vote. */
+import { NONE, type PeerId, type PeerMessage } from '../../../contract/peer.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
+import type { Step } from './script.ts';
 
 /**
- * Whether a message is no part of Raft, such as gossip: its kind has no meaning, and it claims no
- * term. Macros pass over those, and leave them to the random moves.
+ * Whether a message is not part of Raft, such as gossip: its kind has no declared meaning and it
+ * claims no term. Macros skip such messages and leave them to the random moves.
  */
 export function isAuxiliary<S, M extends PeerMessage>(
   { world }: Moves<S, M>,
@@ -52,4 +53,30 @@ export function newestOn<S, M extends PeerMessage>(
   to: PeerId,
 ): SimEvent | undefined {
   return moves.onLink(from, to).findLast((event) => !isAuxiliary(moves, event));
+}
+
+
+/** Whether the newest message from `candidate` to `voter` asks for support in a pre-vote. */
+export function isAskedFirst<S, M extends PeerMessage>(
+  moves: Moves<S, M>,
+  candidate: PeerId,
+  voter: PeerId,
+): boolean {
+  const newest = newestOn(moves, candidate, voter);
+  if (newest === undefined) return false;
+  return moves.world.peer.meanings[newest.envelope!.kind] === 'pre-vote request';
+}
+
+/** Each supporter times out on its leader, if it has one, and answers the pre-vote. */
+export function preVote<S, M extends PeerMessage>(
+  moves: Moves<S, M>,
+  candidate: PeerId,
+  supporters: readonly PeerId[],
+): Step[] {
+  return supporters.flatMap((at): Step[] => [
+    ...(moves.node(at).view.leader === NONE ? [] : [{ do: 'timeout', at } as const]),
+    { do: 'deliverNewest', from: candidate, to: at },
+    { do: 'settle', at },
+    { do: 'deliverNewest', from: at, to: candidate },
+  ]);
 }

@@ -38,8 +38,9 @@ export function hasty<S, M extends PeerMessage>(director: Director<S, M>): Step[
 }
 
 /**
- * A follower hears of a new leader by its entries alone, restarts as soon as it holds them, and hears from the leader before. It
- * takes five servers, so that nobody needed its vote.
+ * A follower learns of a new leader only from its entries, restarts as soon as it has them, and
+ * then hears from the previous leader. This needs five servers, so that the election can do without
+ * the follower's vote.
  */
 export function relapse<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const leader = director.newestLeader();
@@ -62,17 +63,19 @@ export function relapse<S, M extends PeerMessage>(director: Director<S, M>): Ste
   ];
 }
 
-/** A deposed leader carries on, with a server that may know its successor or may have forgotten it. */
+/**
+ * A deposed leader keeps replicating to a server that may know or may have forgotten its successor.
+ */
 export function revenant<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const leader = director.oldLeader();
   if (leader === 0) return [];
   const followers = director.some(director.others(leader), 1);
   const steps: Step[] = director.oneIn(2) ? followers.flatMap(bounced) : [];
   if (director.oneIn(3)) {
-    // It hears of its successor in the very moment in which a client asks it for something.
+    // The old leader hears from its successor just before a client proposes a command.
     const successor = director.newestLeader();
     steps.push({ do: 'timeout', at: successor }, { do: 'flush', at: successor });
-    steps.push({ do: 'carry', from: successor, to: leader }, { do: 'propose', at: leader });
+    steps.push({ do: 'deliverNewest', from: successor, to: leader }, { do: 'propose', at: leader });
   } else steps.push(director.stirred(leader));
   for (let i = 0; i < 3; i++) steps.push(...director.round(leader, followers, true));
   return steps;
@@ -104,9 +107,9 @@ export function overtake<S, M extends PeerMessage>(director: Director<S, M>): St
     steps.push(...burst(leader, 1 + dice.below(2)), ...director.round(leader, majority, true));
     steps.push({ do: 'timeout', at: leader }, ...director.round(leader, majority, true));
     if (director.oneIn(2)) {
-      // It may get what nobody else has yet, and its answer stays on the way.
+      // The lagging server may get an entry that no other follower has. Its reply stays in flight.
       if (director.oneIn(2)) steps.push({ do: 'propose', at: leader }, { do: 'flush', at: leader });
-      steps.push({ do: 'carry', from: leader, to: laggard }, { do: 'settle', at: laggard });
+      steps.push({ do: 'deliverNewest', from: leader, to: laggard }, { do: 'settle', at: laggard });
     }
     steps.push({ do: 'capture', at: leader }, { do: 'settle', at: leader });
     steps.push(director.stirred(leader));
@@ -117,7 +120,7 @@ export function overtake<S, M extends PeerMessage>(director: Director<S, M>): St
   }
   for (let i = dice.below(8); i >= 0; i--) {
     const [from, to] = director.oneIn(4) ? [laggard, leader] : [leader, laggard];
-    steps.push({ do: 'pluck', from, to }, { do: 'settle', at: to });
+    steps.push({ do: 'deliverRandom', from, to }, { do: 'settle', at: to });
   }
   return steps;
 }

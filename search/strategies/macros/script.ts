@@ -1,6 +1,6 @@
 /**
- * The steps of a macro: what a walker plans to do next. Each step expands to single moves; one that is impossible when its
- * turn comes is skipped.
+ * The queue of steps that macros have planned. Each step expands to single moves, and a step that
+ * is impossible when its turn comes is skipped.
  */
 import type { Command, OptionalInput, PeerId, PeerMessage } from '../../../contract/peer.ts';
 import { threshold } from '../../../sim/random/choose.ts';
@@ -9,8 +9,7 @@ import type { SimEvent } from '../../../sim/node/events.ts';
 import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import { ballot } from './elections.ts';
-import { isAskedFirst, preVote } from './pre-votes.ts';
-import { countOn, deliverOwn, isAuxiliary } from './protocol-messages.ts';
+import { isAskedFirst, preVote, countOn, deliverOwn, isAuxiliary } from './protocol-messages.ts';
 
 export type Step =
   /** The heartbeat timer of a leader fires, or the election timer of another server. */
@@ -18,56 +17,56 @@ export type Step =
   | { readonly do: 'propose'; readonly at: PeerId }
   /** A client offers this command, for the first time or again. */
   | { readonly do: 'offer'; readonly at: PeerId; readonly command: Command }
-  /** An operator asks for something else than a command. */
+  /** A read, a membership change or a transfer is requested, with random arguments. */
   | { readonly do: 'ask'; readonly at: PeerId; readonly for: OptionalInput }
   /** An operator wants `to` to lead. */
   | { readonly do: 'transfer'; readonly at: PeerId; readonly to: PeerId }
   | { readonly do: 'capture'; readonly at: PeerId }
   | { readonly do: 'crash'; readonly at: PeerId }
   | { readonly do: 'restart'; readonly at: PeerId }
-  /** Its timer that is due in the same instant runs out: what it wants to send leaves. */
+  /** A zero-delay timer fires, so that the server sends its batched messages. */
   | { readonly do: 'flush'; readonly at: PeerId }
-  /** What a server waits for of its own is done: prompt timers, writes, and mostly its service. */
+  /** The server finishes its local work: zero-delay timers, writes, and usually applying. */
   | { readonly do: 'settle'; readonly at: PeerId }
-  /** The newest message on a link arrives; now and then an older one does. */
-  | { readonly do: 'carry'; readonly from: PeerId; readonly to: PeerId }
-  /** Any message on a link arrives. */
-  | { readonly do: 'pluck'; readonly from: PeerId; readonly to: PeerId }
+  /** The newest message on a link arrives, or occasionally an older one. */
+  | { readonly do: 'deliverNewest'; readonly from: PeerId; readonly to: PeerId }
+  /** A random message on a link arrives. */
+  | { readonly do: 'deliverRandom'; readonly from: PeerId; readonly to: PeerId }
   /** This many messages on a link arrive, oldest first. */
   | { readonly do: 'drain'; readonly from: PeerId; readonly to: PeerId; readonly count: number }
-  /** A message to a server arrives, from whoever has one: any, or one of a term that is over. */
+  /** A message from any sender arrives at a server, preferably one from an earlier term. */
   | { readonly do: 'late'; readonly at: PeerId }
   /** A message arrives at a server again. */
   | { readonly do: 'again'; readonly at: PeerId }
-  /** Its election timer runs out, until its term is newer than those of the voters. */
+  /** The server's election timer fires until its term is higher than those of the voters. */
   | {
-      readonly do: 'outbid';
+      readonly do: 'raiseTerm';
       readonly at: PeerId;
       readonly voters: readonly PeerId[];
-      /** How often it has asked for support before. Left out: never. */
+      /** The number of pre-vote rounds so far. Default: 0. */
       readonly asked?: number;
     }
-  /** Requests votes again, unless it leads by now. */
-  | { readonly do: 'insist'; readonly at: PeerId; readonly voters: readonly PeerId[] };
+  /** The server requests votes again, unless it has become leader. */
+  | { readonly do: 'retryElection'; readonly at: PeerId; readonly voters: readonly PeerId[] };
 
-/** The probabilities behind the steps of one walk. Plain data. */
+/** The probabilities that shape the steps of one walk. */
 export interface ScriptHabits {
-  /** How often an older message arrives instead of the newest. */
+  /** The probability that an older message arrives instead of the newest. */
   readonly stalePpm: number;
-  /** How often a service keeps its work pending when everything else at its server is done. */
+  /** The probability that `settle` leaves the service's work pending. */
   readonly unappliedPpm: number;
-  /** How often a server then compacts its log. */
+  /** The probability that `settle` ends with a snapshot. */
   readonly capturePpm: number;
 }
 
-/** Longest list of steps: macros do not pile up. */
+/** The maximum number of queued steps, which keeps macros from piling up. */
 const MAX_STEPS = 200;
 
-/** A server that got no support so often will not get any soon. */
+/** A server that has failed this many pre-votes is unlikely to win one soon. */
 const MOST_PRE_VOTES = 2;
 
 export class Script {
-  /** Last first. */
+  /** A stack: the next step is the last element. */
   private steps: Step[] = [];
   private readonly dice: Dice;
   private readonly stale: number;
@@ -85,7 +84,7 @@ export class Script {
     return this.steps.length === 0;
   }
 
-  /** Puts steps before all others. */
+  /** Queues steps ahead of all others. Drops them if the queue would be too long. */
   add(steps: readonly Step[]): void {
     if (this.steps.length + steps.length > MAX_STEPS) return;
     for (let i = steps.length - 1; i >= 0; i--) this.steps.push(steps[i]!);
@@ -127,9 +126,9 @@ export class Script {
         return moves.restart(step.at);
       case 'settle':
         return this.settle(moves, step);
-      case 'carry':
-        return this.carry(moves, step.from, step.to);
-      case 'pluck': {
+      case 'deliverNewest':
+        return this.deliverNewest(moves, step.from, step.to);
+      case 'deliverRandom': {
         const length = countOn(moves, step.from, step.to);
         return deliverOwn(moves, step.from, step.to, length === 0 ? 0 : this.dice.below(length));
       }
@@ -145,17 +144,17 @@ export class Script {
         return this.late(moves, step.at);
       case 'again':
         return this.again(moves, step.at);
-      case 'outbid':
-        return this.outbid(moves, step);
-      case 'insist':
+      case 'raiseTerm':
+        return this.raiseTerm(moves, step);
+      case 'retryElection':
         if (moves.node(step.at).view.role !== 'leader') this.add(ballot(step.at, step.voters));
         return null;
     }
   }
 
-  private outbid<S, M extends PeerMessage>(
+  private raiseTerm<S, M extends PeerMessage>(
     moves: Moves<S, M>,
-    step: Extract<Step, { do: 'outbid' }>,
+    step: Extract<Step, { do: 'raiseTerm' }>,
   ): SimEvent | null {
     const { role, term } = moves.node(step.at).view;
     const isNewest = step.voters.every((voter) => moves.node(voter).view.term < term);
@@ -168,7 +167,7 @@ export class Script {
       return null;
     }
     const event = moves.runOut(step.at, false);
-    // A server without a vote does not stand for election, however often its timer runs out.
+    // A non-voter never starts an election, so retrying would loop forever.
     if (event !== null && hasVote(moves.node(step.at))) this.steps.push(step);
     return event;
   }
@@ -190,7 +189,7 @@ export class Script {
     return this.dice.happens(this.unapplied) ? null : moves.apply(at);
   }
 
-  private carry<S, M extends PeerMessage>(
+  private deliverNewest<S, M extends PeerMessage>(
     moves: Moves<S, M>,
     from: PeerId,
     to: PeerId,

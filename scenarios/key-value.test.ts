@@ -1,0 +1,26 @@
+/** The store in whole runs. */
+import { expect, test } from '@jest/globals';
+import { modernRaft } from '../raft/index.ts';
+import { withExpiringSessions } from '../sim/clients/expiring-sessions.ts';
+import { runSchedule } from '../sim/run.ts';
+import { sized } from '../test/tier.ts';
+import { modernChaos } from './modern.ts';
+import { keyValue } from './key-value.ts';
+
+function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
+  for (let low = 1; low <= seeds; low++) {
+    const seed = { high: 0, low };
+    const { violation } = runSchedule(peer, {
+      scenario: 'store',
+      seed,
+      ...modernChaos.draw(seed, 3),
+    });
+    if (violation !== null) return violation.property;
+  }
+  return null;
+}
+
+test('is linearizable behind sessions that expire', () => {
+  const service = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
+  expect(brokenBy({ ...modernRaft, service }, sized({ check: 5, nightly: 500 }))).toBeNull();
+});
