@@ -1,4 +1,4 @@
-/** The scenarios that come with the simulator. */
+/** The built-in scenarios. */
 import type { Peer } from '../contract/peer.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { suited } from '../sim/faults/suited.ts';
@@ -30,7 +30,7 @@ const NOTHING: SwarmOptions = {
   snapshots: false,
 };
 
-/** Runs drawn from the seed with the faults that `options` allow. */
+/** Creates a scenario of timed runs with the faults that `options` allow. */
 function swarm(name: string, description: string, options: SwarmOptions, planted?: Peer): Scenario {
   return {
     name,
@@ -49,7 +49,7 @@ function swarm(name: string, description: string, options: SwarmOptions, planted
   };
 }
 
-/** The scenario of a planted bug: chaos, unless that finds it hardly ever. */
+/** Creates the scenario of a planted bug. It uses chaos unless the bug has a recipe. */
 function bugScenario({ name, description, peer, recipe, peers: size }: PlantedBug): Scenario {
   const where = recipe === undefined ? '' : `, ${recipe.where}`;
   const servers = size === undefined ? '' : `, ${size} servers`;
@@ -64,10 +64,10 @@ function bugScenario({ name, description, peer, recipe, peers: size }: PlantedBu
   };
 }
 
-/** Steady load and no faults whatever the seed, which decides latencies and timeouts only. */
+/** A steady load without faults. The seed determines only latencies and timeouts. */
 const calm: Scenario = {
   name: 'calm',
-  description: 'no faults and a steady load: the base line',
+  description: 'no faults and a steady load: the baseline',
   get peer() {
     return peerUnderTest();
   },
@@ -79,7 +79,7 @@ const calm: Scenario = {
 
 const figure8: Scenario = {
   name: 'figure-8',
-  description: 'leaders are cut off again and again, with entries that nobody else has',
+  description: 'leaders are isolated with unreplicated entries',
   get peer() {
     return peerUnderTest();
   },
@@ -89,7 +89,7 @@ const figure8: Scenario = {
   draw: FIGURE_8.draw,
 };
 
-/** All faults again, on another network. */
+/** Creates a variant of `scenario` on a network of connections. */
 function connected(scenario: Scenario, name: string, description: string): Scenario {
   return {
     ...scenario,
@@ -105,10 +105,10 @@ function connected(scenario: Scenario, name: string, description: string): Scena
   };
 }
 
-/** What a campaign runs unless it is told otherwise. */
+/** The default scenario. */
 const everyStrategy: Scenario = {
   name: 'portfolio',
-  description: 'every strategy in turn: random walks, walks with a plan, and runs by the clock',
+  description: 'a mix of random walks, guided walks and timed runs',
   get peer() {
     return peerUnderTest();
   },
@@ -120,7 +120,7 @@ const everyStrategy: Scenario = {
 
 const chaos = swarm(
   'chaos',
-  'everything: crashes, partitions, lossy network and disks, clocks, adversaries',
+  'timed runs with all network, disk, clock and crash faults',
   EVERYTHING,
 );
 
@@ -130,7 +130,7 @@ export const BUILT_IN: readonly Scenario[] = [
   modernPortfolio,
   modernChaos,
   calm,
-  swarm('crashes', 'servers crash and come back; unfinished writes are lost or torn', {
+  swarm('crashes', 'crashes and restarts, with lost or torn writes', {
     ...NOTHING,
     faults: ['crash'],
     lossyDisk: true,
@@ -139,7 +139,7 @@ export const BUILT_IN: readonly Scenario[] = [
     ...NOTHING,
     faults: ['partition', 'clog'],
   }),
-  swarm('lossy', 'messages are lost, doubled, delayed and reordered', {
+  swarm('lossy', 'messages are lost, duplicated, delayed and reordered', {
     ...NOTHING,
     faults: ['slow'],
     lossyNetwork: true,
@@ -147,9 +147,9 @@ export const BUILT_IN: readonly Scenario[] = [
   connected(
     chaos,
     'connections',
-    'everything, with connections that keep the order of their messages and break',
+    'chaos over ordered connections that can break',
   ),
-  swarm('snapshots', 'crashes and partitions while logs are compacted all the time', {
+  swarm('snapshots', 'crashes and partitions with frequent log compaction', {
     ...NOTHING,
     faults: ['crash', 'partition', 'pause'],
     lossyDisk: true,
@@ -162,7 +162,7 @@ export const BUILT_IN: readonly Scenario[] = [
   partial,
   swarm(
     'canary',
-    'the planted bug that a campaign must find: servers vote twice in a term',
+    'servers vote twice in a term; must be found',
     EVERYTHING,
     doubleVote,
   ),

@@ -1,15 +1,15 @@
-/** A key/value store: what most clusters keep, and what clients use wherever a peer does not say otherwise. */
+/** The default service: a key/value store with a workload for its clients. */
 import type { Service } from '../contract/index.ts';
 import type { RegisterInput } from '../linearizability/model/register.ts';
 import { store, type Store } from '../linearizability/model/store.ts';
 
-/** Most of what clients do is about the first. */
+/** Half of all requests use the first key, to increase contention. */
 const KEYS = ['x', 'x', 'y', 'z'];
 
-/** Clients write and append values that nobody else writes, compare and set, and read. */
+/** Clients read, write, append, and compare-and-set. Every written value is unique. */
 export const keyValue: Service<Store, RegisterInput> = {
   ...store,
-  // With all keys from the start, states have one shape, which engines copy faster.
+  // Starting with all keys gives every state one shape, which JavaScript engines copy faster.
   initial: { x: null, y: null, z: null },
   request({ client, sequence, word, reads }) {
     const key = KEYS[word & 3]!;

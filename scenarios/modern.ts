@@ -1,4 +1,4 @@
-/** The scenarios of a Raft that people run today, whose cluster changes. */
+/** Scenarios for Raft with the dissertation's extensions: membership, pre-vote, transfer, reads. */
 import type { Peer } from '../contract/peer.ts';
 import { guardedRaft, modernRaft, raft } from '../raft/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
@@ -18,7 +18,7 @@ import { ownRaft, peerUnderTest, withClients } from './subject.ts';
 
 export const modernPeer = withClients(modernRaft);
 
-/** What people run today has more to get wrong than the paper's Raft. A user's own peer is what it is. */
+/** Returns the user's peer if there is one, and otherwise the built-in modern Raft. */
 function modernSubject(): Peer {
   const peer = peerUnderTest();
   return peer === ownRaft ? modernPeer : peer;
@@ -42,7 +42,7 @@ const FEATURES = ['read', 'transfer', 'reconfigure'] as const;
 export const modernPortfolio = modern({
   name: 'modern',
   features: FEATURES,
-  description: 'the portfolio for a Raft with pre-votes, transfers and changes of membership',
+  description: 'portfolio with reads, transfers and membership changes',
   faults: portfolio.faults,
   draw: (seed, peers) => suited(modernSubject(), seed, portfolio.draw(seed, peers)),
 });
@@ -50,12 +50,12 @@ export const modernPortfolio = modern({
 export const modernChaos = modern({
   name: 'modern-chaos',
   features: FEATURES,
-  description: 'everything for the same Raft, and operators who change the cluster',
+  description: 'chaos with reads, transfers and membership changes',
   faults: [...faultNames(EVERYTHING), ...OPERATIONS, 'disconnect'],
   draw: (seed, peers) => suited(modernSubject(), seed, drawChaos(seed, peers)),
 });
 
-/** In a quarter of the runs servers are told when a connection breaks. */
+/** Generates a chaos run. A quarter of the runs use connections, which report when they break. */
 function drawChaos(seed: Seed, peers: number): Drawn {
   const drawn = drawSwarm(seed, peers, EVERYTHING);
   return new Sequence(seed, 'transport').chance(250_000) ? onConnections(drawn) : drawn;
@@ -63,17 +63,17 @@ function drawChaos(seed: Seed, peers: number): Drawn {
 
 export const partial = modern({
   name: 'partial',
-  description: 'all servers run, and each reaches only some of the others',
+  description: 'partial connectivity: each server reaches only some others',
   faults: ['partition', 'message-cut'],
   draw: drawPartial,
 });
 
 const auditedPeer = withClients(audited(modernRaft));
 
-/** No user's peer takes its place: the rules read the messages of ours. */
+/** Always runs the built-in peer, because the audit rules read its messages. */
 export const audit: Scenario = {
   name: 'audit',
-  description: 'our modern Raft, which must also honour its options and waste nothing',
+  description: 'the built-in Raft must honor its options and waste nothing',
   peer: auditedPeer,
   planted: false,
   faults: portfolio.faults,
@@ -90,11 +90,10 @@ export const audit: Scenario = {
 
 const guardedPeer = withClients(withUnevenLeases(guardedRaft));
 
-/** By the clock, as such a peer needs one. No user's peer takes its place. */
+/** Always runs the built-in LeaseGuard peer, in timed runs because it needs a clock. */
 export const leaseGuard: Scenario = {
   name: 'lease-guard',
-  description:
-    'a Raft whose log is its lease, whose leaders are cut off just before others succeed them',
+  description: 'the built-in LeaseGuard Raft, with isolated leaders',
   peer: guardedPeer,
   planted: false,
   faults: [...faultNames(EVERYTHING), ...OPERATIONS],
@@ -114,10 +113,10 @@ export function upgrading(old: Peer, next: Peer): Peer {
 
 const upgraded = upgrading(raft, modernRaft);
 
-/** No user's peer takes its place: there would have to be two. */
+/** Always runs the built-in peers, because it needs two versions. */
 export const rollingUpgrade: Scenario = {
   name: 'rolling-upgrade',
-  description: 'a Raft as in the paper, whose servers come back as modern ones when they restart',
+  description: 'servers restart from the basic into the modern built-in Raft',
   peer: upgraded,
   planted: false,
   faults: [...faultNames(EVERYTHING), ...OPERATIONS],

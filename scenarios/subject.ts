@@ -1,13 +1,13 @@
 /**
- * The peer under test: what every scenario runs that plants no bug. It is our own Raft, unless a user has put another peer in
- * its place. A process tests one peer.
+ * The peer under test, which most scenarios without a planted bug run. It is the built-in Raft
+ * unless the user supplies a peer. A process tests one peer at a time.
  */
 import type { Peer } from '../contract/peer.ts';
 import { withMembers } from '../lib/with-members.ts';
 import { raft } from '../raft/index.ts';
 import { keyValue } from './key-value.ts';
 
-/** The paper's Raft, as it is tested. */
+/** The built-in basic Raft with a key/value service. */
 export const ownRaft: Peer = withClients(raft);
 
 let underTest = ownRaft;
@@ -16,12 +16,14 @@ export function peerUnderTest(): Peer {
   return underTest;
 }
 
-/** Puts `peer` under test in this process; left out: our own Raft. */
+/** Sets the peer under test for this process. Default: the built-in Raft. */
 export function testPeer(peer?: Peer): void {
   underTest = peer === undefined ? ownRaft : withClients(peer);
 }
 
-/** The peer, whose clients use a key/value store if it does not say what else: then what they are told can be judged. */
+/**
+ * Adds a key/value service to a peer without a service, so that client histories can be checked.
+ */
 export function withClients(peer: Peer): Peer {
   return peer.service === undefined ? withMembers(peer, { service: keyValue }) : peer;
 }

@@ -1,13 +1,16 @@
 /**
- * What matters in the smallest run of each planted bug (docs/bugs/NAME.json), by event number. The marks are model-labelled:
- * read off the events and the bug's source, before the tools that are measured against them were written. Bugs of liveness
- * have none, as what is wrong there is an event that never comes.
+ * The key events, by number, in the smallest run of each planted bug (docs/bugs/NAME.json). The
+ * marks are model-labelled from the events and the bug's source, before the tools that are measured
+ * against them were written. Liveness bugs have no marks, because their failure is a missing event.
  */
 import { fileURLToPath } from 'node:url';
 import { readSchedule } from '../project/files/read-schedule.ts';
 import { Recording } from '../record/recording.ts';
 
-/** The two events that cannot both be (null: there is one only), and the first in which the planted code goes wrong. */
+/**
+ * The two conflicting events (`earlier` is null if there is only one), and the first event in which
+ * the planted code misbehaves.
+ */
 export type Marks = readonly [earlier: number | null, later: number, mistake: number];
 
 export const MARKS: Readonly<Record<string, Marks>> = {
@@ -71,7 +74,7 @@ export const MARKS: Readonly<Record<string, Marks>> = {
   'answer-not-kept': [6, 12, 12],
 };
 
-/** The same for bugs that were planted after the tools were written. They were marked before the tools were asked. */
+/** Marks for bugs planted after the tools were written, labelled before the tools ran on them. */
 export const HELD_OUT_MARKS: Readonly<Record<string, Marks>> = {
   'learner-campaigns': [0, 4, 0],
   'read-before-apply': [16, 19, 19],
@@ -81,7 +84,7 @@ export const HELD_OUT_MARKS: Readonly<Record<string, Marks>> = {
   'sessions-expire-locally': [14, 34, 15],
 };
 
-/** No rule for missteps sees the mistake of these. Their cause is the later fact. */
+/** No check for protocol deviations detects these, so the later event is reported as the cause. */
 export const HIDDEN_MISTAKES = [
   'entries-in-place-of-snapshot',
   'learners-counted',

@@ -1,32 +1,34 @@
-/** The table of all planted bugs, with what one needs to know to read their pages. */
+/** Generates the overview of the planted bugs, which also explains the notation of their pages. */
 import { CLOCK_BUGS } from '../scenarios/bugs/clocks.ts';
-import { BUG_PAGES, WRITTEN_BY, type ToldBug } from './bug-page.ts';
+import { BUG_PAGES, GENERATED_NOTE, type BugExample } from './bug-page.ts';
 import { linkSources } from './source-links.ts';
 
 /** The text of `docs/bugs/README.md`. */
-export function printBugIndex(told: readonly ToldBug[]): string {
+export function printBugIndex(examples: readonly BugExample[]): string {
   return [
     '# The planted bugs',
     '',
-    WRITTEN_BY,
+    GENERATED_NOTE,
     '',
-    `${told.length} mistakes that Raft implementations have made or that its authors warn of. Each is planted in an otherwise unchanged copy of the correct servers, to show what it does and that the simulator finds it. Every page shows the smallest run that the [shrinker](../shrinking.md) found, and the schedule file beside it replays that run:`,
+    `These are ${examples.length} mistakes that Raft implementations have made or that the literature warns about. Each is planted in an otherwise unchanged copy of the correct peer, to show its effect and that the [invariants](../reference/invariants.md) catch it. Each page shows the smallest run that the [shrinker](../design.md#the-shrinker) found, and the schedule file next to it replays that run:`,
     '',
     '```sh',
-    `npm run -s raft-sim -- replay ${BUG_PAGES}/commit-by-counting.json --trace`,
+    `raft-sim replay ${BUG_PAGES}/commit-by-counting.json --trace`,
     '```',
     '',
-    '| bug | what the servers do wrong | where it comes from | what breaks | servers | decisions |',
+    'The paths are relative to the root of the repository, or to `node_modules/raft-sim` in a project that installed the package.',
+    '',
+    '| bug | mistake | source | violation | servers | decisions |',
     '| --- | --- | --- | --- | --: | --: |',
-    ...told.map((each) => row(each)),
+    ...examples.map((each) => row(each)),
     '',
     ...HOW_TO_READ,
     '',
     '## Bugs that need a clock',
     '',
-    'These are [planted in LeaseGuard](../../scenarios/bugs/clocks.ts), and each leads to a stale read. Their runs can be replayed but not shrunk, since an order of events tells no time. So they have no pages.',
+    'These bugs are planted in LeaseGuard (`scenarios/bugs/clocks.ts`), and each leads to a stale read. Their runs can be replayed but not shrunk, because a shrunk run keeps only the order of events, not their times. They therefore have no pages.',
     '',
-    '| scenario | what the servers do wrong | the rule | where it comes from |',
+    '| scenario | mistake | rule | source |',
     '| --- | --- | --- | --- |',
     ...CLOCK_BUGS.map(
       ({ name, description, rule, source }) =>
@@ -36,9 +38,9 @@ export function printBugIndex(told: readonly ToldBug[]): string {
   ].join('\n');
 }
 
-function row({ bug, story }: ToldBug): string {
+function row({ bug, counterexample }: BugExample): string {
   const { name, description, source } = bug;
-  const { violation, servers, decisions } = story.header;
+  const { violation, servers, decisions } = counterexample.header;
   const cells = [
     `[${name}](${name}.md)`,
     description,
@@ -51,19 +53,32 @@ function row({ bug, story }: ToldBug): string {
 }
 
 const HOW_TO_READ = [
-  '## How to read a story',
+  '## How to read a counterexample',
   '',
-  'A story lists _decisions_: what happens, in order, at which server. Nothing else happens. How long it takes does not matter, since a server sees no clock: it only knows that one of its timers has fired.',
+  'A counterexample lists _decisions_ as numbered steps: what happens, in which order, at which server. Nothing else happens. Durations do not matter, because a server has no clock and only sees its timers fire. Each page shows the steps twice, as a sequence diagram and as text.',
+  '',
+  'The header names the violated invariant. The two columns below it show the facts that conflict, and `Cause` names the step in which a server first deviated from the protocol, if one was identified. A step looks like this:',
   '',
   '```text',
-  " 3 n1  gets n2's RequestVote t1 last 0/0 (2->): votes for n2 (->5) in t1         | candidate t1 n2 c0 1,1",
+  ' 3 n1  receives RequestVote t1 last 0/0 from n2 (2->):  | candidate t1 n2 c0 1,1',
+  '         votes for n2 (->5) in t1',
   '```',
   '',
-  '- `3 n1`: the third decision, at server n1. `t1` is term 1.',
-  '- `last 0/0`, `prev 4/2`: a log entry by index and term; here no entry, and the entry with index 4 and term 2. `[3-4/2]` are the entries 3 to 4 of term 2 in a message, followed by the commit index of the leader (`c0`). `match 4` means that the sender holds the log up to 4. `c1.1` is the first command of client 1. `no-op` is the empty entry with which a leader may begin its term (Raft §8).',
-  '- `(2->)`: the message that arrives was sent in step 2. `(->5)`: the message sent here arrives in step 5; `(->x)`: it never arrives. Messages may be lost, late, duplicated and in any order (Raft §5.1, §5.5).',
-  '- `| candidate t1 n2 c0 1,1`: the server afterwards. It is a candidate in term 1, has voted for n2, has committed nothing (`c0`), and its log holds two entries of term 1. `1*5,2` are five entries of term 1 and one of term 2, `[7],3` is an entry of term 3 after a snapshot up to index 7, `-` is an empty log. For a server that is down, this is what its disk holds.',
-  '- A line that begins with `x` says why the loss of a message or a write matters. Everything was tried: leaving out each step, delivering each lost message, saving each lost write.',
-  '- Writes take time only where it matters: `writes (t1, vote n2)` begins one, `its write ... is durable` ends it, and a crash in between loses it. Elsewhere they complete at once.',
-  '- A run that gets stuck continues for ten seconds or more after its last step, in which nothing fails, except that lost servers stay lost.',
+  '| notation | meaning |',
+  '| --- | --- |',
+  '| `3 n1` | Step 3, at server n1. |',
+  '| `t1` | Term 1. |',
+  '| `last 0/0`, `prev 4/2` | A log position as index/term. `0/0` is the start of the log. |',
+  '| `[3-4/2] c0` | A message carries entries 3 to 4 of term 2, and the commit index 0. |',
+  '| `match 4` | The log of the sender matches that of the leader up to index 4. |',
+  '| `c1.2` | The second command of client 1. |',
+  '| `no-op` | The empty entry with which a leader may begin its term (Raft §8). |',
+  '| `(2->)` | The received message was sent in step 2. |',
+  '| `(->5)`, `(->x)` | The sent message arrives in step 5, or never. Messages may be lost, delayed, duplicated and reordered (Raft §5.1, §5.5). |',
+  '| `candidate t1 n2 c0 1,1` | The state after the step: role, term, vote, commit index, and the term of each log entry. For a server that is down, it is the state on disk. |',
+  '| `1*5,2`, `[7],3`, `-` | Logs: five entries of term 1 and one of term 2; a snapshot up to index 7 and an entry of term 3; an empty log. |',
+  '| `x ...` | Why the loss of a message or write matters. The tool tries omitting each step, delivering each lost message and keeping each lost write. |',
+  '| `writes (t1, vote n2)`, `write (...) is durable` | The start and end of a write; a crash in between loses it. Writes complete immediately unless the failure needs the delay. |',
+  '',
+  'For a liveness violation, the run continues after the last step in a heal phase without faults. Servers that have failed permanently stay down.',
 ];

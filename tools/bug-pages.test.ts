@@ -1,4 +1,4 @@
-/** docs/bugs/: a page and a schedule file for each planted bug, as `npm run docs:bugs` writes them, and nothing else. */
+/** Checks that docs/bugs/ holds exactly the files that `npm run docs:bugs` generates. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { readSchedule } from '../project/files/read-schedule.ts';
@@ -13,19 +13,19 @@ import {
   printBugPage,
   ROOT,
   scheduleFileOf,
-  tellBug,
-  type ToldBug,
+  loadBugExample,
+  type BugExample,
 } from './bug-page.ts';
 import { linkSources } from './source-links.ts';
 import { ciTest } from '../test/tiered-test.ts';
 
-const told = new Map<string, ToldBug>();
+const examples = new Map<string, BugExample>();
 
-/** The story of a bug, made once for all tests. */
-function storyOf(bug: (typeof PLANTED_BUGS)[number]): ToldBug {
-  const story = told.get(bug.name) ?? tellBug(bug);
-  told.set(bug.name, story);
-  return story;
+/** Loads the counterexample of a bug once for all tests. */
+function exampleOf(bug: (typeof PLANTED_BUGS)[number]): BugExample {
+  const example = examples.get(bug.name) ?? loadBugExample(bug);
+  examples.set(bug.name, example);
+  return example;
 }
 
 function fileText(name: string): string {
@@ -53,20 +53,20 @@ describe.each(PLANTED_BUGS)('$name', (bug) => {
     expect(runSchedule(correct, file.schedule).violation).toBeNull();
   });
 
-  ciTest('it shows a promise of Raft that breaks, or what the bug is known to break', () => {
-    const { violation } = storyOf(bug).story.header;
+  ciTest('it shows an end-to-end violation or the expected one', () => {
+    const { violation } = exampleOf(bug).counterexample.header;
     expect([violation?.property, violation?.kind]).toContainEqual(
       violation?.kind === 'end-to-end' ? 'end-to-end' : bug.breaks,
     );
   });
 
-  ciTest('its page is as it would be written now', () => {
-    expect(fileText(`${bug.name}.md`)).toBe(printBugPage(storyOf(bug)));
+  ciTest('its page is up to date', () => {
+    expect(fileText(`${bug.name}.md`)).toBe(printBugPage(exampleOf(bug)));
   });
 });
 
-ciTest('so is the table of all', () => {
-  expect(fileText('README.md')).toBe(printBugIndex(PLANTED_BUGS.map(storyOf)));
+ciTest('the overview is up to date', () => {
+  expect(fileText('README.md')).toBe(printBugIndex(PLANTED_BUGS.map(exampleOf)));
 });
 
 describe('sources', () => {

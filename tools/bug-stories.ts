@@ -1,9 +1,9 @@
 /**
- * Writes docs/bugs/: for each planted bug the smallest failing run that is found, as a schedule file, and a page about it.
+ * Writes docs/bugs/: a page and a schedule file with the smallest failing run found for each bug.
  *
- *     npm run docs:bugs                        shrinks a run of each bug that has no schedule file yet; writes all pages
- *     npm run docs:bugs -- early-ack tail-...  shrinks runs of these bugs anew
- *     npm run docs:bugs -- --all               of all: half an hour
+ *     npm run docs:bugs               writes all pages, and any missing schedule files
+ *     npm run docs:bugs -- early-ack  also regenerates the schedules of the named bugs
+ *     npm run docs:bugs -- --all      regenerates all schedules, which takes half an hour
  */
 import { existsSync } from 'node:fs';
 import { writeArtefact } from '../project/files/artefact.ts';
@@ -23,18 +23,18 @@ import {
   scenarioOf,
   scheduleFileOf,
   SHRINK_RUNS,
-  tellBug,
-  type ToldBug,
+  loadBugExample,
+  type BugExample,
 } from './bug-page.ts';
 
-/** So many seeds are tried. */
+/** The maximum number of seeds to try. */
 const SEEDS = 300;
-/** The smallest of so many failing ones is kept. */
+/** This many failing runs are shrunk, and the smallest result is kept. */
 const FAILING = 3;
-/** A promise of Raft that breaks in more decisions than this is no better to read than a rule that breaks in a few. */
+/** If an end-to-end violation needs more decisions than this, a local one is shown instead. */
 const READABLE = 60;
 
-/** What the first failing seeds of a bug draw, those that break a promise of Raft or those that break what is expected. */
+/** Returns the first schedules with an end-to-end violation, or else with the expected one. */
 function failingSchedules(bug: PlantedBug, checks: 'end-to-end' | undefined): Schedule[] {
   const scenario = scenarioOf(bug);
   const found: Schedule[] = [];
@@ -52,7 +52,7 @@ function failingSchedules(bug: PlantedBug, checks: 'end-to-end' | undefined): Sc
   return found;
 }
 
-/** The smallest result of shrinking each of these; null if there are none. */
+/** Shrinks each schedule and returns the smallest result, or null if there is none. */
 function smallest(bug: PlantedBug, schedules: readonly Schedule[]): ShrinkResult['best'] | null {
   let best: ShrinkResult['best'] | null = null;
   for (const schedule of schedules) {
@@ -63,12 +63,12 @@ function smallest(bug: PlantedBug, schedules: readonly Schedule[]): ShrinkResult
   return best;
 }
 
-function findStory(bug: PlantedBug): void {
-  // What is stuck breaks nothing.
+function writeSmallestSchedule(bug: PlantedBug): void {
+  // A liveness bug violates no end-to-end guarantee.
   const isStuck = bug.breaks === 'Liveness After Heal';
-  const promise = isStuck ? null : smallest(bug, failingSchedules(bug, 'end-to-end'));
-  const readable = promise !== null && promise.decisions.length <= READABLE;
-  const best = readable ? promise : smallest(bug, failingSchedules(bug, undefined));
+  const endToEnd = isStuck ? null : smallest(bug, failingSchedules(bug, 'end-to-end'));
+  const readable = endToEnd !== null && endToEnd.decisions.length <= READABLE;
+  const best = readable ? endToEnd : smallest(bug, failingSchedules(bug, undefined));
   if (best === null) throw new Error(`no failing seed of bug-${bug.name} in 1..${SEEDS}`);
   const { schedule, decisions, violation } = best;
   const { peer } = bug;
@@ -90,12 +90,12 @@ function main(names: readonly string[]): void {
   if (unknown.length > 0) throw new Error(`no planted bug is called ${unknown.join(', ')}`);
   for (const bug of PLANTED_BUGS) {
     const asked = names.includes('--all') || names.includes(bug.name);
-    if (asked || !existsSync(`${ROOT}${scheduleFileOf(bug)}`)) findStory(bug);
+    if (asked || !existsSync(`${ROOT}${scheduleFileOf(bug)}`)) writeSmallestSchedule(bug);
   }
-  const told = PLANTED_BUGS.map((bug): ToldBug => tellBug(bug));
-  for (const each of told) write(`${each.bug.name}.md`, printBugPage(each));
-  write('README.md', printBugIndex(told));
-  console.log(`${told.length} pages are in ${BUG_PAGES}`);
+  const examples = PLANTED_BUGS.map((bug): BugExample => loadBugExample(bug));
+  for (const each of examples) write(`${each.bug.name}.md`, printBugPage(each));
+  write('README.md', printBugIndex(examples));
+  console.log(`${examples.length} pages are in ${BUG_PAGES}`);
 }
 
 main(process.argv.slice(2));

@@ -1,4 +1,4 @@
-/** Turns the short words for where a bug happened into links: `owner/repo#12`, `owner/repo commits 12ab, 34cd`. */
+/** Turns a bug's sources, such as `owner/repo#12` or `owner/repo commits 12ab, 34cd`, into links. */
 
 const PAPER = 'https://raft.github.io/raft.pdf';
 const LAB = 'https://pdos.csail.mit.edu/6.824/labs/lab-raft.html';
@@ -6,7 +6,7 @@ const DISSERTATION = 'https://github.com/ongardie/dissertation';
 const FLAW = 'https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E';
 const GUIDE = 'https://thesquareplanet.com/blog/students-guide-to-raft/';
 
-/** The sources of the registry as Markdown, with a link wherever they lead to one. */
+/** Formats the `source` of a catalogue entry as Markdown, linking every recognized source. */
 export function linkSources(source: string): string {
   let repository = '';
   return source
@@ -33,7 +33,7 @@ function linkReading(source: string): string {
   return source;
 }
 
-/** Links every issue or pull request that a text names. GitHub leads from the one to the other by itself. */
+/** Links every issue in a text. GitHub redirects the link if the number is a pull request. */
 export function linkIssues(text: string): string {
   return text.replaceAll(
     /(?<![\w/[])([\w.-]+\/[\w.-]+)#(\d+)/g,

@@ -1,9 +1,11 @@
 /**
- * The audit holds our own Rafts to what their documentation says beyond safety: that they honour their options, and waste no
- * messages, writes or time. A Raft that fails it may well be correct.
+ * The audit checks the built-in Rafts against their documented behavior beyond safety: they must
+ * honor their options and waste no messages, writes or time. A Raft that fails the audit may still
+ * be correct.
  *
- * Its rules read the fields of our messages, which the judge must not know, so they stand between the peer and the world. They see
- * inputs, effects and views, and change none. What they remember is part of the state, so runs go back and shrink as usual.
+ * Its rules read the fields of the built-in messages, which the invariant checker must not depend
+ * on, so they wrap the peer instead. They observe inputs, effects and views without changing them.
+ * Their memory is part of the peer state, so rewinding and shrinking work as usual.
  */
 import type { Peer, Snapshot, StepResult } from '../../contract/index.ts';
 import type { RaftState } from '../../raft/core/state.ts';
@@ -14,7 +16,7 @@ import { candidacies, steppingDown, voteCounting, voting } from './elections.ts'
 import { faithfulTraces } from './traces.ts';
 import { forwardedReads, leaderReads, leaseGuard } from './reads.ts';
 import { requests } from './requests.ts';
-import { Seen, type AuditRule } from './step.ts';
+import { AuditedStep, type AuditRule } from './step.ts';
 import { timers } from './timers.ts';
 import { writeEconomy } from './write-economy.ts';
 import type { Audited, AuditedConfig } from '../../sim/peer/traits.ts';
@@ -37,14 +39,14 @@ export const AUDIT_RULES: readonly AuditRule[] = [
 
 export interface AuditedState {
   readonly raft: RaftState;
-  /** What its log begins behind. */
+  /** The snapshot that precedes the log. */
   readonly base: Snapshot | null;
-  /** What each rule remembers. */
+  /** The memory of each rule, in the order of AUDIT_RULES. */
   readonly notes: readonly unknown[];
 }
 
 /**
- * The same peer with the same runs, which end as soon as it breaks a rule of the audit.
+ * Wraps a peer so that its runs are unchanged, but end at the first violation of an audit rule.
  *
  * @example
  * runSchedule(audited(createRaftPeer({ mustSaveHardState: () => true })), schedule).violation?.property; // 'Write Economy'
@@ -57,7 +59,7 @@ export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audit
     init(config, durable) {
       const { state, effects } = peer.init(config, durable);
       const view = peer.view(state);
-      const seen = new Seen({
+      const step = new AuditedStep({
         peer,
         config,
         hasOptions,
@@ -67,15 +69,15 @@ export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audit
         after: view,
         effects,
       });
-      return judged(
-        seen,
+      return checkStep(
+        step,
         state,
         AUDIT_RULES.map(({ initial }) => initial),
       );
     },
     step(config, { raft, base, notes }, input) {
       const { state, effects } = peer.step(config, raft, input);
-      const seen = new Seen({
+      const step = new AuditedStep({
         peer,
         config,
         hasOptions,
@@ -85,21 +87,21 @@ export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audit
         after: peer.view(state),
         effects,
       });
-      return judged(seen, state, notes);
+      return checkStep(step, state, notes);
     },
     view: ({ raft }) => peer.view(raft),
   };
 }
 
-function judged(
-  seen: Seen,
+function checkStep(
+  step: AuditedStep,
   raft: RaftState,
   earlier: readonly unknown[],
 ): StepResult<AuditedState, RaftMessage> {
-  const { disabledChecks = [] } = seen.config as AuditedConfig;
+  const { disabledChecks = [] } = step.config as AuditedConfig;
   const notes = AUDIT_RULES.map((rule, i) =>
-    disabledChecks.includes(rule.name) ? earlier[i] : rule.judge(seen, earlier[i]),
+    disabledChecks.includes(rule.name) ? earlier[i] : rule.check(step, earlier[i]),
   );
-  const base = seen.did('saveSnapshot')[0]?.snapshot ?? seen.base;
-  return { state: { raft, base, notes }, effects: seen.effects };
+  const base = step.emitted('saveSnapshot')[0]?.snapshot ?? step.base;
+  return { state: { raft, base, notes }, effects: step.effects };
 }

@@ -1,4 +1,4 @@
-/** Whether a leader may read by itself, worked out from its timers, its followers' promises and the dates in its log. */
+/** Audit rules for reads and leases, and the model of a leader's leases that they use. */
 import {
   NONE,
   type LogEntry,
@@ -9,9 +9,9 @@ import {
 } from '../../contract/index.ts';
 import type { Dated, Written } from '../../raft/messages/written.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
-import { including, NOTHING, termAt, auditRule, type Seen, type Fail } from './step.ts';
+import { including, NOTHING, termAt, auditRule, type AuditedStep, type Fail } from './step.ts';
 
-export interface Leases {
+interface Leases {
   /** The timer of the lease that a majority has granted. */
   readonly held: string | null;
   readonly asked: {
@@ -22,18 +22,21 @@ export interface Leases {
   readonly isForgone: boolean;
 }
 
-export const NO_LEASES: Leases = { held: null, asked: null, isForgone: false };
+const NO_LEASES: Leases = { held: null, asked: null, isForgone: false };
 
-/** The leases after a step. `begun`: the timer of one that the step asks for, in `round`. */
-export function leasesAfter(
-  seen: Seen,
+/**
+ * Returns the leases after a step. `begun` is the timer of a lease that the step requests in
+ * `round`.
+ */
+function leasesAfter(
+  step: AuditedStep,
   leases: Leases,
   begun: string | undefined,
   round: number,
 ): Leases {
-  if (seen.options.leaseReads !== true || leases.isForgone) return leases;
-  if (seen.sent('TimeoutNow').length > 0) return { ...NO_LEASES, isForgone: true };
-  const { timer, reply } = seen;
+  if (step.options.leaseReads !== true || leases.isForgone) return leases;
+  if (step.sent('TimeoutNow').length > 0) return { ...NO_LEASES, isForgone: true };
+  const { timer, reply } = step;
   const held = leases.held === timer || leases.held === begun ? null : leases.held;
   let asked = leases.asked?.timer === timer ? null : leases.asked;
   if (begun !== undefined) {
@@ -44,37 +47,42 @@ export function leasesAfter(
     reply.isPromise &&
     reply.round >= asked.round
   ) {
-    asked = { ...asked, by: including(asked.by, seen.from) };
+    asked = { ...asked, by: including(asked.by, step.from) };
   } else {
     return { held, asked, isForgone: false };
   }
-  return seen.isQuorumWith(asked.by)
+  return step.isQuorumWith(asked.by)
     ? { held: asked.timer, asked: null, isForgone: false }
     : { held, asked, isForgone: false };
 }
 
-/** LeaseGuard: whether the newest committed entry is young, and no entry of a predecessor is in limbo. */
-export function isGuarded(seen: Seen): boolean {
-  const { log, commitIndex, term } = seen.before;
-  const { clock } = seen.config;
-  const written = dateAt(seen, commitIndex);
+/**
+ * LeaseGuard: whether the newest committed entry's lease is valid and no inherited entry is in
+ * limbo.
+ */
+function isGuarded(step: AuditedStep): boolean {
+  const { log, commitIndex, term } = step.before;
+  const { clock } = step.config;
+  const written = dateAt(step, commitIndex);
   if (written === undefined || clock === undefined) return false;
   const isInLimbo = commitIndex < log.lastIndex && termAt(log, commitIndex + 1) < term;
   return !isInLimbo && clock.latestUs - written.earliestUs < written.leaseUs;
 }
 
-/** When the entry at `index`, or the snapshot that ends there, says that it was written. */
-export function dateAt({ after, base }: Seen, index: number): Written | undefined {
+/** Returns the timestamp of the entry at `index`, or of the snapshot that ends there. */
+function dateAt({ after, base }: AuditedStep, index: number): Written | undefined {
   const holder: Dated<LogEntry | Snapshot> | undefined =
     index === base?.index ? base : after.log.entryAt(index);
   return holder?.written;
 }
 
-/** When a leader allows a read. One that is too early is rarely stale, and one that is too late never is. */
 
 interface Read {
   readonly isOwn: boolean;
-  /** The first round that begins after it, and who has answered that or a later one. */
+  /**
+   * The first heartbeat round after the read arrived. `by` lists the servers that answered it or a
+   * later one.
+   */
   readonly round: number;
   readonly by: readonly PeerId[];
 }
@@ -97,118 +105,123 @@ const breaches = {
   'lease-length': 'takes a lease of another length than the drift of clocks allows',
 };
 
+/**
+ * Checks when a leader allows a read. Fresh Reads cannot check this: an early read is rarely stale,
+ * and a late one never is.
+ */
 export const leaderReads = auditRule({
   name: 'Timely Reads',
   breaches,
   initial,
-  judge(seen, notes, fail) {
-    if (!seen.leads) {
-      if (!seen.led) return initial;
-      const ended = seen.did('requestDropped').length + seen.did('readReady').length;
-      return ended < notes.reads.filter(({ isOwn }) => isOwn).length ? fail(seen, 'late') : initial;
+  check(step, notes, fail) {
+    if (!step.leads) {
+      if (!step.led) return initial;
+      const ended = step.emitted('requestDropped').length + step.emitted('readReady').length;
+      return ended < notes.reads.filter(({ isOwn }) => isOwn).length ? fail(step, 'late') : initial;
     }
-    const begun = begunLease(seen, notes.leases, fail);
-    const reads = readsAfter(seen, notes, fail);
+    const begun = begunLease(step, notes.leases, fail);
+    const reads = readsAfter(step, notes, fail);
     const waits = (reads.at(-1)?.round ?? 0) > notes.round;
-    const flushes = seen.timer === 'flush';
-    const isFlushDue = (notes.isFlushDue && !flushes) || seen.sets('flush') !== undefined;
-    if (flushes ? !isRoundRight(seen, waits) : waits && !isFlushDue) fail(seen, 'wrong-round');
+    const flushes = step.timer === 'flush';
+    const isFlushDue = (notes.isFlushDue && !flushes) || step.sets('flush') !== undefined;
+    if (flushes ? !isRoundRight(step, waits) : waits && !isFlushDue) fail(step, 'wrong-round');
     const round = notes.round + Number(begun !== undefined || (flushes && waits));
-    return { round, reads, leases: leasesAfter(seen, notes.leases, begun, round), isFlushDue };
+    return { round, reads, leases: leasesAfter(step, notes.leases, begun, round), isFlushDue };
   },
 });
 
-function isRoundRight(seen: Seen, waits: boolean): boolean {
-  if (!waits) return seen.sent('AppendEntries').every(({ entries }) => entries.length > 0);
-  return seen.did('send').length > 0 || seen.isQuorumWith(NOTHING);
+function isRoundRight(step: AuditedStep, waits: boolean): boolean {
+  if (!waits) return step.sent('AppendEntries').every(({ entries }) => entries.length > 0);
+  return step.emitted('send').length > 0 || step.isQuorumWith(NOTHING);
 }
 
-/** The timer of the lease that the step asks for. */
+/** Returns the timer of the lease that the step requests, if any. */
 function begunLease(
-  seen: Seen,
+  step: AuditedStep,
   { held, asked, isForgone }: Leases,
   fail: Fail<typeof breaches>,
 ): string | undefined {
-  if (seen.led && seen.timer !== 'heartbeat') return undefined;
-  const set = seen.did('setTimer').find(({ timer }) => timer.startsWith('lease'));
-  const isDue = seen.options.leaseReads === true && asked === null && !isForgone;
-  if (isDue !== (set !== undefined) || set?.timer === held) fail(seen, 'wrong-lease');
+  if (step.led && step.timer !== 'heartbeat') return undefined;
+  const set = step.emitted('setTimer').find(({ timer }) => timer.startsWith('lease'));
+  const isDue = step.options.leaseReads === true && asked === null && !isForgone;
+  if (isDue !== (set !== undefined) || set?.timer === held) fail(step, 'wrong-lease');
   if (set === undefined) return undefined;
-  const { electionTimeoutMinUs, clockDriftPpm } = seen.config;
+  const { electionTimeoutMinUs, clockDriftPpm } = step.config;
   const spareUs =
     (electionTimeoutMinUs * (1e6 - clockDriftPpm)) / (1e6 + clockDriftPpm) - set.maxUs;
-  return spareUs >= 0 && spareUs < 1 ? set.timer : fail(seen, 'lease-length');
+  return spareUs >= 0 && spareUs < 1 ? set.timer : fail(step, 'lease-length');
 }
 
 function readsAfter(
-  seen: Seen,
+  step: AuditedStep,
   { reads: earlier, round, leases }: Notes,
   fail: Fail<typeof breaches>,
 ): readonly Read[] {
-  const { before, reply } = seen;
-  const isOwn = seen.input?.type === 'read';
+  const { before, reply } = step;
+  const isOwn = step.input?.type === 'read';
   let reads = earlier;
   let due = 0;
-  if (isOwn || seen.message?.type === 'ReadIndex') {
+  if (isOwn || step.message?.type === 'ReadIndex') {
     const isReadable = termAt(before.log, before.commitIndex) === before.term;
-    if (isGuarded(seen) || (isReadable && leases.held !== null)) due = 1;
+    if (isGuarded(step) || (isReadable && leases.held !== null)) due = 1;
     else if (isReadable) reads = [...reads, { isOwn, round: round + 1, by: NOTHING }];
-    else if (seen.effects.length === 0) fail(seen, 'late');
+    else if (step.effects.length === 0) fail(step, 'late');
   } else if (reads.length > 0 && reply?.type === 'AppendEntriesReply') {
     reads = reads.map((read) =>
-      reply.round < read.round ? read : { ...read, by: including(read.by, seen.from) },
+      reply.round < read.round ? read : { ...read, by: including(read.by, step.from) },
     );
   }
-  const left = reads === earlier ? reads : reads.filter(({ by }) => !seen.isQuorumWith(by));
+  const left = reads === earlier ? reads : reads.filter(({ by }) => !step.isQuorumWith(by));
   due += reads.length - left.length;
   const allowed =
-    seen.did('readReady').length +
-    seen.sent('ReadIndexReply').filter(({ index }) => index >= 0).length;
-  return allowed === due ? left : fail(seen, allowed > due ? 'early' : 'late');
+    step.emitted('readReady').length +
+    step.sent('ReadIndexReply').filter(({ index }) => index >= 0).length;
+  return allowed === due ? left : fail(step, allowed > due ? 'early' : 'late');
 }
 
-/** Reads at servers that do not lead. The notes: those about which the leader was asked. */
-
+/** Checks reads at non-leaders. The notes list the reads that were forwarded to the leader. */
 export const forwardedReads = auditRule({
   name: 'Forwarded Reads',
   breaches: {
     'wrong-way': 'does not forward or refuse a read as `followerReads` says',
-    'left-waiting': 'leaves a read waiting whose fate it knows',
-    unfounded: 'ends a read otherwise than its leader has said',
+    'left-waiting': 'leaves a read waiting although it knows the outcome',
+    unfounded: "completes a read without or against its leader's reply",
   },
   initial: NOTHING,
-  judge(seen, open: readonly RequestId[], fail) {
-    const { input, message, before, after } = seen;
-    if (seen.led) return NOTHING;
+  check(step, open: readonly RequestId[], fail) {
+    const { input, message, before, after } = step;
+    if (step.led) return NOTHING;
     if (input?.type === 'read') {
-      const forwards = seen.options.followerReads === true && before.leader !== NONE;
-      const done = forwards ? seen.sent('ReadIndex', before.leader) : seen.did('requestDropped');
-      if (done.length !== 1 || seen.effects.length !== 1) fail(seen, 'wrong-way');
+      const forwards = step.options.followerReads === true && before.leader !== NONE;
+      const done = forwards ? step.sent('ReadIndex', before.leader) : step.emitted('requestDropped');
+      if (done.length !== 1 || step.effects.length !== 1) fail(step, 'wrong-way');
       return forwards ? including(open, input.id) : open;
     }
-    if (message?.type === 'ReadIndex' && seen.sent('ReadIndexReply').length === 0)
-      fail(seen, 'left-waiting');
-    // A client that has waited too long for a read proposes it, under the same name.
+    if (message?.type === 'ReadIndex' && step.sent('ReadIndexReply').length === 0)
+      fail(step, 'left-waiting');
+    // A client whose read timed out proposes it as a command, with the same id.
     if (open.length === 0 || input?.type === 'propose') return open;
-    const dropped = seen.did('requestDropped').filter(({ id }) => open.includes(id)).length;
+    const dropped = step.emitted('requestDropped').filter(({ id }) => open.includes(id)).length;
     if (after.leader !== before.leader || after.term !== before.term) {
-      if (dropped < open.length) fail(seen, 'left-waiting');
+      if (dropped < open.length) fail(step, 'left-waiting');
       return NOTHING;
     }
-    const ready = seen.did('readReady').length;
+    const ready = step.emitted('readReady').length;
     const isAnswer =
       message?.type === 'ReadIndexReply' &&
-      seen.from === before.leader &&
+      step.from === before.leader &&
       open.includes(message.id);
-    if (!isAnswer) return dropped + ready === 0 ? open : fail(seen, 'unfounded');
-    if (dropped + ready === 0) fail(seen, 'left-waiting');
-    if (message.index < 0 !== dropped > 0) fail(seen, 'unfounded');
+    if (!isAnswer) return dropped + ready === 0 ? open : fail(step, 'unfounded');
+    if (dropped + ready === 0) fail(step, 'left-waiting');
+    if (message.index < 0 !== dropped > 0) fail(step, 'unfounded');
     return open.filter((id) => id !== message.id);
   },
 });
 
-/** How long a new leader with LeaseGuard holds back. The notes: until when a predecessor may read. */
-
+/**
+ * Checks how long a new LeaseGuard leader delays commits. The notes hold the time until which a
+ * predecessor may read.
+ */
 export const leaseGuard = auditRule({
   name: 'Inherited Lease',
   breaches: {
@@ -217,34 +230,34 @@ export const leaseGuard = auditRule({
     late: 'holds back commits after the lease, or sets no timer for its end',
   },
   initial: 0,
-  judge(seen, earlier: Us, fail) {
+  check(step, earlier: Us, fail) {
     const {
       before,
       after,
       config: { clock },
       options: { leaseUs },
-    } = seen;
-    if (!seen.leads || clock === undefined || leaseUs === undefined) return earlier;
+    } = step;
+    if (!step.leads || clock === undefined || leaseUs === undefined) return earlier;
     const { lastIndex } = before.log;
-    const isDated = (index: number): boolean => index === 0 || dateAt(seen, index) !== undefined;
-    if (after.log.lastIndex > lastIndex && !isDated(lastIndex + 1)) fail(seen, 'undated');
-    if (!isDated(before.log.snapshotIndex)) fail(seen, 'undated');
-    const untilUs = seen.led ? earlier : endOfLeases(seen);
+    const isDated = (index: number): boolean => index === 0 || dateAt(step, index) !== undefined;
+    if (after.log.lastIndex > lastIndex && !isDated(lastIndex + 1)) fail(step, 'undated');
+    if (!isDated(before.log.snapshotIndex)) fail(step, 'undated');
+    const untilUs = step.led ? earlier : endOfLeases(step);
     const waits = clock.earliestUs <= untilUs;
     const commits = after.commitIndex > before.commitIndex;
-    if (waits && commits) fail(seen, 'early');
-    if (seen.led && seen.timer !== 'guard') return untilUs;
-    if (waits !== (seen.sets('guard') !== undefined) || (!waits && !commits && couldCommit(seen)))
-      fail(seen, 'late');
+    if (waits && commits) fail(step, 'early');
+    if (step.led && step.timer !== 'guard') return untilUs;
+    if (waits !== (step.sets('guard') !== undefined) || (!waits && !commits && couldCommit(step)))
+      fail(step, 'late');
     return untilUs;
   },
 });
 
-function endOfLeases(seen: Seen): Us {
-  const { commitIndex, log } = seen.before;
+function endOfLeases(step: AuditedStep): Us {
+  const { commitIndex, log } = step.before;
   let endUs = Number.MIN_SAFE_INTEGER;
   for (let index = log.lastIndex; index >= commitIndex; index--) {
-    const date = dateAt(seen, index);
+    const date = dateAt(step, index);
     if (date !== undefined) endUs = Math.max(endUs, date.latestUs + date.leaseUs);
   }
   return endUs;
@@ -253,7 +266,7 @@ function endOfLeases(seen: Seen): Us {
 function couldCommit({
   after: { progress, log, term, commitIndex },
   configuration,
-}: Seen): boolean {
+}: AuditedStep): boolean {
   return isQuorum(configuration, (id) => {
     const match = progress?.[id]?.matchIndex ?? 0;
     return match > commitIndex && termAt(log, match) === term;

@@ -1,22 +1,26 @@
-/** What is on its way from a leader to one follower, worked out from what the leader sends and hears. */
+/** Audit rules for replication: flow control and backtracking. */
 import type { PeerId, ProgressView, LogView } from '../../contract/index.ts';
 import type { AppendEntries, AppendEntriesReply } from '../../raft/messages/messages.ts';
 import { electorateOf } from '../../sim/check/quorum.ts';
-import { auditRule, NOTHING, termAt, type Seen, type Fail } from './step.ts';
+import { auditRule, NOTHING, termAt, type AuditedStep, type Fail } from './step.ts';
 
-export interface Link {
-  /** Whether the leader has yet to learn where the logs agree. */
+/** What is in flight from a leader to one follower, inferred from the leader's messages. */
+interface Link {
+  /** Whether the leader does not yet know where the logs match. */
   readonly isProbing: boolean;
-  /** Messages with entries. An acknowledgement of something new takes one away; that of everything, all. */
+  /**
+   * The number of in-flight messages with entries. A partial acknowledgement removes one, and a
+   * full one removes all.
+   */
   readonly inflight: number;
-  /** The index of a snapshot, or 0, and the heartbeats since it left. */
+  /** The index of the snapshot in flight, or 0. `heartbeats` counts those sent since. */
   readonly snapshot: number;
   readonly heartbeats: number;
-  /** Where the next message has to begin; null: the leader has to guess. */
+  /** The index at which the next message must start, or null if the leader has to guess. */
   readonly next: number | null;
 }
 
-export const PROBING: Link = {
+const PROBING: Link = {
   isProbing: true,
   inflight: 0,
   snapshot: 0,
@@ -24,14 +28,17 @@ export const PROBING: Link = {
   next: null,
 };
 
-/** The link when the leader has taken in the input, and sent nothing yet. `known`: what it showed of the follower before. */
-export function linkAfterInput(seen: Seen, to: PeerId, link: Link, known: ProgressView): Link {
-  const { input, reply } = seen;
+/**
+ * Returns the link after the leader has handled the input but before it sends anything. `known` is
+ * the follower's progress before the step.
+ */
+function linkAfterInput(step: AuditedStep, to: PeerId, link: Link, known: ProgressView): Link {
+  const { input, reply } = step;
   const { matchIndex, nextIndex } = known;
-  if (input?.type === 'sendFailed' && input.to === to && input.message.term === seen.before.term) {
+  if (input?.type === 'sendFailed' && input.to === to && input.message.term === step.before.term) {
     return link.isProbing ? link : { ...PROBING, next: matchIndex + 1 };
   }
-  if (reply === null || seen.from !== to) return link;
+  if (reply === null || step.from !== to) return link;
   if (reply.type === 'AppendEntriesReply' && !reply.success) {
     const { rejectedIndex } = reply;
     const isOpen = link.isProbing ? rejectedIndex === nextIndex - 1 : rejectedIndex < nextIndex;
@@ -43,85 +50,88 @@ export function linkAfterInput(seen: Seen, to: PeerId, link: Link, known: Progre
   return { ...PROBING, isProbing: false, next: Math.max(matchIndex, reply.matchIndex) + 1 };
 }
 
-/** How much a leader sends: in messages, entries, bytes and snapshots. The notes: its links, by follower. */
 
-/** A snapshot is sent again in place of this heartbeat after it. */
-const PATIENCE = 3;
+/** The leader resends a snapshot in place of the nth heartbeat after it. */
+const RESEND_AFTER_HEARTBEATS = 3;
 
 const breaches = {
   overruns:
-    'sends entries although as much is on its way as `maxInflight`, `maxInflightBytes`, a probe or a snapshot allow',
+    'sends more entries than `maxInflight`, `maxInflightBytes`, a probe or a snapshot in flight allow',
   idles: 'holds back what a follower lacks and has room for',
   'too-large': 'puts more into a message than `maxEntriesPerMessage` or `maxBytesPerMessage` allow',
   'too-small': 'leaves an entry out of a message that has room for it',
-  'wrong-place': 'does not go on from where a follower is',
-  'needless-snapshot': 'sends a snapshot where entries would do, or while one is on its way',
-  'wrong-audience': 'does not assert its leadership to each member once, and to nobody else',
+  'wrong-place': "does not continue from a follower's next index",
+  'needless-snapshot': 'sends a snapshot where entries would do, or while one is in flight',
+  'wrong-audience': 'does not send exactly one heartbeat to each member and none to other servers',
 };
 
 type Failing = Fail<typeof breaches>;
 
+/**
+ * Checks how many messages, entries, bytes and snapshots a leader sends. The notes hold its links,
+ * indexed by follower.
+ */
 export const flowControl = auditRule({
   name: 'Flow Control',
   breaches,
   initial: NOTHING,
-  judge(seen, earlier: readonly (Link | undefined)[], fail) {
-    if (!seen.leads) return NOTHING;
-    const { before, after, config } = seen;
-    if (!seen.led || seen.timer === 'heartbeat') judgeAudience(seen, fail);
+  check(step, earlier: readonly (Link | undefined)[], fail) {
+    if (!step.leads) return NOTHING;
+    const { before, after, config } = step;
+    if (!step.led || step.timer === 'heartbeat') checkAudience(step, fail);
     const links: (Link | undefined)[] = [];
     for (const to of config.peers) {
       const now = after.progress?.[to];
       if (to === config.id || now == null) continue;
       const known = before.progress?.[to];
-      // A new follower is tried from the end of the log on.
+      // A new follower is probed from the end of the log.
       const heard =
         known == null
-          ? { ...PROBING, next: (seen.led ? after : before).log.lastIndex + 1 }
-          : linkAfterInput(seen, to, earlier[to]!, known);
-      const link = afterSending(seen, to, heard, fail);
-      if (link.next !== null && link.next !== now.nextIndex) fail(seen, 'wrong-place');
-      if (link.next === null && now.nextIndex >= known!.nextIndex) fail(seen, 'wrong-place');
-      const hasNews = seen.reply !== null && heard !== earlier[to] && known != null;
-      if ((hasNews || seen.timer === 'flush') && isIdle(seen, to, link, now.nextIndex))
-        fail(seen, 'idles');
+          ? { ...PROBING, next: (step.led ? after : before).log.lastIndex + 1 }
+          : linkAfterInput(step, to, earlier[to]!, known);
+      const link = afterSending(step, to, heard, fail);
+      if (link.next !== null && link.next !== now.nextIndex) fail(step, 'wrong-place');
+      if (link.next === null && now.nextIndex >= known!.nextIndex) fail(step, 'wrong-place');
+      const hasNews = step.reply !== null && heard !== earlier[to] && known != null;
+      if ((hasNews || step.timer === 'flush') && isIdle(step, to, link, now.nextIndex))
+        fail(step, 'idles');
       links[to] = link.next === null ? { ...link, next: now.nextIndex } : link;
     }
     return links;
   },
 });
 
-function judgeAudience(seen: Seen, fail: Failing): void {
-  const { configuration, config } = seen;
+function checkAudience(step: AuditedStep, fail: Failing): void {
+  const { configuration, config } = step;
   const members = [...electorateOf(configuration), ...configuration.learners].filter(
     (id) => id !== config.id,
   );
-  const told = seen.did('send').map(({ to }) => to);
+  const recipients = step.emitted('send').map(({ to }) => to);
   // With a bound on bytes, the first entry may have to wait.
-  const mayWait = !seen.led && config.noopOnElection && (seen.options.maxInflightBytes ?? 0) > 0;
-  if (told.length > members.length || !(mayWait || members.every((id) => told.includes(id))))
-    fail(seen, 'wrong-audience');
+  const mayWait = !step.led && config.noopOnElection && (step.options.maxInflightBytes ?? 0) > 0;
+  if (recipients.length > members.length || !(mayWait || members.every((id) => recipients.includes(id))))
+    fail(step, 'wrong-audience');
 }
 
-function afterSending(seen: Seen, to: PeerId, heard: Link, fail: Failing): Link {
+function afterSending(step: AuditedStep, to: PeerId, heard: Link, fail: Failing): Link {
   let link = heard;
-  for (const effect of seen.effects) {
+  for (const effect of step.effects) {
     if (effect.type !== 'send' || effect.to !== to) continue;
     const { message } = effect;
     const isSnapshotDue =
       link.snapshot > 0
-        ? link.heartbeats + 1 >= PATIENCE
-        : (link.next ?? 0) <= seen.after.log.snapshotIndex;
+        ? link.heartbeats + 1 >= RESEND_AFTER_HEARTBEATS
+        : (link.next ?? 0) <= step.after.log.snapshotIndex;
     if (message.type === 'InstallSnapshot') {
-      if (!isSnapshotDue) fail(seen, 'needless-snapshot');
+      if (!isSnapshotDue) fail(step, 'needless-snapshot');
       const { index } = message.snapshot;
       link = { ...PROBING, isProbing: false, snapshot: index, next: index + 1 };
     } else if (message.type === 'AppendEntries' && message.entries.length > 0) {
-      link = afterEntries(seen, to, link, message, fail);
+      link = afterEntries(step, to, link, message, fail);
     } else if (message.type === 'AppendEntries') {
-      if (isSnapshotDue && seen.options.checkQuorum !== true) fail(seen, 'idles');
-      if (message.prevLogIndex !== Math.max((link.next ?? 0) - 1, seen.after.log.snapshotIndex))
-        fail(seen, 'wrong-place');
+      if (isSnapshotDue && step.options.checkQuorum !== true) fail(step, 'idles');
+      if (message.prevLogIndex !== Math.max((link.next ?? 0) - 1, step.after.log.snapshotIndex))
+        fail(step, 'wrong-place');
       if (link.snapshot > 0) link = { ...link, heartbeats: link.heartbeats + 1 };
     }
   }
@@ -129,7 +139,7 @@ function afterSending(seen: Seen, to: PeerId, heard: Link, fail: Failing): Link 
 }
 
 function afterEntries(
-  seen: Seen,
+  step: AuditedStep,
   to: PeerId,
   link: Link,
   { prevLogIndex, entries }: AppendEntries,
@@ -137,22 +147,22 @@ function afterEntries(
 ): Link {
   const first = prevLogIndex + 1;
   const end = first + entries.length;
-  if (first !== (link.next ?? first)) fail(seen, 'wrong-place');
-  if (!hasRoom(seen, to, link, first)) fail(seen, 'overruns');
-  if (entries.length > 1 && !fits(seen, first, end)) fail(seen, 'too-large');
-  if (end <= seen.before.log.lastIndex && fits(seen, first, end + 1)) fail(seen, 'too-small');
+  if (first !== (link.next ?? first)) fail(step, 'wrong-place');
+  if (!hasRoom(step, to, link, first)) fail(step, 'overruns');
+  if (entries.length > 1 && !fits(step, first, end)) fail(step, 'too-large');
+  if (end <= step.before.log.lastIndex && fits(step, first, end + 1)) fail(step, 'too-small');
   return { ...link, inflight: link.inflight + 1, next: link.isProbing ? link.next : end };
 }
 
-function isIdle(seen: Seen, to: PeerId, link: Link, next: number): boolean {
-  const { snapshotIndex, lastIndex } = seen.before.log;
-  const mayBeSilent = seen.options.checkQuorum === true && seen.from !== to;
+function isIdle(step: AuditedStep, to: PeerId, link: Link, next: number): boolean {
+  const { snapshotIndex, lastIndex } = step.before.log;
+  const mayBeSilent = step.options.checkQuorum === true && step.from !== to;
   return (
-    next <= lastIndex && !(next <= snapshotIndex && mayBeSilent) && hasRoom(seen, to, link, next)
+    next <= lastIndex && !(next <= snapshotIndex && mayBeSilent) && hasRoom(step, to, link, next)
   );
 }
 
-function hasRoom({ config, options, after }: Seen, to: PeerId, link: Link, next: number): boolean {
+function hasRoom({ config, options, after }: AuditedStep, to: PeerId, link: Link, next: number): boolean {
   if (link.snapshot > 0 || link.inflight >= (link.isProbing ? 1 : config.maxInflight)) return false;
   const { maxInflightBytes = 0 } = options;
   return (
@@ -162,7 +172,7 @@ function hasRoom({ config, options, after }: Seen, to: PeerId, link: Link, next:
 }
 
 function fits(
-  { config, options: { maxBytesPerMessage = 0 }, after }: Seen,
+  { config, options: { maxBytesPerMessage = 0 }, after }: AuditedStep,
   first: number,
   end: number,
 ): boolean {
@@ -172,7 +182,7 @@ function fits(
   );
 }
 
-/** Whether the commands from `first` up to `end` take so many bytes at most. */
+/** Whether the commands from `first` up to `end` (exclusive) take at most `bytes` bytes. */
 function isWithin(bytes: number, log: LogView, first: number, end: number): boolean {
   let left = bytes;
   for (let index = end - 1; index >= first && index > log.snapshotIndex && left >= 0; index--) {
@@ -181,45 +191,47 @@ function isWithin(bytes: number, log: LogView, first: number, end: number): bool
   return left >= 0;
 }
 
-/** How leader and follower find the place where their logs agree. Any hint gets there in the end; a poor one costs messages. */
-
+/**
+ * Checks how a leader and a follower find where their logs match. Any hint converges, but a poor
+ * one costs messages.
+ */
 export const backtracking = auditRule({
   name: 'Backtracking',
   breaches: {
     'needless-rejection': 'rejects entries that fit its log',
     'poor-hint': 'rejects entries with a hint that skips too much or too little',
-    'hint-ignored': 'goes back to another place than a hint points to',
+    'hint-ignored': 'backs up to a different index than the hint indicates',
   },
   initial: null,
-  judge(seen, _notes, fail) {
-    const { message, reply, before, after, from } = seen;
-    if (message?.type === 'AppendEntries' && seen.hearsLeader) {
-      const answer = seen.sent('AppendEntriesReply')[0];
+  check(step, _notes, fail) {
+    const { message, reply, before, after, from } = step;
+    if (message?.type === 'AppendEntries' && step.hearsLeader) {
+      const answer = step.sent('AppendEntriesReply')[0];
       if (answer?.success !== false) return null;
       const { prevLogIndex, prevLogTerm } = message;
       if (
         prevLogIndex < before.log.snapshotIndex ||
         termAt(before.log, prevLogIndex) === prevLogTerm
       ) {
-        fail(seen, 'needless-rejection');
+        fail(step, 'needless-rejection');
       }
-      const [index, term] = hintFor(seen, message);
-      if (answer.conflictIndex !== index || answer.conflictTerm !== term) fail(seen, 'poor-hint');
+      const [index, term] = hintFor(step, message);
+      if (answer.conflictIndex !== index || answer.conflictTerm !== term) fail(step, 'poor-hint');
     } else if (reply?.type === 'AppendEntriesReply' && !reply.success) {
       const now = after.progress?.[from];
       if (now == null || now === before.progress?.[from]) return null;
-      const best = Math.max(placeFor(seen, reply), now.matchIndex + 1);
+      const best = Math.max(placeFor(step, reply), now.matchIndex + 1);
       const isGone = best <= before.log.snapshotIndex;
-      const sendsSnapshot = seen.sent('InstallSnapshot').length > 0;
+      const sendsSnapshot = step.sent('InstallSnapshot').length > 0;
       if (isGone !== sendsSnapshot || (!isGone && now.nextIndex !== best))
-        fail(seen, 'hint-ignored');
+        fail(step, 'hint-ignored');
     }
     return null;
   },
 });
 
 function hintFor(
-  { before: { log }, options }: Seen,
+  { before: { log }, options }: AuditedStep,
   { prevLogIndex, prevLogTerm }: AppendEntries,
 ): [index: number, term: number] {
   if (options.fastBacktracking === true) {
@@ -232,7 +244,7 @@ function hintFor(
 }
 
 function placeFor(
-  { before: { log }, options }: Seen,
+  { before: { log }, options }: AuditedStep,
   { rejectedIndex, conflictIndex, conflictTerm }: AppendEntriesReply,
 ): number {
   const hinted = Math.min(conflictIndex, rejectedIndex);
@@ -242,7 +254,9 @@ function placeFor(
   return termAt(log, last) === conflictTerm ? last + 1 : hinted;
 }
 
-/** Goes back from `start` over all entries of terms after `term`. */
+/**
+ * Returns the highest index up to `start` whose term is at most `term`, stopping at the snapshot.
+ */
 function lastUpTo(log: LogView, start: number, term: number): number {
   let index = start;
   while (index > log.snapshotIndex && termAt(log, index) > term) index--;

@@ -1,4 +1,6 @@
-/** One step as the audit sees it, with the questions that several rules ask. */
+/**
+ * The building blocks of the audit: one observed step of a server, and the definition of a rule.
+ */
 import {
   NONE,
   type AnyInput,
@@ -24,18 +26,18 @@ type Of<U, T> = Extract<U, { readonly type: T }>;
 type RaftEffect = Effect<RaftMessage>;
 type Options = Partial<Extensions & { readonly leaseUs: number }>;
 
-/** Shared, as most questions have no answers. */
+/** A shared empty list. Most queries find nothing, so this avoids allocations. */
 export const NOTHING: readonly never[] = [];
 const NO_OPTIONS: Options = {};
 
-export class Seen {
-  /** What the peer says of its messages. */
+export class AuditedStep {
+  /** The peer's functions that describe its messages. */
   readonly peer: Pick<RaftPeer, 'kind' | 'claims' | 'describe' | 'digest'>;
   readonly config: PeerConfig;
   readonly options: Options;
-  /** What the log began behind before the step. */
+  /** The snapshot that preceded the log before the step. */
   readonly base: Snapshot | null;
-  /** null: the server starts. */
+  /** Null when the server starts. */
   readonly input: AnyInput<RaftMessage> | null;
   readonly before: PeerView;
   readonly after: PeerView;
@@ -44,19 +46,19 @@ export class Seen {
   readonly from: PeerId;
   /** The timer that has fired. */
   readonly timer: string | null;
-  /** Before and after the step. */
+  /** Whether the server is leader before (`led`) and after (`leads`) the step. */
   readonly led: boolean;
   readonly leads: boolean;
 
   constructor(
-    step: Pick<Seen, 'peer' | 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'> & {
+    step: Pick<AuditedStep, 'peer' | 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'> & {
       readonly hasOptions: boolean;
     },
   ) {
     const { config, input, before, after } = step;
     this.peer = step.peer;
     this.config = config;
-    // Where versions are mixed, a peer without options is told those of the other.
+    // In a mixed-version cluster, a peer without options receives those of the other version.
     this.options = (step.hasOptions ? config.options : undefined) ?? NO_OPTIONS;
     this.base = step.base;
     this.input = input;
@@ -70,12 +72,12 @@ export class Seen {
     this.leads = after.role === 'leader';
   }
 
-  /** The one in effect before the step. */
+  /** The configuration in effect before the step. */
   get configuration(): Configuration {
     return this.before.configuration ?? this.config.bootstrap;
   }
 
-  /** The same, as of a place in the log. */
+  /** Returns the configuration as of a log index. */
   configurationAt(index: number): Configuration {
     const { log } = this.before;
     for (let at = index; at > log.snapshotIndex; at--) {
@@ -85,7 +87,7 @@ export class Seen {
     return this.base?.configuration ?? this.config.bootstrap;
   }
 
-  /** Whether the message is from a leader whose term is not over. */
+  /** Whether the input is a message from a leader of the current or a later term. */
   get hearsLeader(): boolean {
     const { message } = this;
     return (
@@ -94,7 +96,7 @@ export class Seen {
     );
   }
 
-  /** The message, if it is a follower's answer in the term that the server leads. */
+  /** The input, if it is a follower's reply in the term that the server leads. */
   get reply(): Of<RaftMessage, 'AppendEntriesReply' | 'InstallSnapshotReply'> | null {
     const { message } = this;
     if (!this.led || message?.term !== this.before.term) return null;
@@ -103,14 +105,14 @@ export class Seen {
       : null;
   }
 
-  /** The effects of a type. */
-  did<T extends RaftEffect['type']>(type: T): readonly Of<RaftEffect, T>[] {
+  /** Returns the step's effects of one type. */
+  emitted<T extends RaftEffect['type']>(type: T): readonly Of<RaftEffect, T>[] {
     let found: Of<RaftEffect, T>[] | undefined;
     for (const effect of this.effects) if (is(effect, type)) (found ??= []).push(effect);
     return found ?? NOTHING;
   }
 
-  /** The messages of a type that it sends; left out: to anybody. */
+  /** Returns the sent messages of one type, optionally only those to `to`. */
   sent<T extends RaftMessage['type']>(type: T, to: PeerId = NONE): readonly Of<RaftMessage, T>[] {
     let found: Of<RaftMessage, T>[] | undefined;
     for (const effect of this.effects) {
@@ -120,14 +122,14 @@ export class Seen {
     return found ?? NOTHING;
   }
 
-  /** How it sets a timer, if it does. */
+  /** Returns the first effect that sets `timer`, if any. */
   sets(timer: string): Of<RaftEffect, 'setTimer'> | undefined {
     for (const effect of this.effects)
       if (effect.type === 'setTimer' && effect.timer === timer) return effect;
     return undefined;
   }
 
-  /** Whether the server and these others are a majority. */
+  /** Whether this server and `others` together form a quorum. */
   isQuorumWith(others: readonly PeerId[]): boolean {
     return isQuorum(this.configuration, (id) => id === this.config.id || others.includes(id));
   }
@@ -140,12 +142,12 @@ function is<U extends { readonly type: string }, T extends U['type']>(
   return value.type === type;
 }
 
-/** The list with `item` in it once. */
+/** Returns `list` with `item` added, unless it is already there. */
 export function including<T>(list: readonly T[], item: T): readonly T[] {
   return list.includes(item) ? list : [...list, item];
 }
 
-/** The term at `index`; -1 where the log holds nothing. */
+/** Returns the term at `index`, or -1 if the log has no such entry. */
 export function termAt(log: LogView, index: number): number {
   return index === log.snapshotIndex ? log.snapshotTerm : (log.entryAt(index)?.term ?? -1);
 }
@@ -158,23 +160,22 @@ export function isChanging({ log, commitIndex }: Pick<PeerView, 'log' | 'commitI
   return false;
 }
 
-/** A rule of the audit watches one server from its start, step by step, and keeps notes of its own. */
-
+/** An audit rule observes one server step by step from its start, and keeps notes between steps. */
 export interface AuditRule extends Property {
   readonly initial: unknown;
-  /** The notes after this step. Throws BrokenRule. */
-  judge(seen: Seen, notes: unknown): unknown;
+  /** Checks a step and returns the updated notes. Throws BrokenRule on a violation. */
+  check(step: AuditedStep, notes: unknown): unknown;
 }
 
-/** Ends the run with one of the breaches `B`. */
-export type Fail<B> = (seen: Seen, code: keyof B & string) => never;
+/** Ends the run with one of the violation kinds in `B`. */
+export type Fail<B> = (step: AuditedStep, code: keyof B & string) => never;
 
 interface Given<N, B> {
   readonly name: keyof typeof AUDIT_CHECKS;
-  /** By code: what the server does, without a subject. */
+  /** For each violation code, what the server did, as a predicate without a subject. */
   readonly breaches: B;
   readonly initial: N;
-  judge(seen: Seen, notes: N, fail: Fail<B>): N;
+  check(step: AuditedStep, notes: N, fail: Fail<B>): N;
 }
 
 /** Declares a rule whose notes are immutable values of type `N`. */
@@ -193,7 +194,7 @@ export function auditRule<N, B extends Readonly<Record<string, string>>>(
     kind: 'local',
     compares: 'own',
     breaches: Object.fromEntries(breaches),
-    judge: (seen, notes: N) => given.judge(seen, notes, fail),
+    check: (step, notes: N) => given.check(step, notes, fail),
   };
   return rule;
 }

@@ -1,78 +1,81 @@
-/** Which timers run, and for how long. The notes: their names. */
+/** The audit rule for which timers run and for how long. Its notes list the running timers. */
 import { NONE } from '../../contract/index.ts';
-import { auditRule, including, NOTHING, type Fail, type Seen } from './step.ts';
+import { auditRule, including, NOTHING, type Fail, type AuditedStep } from './step.ts';
 
 const breaches = {
   missing: 'lacks a timer that it needs',
   needless: 'sets a timer twice, or cancels one that does not run',
   stray: 'has a timer running that it has no use for',
   'wrong-restart': 'restarts its election timer without a reason, or fails to',
-  'wrong-timeout': 'waits for another time than its configuration says',
+  'wrong-timeout': 'uses a different timeout than its configuration specifies',
 };
 
 export const timers = auditRule({
   name: 'Timer Discipline',
   breaches,
   initial: NOTHING,
-  judge(seen, earlier: readonly string[], fail) {
-    let running = seen.timer === null ? earlier : earlier.filter((name) => name !== seen.timer);
-    for (const effect of seen.effects) {
+  check(step, earlier: readonly string[], fail) {
+    let running = step.timer === null ? earlier : earlier.filter((name) => name !== step.timer);
+    for (const effect of step.effects) {
       if (effect.type === 'setTimer') running = including(running, effect.timer);
       else if (effect.type === 'cancelTimer')
         running = running.filter((name) => name !== effect.timer);
     }
-    if (isWasteful(seen, earlier)) fail(seen, 'needless');
-    if (seen.leads) {
-      judgeLeader(seen, running, fail);
+    if (isWasteful(step, earlier)) fail(step, 'needless');
+    if (step.leads) {
+      checkLeader(step, running, fail);
     } else {
-      // That of LeaseGuard is left to run out.
-      if (running.some((name) => name !== 'election' && name !== 'guard')) fail(seen, 'stray');
-      judgeElectionTimer(seen, fail);
+      // The LeaseGuard timer is left to expire.
+      if (running.some((name) => name !== 'election' && name !== 'guard')) fail(step, 'stray');
+      checkElectionTimer(step, fail);
     }
     return running;
   },
 });
 
-function isWasteful(seen: Seen, running: readonly string[]): boolean {
-  if (seen.sets('flush') !== undefined && running.includes('flush')) return true;
-  if (seen.did('setTimer').some((set) => set !== seen.sets(set.timer))) return true;
-  // Nobody keeps track of which of these still run.
+function isWasteful(step: AuditedStep, running: readonly string[]): boolean {
+  if (step.sets('flush') !== undefined && running.includes('flush')) return true;
+  if (step.emitted('setTimer').some((set) => set !== step.sets(set.timer))) return true;
+  // The peer does not track whether these timers are still running.
   const mayRun = (timer: string): boolean =>
-    timer === 'election' || (seen.options.leaseReads === true && timer.startsWith('lease'));
-  return seen.did('cancelTimer').some(({ timer }) => !running.includes(timer) && !mayRun(timer));
+    timer === 'election' || (step.options.leaseReads === true && timer.startsWith('lease'));
+  return step.emitted('cancelTimer').some(({ timer }) => !running.includes(timer) && !mayRun(timer));
 }
 
-function judgeLeader(seen: Seen, running: readonly string[], fail: Fail<typeof breaches>): void {
-  const checks = seen.options.checkQuorum === true;
-  const appends = seen.led && seen.after.log.lastIndex > seen.before.log.lastIndex;
-  if (running.includes('election')) fail(seen, 'stray');
-  if (running.includes('quorum') !== checks) fail(seen, checks ? 'missing' : 'stray');
+function checkLeader(step: AuditedStep, running: readonly string[], fail: Fail<typeof breaches>): void {
+  const checks = step.options.checkQuorum === true;
+  const appends = step.led && step.after.log.lastIndex > step.before.log.lastIndex;
+  if (running.includes('election')) fail(step, 'stray');
+  if (running.includes('quorum') !== checks) fail(step, checks ? 'missing' : 'stray');
   if (!running.includes('heartbeat') || (appends && !running.includes('flush')))
-    fail(seen, 'missing');
+    fail(step, 'missing');
 }
 
-function judgeElectionTimer(seen: Seen, fail: Fail<typeof breaches>): void {
-  const { before, after, input, timer } = seen;
-  const set = seen.sets('election');
+function checkElectionTimer(step: AuditedStep, fail: Fail<typeof breaches>): void {
+  const { before, after, input, timer } = step;
+  const set = step.sets('election');
   const hasReason =
     input === null ||
-    seen.led ||
-    seen.hearsLeader ||
+    step.led ||
+    step.hearsLeader ||
     (after.role === 'candidate' && after.term > before.term) ||
-    seen.sent('RequestVoteReply')[0]?.voteGranted === true;
-  if (timer !== 'election' && hasReason !== (set !== undefined)) fail(seen, 'wrong-restart');
-  if (set !== undefined && !isTimeout(seen, set.minUs, set.maxUs)) fail(seen, 'wrong-timeout');
+    step.sent('RequestVoteReply')[0]?.voteGranted === true;
+  if (timer !== 'election' && hasReason !== (set !== undefined)) fail(step, 'wrong-restart');
+  if (set !== undefined && !isTimeout(step, set.minUs, set.maxUs)) fail(step, 'wrong-timeout');
 }
 
-/** A server that minds a leader or a promise waits in two parts: the shortest timeout, then the random rest. */
-function isTimeout(seen: Seen, minUs: number, maxUs: number): boolean {
+/**
+ * Whether an election timeout has the right range. A server that tracks a leader or has granted a
+ * lease waits in two parts: the minimum timeout, then the random remainder.
+ */
+function isTimeout(step: AuditedStep, minUs: number, maxUs: number): boolean {
   const {
     config,
     options,
     before,
     input,
     configuration: { voters, outgoing },
-  } = seen;
+  } = step;
   const { electionTimeoutMinUs: shortestUs, electionTimeoutMaxUs: longestUs } = config;
   const isWhole = minUs === shortestUs && maxUs === longestUs;
   const isFirst = minUs === shortestUs && maxUs === shortestUs;
@@ -84,9 +87,9 @@ function isTimeout(seen: Seen, minUs: number, maxUs: number): boolean {
     const isAlone = outgoing.length === 0 && voters.every((id) => id === config.id);
     return isAlone && options.electsItself === true ? maxUs === 0 : isWhole;
   }
-  if (seen.timer === 'election')
+  if (step.timer === 'election')
     return minds && before.leader !== NONE ? isRest : isWhole || (promises && isRest);
-  // A deposed leader has set its timer before it looks at who deposed it.
-  if (minds && seen.after.leader !== NONE && !seen.led) return isFirst;
+  // A deposed leader sets its timer before it records the new leader.
+  if (minds && step.after.leader !== NONE && !step.led) return isFirst;
   return isWhole || (promises && isFirst);
 }

@@ -1,8 +1,9 @@
 /**
- * Traces show messages as the peer digests and describes them. A digest that passes over a field gives different runs one hash,
- * and a line that omits one tells a story that did not happen. The judge goes by kinds and claims in the same way.
+ * The audit rule for how a peer digests and describes its messages. A digest that ignores a field
+ * gives different runs the same hash, and a description that omits one makes traces misleading. The
+ * invariants depend on kinds and claims in the same way.
  *
- * A sample of the messages is checked. The notes count the steps.
+ * Only a sample of the messages is checked. The notes count the steps.
  */
 import { NONE, type Claims, type PeerId } from '../../contract/index.ts';
 import type { RaftMessage } from '../../raft/messages/messages.ts';
@@ -13,7 +14,7 @@ import { auditRule } from './step.ts';
 
 const CHECKED_ONE_IN = 8;
 
-/** In how many places a large message is changed, one at a time. */
+/** The number of single-field changes that are tried on a large message. */
 const CHANGES: Readonly<Record<string, number>> = { AppendEntries: 8, InstallSnapshot: 32 };
 
 export const faithfulTraces = auditRule({
@@ -26,31 +27,31 @@ export const faithfulTraces = auditRule({
     'wrong-numbers': 'sends a message whose description has other numbers than it has',
   },
   initial: 0,
-  judge(seen, steps: number, fail) {
-    const { peer, after } = seen;
+  check(step, steps: number, fail) {
+    const { peer, after } = step;
     const word = mix32(mix32(steps, after.term), after.log.lastIndex);
-    const sent = below(word, CHECKED_ONE_IN) === 0 ? seen.did('send')[0] : undefined;
+    const sent = below(word, CHECKED_ONE_IN) === 0 ? step.emitted('send')[0] : undefined;
     if (sent === undefined) return steps + 1;
     const { message, to } = sent;
     const { type, ...fields } = message;
     const isHeartbeat = message.type === 'AppendEntries' && message.entries.length === 0;
-    if (peer.kind(message) !== (isHeartbeat ? 'Heartbeat' : type)) fail(seen, 'wrong-kind');
-    const { id } = seen.config;
+    if (peer.kind(message) !== (isHeartbeat ? 'Heartbeat' : type)) fail(step, 'wrong-kind');
+    const { id } = step.config;
     if (!sameCommand(peer.claims(message, id, to), claimsOf(message, id, to)))
-      fail(seen, 'wrong-claims');
+      fail(step, 'wrong-claims');
     const digest = peer.digest(message);
     let choice = word;
     for (let i = 0; i < (CHANGES[peer.kind(message)] ?? 1); i++) {
       choice = another(choice);
       const other = { type, ...(changed(fields, choice) as object) } as RaftMessage;
-      if (peer.digest(other) === digest) fail(seen, 'same-digest');
+      if (peer.digest(other) === digest) fail(step, 'same-digest');
     }
     const line = peer.describe(message);
     for (const [name, value] of Object.entries(fields) as [string, unknown][]) {
       if (value === true && peer.describe({ ...message, [name]: false }) === line)
-        fail(seen, 'same-line');
+        fail(step, 'same-line');
     }
-    if (numbersIn(line) !== numbersIn(shownOf(message).join(' '))) fail(seen, 'wrong-numbers');
+    if (numbersIn(line) !== numbersIn(shownOf(message).join(' '))) fail(step, 'wrong-numbers');
     return steps + 1;
   },
 });
@@ -61,7 +62,7 @@ function claimsOf(message: RaftMessage, from: PeerId, to: PeerId): Claims {
   return { term: message.term, vote, match: 'matchIndex' in message ? message.matchIndex : 0 };
 }
 
-/** Plain data that differs from `value` in one place, which `word` chooses. */
+/** Returns a copy of `value` with one field changed. The random `word` selects the field. */
 function changed(value: unknown, word: number): unknown {
   if (typeof value === 'number') return value + 1;
   if (typeof value === 'string') return `${value.slice(0, -1)}~`;
@@ -73,7 +74,7 @@ function changed(value: unknown, word: number): unknown {
   });
 }
 
-/** What a description has to show: the fields, and where each term begins and ends among the entries. */
+/** Returns what a description must show: the fields, and the first and last index of each term. */
 function shownOf(message: RaftMessage): readonly unknown[] {
   const fields = Object.values(message).filter(
     (value) => typeof value === 'string' || (typeof value === 'number' && value > 0),
@@ -91,7 +92,10 @@ function shownOf(message: RaftMessage): readonly unknown[] {
   return [...fields, ...runs];
 }
 
-/** In a fixed order, and without zeros, which a description may omit. What failed to be a number counts as one. */
+/**
+ * Returns the sorted numbers in `text`, including `undefined` and `NaN`. Zeros are skipped because
+ * a description may omit them.
+ */
 function numbersIn(text: string): string {
   return String(text.match(/[1-9]\d*|undefined|NaN/g)?.toSorted());
 }

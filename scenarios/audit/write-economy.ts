@@ -1,10 +1,12 @@
-/** What a server writes, and what it makes of finished writes. */
+/** The audit rule for what a server writes and how it accounts for completed writes. */
 import type { WriteToken } from '../../contract/index.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
-import { auditRule, NOTHING, termAt, type Fail, type Seen } from './step.ts';
+import { auditRule, NOTHING, termAt, type Fail, type AuditedStep } from './step.ts';
 
 interface Notes {
-  /** How much of the log, as it stands now, is durable, and will be with each unfinished write. */
+  /**
+   * The index up to which the current log is durable. `pending` gives it for each unfinished write.
+   */
   readonly stored: number;
   readonly pending: readonly { readonly token: WriteToken; readonly stored: number }[];
 }
@@ -25,60 +27,60 @@ export const writeEconomy = auditRule({
   name: 'Write Economy',
   breaches,
   initial,
-  judge(seen, earlier, fail) {
-    const { input, after, config } = seen;
+  check(step, earlier, fail) {
+    const { input, after, config } = step;
     if (input === null) return { stored: after.log.lastIndex, pending: NOTHING };
-    judgeHardState(seen, fail);
-    if (input.type === 'snapshot') judgeCompaction(seen, input.index, fail);
-    if (seen.did('apply')[0]?.entries.length === 0) fail(seen, 'nothing-applied');
+    checkHardState(step, fail);
+    if (input.type === 'snapshot') checkCompaction(step, input.index, fail);
+    if (step.emitted('apply')[0]?.entries.length === 0) fail(step, 'nothing-applied');
     const notes = afterWrites(
-      seen,
+      step,
       input.type === 'persisted' ? finished(earlier, input.token) : earlier,
       fail,
     );
-    if (seen.leads && after.progress?.[config.id]?.matchIndex !== notes.stored)
-      fail(seen, 'miscounted');
+    if (step.leads && after.progress?.[config.id]?.matchIndex !== notes.stored)
+      fail(step, 'miscounted');
     return notes;
   },
 });
 
-function judgeHardState(seen: Seen, fail: Fail<typeof breaches>): void {
-  const { before, after, effects } = seen;
+function checkHardState(step: AuditedStep, fail: Fail<typeof breaches>): void {
+  const { before, after, effects } = step;
   const isChanged = before.term !== after.term || before.votedFor !== after.votedFor;
-  if (seen.did('saveHardState').length > Number(isChanged)) fail(seen, 'needless-write');
+  if (step.emitted('saveHardState').length > Number(isChanged)) fail(step, 'needless-write');
   if (isChanged && effects.find((effect) => 'token' in effect)?.type !== 'saveHardState')
-    fail(seen, 'late-write');
+    fail(step, 'late-write');
 }
 
-function judgeCompaction(seen: Seen, index: number, fail: Fail<typeof breaches>): void {
-  if (index <= seen.before.log.snapshotIndex) return;
-  const { snapshot } = seen.did('saveSnapshot')[0] ?? fail(seen, 'not-compacted');
-  if (seen.after.log.snapshotIndex < index) fail(seen, 'not-compacted');
-  const stored = snapshot.configuration ?? seen.config.bootstrap;
-  if (!sameCommand(stored, seen.configurationAt(index))) fail(seen, 'wrong-configuration');
+function checkCompaction(step: AuditedStep, index: number, fail: Fail<typeof breaches>): void {
+  if (index <= step.before.log.snapshotIndex) return;
+  const { snapshot } = step.emitted('saveSnapshot')[0] ?? fail(step, 'not-compacted');
+  if (step.after.log.snapshotIndex < index) fail(step, 'not-compacted');
+  const stored = snapshot.configuration ?? step.config.bootstrap;
+  if (!sameCommand(stored, step.configurationAt(index))) fail(step, 'wrong-configuration');
 }
 
-function afterWrites(seen: Seen, earlier: Notes, fail: Fail<typeof breaches>): Notes {
-  const { log, commitIndex } = seen.before;
+function afterWrites(step: AuditedStep, earlier: Notes, fail: Fail<typeof breaches>): Notes {
+  const { log, commitIndex } = step.before;
   let notes = earlier;
-  for (const effect of seen.effects) {
+  for (const effect of step.effects) {
     if (effect.type === 'appendEntries') {
       const { token, after, entries } = effect;
       if (entries.length === 0 || termAt(log, after + 1) === entries[0]!.term)
-        fail(seen, 'needless-write');
+        fail(step, 'needless-write');
       notes = issued(notes, token, after, after + entries.length);
     } else if (effect.type === 'saveSnapshot') {
       const { index, term } = effect.snapshot;
-      if (index <= (seen.message === null ? log.snapshotIndex : commitIndex))
-        fail(seen, 'needless-write');
+      if (index <= (step.message === null ? log.snapshotIndex : commitIndex))
+        fail(step, 'needless-write');
       if (termAt(log, index) !== term) notes = issued(notes, effect.token, commitIndex, index);
-      else if (seen.after.log.lastIndex < log.lastIndex) fail(seen, 'suffix-dropped');
+      else if (step.after.log.lastIndex < log.lastIndex) fail(step, 'suffix-dropped');
     }
   }
   return notes;
 }
 
-/** A write keeps the log up to `kept`, and extends it to `end`. */
+/** Records a write that keeps the log up to `kept` and extends it to `end`. */
 function issued({ stored, pending }: Notes, token: WriteToken, kept: number, end: number): Notes {
   const cut = pending.map((write) =>
     write.stored > kept ? { token: write.token, stored: kept } : write,

@@ -48,7 +48,7 @@ export const entriesAppendedNotPlaced = hearing(raft, (input, { term, log }) =>
     : input,
 );
 
-/** Whether the check passes, and the last entry is not there yet. */
+/** Whether the request passes the consistency check and its last entry is new. */
 function addsEntries(log: RaftLog, request: AppendEntries): boolean {
   const { prevLogIndex, entries } = request;
   const last = entries.at(-1);

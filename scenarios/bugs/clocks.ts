@@ -1,6 +1,6 @@
 /**
- * Planted bugs of LeaseGuard (arXiv 2512.15659). Their peers need a clock, which walks and shrunk runs do not have. So each has a
- * scenario, but no page, and `raft-sim bugs` does not hunt it.
+ * Planted bugs in LeaseGuard (arXiv 2512.15659). Their peers need a clock, which walks and shrunk
+ * runs lack. So each has a scenario but no page, and `raft-sim bugs` skips them.
  */
 import type { PeerConfig } from '../../contract/index.ts';
 import { createGuardedRaftPeer, guardedRaft } from '../../raft/index.ts';
@@ -25,7 +25,10 @@ const STALE_READ = {
   peers: 3,
 };
 
-/** Takes the middle of the interval for the time. Like a wall clock, that is now ahead and now behind. */
+/**
+ * Treats the midpoint of the interval as the exact time. Like a wall clock, it can be early or
+ * late.
+ */
 function wallClock({ clock }: PeerConfig): Partial<PeerConfig> {
   const us = Math.floor((clock!.earliestUs + clock!.latestUs) / 2);
   return { clock: { earliestUs: us, latestUs: us } };
@@ -36,7 +39,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     ...STALE_READ,
     name: 'read-in-limbo',
     description: 'a new leader reads what its predecessor may have overwritten',
-    rule: 'An inherited lease does not cover entries of which the leader cannot tell whether they are committed.',
+    rule: 'An inherited lease does not cover entries whose commit status the leader does not know.',
     peer: createGuardedRaftPeer({ mayInherit: () => true }),
     seeds: 10,
   },
@@ -51,7 +54,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
   {
     ...STALE_READ,
     name: 'lease-as-configured',
-    description: 'a new leader takes the length of the old lease from its own configuration',
+    description: "a new leader assumes its own lease length for its predecessor's lease",
     rule: 'Each entry says how long its lease lasts.',
     peer: withUnevenLeases(createGuardedRaftPeer({ inheritedLeaseUs: (_, ownUs) => ownUs })),
     seeds: 20,
@@ -59,9 +62,9 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
   {
     ...STALE_READ,
     name: 'lease-by-wall-clock',
-    description: 'servers measure leases by clocks that they take for exact',
+    description: 'servers ignore clock uncertainty when they measure leases',
     source: 'arXiv 2512.15659, vesoft-inc/nebula#2723',
-    rule: 'A lease counts as on, or as over, only if it is so at both ends of the interval that the clock gives.',
+    rule: 'A lease counts as valid, or as expired, only if that holds at both ends of the clock interval.',
     peer: configured(guardedRaft, wallClock),
     seeds: 15,
   },

@@ -27,7 +27,7 @@ export const commitByCounting = createRaftPeer({ mayCommitByCounting: () => true
  */
 export const mostFrequentMatch = createRaftPeer({ quorumMatchIndex: mostFrequent });
 
-/** Of equally frequent values the highest. */
+/** Returns the most frequent value. The highest wins a tie. */
 function mostFrequent(ascending: readonly number[]): number {
   let winner = 0;
   let most = 0;
@@ -92,7 +92,7 @@ export const sameIndex: RaftPeer = {
     if (input.type !== 'propose' || role !== 'leader' || !state.flushPending) {
       return raft.step(config, state, input);
     }
-    // Another command of this instant has not left yet: this one has not heard of it.
+    // An earlier command of this instant is still unsent. Forget it, as a stale read would.
     const before = { ...state, log: log.truncateAfter(log.lastIndex - 1) };
     return raft.step(config, before, input);
   },
@@ -195,7 +195,7 @@ export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
   {
     name: 'leader-noop',
     description: 'a new leader appends a no-op, which the lab forbids',
-    source: 'Raft §8, where it is right',
+    source: 'Raft §8, where it is correct',
     peer: leaderNoop,
     lab: { tests: ['TestBasicAgree2B'], seeds: 1, properties: [] },
   },

@@ -71,7 +71,7 @@ export const oneVoteTooMany = createRaftPeer({ quorumSize: (peers) => (peers >> 
 
 // --- new-term-old-leader ---
 
-/** No correct step keeps this mark, so it has to be set again for as long as it holds. */
+/** A correct step drops this flag, so it must be set again after every step. */
 type State = RaftState & { readonly loopStillLeads?: true };
 
 /**
@@ -96,7 +96,7 @@ export const newTermOldLeader: RaftPeer = {
   },
 };
 
-/** The loop looks at its role when a message or a timer wakes it. */
+/** The leader loop checks its role only when a message or a timer wakes it. */
 function endsLoop({ type }: RaftInput): boolean {
   return type === 'message' || type === 'timer';
 }

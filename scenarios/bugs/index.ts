@@ -1,6 +1,9 @@
 /**
- * The planted bugs: mistakes that implementations of Raft have made or that its authors warn of, each in a copy of the
- * correct peer that differs by nothing else. A simulator that is any good finds every one of them.
+ * The catalogue of planted bugs: mistakes that Raft implementations have made or that the
+ * literature warns about. Each is the only change to a copy of the correct peer.
+ *
+ * Each file holds one family, with a `// --- name ---` section per bug and its catalogue entries at
+ * the end. tools/bug-page.ts generates docs/bugs from both.
  */
 import { APPEND_BUGS } from './appends.ts';
 import { COMMITMENT_BUGS } from './commitment.ts';
@@ -17,7 +20,7 @@ import { VOTE_BUGS } from './votes.ts';
 
 export type { LabBug, PlantedBug } from './planting.ts';
 
-/** All of them, with what finds each. */
+/** All planted bugs that need no clock. */
 export const CATALOGUE: readonly CatalogueEntry[] = [
   ...VOTE_BUGS,
   ...ELECTION_BUGS,
@@ -32,10 +35,10 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   ...SESSION_BUGS,
 ];
 
-/** Those that the invariants are there to find. */
+/** The bugs that the invariants must find. */
 export const PLANTED_BUGS: readonly PlantedBug[] = CATALOGUE.filter((bug) => 'breaks' in bug);
 
-/** Those that some test of the lab is there to find. */
+/** The bugs that a lab test must find. */
 export const LAB_BUGS: readonly LabBug[] = CATALOGUE.filter(foundInLab);
 
 function foundInLab(bug: CatalogueEntry): bug is LabBug & CatalogueEntry {

@@ -102,7 +102,7 @@ export const configurationWhenApplied: typeof peer = {
   step(config, before, input) {
     const result = peer.step(config, before, input);
     const { state, effects } = result;
-    // One that leads would begin the same change again until it has applied it, without end.
+    // Exempt the leader, which would otherwise restart the same change until it is applied.
     if (state.role === 'leader') return result;
     const { log, snapshot, lastApplied } = state;
     const { configuration, index } = configurationAt(lastApplied, log, snapshot, config.bootstrap);

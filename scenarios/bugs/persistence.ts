@@ -73,7 +73,7 @@ export const ownUnwrittenEntriesCounted: RaftPeer = {
     const progress = before.progress.with(config.id, counted);
     const { state, effects } = raft.step(config, { ...before, progress }, input);
     if (state.progress?.[config.id] !== counted) return { state, effects };
-    // Its book-keeping stays as it was: the mistake is in the counting.
+    // Restore the leader's own progress, so that only the counting is wrong.
     return { state: { ...state, progress: state.progress.with(config.id, own) }, effects };
   },
 };
@@ -104,7 +104,7 @@ export const wipedDisk: RaftPeer = {
   ...raft,
   init(config, { snapshot, entries }) {
     const result = raft.init(config, { term: 0, votedFor: NONE, snapshot, entries: [] });
-    // The disk of the simulator still has the log.
+    // The simulated disk still holds the log, so erase it there too.
     return entries.length === 0 ? result : withoutTail(config, result, snapshot?.index ?? 0);
   },
 };

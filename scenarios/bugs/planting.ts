@@ -1,4 +1,4 @@
-/** What the catalogue says of a planted bug: what is wrong, where it happened, and what finds it at which cost. */
+/** The types of catalogue entries, and wrappers that plant a bug around a correct peer's steps. */
 import type { Peer, Effect, Input, PeerConfig, StepResult } from '../../contract/peer.ts';
 import { writeEntries } from '../../raft/core/persistence.ts';
 import { beginTurn, type Turn } from '../../raft/core/turn.ts';
@@ -15,47 +15,56 @@ interface Mistake {
   readonly name: string;
   /** What the servers do wrong, in one line. */
   readonly description: string;
-  /** Where it happened, or who warns of it. */
+  /** The project that had the bug, or the text that warns about it. */
   readonly source: string;
   readonly peer: Peer;
 }
 
-/** A bug that the invariants find in runs of a scenario of its own, which is called `bug-` and its name. */
+/** A bug that the invariants find in its scenario, which is named `bug-NAME`. */
 export interface PlantedBug extends Mistake {
-  /** The rule of the paper that it breaks, with its place there. */
+  /** The protocol rule that it breaks, with a citation. */
   readonly rule: string;
-  /** The property that most of its runs are reported for: the first to break, which may be a local one. */
+  /**
+   * The invariant that most failing runs report. It is the first to fail and may be a local one.
+   */
   readonly breaks: string;
-  /** Any so many seeds in a row hold one with which that property breaks, as far as was tried (200 seeds, 5 servers). */
+  /**
+   * Any this many consecutive seeds include one that violates `breaks` (measured over 200 seeds
+   * with 5 servers).
+   */
   readonly seeds: number;
-  /** How its runs are drawn; left out: as in chaos. */
+  /** How its runs are generated. Default: chaos. */
   readonly recipe?: Recipe;
-  /** Its runs have so many servers, whatever is asked for, since other sizes do not show it. */
+  /** A fixed number of servers, for a bug that other cluster sizes do not expose. */
   readonly peers?: number;
-  /** What finds it in the lab, if anything is known to. */
+  /** The lab tests that are known to find it. */
   readonly lab?: LabFinding;
 }
 
-/** A bug for the tests of the lab alone: another one of the catalogue shows the simulator more, or it breaks no property. */
+/**
+ * A bug for the lab tests only, because it violates no invariant or a subtler variant is planted
+ * for the simulator.
+ */
 export interface LabBug extends Mistake {
   readonly lab: LabFinding;
 }
 
 export type CatalogueEntry = PlantedBug | LabBug;
 
-/** The tests of the 6.824 lab that a bug makes fail, by their own checks. */
+/** The 6.824 lab tests whose own checks fail because of a bug. */
 export interface LabFinding {
-  /** Those that are there for such a bug; others may fail as well. */
+  /** The tests that target this kind of bug. Others may fail too. */
   readonly tests: readonly `Test${string}2${'A' | 'B' | 'C' | 'D'}`[];
-  /** Any so many seeds in a row hold one with which the test fails, as far as that was tried (60 seeds). */
+  /**
+   * Any this many consecutive seeds include one with which the test fails (measured over 60 seeds).
+   */
   readonly seeds: number;
-  /** What the invariants find broken in the same runs, no later than the test; empty: nothing. */
+  /** The invariants, if any, that are violated in the same runs no later than the test fails. */
   readonly properties: readonly string[];
-  /** Who runs there, if the lab's network hardly ever leads to where the bug alone shows. */
+  /** A variant of the peer for the lab, if its network rarely exposes the bug otherwise. */
   readonly peer?: Peer;
 }
 
-/** Ways to plant a bug for which no rule is at fault: around the steps of a correct peer. */
 
 export type RaftPeer = typeof raft;
 export type RaftEffect = Effect<RaftMessage>;
@@ -65,7 +74,7 @@ export type RaftStep = StepResult<RaftState, RaftMessage>;
 
 type Stepping<I> = (config: PeerConfig, state: RaftState, input: I) => RaftStep;
 
-/** `peer` with another configuration than it is given. */
+/** Wraps `peer` so that it runs with a modified configuration. */
 export function configured(
   peer: RaftPeer,
   changes: (config: PeerConfig) => Partial<PeerConfig>,
@@ -77,7 +86,7 @@ export function configured(
   };
 }
 
-/** `peer`, to which its inputs read otherwise than they are; it never hears of those that become null. */
+/** Wraps `peer` so that its inputs are rewritten first. An input that becomes null is dropped. */
 export function hearing<I extends ModernInput, P extends { step: Stepping<I> }>(
   peer: P & { step: Stepping<I> },
   heard: (input: I, before: RaftState) => I | null,
@@ -91,7 +100,7 @@ export function hearing<I extends ModernInput, P extends { step: Stepping<I> }>(
   };
 }
 
-/** `peer` that asks for other effects in its steps: each becomes one or several, or none. */
+/** Wraps `peer` so that each effect of a step is replaced by any number of effects. */
 export function rewriting(
   peer: RaftPeer,
   rewritten: (
@@ -109,19 +118,22 @@ export function rewriting(
   };
 }
 
-/** `peer` that does not send what it is offered before the next heartbeat is answered. No bug: it gives others time. */
+/**
+ * Wraps `peer` so that new entries wait until the next heartbeat is answered. This is not a bug; it
+ * widens the window for other bugs.
+ */
 export function sendingWithHeartbeats(peer: RaftPeer): RaftPeer {
   return rewriting(peer, (effect) =>
     effect.type === 'setTimer' && effect.timer === FLUSH_TIMER ? [] : effect,
   );
 }
 
-/** A step that also cuts the log behind index `after`, in memory and on disk. */
+/** Extends a step to truncate the log after index `after`, in memory and on disk. */
 export function withoutTail(config: PeerConfig, step: RaftStep, after: number): RaftStep {
   return alsoWriting(config, step, (turn) => writeEntries(turn, after, []));
 }
 
-/** A step with more writes behind its own. */
+/** Extends a step with further writes. */
 export function alsoWriting(
   config: PeerConfig,
   { state, effects }: RaftStep,

@@ -62,7 +62,7 @@ export const hintTakenForMatch: RaftPeer = {
     const nextIndex = known.matchIndex + 1;
     const mode = hint < nextIndex ? 'replicate' : 'probe';
     const progress = state.progress.with(from, { ...known, mode, nextIndex, inflight: 0 });
-    // A hint that is no news is followed with the next heartbeat: at once, the two would go round for ever.
+    // If the hint adds nothing, wait for the next heartbeat. An immediate retry would loop.
     if (mode === 'replicate') return { state: { ...state, progress }, effects: [] };
     const reply = { ...message, success: true, matchIndex: hint };
     return raft.step(config, { ...state, progress }, { ...input, message: reply });
@@ -234,7 +234,7 @@ export const PROGRESS_BUGS: readonly CatalogueEntry[] = [
   {
     name: 'hasty-heartbeats',
     description: 'a leader sends 100 heartbeats per second',
-    source: "hand-out of MIT's 6.824 lab, willemt/raft#88",
+    source: "handout of MIT's 6.824 lab, willemt/raft#88",
     peer: hastyHeartbeats,
     lab: { tests: ['TestCount2B'], seeds: 1, properties: [] },
   },

@@ -4,12 +4,12 @@ import { createModernRaftPeer, modernRaft, type ModernRaftPeer } from '../../raf
 import { MINORITIES, USURPERS } from '../recipes/recipes.ts';
 import { hearing, type CatalogueEntry } from './planting.ts';
 
-/** `peer`, whose leaders always do. */
+/** Enables lease reads in every run, because lease bugs cannot show without them. */
 export function leasing(peer: ModernRaftPeer): ModernRaftPeer {
   return { ...peer, options: { ...peer.options, leaseReads: { default: true, tries: [true] } } };
 }
 
-/** `peer` whose leaders do not, unless a run asks for it. */
+/** Disables CheckQuorum by default. It makes isolated leaders step down, which hides read bugs. */
 export function unchecked(peer: ModernRaftPeer): ModernRaftPeer {
   const checkQuorum = { ...peer.options!['checkQuorum']!, default: false };
   return { ...peer, options: { ...peer.options, checkQuorum } };

@@ -27,7 +27,7 @@ export const snapshotPastApplied: RaftPeer = {
     const { state, effects } = compactingAll.step(config, before, { ...input, index });
     const { snapshot } = state;
     if (snapshot === null || index <= before.commitIndex) return { state, effects };
-    // The service is taken to be where its snapshot is said to be.
+    // Move the service to the index that the snapshot claims.
     return {
       state: { ...state, commitIndex: index },
       effects: [...effects, { type: 'applySnapshot', snapshot }],
@@ -48,7 +48,7 @@ export const snapshotDropsSuffix: RaftPeer = {
   step(config, before, input) {
     const result = dropping.step(config, before, input);
     const installed = result.effects.some(({ type }) => type === 'applySnapshot');
-    // A disk keeps what follows from a snapshot: it has to be told.
+    // The disk keeps the entries after a snapshot unless they are truncated explicitly.
     return installed ? withoutTail(config, result, result.state.log.lastIndex) : result;
   },
 };
@@ -115,7 +115,7 @@ export const lateSnapshot: RaftPeer = {
     const { state, effects } = sendingTwice.step(config, before, input);
     if (!effects.some(({ type }) => type === 'applySnapshot')) return { state, effects };
     const commitIndex = Math.max(before.commitIndex, state.commitIndex);
-    // A disk keeps what follows a snapshot that fits its log: it has to be told.
+    // The disk keeps the entries after a matching snapshot unless they are truncated explicitly.
     return withoutTail(config, { state: { ...state, commitIndex }, effects }, state.log.lastIndex);
   },
 };
@@ -128,7 +128,7 @@ export const lateSnapshot: RaftPeer = {
  */
 export const entriesInPlaceOfSnapshot = createRaftPeer({
   needsSnapshot: (nextIndex, snapshotIndex) => nextIndex < snapshotIndex,
-  // Such a request often names a place of which neither side knows the term. That is no agreement.
+  // Such a request often names an index whose term neither side knows, which is not a match.
   matchesPrevious: (log, request) =>
     request.prevLogIndex <= log.lastIndex && standardRules.matchesPrevious(log, request),
 });
@@ -222,7 +222,7 @@ export const SNAPSHOT_BUGS: readonly CatalogueEntry[] = [
   {
     name: 'stale-snapshot-installed',
     description: 'a stale snapshot rolls the log back',
-    source: "hashicorp/raft, hand-out of MIT's 6.824 lab",
+    source: "hashicorp/raft, handout of MIT's 6.824 lab",
     rule: 'A snapshot that covers only entries already committed on this server adds nothing: the entries after it must be kept (Raft §7).',
     peer: staleSnapshotInstalled,
     breaks: 'Committed Never Truncated',

@@ -1,7 +1,7 @@
 /**
- * Partial connectivity: all servers run, each reaches some of the others, and no two halves are cut apart. No crash looks
- * like that, and protocols that recover from every crash may stand still (Ng et al., Omni-Paxos, EuroSys 2023, §2;
- * Cloudflare was down for six hours in 2020).
+ * Partial connectivity: all servers are up and each reaches only some of the others, without a
+ * clean partition. No crash looks like this, and protocols that recover from every crash may stall
+ * (Ng et al., Omni-Paxos, EuroSys 2023, §2; Cloudflare's six-hour outage in 2020).
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
@@ -10,32 +10,33 @@ import type { Link, Fault } from '../../sim/schedule/fault.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 
 /**
- * - `quorum-loss`: one server reaches all others, who reach only it; the leader is one of the others.
- * - `constrained-election`: the leader reaches nobody, and the others only one server, whose log is behind.
- * - `chained`: each server reaches its neighbours in a line, with the leader at one end.
+ * - `quorum-loss`: all servers reach only one hub, which is not the leader.
+ * - `constrained-election`: the leader is isolated, and the rest reach only a hub with a stale log.
+ * - `chained`: each server reaches its neighbors in a line, with the leader at one end.
  */
 export const GRAPHS = ['quorum-loss', 'constrained-election', 'chained'] as const;
 export type Graph = (typeof GRAPHS)[number];
 
-/** The links that are cut among the servers of `order`: the first is the leader, the second the one that others reach. */
+/**
+ * Returns the links to cut. The first server in `order` is the leader and the second is the hub.
+ */
 export function linksCutIn(graph: Graph, order: readonly PeerId[]): readonly Link[] {
   return order.flatMap((from, i) =>
     order.filter((_, j) => j !== i && !REACH[graph](i, j)).map((to): Link => [from, to]),
   );
 }
 
-/** Whether the servers in two places reach each other. */
+/** Whether the servers at two positions of the order reach each other. */
 const REACH: Readonly<Record<Graph, (i: number, j: number) => boolean>> = {
   'quorum-loss': (i, j) => i === 1 || j === 1,
   'constrained-election': (i, j) => i !== 0 && j !== 0 && (i === 1 || j === 1),
   chained: (i, j) => Math.abs(i - j) === 1,
 };
 
-/** Runs in which servers reach each other only in part, one graph after the other, for several election timeouts each. */
 
 const MS = 1_000;
 
-/** Configuration and timeline of the run with this seed. Pure. */
+/** Generates a run that goes through random graphs, each lasting several election timeouts. */
 export function drawPartial(seed: Seed, peers: number): Drawn {
   const draw = new Sequence(seed, 'partial');
   const config = { ...CALM_CONFIG, peers };

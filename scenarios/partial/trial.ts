@@ -1,4 +1,4 @@
-/** Whether a cluster that elected a leader goes on committing once its servers reach each other only in part, and why not. */
+/** Measures whether a cluster keeps committing under partial connectivity, and if not, why. */
 import type { OptionValues, Peer, PeerId, PeerMessage, Us } from '../../contract/index.ts';
 import { whyNobodyCanLead, type Obstacle } from '../../sim/check/liveness/electability.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
@@ -10,15 +10,19 @@ import { linksCutIn, type Graph } from './graphs.ts';
 
 export interface PartialTrial {
   readonly graph: Graph;
-  /** At least 3. A chain of 3 is the smallest; the other graphs need 5, as of 3 the middle is a majority with any other. */
+  /**
+   * At least 3 for a chain. The other graphs need 5, because with 3 the hub forms a majority with
+   * any other server.
+   */
   readonly peers: number;
   readonly options?: OptionValues;
   readonly seed: Seed;
 }
 
 /**
- * How a trial ended. `nobody-can-win`: by the rules of Raft no server can be elected. `leader-without-majority`: a leader that
- * reaches too few stays, and keeps others from leading. `no-leader`: somebody could win, but nobody has.
+ * The outcome of a trial. `nobody-can-win`: Raft's rules allow no server to be elected.
+ * `leader-without-majority`: a leader without a majority stays and blocks elections. `no-leader`: a
+ * server could win, but none has.
  */
 export type PartialOutcome =
   | { readonly how: 'commits'; readonly afterUs: Us }
@@ -26,22 +30,22 @@ export type PartialOutcome =
   | { readonly how: 'leader-without-majority' | 'no-leader' };
 
 const SECOND: Us = 1_000_000;
-/** By then a leader is elected and has committed. */
+/** The time at which links are cut. By then a leader is elected and has committed. */
 const CUT_US = 2 * SECOND;
-/** In a constrained election, the server in the middle misses what is committed from here on. */
+/** In a constrained election, the hub misses the entries committed after this time. */
 const AWAY_US = SECOND;
 /** How many election timeouts a cluster has to commit again. */
-const PATIENCE = 100;
+const MAX_ELECTION_TIMEOUTS = 100;
 
-/** Runs one trial; undefined if there was no leader to begin with. */
+/** Runs one trial. Returns undefined if no leader was elected before the cut. */
 export function tryPartially(peer: Peer, trial: PartialTrial): PartialOutcome | undefined {
   const { peers, options = {}, seed } = trial;
-  const durationUs = CUT_US + PATIENCE * CALM_CONFIG.raft.electionTimeoutMaxUs;
+  const durationUs = CUT_US + MAX_ELECTION_TIMEOUTS * CALM_CONFIG.raft.electionTimeoutMaxUs;
   const config = { ...CALM_CONFIG, peers, durationUs, healAtUs: durationUs, options };
   const simulation = simulate({ peer, seed, config, faults: [] });
   const links = cutPartially(simulation, trial);
   if (links === null) return undefined;
-  // What was under way may still be committed. A newer entry shows that the cluster works.
+  // Entries in flight may still commit. Only a newer entry shows that the cluster works.
   const { ledger, nodes } = simulation;
   const lastIndex = Math.max(...nodes.slice(1).map(({ memory }) => memory.lastIndex));
   while (!simulation.ended && ledger.committedIndex <= lastIndex) {
@@ -57,7 +61,7 @@ export function tryPartially(peer: Peer, trial: PartialTrial): PartialOutcome | 
   return { how: isLed ? 'leader-without-majority' : 'no-leader' };
 }
 
-/** Runs until the links are cut, and returns them; null: nobody leads. */
+/** Runs until the links are cut and returns them, or null if there is no leader. */
 function cutPartially(
   simulation: Simulation<unknown, PeerMessage>,
   { graph, peers, seed }: PartialTrial,
@@ -89,12 +93,14 @@ function runUntil(simulation: Simulation<unknown, PeerMessage>, timeUs: Us): voi
   while (!simulation.ended && simulation.takeWoken() !== 0) simulation.runTo(Infinity);
 }
 
-/** Many trials of one graph, added up. */
-
+/** The summary of many trials of one graph. */
 export interface PartialTally {
-  /** How often trials ended in which way. */
+  /** The number of trials with each outcome. */
   readonly counts: Readonly<Record<PartialOutcome['how'], number>>;
-  /** The median time until a new entry was committed, among the trials in which one was; null: in none. */
+  /**
+   * The median time until a new entry was committed, over the successful trials. Null if there were
+   * none.
+   */
   readonly medianUs: Us | null;
 }
 

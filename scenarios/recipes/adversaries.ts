@@ -1,9 +1,4 @@
-/**
- * The situation of Raft's figure 8, over and over: leaders are cut off with entries that only they hold, come back, and
- * finish the replication of entries of older terms. Without no-ops and with one entry a message, an old entry reaches a
- * majority on its own; a leader whose commit index rises is likely to be cut off at once. Chaos gets here too seldom: it
- * missed the planted bug in 1,500 seeds, which this finds in one seed of five.
- */
+/** Generators of timed runs that aim at situations which random faults rarely produce. */
 import type { Us, PeerId } from '../../contract/peer.ts';
 import { linksOfServer, linksBetween } from '../../sim/faults/partition-shapes.ts';
 import { drawLost, drawMembers } from '../../sim/faults/swarm.ts';
@@ -15,7 +10,14 @@ import type { Drawn } from '../../sim/schedule/schedule.ts';
 
 const MS = 1_000;
 
-/** Configuration and timeline of the run with this seed. Pure. */
+/**
+ * Generates a run that repeats figure 8 of the Raft paper: leaders are isolated with entries that
+ * only they hold, return, and finish replicating entries from older terms. Without no-ops and with
+ * one entry per message, an old entry can reach a majority alone. A leader whose commit index rises
+ * is likely to be isolated at once.
+ *
+ * Chaos missed the planted figure 8 bug in 1,500 seeds; this finds it in one seed out of five.
+ */
 export function drawFigure8(seed: Seed, peers: number): Drawn {
   const config: SimulationConfig = {
     ...CALM_CONFIG,
@@ -52,16 +54,15 @@ function drawIsolations(seed: Seed, peers: number, endUs: Us): Fault[] {
   return faults;
 }
 
-/**
- * Leaders are cut off just when others have reason to elect a successor early: one of them has not heard from the leader for a
- * while, the others have restarted, or the leader hands over. Clients go on reading everywhere.
- */
 
-
-/** Long beside an election, so that much can happen before it is over. */
+/** The election timeout. It is much longer than an election, so a lot can happen during a lease. */
 const TIMEOUT_MS = 1_000;
 
-/** Configuration and timeline of the run with this seed. Pure. */
+/**
+ * Generates a run in which leaders are isolated just when the other servers may elect a successor
+ * early: one has not heard from the leader for a while, the others have restarted, or leadership is
+ * being transferred. Clients keep reading from all servers.
+ */
 export function drawUsurpers(seed: Seed, peers: number): Drawn {
   const draw = new Sequence(seed, 'usurpers');
   const config: SimulationConfig = {
@@ -79,12 +80,13 @@ export function drawUsurpers(seed: Seed, peers: number): Drawn {
       thinkMinUs: 0,
       thinkMaxUs: 100 * MS,
       timeoutUs: 100 * MS,
-      // A server that misses a command cannot lead, and clients whose commands are lost look for another leader.
+      // Mostly reads: a server that misses a write cannot lead, and a lost write moves its client
+      // on.
       readPpm: draw.pick([995_000, 900_000]),
     },
     clocks: {
       ratePpm: Array.from({ length: peers }, () => draw.pick([-50_000, 50_000, 50_000])),
-      // Only peers with a clock learn of that.
+      // Only peers with a clock see the uncertainty.
       uncertaintyUs: 300 * MS,
     },
   };
@@ -96,7 +98,7 @@ export function drawUsurpers(seed: Seed, peers: number): Drawn {
   return { config, faults: faults.sort((a, b) => a.atUs - b.atUs) };
 }
 
-/** One server, which may lead, is cut off from `ms` on. */
+/** Generates one episode in which a server, possibly the leader, is isolated from `ms` on. */
 function drawAct(draw: Sequence, ms: number, peers: number): Fault[] {
   const servers = draw.shuffle(Array.from({ length: peers }, (_, i) => i + 1));
   const [leader, successor] = servers as [PeerId, PeerId];
@@ -134,17 +136,17 @@ function cut(from: PeerId[], to: PeerId[], fromMs: number, untilMs: number): Fau
   };
 }
 
-/**
- * Operators who change the cluster and move the leadership in the last moments before the faults stop, and servers that are
- * lost for good: what was begun has to be ended without them. Chaos leaves a change half done too seldom just then.
- */
 
 const ALWAYS = 1_000_000;
 
 /** Too short for an election. */
 const LAST_MOMENTS_US: Us = 100 * MS;
 
-/** Configuration and timeline of the run with this seed. Pure. */
+/**
+ * Generates a run in which membership changes and transfers start just before the faults stop, and
+ * some servers fail permanently. The remaining servers have to finish the operations. Chaos rarely
+ * leaves a change half done at that moment.
+ */
 export function drawLastOrders(seed: Seed, peers: number): Drawn {
   const healAtUs = 3_000 * MS;
   const config: SimulationConfig = {
@@ -179,7 +181,7 @@ function drawOrder(draw: Sequence, atUs: Us, peers: number): Fault {
     : { kind: 'transfer', atUs, forUs: 0, node: draw.int(1, peers) };
 }
 
-/** All servers crash just after one of the orders, which may have reached nobody but the leader. */
+/** Crashes all servers just after one of the requests, which may have reached only the leader. */
 function drawBlackout(draw: Sequence, orders: readonly Fault[], peers: number): Fault[] {
   const atUs = draw.pick(orders).atUs + draw.int(MS, 4 * MS);
   return Array.from({ length: peers }, (_, i) => ({
@@ -190,15 +192,16 @@ function drawBlackout(draw: Sequence, orders: readonly Fault[], peers: number): 
   }));
 }
 
-/** A minority is cut off from the others again and again, while many clients read: its leader does not know of the next one. */
 
-
-/** Configuration and timeline of the run with this seed. Pure. */
+/**
+ * Generates a run that repeatedly isolates a minority while many clients read, so that a leader in
+ * the minority does not know of its successor.
+ */
 export function drawMinorities(seed: Seed, peers: number): Drawn {
   const config: SimulationConfig = {
     ...CALM_CONFIG,
     peers,
-    // Some have nothing to ask until the others have found the new leader.
+    // Some clients stay idle until the others have found the new leader.
     clients: { ...CALM_CONFIG.clients, count: 20, thinkMinUs: 0, thinkMaxUs: 1_500 * MS },
   };
   const draw = new Sequence(seed, 'minorities');

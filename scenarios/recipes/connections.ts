@@ -1,4 +1,4 @@
-/** The same run on a network of connections (see sim/network/connection-network.ts). */
+/** Moves runs to a network of connections (see sim/network/connection-network.ts). */
 import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 
@@ -9,10 +9,10 @@ export function onConnections({ config, ...rest }: Drawn): Drawn {
   };
 }
 
-/** What never strikes there: a connection repeats nothing, and nobody can hold back one message of it. */
+/** Faults that cannot happen on a connection, which neither duplicates nor reorders messages. */
 const OF_DATAGRAMS: readonly FaultName[] = ['message-duplicated', 'release-stale'];
 
-/** The faults that many runs have applied there, of which they have those on a network of datagrams. */
+/** Converts the expected faults of a datagram network to those of a network of connections. */
 export function faultsOnConnections(faults: readonly FaultName[]): readonly FaultName[] {
   return [...faults.filter((name) => !OF_DATAGRAMS.includes(name)), 'disconnect'];
 }

@@ -1,6 +1,6 @@
 /**
- * Ways to draw a run for bugs that chaos finds hardly ever: each dwells on the situations that one kind of bug needs. They
- * know nothing of the bugs; a correct peer passes them all.
+ * Recipes generate runs for bugs that chaos rarely finds. Each concentrates on the situations that
+ * one kind of bug needs. They are independent of the bugs, and a correct peer passes them all.
  */
 import { macros } from '../../search/strategies/macros.ts';
 import { EVERYTHING, drawLost, drawSwarm } from '../../sim/faults/swarm.ts';
@@ -8,23 +8,23 @@ import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { drawFigure8, drawLastOrders, drawMinorities, drawUsurpers } from './adversaries.ts';
 import type { Scenario } from './scenario.ts';
 
-/** What a scenario is besides its name and its peer. */
+/** How the runs of a scenario are generated. */
 export interface Recipe extends Pick<Scenario, 'draw' | 'faults'> {
-  /** Where a run of it takes place: `in figure-8`. */
+  /** A phrase for the scenario's description, such as `in figure-8`. */
   readonly where: string;
 }
 
 const MS = 1_000;
 const ALWAYS = 1_000_000;
 
-/** Leaders are cut off again and again, with entries that nobody else has. */
+/** Leaders are repeatedly isolated with entries that no other server has. */
 export const FIGURE_8: Recipe = {
   where: 'in figure-8',
   faults: ['partition', 'message-cut', 'isolate-committer'],
   draw: drawFigure8,
 };
 
-/** Figure 8 with so many clients that some ask a leader in the very moment in which it hears of its successor. */
+/** Figure 8 with enough clients that some propose just as a leader hears of its successor. */
 export const BUSY_FIGURE_8: Recipe = {
   where: 'in figure-8 with many clients',
   faults: FIGURE_8.faults,
@@ -35,7 +35,7 @@ export const BUSY_FIGURE_8: Recipe = {
   },
 };
 
-/** Figure 8 with messages that arrive twice and late: leaders meet their own past. */
+/** Figure 8 with duplicated and late messages, so that leaders get replies from earlier terms. */
 export const LATE_FIGURE_8: Recipe = {
   where: 'in figure-8 with late messages',
   faults: [...FIGURE_8.faults, 'message-duplicated', 'message-straggling'],
@@ -46,9 +46,9 @@ export const LATE_FIGURE_8: Recipe = {
   },
 };
 
-/** Figure 8 that ends with servers lost for good: the others have to make do with the logs that they hold. */
+/** Figure 8 followed by permanent failures, so that the other servers' logs must suffice. */
 export const DEPARTED: Recipe = {
-  where: 'in figure-8 with servers lost for good',
+  where: 'in figure-8 with permanent failures',
   faults: [...FIGURE_8.faults, 'lost-for-good'],
   draw(seed, peers) {
     const { config, faults } = drawFigure8(seed, peers);
@@ -57,8 +57,8 @@ export const DEPARTED: Recipe = {
 };
 
 /**
- * Chaos with a log that is compacted after each entry, and a network that loses, doubles and holds up so much that
- * snapshots and entries overtake each other.
+ * Chaos with a snapshot after each entry, and enough loss, duplication and delay that snapshots and
+ * entries overtake each other.
  */
 export const COMPACTION: Recipe = {
   where: 'with a snapshot after each entry',
@@ -78,28 +78,31 @@ export const COMPACTION: Recipe = {
   },
 };
 
-/** What operators begin in the last moments before the faults stop. */
+/** Membership changes and transfers that start just before the faults stop. */
 export const LAST_ORDERS: Recipe = {
-  where: 'with last orders',
+  where: 'with last-moment operations',
   faults: ['transfer', 'reconfigure', 'crash', 'lost-for-good'],
   draw: drawLastOrders,
 };
 
-/** Minorities, often with a leader, that lose the others. */
+/** Isolated minorities, often including the leader. */
 export const MINORITIES: Recipe = {
   where: 'with a minority cut off',
   faults: ['partition', 'message-cut'],
   draw: drawMinorities,
 };
 
-/** Leaders that lose the others just when these may elect a successor early. */
+/** Leaders that are isolated just when a successor may be elected early. */
 export const USURPERS: Recipe = {
   where: 'with early successors',
   faults: ['partition', 'message-cut', 'crash', 'slow', 'transfer'],
   draw: drawUsurpers,
 };
 
-/** Walks leave terms and logs more diverse than a clock does. Then a minority is lost, so that every other server is needed. */
+/**
+ * Walks, which leave more diverse terms and logs than timed runs. A minority then fails
+ * permanently, so that every remaining server is needed.
+ */
 export const BARE_MAJORITIES: Recipe = {
   where: 'in walks after which a minority is lost',
   faults: macros.faults,
@@ -110,7 +113,9 @@ export const BARE_MAJORITIES: Recipe = {
   },
 };
 
-/** The same walks in clusters that begin with two voters. Each is needed, although nobody is lost. */
+/**
+ * The same walks in clusters that start with two voters, so both are needed without any failure.
+ */
 export const FEW_VOTERS: Recipe = {
   where: 'in walks that begin with two voters',
   faults: ['crash', 'write-lost', 'write-torn'],

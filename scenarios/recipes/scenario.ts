@@ -1,4 +1,4 @@
-/** A scenario: a named family of runs. It says which peer runs and how a seed becomes a schedule. */
+/** A scenario is a named family of runs. It defines the peer and how a seed becomes a schedule. */
 import type { OptionalInput } from '../../contract/index.ts';
 import type { Peer } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
@@ -11,30 +11,29 @@ import type { Drawn } from '../../sim/schedule/schedule.ts';
 export type ScenarioFeature = OptionalInput | 'snapshots';
 
 export interface Scenario {
-  /** Lower-case letters, digits and dashes; the name by which files and the command line refer to it. */
+  /** The name in files and on the command line: lower-case letters, digits and dashes. */
   readonly name: string;
   /** One line for `raft-sim list`. */
   readonly description: string;
   readonly peer: Peer;
   /** Whether a correct simulator *must* find violations here. */
   readonly planted: boolean;
-  /** Its runs have so many servers, whatever is asked for. */
+  /** A fixed number of servers, which overrides the requested one. */
   readonly size?: number | undefined;
-  /** Whether its runs are on connections, whoever draws them. Left out: no. */
+  /** Whether its runs use connections, with any strategy. Default: false. */
   readonly connected?: boolean | undefined;
-  /** The faults that many runs of it, taken together, must have applied. */
+  /** The faults that a large campaign of this scenario must have applied at least once. */
   readonly faults: readonly FaultName[];
-  /** Whether many runs of it must have reached every Raft situation and evaluated every invariant. */
+  /** Whether a large campaign must reach every coverage point and evaluate every invariant. */
   readonly thorough: boolean;
   /** What it exists to test. With a peer that lacks one of these, `--strict` fails. Default: none. */
   readonly features?: readonly ScenarioFeature[] | undefined;
-  /** How the run with this seed goes. Pure. */
+  /** Generates the run for `seed` with `peers` servers. Must be pure. */
   draw(seed: Seed, peers: number): Drawn;
 }
 
-/** A scenario whose runs are watched by other rules. */
 
-/** The same runs of the same peer: only what ends them may be another rule. */
+/** Returns a scenario with the same runs and a different choice of checks. */
 export function watchedBy(scenario: Scenario, rules: RuleChoice): Scenario {
   if (choosesNothing(rules)) return scenario;
   return {

@@ -1,7 +1,7 @@
-/** A cluster with LeaseGuard whose operator is halfway through shortening the leases. */
+/** Models a LeaseGuard cluster halfway through a rollout of shorter leases. */
 import type { Peer, PeerConfig } from '../../contract/index.ts';
 
-/** `peer`, whose servers with even numbers are configured with a tenth of `leaseUs`. */
+/** Wraps `peer` so that even-numbered servers use a tenth of `leaseUs`. */
 export function withUnevenLeases(peer: Peer): Peer {
   return {
     ...peer,

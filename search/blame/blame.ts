@@ -132,7 +132,6 @@ function onDecisions(recording: Recording): Recording {
   });
 }
 
-
 /** A message that never arrives counts as lost once this many others have been sent after it. */
 const LINGERS = 16;
 

@@ -50,7 +50,6 @@ export function describeCrashPoint(point: CrashPoint): string {
   return `${place}, ${describeDecision(crashAt(point))}`;
 }
 
-
 export interface CrashPoints {
   /** In order of position. */
   readonly points: readonly CrashPoint[];

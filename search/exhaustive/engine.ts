@@ -208,7 +208,6 @@ function ascending(a: number, b: number): number {
   return a - b;
 }
 
-
 /** The time of every move. It is constant because peers see no clock. */
 const NOW_US = 1;
 

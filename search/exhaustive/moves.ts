@@ -115,7 +115,6 @@ export function placeOfMove<M extends PeerMessage>(
   return move.do === 'deliver' ? messageAt(move.message).to : move.node;
 }
 
-
 /**
  * With connections, a state lists the in-flight and last delivered messages link by link, in order.
  * A move can then affect every server, because a restart notifies all connected servers.

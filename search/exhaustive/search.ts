@@ -209,7 +209,6 @@ function leadsNowhere(before: State, after: State): boolean {
   );
 }
 
-
 /**
  * Converts a path of moves to an ordinary schedule, in which messages are named by their order of
  * sending. `scenario` names the peer in files.

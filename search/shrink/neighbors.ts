@@ -48,7 +48,6 @@ export function* research(start: Failing, seed: Seed, budget: number): Offers {
   }
 }
 
-
 /** The probability that a mutant has a smaller cluster. */
 const SMALLER_CLUSTER_PPM = 40_000;
 

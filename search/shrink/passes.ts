@@ -11,24 +11,7 @@ import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { renamed, withoutServers, withPeers, mapped } from './rename.ts';
 import type { Pass } from './trial.ts';
 
-/** For a run as it was found, thousands of decisions long. */
-export const BEGINNING: readonly Pass[] = [endAlone, calmTheWorld, leaveOutKinds, leaveOut];
-
-/** For what is left, whenever it has changed; those that save most come first. */
-export const PASSES: readonly Pass[] = [
-  calmTheWorld,
-  dropServers,
-  mergeServers,
-  leaveOutKinds,
-  leaveOutRounds,
-  leaveOut,
-  simplerWords,
-];
-
-/** When nothing more is found. Names do not matter to what can be left out. */
-export const FINISHING: readonly Pass[] = [leaveOut, leaveOutByName, plainNames];
-
-/** Passes that remove decisions. */
+// --- Removing decisions ---
 
 /**
  * Tries only the end of the run, from a fresh start, because the beginning is often irrelevant. Each end is twice as long as
@@ -359,7 +342,15 @@ const plainNames: Pass = {
 export const BEGINNING: readonly Pass[] = [endAlone, calmTheWorld, leaveOutKinds, leaveOut];
 
 /** Run whenever the schedule has changed. The most effective passes come first. */
-export const PASSES: readonly Pass[] = [calmTheWorld, dropServers, mergeServers, leaveOutKinds, leaveOutRounds, leaveOut, simplerWords];
+export const PASSES: readonly Pass[] = [
+  calmTheWorld,
+  dropServers,
+  mergeServers,
+  leaveOutKinds,
+  leaveOutRounds,
+  leaveOut,
+  simplerWords,
+];
 
 /** Run once at the end. Renaming comes last because it does not affect what can be removed. */
 export const FINISHING: readonly Pass[] = [leaveOut, leaveOutByName, plainNames];

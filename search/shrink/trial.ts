@@ -117,7 +117,6 @@ export class Trials<S, M extends PeerMessage> {
   }
 }
 
-
 /** Yields candidates and receives for each the resulting failure, or null if it did not fail. */
 export type Offers = Generator<Candidate, void, Failing | null>;
 

@@ -14,7 +14,6 @@ export const timed: Strategy = {
   draw: (seed, peers) => drawSwarm(seed, peers, EVERYTHING),
 };
 
-
 interface Member {
   readonly strategy: Strategy;
   /** The relative number of runs. */

@@ -1,11 +1,14 @@
-/** Reads what arguments.txt says of surviving mutants. An argument spares no mutant its hunt. */
+/**
+ * Parses arguments.txt, the model-labelled classification of surviving mutants. A label does not
+ * exempt a mutant from being run.
+ */
 import { readFileSync } from 'node:fs';
 
 /**
- * - `equivalent`: no input that a cluster of these peers can give leads to other effects or another view.
- * - `no-protocol`: it changes words, hashes, defaults, or the checks of a configuration.
- * - `harmless`: it acts differently, and is still a correct Raft.
- * - `missed`: a mistake that the fuzzer should find. So is every survivor without an argument.
+ * - `equivalent`: no input that these peers can produce leads to different effects or views.
+ * - `no-protocol`: it changes text, hashes, defaults, or configuration checks.
+ * - `harmless`: it behaves differently but is still a correct Raft.
+ * - `missed`: a bug that the fuzzer should find. Every unlabelled survivor counts as missed.
  */
 const KINDS = ['equivalent', 'no-protocol', 'harmless', 'missed'] as const;
 
@@ -19,6 +22,7 @@ function parse(text: string): ReadonlyMap<string, Argument> {
   const all = new Map<string, Argument>();
   let file = '';
   for (const line of text.split('\n').filter(Boolean)) {
+    if (line.startsWith('#')) continue;
     if (line.startsWith('raft/')) {
       file = line;
       continue;
@@ -32,5 +36,5 @@ function parse(text: string): ReadonlyMap<string, Argument> {
   return all;
 }
 
-/** By the id of the mutant. */
+/** The labels by mutant id. */
 export const ARGUMENTS = parse(readFileSync('tools/mutants/arguments.txt', 'utf8'));

@@ -1,4 +1,4 @@
-/** The runs that every mutant has to pass: the fuzzer's own scenarios, from seed 1 on, each with its share of the events. */
+/** Runs mutants through the fuzzer's scenarios, starting at seed 1, each with a share of events. */
 import type { Peer } from '../../contract/index.ts';
 import type { RaftPeer } from '../../raft/peer.ts';
 import { audited } from '../../scenarios/audit/audited.ts';
@@ -12,7 +12,7 @@ import type { Mutant } from './mutants.ts';
 import type { Rafts, Switchboard } from './switchboard.ts';
 import { Tape } from './tape.ts';
 
-/** In per cent of the events. */
+/** Percentages of the events. */
 const SHARES = {
   modern: 35,
   portfolio: 10,
@@ -25,39 +25,45 @@ const SHARES = {
 
 type ScenarioName = keyof typeof SHARES;
 
-/** Servers, by seed. */
+/** Cluster sizes, indexed by seed. */
 const SIZES = [3, 3, 5, 4, 3, 5, 2, 3, 5, 4, 7, 1];
 
-/** As in a campaign, one run in so many notices a peer that changes what it has given away. */
+/** As in a campaign, one run in this many detects a peer that mutates values it has returned. */
 const STRICT_ONE_IN = 500;
 
-/** A tape holds no digests and descriptions of messages. For mutants of these, one run in so many is simulated. */
+/**
+ * A tape holds no message digests or descriptions. For mutants of that code, one run in this many
+ * is simulated.
+ */
 const UNTAPED_ONE_IN = 10;
 
-/** A run that takes twice its usual events and so many more is given up, and has found nothing: storms of messages take hours. */
+/**
+ * A run is abandoned without a finding after twice its usual events plus this many, because a
+ * message storm could take hours.
+ */
 const SPARE_EVENTS = 10_000;
 
-/** How a hunt ended. */
+/** The result for one mutant. */
 export interface Outcome {
-  /** The property that broke; null: the mutant survived. */
+  /** The violated invariant, or null if the mutant survived. */
   readonly foundBy: string | null;
   readonly events: number;
-  /** The runs so far that passed the mutant's place, and those in which it acted differently. */
+  /** The number of runs that reached the mutated code. `differed` counts those that it changed. */
   readonly reached: number;
   readonly differed: number;
 }
 
-/** A run as it goes without a mutant. */
+/** A baseline run, without mutants. */
 interface Run {
   readonly schedule: Schedule;
   readonly events: number;
-  /** The places passed in all of the run, and by the calls on its tape. */
+  /** The code locations reached by the whole run, and (`onTape`) by the calls on its tape. */
   readonly reached: Uint8Array;
   readonly onTape: Uint8Array;
   readonly tape: Tape;
 }
 
-/** One that is under way. */
+/** A mutant that is being tested. */
 type Hunt = { -readonly [Field in keyof Outcome]: Outcome[Field] } & {
   readonly mutant: Mutant;
   readonly rafts: Rafts;
@@ -70,7 +76,7 @@ export class Hunter {
   private readonly board: Switchboard;
   private readonly events: number;
 
-  /** Records runs of so many `events` in all. Throws if one of them fails without a mutant. */
+  /** Records baseline runs with `events` events in total. Throws if one of them fails. */
   constructor(board: Switchboard, events: number) {
     this.board = board;
     this.events = events;
@@ -107,7 +113,10 @@ export class Hunter {
     }
   }
 
-  /** Runs each until something breaks or its events are spent. A run that need not be simulated counts with all its events. */
+  /**
+   * Runs each mutant until it is found or its events are spent. A run that the tape shows to be
+   * unchanged is not simulated, but its events count.
+   */
   hunt(mutants: readonly Mutant[], isAudited: boolean): readonly Outcome[] {
     const { board } = this;
     const hunts = mutants.map((mutant) => this.begin(mutant, isAudited));
@@ -152,8 +161,9 @@ export class Hunter {
   }
 
   /**
-   * Those that do not fit the tape. Mutants that seldom differ are tried all at once, and then by halves. If one hides another,
-   * the score is too low: only a run with a single mutant finds it.
+   * Returns the mutants whose behavior differs from the tape. Mutants that rarely differ are tried
+   * together and then bisected. If one masks another, the score can only be too low, because only a
+   * run with a single mutant counts as finding it.
    */
   private differing(hunts: readonly Hunt[], tape: Tape): readonly Hunt[] {
     const among = (some: readonly Hunt[]): readonly Hunt[] => {

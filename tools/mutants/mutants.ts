@@ -1,6 +1,7 @@
 /**
- * Makes the mutants of raft/. Each changes one place, as Stryker does it: another operator, a condition that always holds, a block
- * without its content. Beside these, each call and each assignment that stands as a statement is removed.
+ * Generates the mutants of raft/ with Stryker. Each makes one change, such as a different operator,
+ * a constant condition or an empty block. In addition, each call or assignment statement is
+ * removed.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -8,9 +9,12 @@ import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { parseSync } from '@swc/core';
 
 export interface Mutant {
-  /** Switches it on in the instrumented code. */
+  /** The switch that enables it in the instrumented code. */
   readonly number: number;
-  /** Stays the same as long as its line does, wherever that moves. */
+  /**
+   * A hash of the mutated code, including its comments, and of its first line. Moving the code
+   * within its file keeps the id.
+   */
   readonly id: string;
   readonly file: string;
   readonly line: number;
@@ -24,14 +28,17 @@ export interface Instrumented {
   readonly sources: ReadonlyMap<string, string>;
 }
 
-/** Emptied strings and objects: nearly all are words for people, or errors of type. */
+/** Emptied strings and objects are skipped: nearly all are messages or type errors. */
 const UNUSED_OPERATORS = ['StringLiteral', 'ObjectLiteral'];
 
 const [OPEN, CLOSE] = ['{/*(*/', '/*)*/}'];
 
 const silent = new Proxy({}, { get: () => () => false });
 
-/** The mutants of the files whose paths begin with `prefix`, in the order of the sources. Paths start at the repository. */
+/**
+ * Instruments the files whose repository-relative paths start with `prefix`. Mutants are in source
+ * order.
+ */
 export async function instrument(prefix: string): Promise<Instrumented> {
   const files = readdirSync('raft', { recursive: true, encoding: 'utf8' })
     .map((name) => `raft/${name.replaceAll('\\', '/')}`)
@@ -72,7 +79,7 @@ interface Syntax {
   readonly span: { readonly start: number; readonly end: number };
 }
 
-/** Stryker empties blocks but removes no statements. So each that has neighbours becomes a block. */
+/** Stryker empties blocks but does not remove statements, so this wraps each in a block. */
 function inBlocks(source: Buffer): string {
   const marks: [at: number, text: string][] = [];
   const visit = (node: unknown): void => {

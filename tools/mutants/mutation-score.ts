@@ -1,12 +1,13 @@
 /**
- * How many mistakes in raft/ the fuzzer finds by itself (docs/mutation-score.md). Prints the survivors and the scores.
+ * Measures how many mutants of raft/ the fuzzer finds, and prints the survivors and the scores
+ * (see docs/benchmarks.md#mutation-score). Options, after `npm run mutants --`:
  *
- *     npm run mutants -- --file raft/election --events 100000     some files, with little patience
- *     npm run mutants -- --every 10 --no-audit                    one mutant in ten, with the usual rules only
- *     npm run mutants -- --list docs/mutants/README.md            all of them, and a page that lists each
- *     npm run mutants -- --journal hunts.jsonl                    goes on where it was stopped; delete the file when code changes
+ *     --file raft/election --events 100000   some files, with a small budget
+ *     --every 10 --no-audit                  one mutant in ten, without the audit rules
+ *     --list docs/mutants/README.md          all mutants, and a page that lists them
+ *     --journal mutants.jsonl                resumable; delete the file when the code changes
  *
- * The exit code is 1 if a run contradicts what is argued of a mutant, or if an argument is about none.
+ * The exit code is 1 if a run contradicts a label in arguments.txt, or if a label has no mutant.
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -17,7 +18,7 @@ import { instrument, type Mutant } from './mutants.ts';
 import { isContradicted, type Result } from './score.ts';
 import { Switchboard } from './switchboard.ts';
 
-/** Mutants are hunted in so many groups. Neighbours in the source, which may hide each other, are never in the same. */
+/** The number of groups. Adjacent mutants, which could mask each other, are in different groups. */
 const GROUPS = 20;
 
 const { values } = parseArgs({
@@ -70,10 +71,10 @@ const ids = new Set(instrumented.mutants.map(({ id }) => id));
 const complaints = [
   ...results
     .filter(isContradicted)
-    .map(({ mutant }) => `${mutant.id} is argued to be equivalent, but a run tells it apart`),
+    .map(({ mutant }) => `${mutant.id} is labelled equivalent, but behaves differently in a run`),
   ...[...ARGUMENTS]
     .filter(([id, { file }]) => file.startsWith(values.file) && !ids.has(id))
-    .map(([id]) => `${id} is argued about, but there is no such mutant any more`),
+    .map(([id]) => `${id} has a label, but the mutant no longer exists`),
 ];
 for (const complaint of complaints)
   console.error(`${complaint}: correct tools/mutants/arguments.txt`);

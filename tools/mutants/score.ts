@@ -1,4 +1,4 @@
-/** What the hunts add up to. That depends on which survivors are excused, so there are several scores. */
+/** Computes mutation scores. There are several, depending on which survivors are excluded. */
 import type { Argument } from './arguments.ts';
 import type { Outcome } from './hunter.ts';
 import type { Mutant } from './mutants.ts';
@@ -9,7 +9,7 @@ export interface Result {
   readonly argument: Argument | undefined;
 }
 
-/** How many mutants count, and how many of them are found. One that is found counts, whatever is argued. */
+/** Counts the included mutants and those found. A found mutant counts regardless of its label. */
 export function score(
   results: readonly Result[],
   excused: readonly Argument['kind'][],
@@ -24,7 +24,7 @@ export function score(
   };
 }
 
-/** Whether a mutant that is said to be equivalent has acted differently. */
+/** Whether a mutant that is labelled equivalent behaved differently. */
 export function isContradicted({ argument, outcome }: Result): boolean {
   return argument?.kind === 'equivalent' && (outcome.foundBy !== null || outcome.differed > 0);
 }

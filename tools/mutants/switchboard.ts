@@ -1,6 +1,7 @@
 /**
- * Our Rafts with all mutants in them, each behind a switch. Stryker's own switches compare strings and fill maps; these
- * compare a number. One build for all keeps the compiled code warm, which a build for each mutant would not.
+ * Builds the built-in Rafts once with all mutants, each guarded by a switch. One build keeps the
+ * compiled code warm. The switches compare numbers, which is faster than Stryker's strings and
+ * maps.
  */
 import { relative } from 'node:path';
 import { compileFunction } from 'node:vm';
@@ -10,17 +11,17 @@ import type { Instrumented, Mutant } from './mutants.ts';
 
 export type Rafts = Readonly<Record<'raft' | 'modernRaft' | 'guardedRaft', RaftPeer>>;
 
-/** A step that passes so many switches goes round in circles. */
+/** A step that passes this many switches is assumed to loop forever. */
 const FUEL = 2_000_000;
 
-const MOST_MUTANTS = 4_096;
+const MAX_MUTANTS = 4_096;
 
 export class Switchboard {
-  /** By the number of the mutant. */
-  readonly on = new Uint8Array(MOST_MUTANTS);
+  /** Indexed by mutant number. */
+  readonly on = new Uint8Array(MAX_MUTANTS);
   private fuel = FUEL;
-  /** By place. A place is named by the first of its mutants. */
-  private readonly reached = new Uint8Array(MOST_MUTANTS);
+  /** Indexed by code location, which is identified by the number of its first mutant. */
+  private readonly reached = new Uint8Array(MAX_MUTANTS);
   private readonly places = new Map<number, number>();
   private load!: (board: Switchboard) => Rafts;
   rafts!: Rafts;
@@ -48,32 +49,35 @@ export class Switchboard {
     return board;
   }
 
-  /** From now on these mutants are on, and no others. */
+  /** Enables exactly these mutants. */
   switchTo(mutants: readonly Mutant[]): void {
     this.on.fill(0);
     for (const { number } of mutants) this.on[number] = 1;
     this.refuel();
   }
 
-  /** Rafts of its own for a mutant that changes how raft/ is loaded; else null. Throws what the mutant throws. */
+  /**
+   * Reloads raft/ for a mutant that affects module initialization, and returns null for any other.
+   * Throws what the mutant throws.
+   */
   raftsOf(mutant: Mutant): Rafts | null {
     this.switchTo([mutant]);
     return this.isAmong(mutant, this.reachedByLoading) ? this.load(this) : null;
   }
 
-  /** The places that were passed since the last call. */
+  /** Returns the locations reached since the last call. */
   takeReached(): Uint8Array {
     const reached = this.reached.slice();
     this.reached.fill(0);
     return reached;
   }
 
-  /** Whether the mutant can matter to a run that passes these places. */
+  /** Whether the mutant can affect a run that reaches these locations. */
   touches(mutant: Mutant, reached: Uint8Array): boolean {
     return this.isAmong(mutant, reached) || this.isAmong(mutant, this.reachedByLoading);
   }
 
-  /** Before each step. */
+  /** Resets the loop budget. Call it before each step. */
   refuel(): void {
     this.fuel = FUEL;
   }

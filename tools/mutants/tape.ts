@@ -1,6 +1,7 @@
 /**
- * What the peers of one run were given, and a hash of what they answered. A mutant that gives the same answers has the same run,
- * so the world need not be simulated for it. If the hash misses a difference, a mutant survives: the score can only be too low.
+ * Records the inputs of the peers in one run, with a hash of each result. A mutant with the same
+ * results has the same run, so it need not be simulated. If the hash misses a difference, the
+ * mutant survives, so the score can only be too low.
  */
 import type { Durable, Input, PeerConfig, StepResult } from '../../contract/index.ts';
 import type { RaftState } from '../../raft/core/state.ts';
@@ -13,7 +14,7 @@ type Result = StepResult<RaftState, RaftMessage>;
 interface Call {
   readonly raft: keyof Rafts;
   readonly config: PeerConfig;
-  /** What it started with; null: it took a step. */
+  /** The argument of `init`, or null for a step. */
   readonly durable: Durable | null;
   readonly input: Input<RaftMessage> | null;
   readonly answer: number;
@@ -21,10 +22,10 @@ interface Call {
 
 export class Tape {
   private readonly calls: Call[] = [];
-  /** What those that were called say of themselves. */
+  /** The declared inputs, needs, rules and kinds of each peer that was called. */
   private readonly traits = new Map<keyof Rafts, string>();
 
-  /** The same peer, whose calls go on this tape. */
+  /** Wraps `peer` so that its calls are recorded on this tape. */
   recording(peer: RaftPeer, raft: keyof Rafts): RaftPeer {
     const keep = (
       given: PeerConfig,
@@ -49,7 +50,7 @@ export class Tape {
     };
   }
 
-  /** Whether these Rafts ask for the same effects and show the same views, step by step. */
+  /** Whether these Rafts produce the recorded effects and views at every step. */
   fits(rafts: Rafts): boolean {
     for (const [raft, traits] of this.traits) if (traitsOf(rafts[raft]) !== traits) return false;
     const states: RaftState[] = [];
@@ -106,7 +107,7 @@ function fold(start: number, value: unknown): number {
     for (let i = 0; i < value.length; i++) hash = fold(hash, value[i]);
   } else {
     const fields = value as Record<string, unknown>;
-    // The data of a snapshot is the service's, and large.
+    // Snapshot data belongs to the service and is large.
     for (const name in fields) if (name !== 'data') hash = fold(hash, fields[name]);
   }
   return hash;

@@ -1,4 +1,4 @@
-/** Prints what came of an exhaustive search: how far it went, and the shortest way to a violation. */
+/** Prints the result of an exhaustive search: its extent and the shortest path to a violation. */
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { describeDecision } from '../../../record/format/decisions.ts';
 import { printable } from '../../../lib/errors.ts';
@@ -13,10 +13,10 @@ import {
 } from '../../terminal/format.ts';
 import { printUnwatched } from '../../report/unwatched.ts';
 import type { Unwatched } from '../../../sim/check/unwatched.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../terminal/commands.ts';
 
-/** What was searched, and how far. */
+/** The scenario and bounds of a search. */
 export interface SearchBounds {
   readonly scenario: Scenario;
   readonly peers: number;
@@ -31,13 +31,14 @@ export interface SearchReport extends SearchBounds {
   /** null if the search was interrupted. */
   readonly result: SearchResult | null;
   readonly progress: SearchProgress;
-  /** Where the schedule of the violation is; null if there is none. */
+  /** The file that holds the failing schedule, or null if there is no violation. */
   readonly path: string | null;
   readonly unwatched: readonly Unwatched[];
   readonly elapsedMs: number;
 }
 
-export function printSearch(terminal: Terminal, report: SearchReport): void {
+export function printSearch(given: Terminal, report: SearchReport): void {
+  const terminal = wrapping(given);
   const { scenario, result, progress, elapsedMs, crashes, proposals, timeouts } = report;
   const { states, transitions, levels } = progress;
   const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
@@ -46,12 +47,12 @@ export function printSearch(terminal: Terminal, report: SearchReport): void {
   terminal.out(verdictOf(terminal, report));
   line('Cluster', `scenario ${scenario.name}, ${plural(size, 'server')}`);
   line(
-    'Paths',
-    `bounds: ${grouped(crashes)} for crashes, ${grouped(proposals)} for proposals, ${grouped(timeouts)} for election timeouts`,
+    'Bounds',
+    `at most ${grouped(crashes)} ${crashes === 1 ? 'crash' : 'crashes'}, ${plural(proposals, 'proposal')}, ${plural(timeouts, 'election timeout')}`,
   );
   line(
     'States',
-    `${grouped(states)}; new ones by number of decisions: ${levels.map(grouped).join(' ')}`,
+    `${grouped(states)}; by depth: ${levels.map(grouped).join(' ')}`,
   );
   printUnwatched(terminal, report.unwatched);
   line(
@@ -60,7 +61,7 @@ export function printSearch(terminal: Terminal, report: SearchReport): void {
   );
   if (result?.violation === undefined || report.path === null) return;
   const { property, statement, source, message } = result.violation;
-  line('Property', `${property}: ${printable(statement)} [${printable(source)}]`);
+  line('Invariant', `${property}: ${printable(statement)} [${printable(source)}]`);
   line('Broken', terminal.style('bold', printable(message)));
   line('Decisions', '');
   result.schedule?.decisions?.forEach((decision, i) => {
@@ -76,16 +77,16 @@ function verdictOf(terminal: Terminal, report: SearchReport): string {
     case 'violation': {
       const count = plural(result.schedule?.decisions?.length ?? 0, 'decision');
       const title = terminal.style('red', `VIOLATION of ${result.violation?.property ?? '?'}`);
-      return `${title} with ${count}; none with fewer within these bounds`;
+      return `${title} with ${count}; none shorter within the bounds`;
     }
     case 'exhausted':
       return terminal.style(
         'green',
-        `EXHAUSTED: no property is broken within ${plural(depth, 'decision')}`,
+        `EXHAUSTED: no violation within ${plural(depth, 'decision')}`,
       );
     case 'limit':
-      return `LIMIT: stopped after ${plural(limit, 'state')}; no property is broken within ${plural(result.deepest, 'decision')}`;
+      return `LIMIT: stopped after ${plural(limit, 'state')}; no violation within ${plural(result.deepest, 'decision')}`;
     case undefined:
-      return `INTERRUPTED: no property is broken within ${plural(progress.depth, 'decision')}`;
+      return `INTERRUPTED: no violation within ${plural(progress.depth, 'decision')}`;
   }
 }

@@ -1,6 +1,6 @@
-/** `raft-sim search`: tries every order of events in a tiny cluster, up to so many decisions. */
+/** `raft-sim search`: tries every order of events in a tiny cluster, up to a depth. */
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import { setImmediate as breathe } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
@@ -34,13 +34,14 @@ import { underWatch, type Display } from '../../terminal/watch.ts';
 import { filled } from '../../options/filled.ts';
 
 const SEARCH_HELP = filled(`
-Tries all orders of decisions, breadth first, and merges equal states. A violation that it finds has the fewest decisions
-possible; if it finds none, there is none within these bounds. A message may arrive at any time or never. Disks and
-services complete at once unless they are --slow; only --depth bounds the heartbeats of a leader. Servers that have not
-taken part yet are considered interchangeable. Of a scenario only its peer is used, not how it draws runs.
+Tries all orders of decisions, breadth first, and merges equal states. A violation that it finds has the
+fewest possible decisions; if it finds none, none exists within the bounds. A message may arrive at any
+time or never. Disks and services complete immediately unless --slow is given. Only --depth bounds a
+leader's heartbeats. Servers that have not acted yet are treated as interchangeable. The scenario supplies
+only the peer and its transport, not the faults.
 
-The states of a cluster of 3 grow about threefold with each decision: a million are reached within about 12. Each takes
-about 400 bytes. Exit code 5 if --limit is reached.
+With 3 servers, the number of states roughly triples with each decision and reaches a million at about 12
+decisions. Each state takes about 400 bytes. The exit code is 5 if --limit is reached.
 
 Examples
   ${invocation()} search --depth 9 --timeouts 3
@@ -75,22 +76,22 @@ export function addSearchCommand(
     command.option(`--${name} <N>`, text, parse, byDefault);
   };
   count('peers', 'servers in the cluster', 1, MAX_PEERS, DEFAULT_PEERS);
-  count('depth', 'decisions in a path, at most', 1, 1_000, DEFAULT_DEPTH);
-  count('crashes', 'crashes in a path, at most', 0, 1_000, 1);
-  count('proposals', 'client commands in a path, at most', 0, 1_000, 1);
-  count('timeouts', 'election timeouts in a path, at most', 0, 1_000, 2);
-  count('limit', 'give up behind so many states', 1, 10_000_000, DEFAULT_LIMIT);
+  count('depth', 'maximum decisions in a path', 1, 1_000, DEFAULT_DEPTH);
+  count('crashes', 'maximum crashes in a path', 0, 1_000, 1);
+  count('proposals', 'maximum client commands in a path', 0, 1_000, 1);
+  count('timeouts', 'maximum election timeouts in a path', 0, 1_000, 2);
+  count('limit', 'stop after this many states', 1, 10_000_000, DEFAULT_LIMIT);
   command
     .option('--duplicates', 'messages may arrive more than once')
-    .option('--snapshots', 'services capture snapshots')
+    .option('--snapshots', 'services take snapshots')
     .option('--slow', 'disks and services take time')
-    .option('--unhurried', 'timers without a delay may wait too')
-    .option('--no-noop', 'a new leader appends no empty entry')
+    .option('--unhurried', 'zero-delay timers may also be delayed')
+    .option('--no-noop', 'a new leader appends no no-op entry')
     .addOption(endToEndOption())
     .addOption(withoutOption())
     .addOption(withOption())
     .option(
-      '--output <file>',
+      '-o, --output <file>',
       'file for the schedule of a violation (default: in failures/)',
       outputFile('--output'),
     )
@@ -100,7 +101,7 @@ export function addSearchCommand(
 
 async function run(terminal: Terminal, flags: SearchFlags): Promise<ExitCode> {
   const { scenario, depth, limit } = flags;
-  const search = searchOf(flags);
+  const search = createSearch(flags);
   const display: Display<SearchProgress> = {
     share: ({ states, depth: reached }) => Math.max(states / limit, reached / depth),
     describe: ({ states, depth: reached }, elapsedMs) =>
@@ -111,7 +112,7 @@ async function run(terminal: Terminal, flags: SearchFlags): Promise<ExitCode> {
     while (search.result === null && !watch.interrupt.aborted) {
       search.advance();
       watch.onProgress(search.progress);
-      await breathe();
+      await yieldToEventLoop();
     }
     watch.pause();
     const { result, progress } = search;
@@ -123,7 +124,7 @@ async function run(terminal: Terminal, flags: SearchFlags): Promise<ExitCode> {
   });
 }
 
-function searchOf(flags: SearchFlags): ExhaustiveSearch<unknown, PeerMessage> {
+function createSearch(flags: SearchFlags): ExhaustiveSearch<unknown, PeerMessage> {
   const { scenario, slow, noop, unhurried, limit } = flags;
   const size = scenario.size ?? flags.peers;
   const world = { slow: slow === true, noop, connected: scenario.connected === true };

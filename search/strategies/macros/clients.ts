@@ -108,7 +108,6 @@ function committed<S, M extends PeerMessage>(
   ];
 }
 
-
 /**
  * The walker does not know what a command does. Among this many, there is probably a write and a
  * read.
@@ -141,7 +140,11 @@ export function retry<S, M extends PeerMessage>(director: Director<S, M>): Step[
 /** Enough rounds to find where the logs match and to send a few batches. */
 const ROUNDS = 4;
 
-function commitCommands(at: PeerId, voters: readonly PeerId[], commands: readonly Command[]): Step[] {
+function commitCommands(
+  at: PeerId,
+  voters: readonly PeerId[],
+  commands: readonly Command[],
+): Step[] {
   return [
     ...commands.map((command): Step => ({ do: 'offer', at, command })),
     { do: 'settle', at },
@@ -149,7 +152,6 @@ function commitCommands(at: PeerId, voters: readonly PeerId[], commands: readonl
     { do: 'settle', at },
   ];
 }
-
 
 /** One in this many macros is an operation, if the peer handles any. */
 export const OPERATES_ONE_IN = 3;

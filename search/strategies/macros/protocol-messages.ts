@@ -55,7 +55,6 @@ export function newestOn<S, M extends PeerMessage>(
   return moves.onLink(from, to).findLast((event) => !isAuxiliary(moves, event));
 }
 
-
 /** Whether the newest message from `candidate` to `voter` asks for support in a pre-vote. */
 export function isAskedFirst<S, M extends PeerMessage>(
   moves: Moves<S, M>,
