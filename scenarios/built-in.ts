@@ -144,11 +144,7 @@ export const BUILT_IN: readonly Scenario[] = [
     faults: ['slow'],
     lossyNetwork: true,
   }),
-  connected(
-    chaos,
-    'connections',
-    'chaos over ordered connections that can break',
-  ),
+  connected(chaos, 'connections', 'chaos over ordered connections that can break'),
   swarm('snapshots', 'crashes and partitions with frequent log compaction', {
     ...NOTHING,
     faults: ['crash', 'partition', 'pause'],
@@ -160,11 +156,6 @@ export const BUILT_IN: readonly Scenario[] = [
   audit,
   figure8,
   partial,
-  swarm(
-    'canary',
-    'servers vote twice in a term; must be found',
-    EVERYTHING,
-    doubleVote,
-  ),
+  swarm('canary', 'servers vote twice in a term; must be found', EVERYTHING, doubleVote),
   ...[...PLANTED_BUGS, ...CLOCK_BUGS, ...DEPRECATED_BUGS].map(bugScenario),
 ];

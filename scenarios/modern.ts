@@ -13,7 +13,7 @@ import { onConnections } from './recipes/connections.ts';
 import { faultNames, OPERATIONS } from './recipes/fault-names.ts';
 import type { Scenario } from './recipes/scenario.ts';
 import { withUnevenLeases } from './recipes/uneven-leases.ts';
-import { drawUsurpers } from './recipes/adversaries.ts';
+import { drawEarlySuccessors } from './recipes/adversaries.ts';
 import { ownRaft, peerUnderTest, withClients } from './subject.ts';
 
 export const modernPeer = withClients(modernRaft);
@@ -102,7 +102,7 @@ export const leaseGuard: Scenario = {
     const isChaos = new Sequence(seed, 'lease-guard').chance(500_000);
     return isChaos
       ? suited(guardedPeer, seed, drawSwarm(seed, peers, EVERYTHING))
-      : drawUsurpers(seed, peers);
+      : drawEarlySuccessors(seed, peers);
   },
 };
 

@@ -1,7 +1,7 @@
 /** Planted bugs that left the catalogue, but that commands and stored files may still name. */
 import { ELECTION_TIMER, raft, type RaftPeer } from '../../raft/index.ts';
 import type { PlantedBug } from '../../scenarios/bugs/index.ts';
-import { DEPARTED } from '../../scenarios/recipes/recipes.ts';
+import { FIGURE_8_WITH_FAILURES } from '../../scenarios/recipes/recipes.ts';
 import { Sequence } from '../../sim/random/choose.ts';
 
 const timerResetByAnyRequest: RaftPeer = {
@@ -30,9 +30,9 @@ export const DEPRECATED_BUGS: readonly PlantedBug[] = [
     seeds: 30,
     recipe: {
       where: 'in figure-8 with slow clocks and servers lost for good',
-      faults: DEPARTED.faults,
+      faults: FIGURE_8_WITH_FAILURES.faults,
       draw: (seed, peers) => {
-        const { config, faults } = DEPARTED.draw(seed, peers);
+        const { config, faults } = FIGURE_8_WITH_FAILURES.draw(seed, peers);
         const draw = new Sequence(seed, 'slow-clocks');
         const ratePpm = Array.from({ length: peers }, () => draw.pick([0, 0, -500_000]));
         return { config: { ...config, clocks: { ratePpm } }, faults };

@@ -22,7 +22,8 @@ export const candidacies = auditRule({
     const { before, after, message, options } = step;
     const isCurrent = message?.term === before.term;
     const stands = after.role === 'candidate' && after.term > before.term;
-    const gotTimeoutNow = message?.type === 'TimeoutNow' && message.term >= before.term && mayStand(step);
+    const gotTimeoutNow =
+      message?.type === 'TimeoutNow' && message.term >= before.term && mayStand(step);
     const next = step.timer === 'election' ? step.sets('election') : null;
     // A shorter wait is the second part of the same timeout.
     const isUp = next !== null && (next?.minUs ?? Infinity) >= step.config.electionTimeoutMinUs;
@@ -63,7 +64,6 @@ function asksAll(step: AuditedStep, type: 'PreVote' | 'RequestVote'): boolean {
     others.every((id) => step.sent(type, id).length === 1)
   );
 }
-
 
 const breaches = {
   disturbed: "adopts a candidate's term although it has a leader",
@@ -138,7 +138,6 @@ function checkAnswer(
   const isDue = isFree && lead >= 0 && request.term >= before.term;
   if (isGranted !== isDue) fail(step, isGranted ? 'wrongly-granted' : 'wrongly-refused');
 }
-
 
 interface Notes {
   readonly voters: readonly PeerId[];

@@ -76,7 +76,6 @@ function dateAt({ after, base }: AuditedStep, index: number): Written | undefine
   return holder?.written;
 }
 
-
 interface Read {
   readonly isOwn: boolean;
   /**
@@ -193,7 +192,9 @@ export const forwardedReads = auditRule({
     if (step.led) return NOTHING;
     if (input?.type === 'read') {
       const forwards = step.options.followerReads === true && before.leader !== NONE;
-      const done = forwards ? step.sent('ReadIndex', before.leader) : step.emitted('requestDropped');
+      const done = forwards
+        ? step.sent('ReadIndex', before.leader)
+        : step.emitted('requestDropped');
       if (done.length !== 1 || step.effects.length !== 1) fail(step, 'wrong-way');
       return forwards ? including(open, input.id) : open;
     }

@@ -50,7 +50,6 @@ function linkAfterInput(step: AuditedStep, to: PeerId, link: Link, known: Progre
   return { ...PROBING, isProbing: false, next: Math.max(matchIndex, reply.matchIndex) + 1 };
 }
 
-
 /** The leader resends a snapshot in place of the nth heartbeat after it. */
 const RESEND_AFTER_HEARTBEATS = 3;
 
@@ -109,7 +108,10 @@ function checkAudience(step: AuditedStep, fail: Failing): void {
   const recipients = step.emitted('send').map(({ to }) => to);
   // With a bound on bytes, the first entry may have to wait.
   const mayWait = !step.led && config.noopOnElection && (step.options.maxInflightBytes ?? 0) > 0;
-  if (recipients.length > members.length || !(mayWait || members.every((id) => recipients.includes(id))))
+  if (
+    recipients.length > members.length ||
+    !(mayWait || members.every((id) => recipients.includes(id)))
+  )
     fail(step, 'wrong-audience');
 }
 
@@ -162,7 +164,12 @@ function isIdle(step: AuditedStep, to: PeerId, link: Link, next: number): boolea
   );
 }
 
-function hasRoom({ config, options, after }: AuditedStep, to: PeerId, link: Link, next: number): boolean {
+function hasRoom(
+  { config, options, after }: AuditedStep,
+  to: PeerId,
+  link: Link,
+  next: number,
+): boolean {
   if (link.snapshot > 0 || link.inflight >= (link.isProbing ? 1 : config.maxInflight)) return false;
   const { maxInflightBytes = 0 } = options;
   return (

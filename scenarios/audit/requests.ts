@@ -60,7 +60,12 @@ export const requests = auditRule({
   },
 });
 
-function checkAnswer(step: AuditedStep, isDue: boolean, hint: PeerId, fail: Fail<typeof breaches>): void {
+function checkAnswer(
+  step: AuditedStep,
+  isDue: boolean,
+  hint: PeerId,
+  fail: Fail<typeof breaches>,
+): void {
   const accepted = step.emitted('proposalAccepted')[0];
   if (accepted === undefined) {
     const { leader } = step.emitted('requestDropped')[0] ?? fail(step, 'unanswered');

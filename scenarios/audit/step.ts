@@ -51,7 +51,10 @@ export class AuditedStep {
   readonly leads: boolean;
 
   constructor(
-    step: Pick<AuditedStep, 'peer' | 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'> & {
+    step: Pick<
+      AuditedStep,
+      'peer' | 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'
+    > & {
       readonly hasOptions: boolean;
     },
   ) {

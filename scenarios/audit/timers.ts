@@ -39,10 +39,16 @@ function isWasteful(step: AuditedStep, running: readonly string[]): boolean {
   // The peer does not track whether these timers are still running.
   const mayRun = (timer: string): boolean =>
     timer === 'election' || (step.options.leaseReads === true && timer.startsWith('lease'));
-  return step.emitted('cancelTimer').some(({ timer }) => !running.includes(timer) && !mayRun(timer));
+  return step
+    .emitted('cancelTimer')
+    .some(({ timer }) => !running.includes(timer) && !mayRun(timer));
 }
 
-function checkLeader(step: AuditedStep, running: readonly string[], fail: Fail<typeof breaches>): void {
+function checkLeader(
+  step: AuditedStep,
+  running: readonly string[],
+  fail: Fail<typeof breaches>,
+): void {
   const checks = step.options.checkQuorum === true;
   const appends = step.led && step.after.log.lastIndex > step.before.log.lastIndex;
   if (running.includes('election')) fail(step, 'stray');

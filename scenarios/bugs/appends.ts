@@ -6,7 +6,7 @@ import {
   type AppendEntries,
   type RaftLog,
 } from '../../raft/index.ts';
-import { hearing, type CatalogueEntry } from './planting.ts';
+import { rewritingInputs, type CatalogueEntry } from './planting.ts';
 
 // --- truncates-always ---
 
@@ -36,7 +36,7 @@ export const matchingEntryRewritten = createRaftPeer({
  * Log Matching when a request is resent with more entries, or when the follower has a divergent
  * tail.
  */
-export const entriesAppendedNotPlaced = hearing(raft, (input, { term, log }) =>
+export const entriesAppendedNotPlaced = rewritingInputs(raft, (input, { term, log }) =>
   input.type === 'message' &&
   input.message.type === 'AppendEntries' &&
   input.message.term >= term &&

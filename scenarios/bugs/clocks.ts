@@ -4,15 +4,15 @@
  */
 import type { PeerConfig } from '../../contract/index.ts';
 import { createGuardedRaftPeer, guardedRaft } from '../../raft/index.ts';
-import { USURPERS, type Recipe } from '../recipes/recipes.ts';
+import { EARLY_SUCCESSORS, type Recipe } from '../recipes/recipes.ts';
 import { withUnevenLeases } from '../recipes/uneven-leases.ts';
 import { configured, type PlantedBug } from './planting.ts';
 
 /** Leases that outlast an election. */
 export const LONG_LEASES: Recipe = {
-  ...USURPERS,
+  ...EARLY_SUCCESSORS,
   draw(seed, peers) {
-    const { config, faults } = USURPERS.draw(seed, peers);
+    const { config, faults } = EARLY_SUCCESSORS.draw(seed, peers);
     const leaseUs = Math.floor(1.5 * config.raft.electionTimeoutMinUs);
     return { config: { ...config, options: { leaseUs } }, faults };
   },

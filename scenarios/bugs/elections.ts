@@ -1,9 +1,9 @@
 /** Planted bugs in elections: who may lead, and for how long (Raft §5.1, §5.2, §5.4.1). */
 import { NONE } from '../../contract/peer.ts';
 import { createRaftPeer, raft, type RaftState } from '../../raft/index.ts';
-import { BUSY_FIGURE_8, DEPARTED } from '../recipes/recipes.ts';
+import { BUSY_FIGURE_8, FIGURE_8_WITH_FAILURES } from '../recipes/recipes.ts';
 import {
-  hearing,
+  rewritingInputs,
   configured,
   type CatalogueEntry,
   type RaftInput,
@@ -111,7 +111,7 @@ function marked(state: RaftState): State {
  * A leader that was partitioned away never steps down when it returns. It also ignores the new
  * leader's entries, so its log never catches up.
  */
-export const deafLeader = hearing(raft, (input, { role, term }) =>
+export const deafLeader = rewritingInputs(raft, (input, { role, term }) =>
   role === 'leader' && input.type === 'message' && input.message.term > term ? null : input,
 );
 
@@ -145,7 +145,7 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     peer: vectorComparison,
     breaks: 'Liveness After Heal',
     seeds: 60,
-    recipe: DEPARTED,
+    recipe: FIGURE_8_WITH_FAILURES,
   },
   {
     name: 'any-candidate',

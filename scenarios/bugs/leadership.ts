@@ -4,8 +4,8 @@
 import { createModernRaftPeer, modernRaft, standardRules } from '../../raft/index.ts';
 import { isMember } from '../../raft/log/configuration.ts';
 import { requestVoteReply } from '../../raft/messages/messages.ts';
-import { BARE_MAJORITIES, FEW_VOTERS, LAST_ORDERS } from '../recipes/recipes.ts';
-import { hearing, type CatalogueEntry } from './planting.ts';
+import { BARE_MAJORITIES, FEW_VOTERS, LAST_MOMENT_OPERATIONS } from '../recipes/recipes.ts';
+import { rewritingInputs, type CatalogueEntry } from './planting.ts';
 
 // --- pre-vote-counted ---
 
@@ -13,7 +13,7 @@ import { hearing, type CatalogueEntry } from './planting.ts';
  * In the original bug, the two kinds of reply looked the same. A late pre-vote reply elects a
  * leader although its sender has since voted for another candidate.
  */
-export const preVoteCounted = hearing(createModernRaftPeer(), (input, { role, term }) =>
+export const preVoteCounted = rewritingInputs(createModernRaftPeer(), (input, { role, term }) =>
   input.type === 'message' && input.message.type === 'PreVoteReply' && role === 'candidate'
     ? { ...input, message: requestVoteReply(term, input.message.granted) }
     : input,
@@ -25,7 +25,7 @@ export const preVoteCounted = hearing(createModernRaftPeer(), (input, { role, te
  * A pre-vote changes no term, so servers with different terms keep ignoring each other and no
  * leader is elected.
  */
-export const preVoteOfOtherTerm = hearing(createModernRaftPeer(), (input, { term }) =>
+export const preVoteOfOtherTerm = rewritingInputs(createModernRaftPeer(), (input, { term }) =>
   input.type === 'message' && input.message.type === 'PreVote' && input.message.term !== term
     ? null
     : input,
@@ -37,7 +37,7 @@ export const preVoteOfOtherTerm = hearing(createModernRaftPeer(), (input, { term
  * A server that is requesting pre-votes still considers the old leader alive, and so rejects other
  * servers' pre-votes. If a majority does this at the same time, no leader is elected.
  */
-export const deadLeaderRemembered = hearing(createModernRaftPeer(), (input, { preVotes }) =>
+export const deadLeaderRemembered = rewritingInputs(createModernRaftPeer(), (input, { preVotes }) =>
   input.type === 'message' && input.message.type === 'PreVote' && preVotes !== 0 ? null : input,
 );
 
@@ -47,7 +47,7 @@ export const deadLeaderRemembered = hearing(createModernRaftPeer(), (input, { pr
  * The transfer target may be down or lose the election. The leader accepts no commands while it
  * waits, and its heartbeats prevent any other election.
  */
-export const transferWithoutEnd = hearing(createModernRaftPeer(), (input) =>
+export const transferWithoutEnd = rewritingInputs(createModernRaftPeer(), (input) =>
   input.type === 'timer' && input.timer === 'transfer' ? null : input,
 );
 
@@ -111,7 +111,7 @@ export const LEADERSHIP_BUGS: readonly CatalogueEntry[] = [
     peer: preVoteCounted,
     breaks: 'Election Safety',
     seeds: 30,
-    recipe: LAST_ORDERS,
+    recipe: LAST_MOMENT_OPERATIONS,
   },
   {
     name: 'pre-vote-of-other-term',
@@ -139,7 +139,7 @@ export const LEADERSHIP_BUGS: readonly CatalogueEntry[] = [
     peer: transferWithoutEnd,
     breaks: 'Liveness After Heal',
     seeds: 70,
-    recipe: LAST_ORDERS,
+    recipe: LAST_MOMENT_OPERATIONS,
   },
   {
     name: 'pre-vote-spreads-no-term',

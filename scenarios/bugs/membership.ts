@@ -2,7 +2,7 @@
 import type { Configuration, PeerId } from '../../contract/index.ts';
 import { createModernRaftPeer } from '../../raft/index.ts';
 import { configurationAt, isVoter } from '../../raft/log/configuration.ts';
-import { LAST_ORDERS } from '../recipes/recipes.ts';
+import { LAST_MOMENT_OPERATIONS } from '../recipes/recipes.ts';
 import type { CatalogueEntry } from './planting.ts';
 
 // --- change-before-own-commit ---
@@ -160,7 +160,7 @@ export const MEMBERSHIP_BUGS: readonly CatalogueEntry[] = [
     peer: changeBeforeOwnCommit,
     breaks: 'One Change at a Time',
     seeds: 130,
-    recipe: LAST_ORDERS,
+    recipe: LAST_MOMENT_OPERATIONS,
   },
   {
     name: 'overlapping-changes',
@@ -260,7 +260,7 @@ export const MEMBERSHIP_BUGS: readonly CatalogueEntry[] = [
     peer: removedVoterGivesUp,
     breaks: 'Liveness After Heal',
     seeds: 150,
-    recipe: LAST_ORDERS,
+    recipe: LAST_MOMENT_OPERATIONS,
   },
   {
     name: 'removed-server-heeded',

@@ -11,7 +11,7 @@ import {
 } from '../../raft/index.ts';
 import type { Recipe } from '../recipes/recipes.ts';
 
-interface Mistake {
+interface BugInfo {
   readonly name: string;
   /** What the servers do wrong, in one line. */
   readonly description: string;
@@ -21,7 +21,7 @@ interface Mistake {
 }
 
 /** A bug that the invariants find in its scenario, which is named `bug-NAME`. */
-export interface PlantedBug extends Mistake {
+export interface PlantedBug extends BugInfo {
   /** The protocol rule that it breaks, with a citation. */
   readonly rule: string;
   /**
@@ -45,7 +45,7 @@ export interface PlantedBug extends Mistake {
  * A bug for the lab tests only, because it violates no invariant or a subtler variant is planted
  * for the simulator.
  */
-export interface LabBug extends Mistake {
+export interface LabBug extends BugInfo {
   readonly lab: LabFinding;
 }
 
@@ -64,7 +64,6 @@ export interface LabFinding {
   /** A variant of the peer for the lab, if its network rarely exposes the bug otherwise. */
   readonly peer?: Peer;
 }
-
 
 export type RaftPeer = typeof raft;
 export type RaftEffect = Effect<RaftMessage>;
@@ -87,7 +86,7 @@ export function configured(
 }
 
 /** Wraps `peer` so that its inputs are rewritten first. An input that becomes null is dropped. */
-export function hearing<I extends ModernInput, P extends { step: Stepping<I> }>(
+export function rewritingInputs<I extends ModernInput, P extends { step: Stepping<I> }>(
   peer: P & { step: Stepping<I> },
   heard: (input: I, before: RaftState) => I | null,
 ): P {

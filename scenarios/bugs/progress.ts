@@ -1,7 +1,13 @@
 /** Planted bugs in how leaders track followers and what they send them (Raft §5.3). */
 import { raft, createRaftPeer } from '../../raft/index.ts';
 import { LATE_FIGURE_8 } from '../recipes/recipes.ts';
-import { hearing, rewriting, configured, type CatalogueEntry, type RaftPeer } from './planting.ts';
+import {
+  rewritingInputs,
+  rewriting,
+  configured,
+  type CatalogueEntry,
+  type RaftPeer,
+} from './planting.ts';
 
 // --- match-from-own-log ---
 
@@ -10,7 +16,7 @@ import { hearing, rewriting, configured, type CatalogueEntry, type RaftPeer } fr
  * instead of from the acknowledged request. It commits entries that no follower has. This violates
  * Leader Completeness; Match Truth detects it first.
  */
-export const matchFromOwnLog = hearing(raft, (input, { role, log }) =>
+export const matchFromOwnLog = rewritingInputs(raft, (input, { role, log }) =>
   role === 'leader' &&
   input.type === 'message' &&
   input.message.type === 'AppendEntriesReply' &&
@@ -76,7 +82,7 @@ export const hintTakenForMatch: RaftPeer = {
  * leader has already tried. The leader retries the same index forever. For the leader, this is the
  * same as getting no hint.
  */
-export const hintNeverGoesBack = hearing(raft, (input) =>
+export const hintNeverGoesBack = rewritingInputs(raft, (input) =>
   input.type === 'message' &&
   input.message.type === 'AppendEntriesReply' &&
   input.message.conflictTerm > 0
@@ -90,7 +96,7 @@ export const hintNeverGoesBack = hearing(raft, (input) =>
  * A follower that missed entries never receives them. It does not start an election either, because
  * it keeps hearing from the leader.
  */
-export const noRetreat = hearing(raft, (input) =>
+export const noRetreat = rewritingInputs(raft, (input) =>
   input.type === 'message' &&
   input.message.type === 'AppendEntriesReply' &&
   input.message.rejectedIndex > 0

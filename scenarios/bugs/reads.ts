@@ -1,8 +1,8 @@
 /** Planted bugs in linearizable reads and leader leases (dissertation §6.4). */
 import { majorityOf } from '../../contract/index.ts';
 import { createModernRaftPeer, modernRaft, type ModernRaftPeer } from '../../raft/index.ts';
-import { MINORITIES, USURPERS } from '../recipes/recipes.ts';
-import { hearing, type CatalogueEntry } from './planting.ts';
+import { MINORITIES, EARLY_SUCCESSORS } from '../recipes/recipes.ts';
+import { rewritingInputs, type CatalogueEntry } from './planting.ts';
 
 /** Enables lease reads in every run, because lease bugs cannot show without them. */
 export function leasing(peer: ModernRaftPeer): ModernRaftPeer {
@@ -124,7 +124,7 @@ export const readBeforeApply: typeof modernRaft = {
  * The leader may need two election timeouts to notice that it has lost its majority, but the other
  * servers can elect a successor after one.
  */
-export const leaseUntilStepDown = hearing(leasing(modernRaft), (input, { lease }) =>
+export const leaseUntilStepDown = rewritingInputs(leasing(modernRaft), (input, { lease }) =>
   input.type === 'timer' && input.timer === lease.held ? null : input,
 );
 
@@ -177,7 +177,7 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     peer: leaseFromAnswer,
     breaks: 'Fresh Reads',
     seeds: 60,
-    recipe: USURPERS,
+    recipe: EARLY_SUCCESSORS,
     peers: 3,
   },
   {
@@ -188,7 +188,7 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     peer: leaseDuringTransfer,
     breaks: 'Fresh Reads',
     seeds: 60,
-    recipe: USURPERS,
+    recipe: EARLY_SUCCESSORS,
     peers: 3,
   },
   {
@@ -199,7 +199,7 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     peer: promiseForgotten,
     breaks: 'Fresh Reads',
     seeds: 80,
-    recipe: USURPERS,
+    recipe: EARLY_SUCCESSORS,
     peers: 3,
   },
   {
@@ -210,7 +210,7 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     peer: leaseWithoutMargin,
     breaks: 'Fresh Reads',
     seeds: 150,
-    recipe: USURPERS,
+    recipe: EARLY_SUCCESSORS,
     peers: 3,
   },
   {
@@ -230,7 +230,7 @@ export const READ_BUGS: readonly CatalogueEntry[] = [
     peer: leaseUntilStepDown,
     breaks: 'Fresh Reads',
     seeds: 15,
-    recipe: USURPERS,
+    recipe: EARLY_SUCCESSORS,
     peers: 3,
   },
 ];

@@ -33,7 +33,6 @@ const REACH: Readonly<Record<Graph, (i: number, j: number) => boolean>> = {
   chained: (i, j) => Math.abs(i - j) === 1,
 };
 
-
 const MS = 1_000;
 
 /** Generates a run that goes through random graphs, each lasting several election timeouts. */

@@ -54,7 +54,6 @@ function drawIsolations(seed: Seed, peers: number, endUs: Us): Fault[] {
   return faults;
 }
 
-
 /** The election timeout. It is much longer than an election, so a lot can happen during a lease. */
 const TIMEOUT_MS = 1_000;
 
@@ -63,7 +62,7 @@ const TIMEOUT_MS = 1_000;
  * early: one has not heard from the leader for a while, the others have restarted, or leadership is
  * being transferred. Clients keep reading from all servers.
  */
-export function drawUsurpers(seed: Seed, peers: number): Drawn {
+export function drawEarlySuccessors(seed: Seed, peers: number): Drawn {
   const draw = new Sequence(seed, 'usurpers');
   const config: SimulationConfig = {
     ...CALM_CONFIG,
@@ -93,13 +92,13 @@ export function drawUsurpers(seed: Seed, peers: number): Drawn {
   const faults: Fault[] = [];
   const lastMs = config.healAtUs / MS - 2 * TIMEOUT_MS;
   for (let ms = 2 * TIMEOUT_MS; ms < lastMs; ms += draw.int(3, 5) * TIMEOUT_MS) {
-    faults.push(...drawAct(draw, ms, peers));
+    faults.push(...drawIsolationEpisode(draw, ms, peers));
   }
   return { config, faults: faults.sort((a, b) => a.atUs - b.atUs) };
 }
 
 /** Generates one episode in which a server, possibly the leader, is isolated from `ms` on. */
-function drawAct(draw: Sequence, ms: number, peers: number): Fault[] {
+function drawIsolationEpisode(draw: Sequence, ms: number, peers: number): Fault[] {
   const servers = draw.shuffle(Array.from({ length: peers }, (_, i) => i + 1));
   const [leader, successor] = servers as [PeerId, PeerId];
   const others = servers.slice(2);
@@ -136,7 +135,6 @@ function cut(from: PeerId[], to: PeerId[], fromMs: number, untilMs: number): Fau
   };
 }
 
-
 const ALWAYS = 1_000_000;
 
 /** Too short for an election. */
@@ -147,7 +145,7 @@ const LAST_MOMENTS_US: Us = 100 * MS;
  * some servers fail permanently. The remaining servers have to finish the operations. Chaos rarely
  * leaves a change half done at that moment.
  */
-export function drawLastOrders(seed: Seed, peers: number): Drawn {
+export function drawLastMomentOperations(seed: Seed, peers: number): Drawn {
   const healAtUs = 3_000 * MS;
   const config: SimulationConfig = {
     ...CALM_CONFIG,
@@ -161,7 +159,7 @@ export function drawLastOrders(seed: Seed, peers: number): Drawn {
   const draw = new Sequence(seed, 'last-orders');
   const lost = drawLost(seed, peers, ALWAYS);
   const orders = Array.from({ length: draw.int(1, 3) }, () =>
-    drawOrder(draw, healAtUs - draw.int(1, LAST_MOMENTS_US), peers),
+    drawOperation(draw, healAtUs - draw.int(1, LAST_MOMENTS_US), peers),
   );
   const crashes = draw.chance(500_000)
     ? drawBlackout(draw, orders, peers)
@@ -175,7 +173,7 @@ export function drawLastOrders(seed: Seed, peers: number): Drawn {
   return { config: withLost(config, lost), faults };
 }
 
-function drawOrder(draw: Sequence, atUs: Us, peers: number): Fault {
+function drawOperation(draw: Sequence, atUs: Us, peers: number): Fault {
   return draw.chance(700_000)
     ? { kind: 'reconfigure', atUs, forUs: 0, ...drawMembers(draw, peers) }
     : { kind: 'transfer', atUs, forUs: 0, node: draw.int(1, peers) };
@@ -191,7 +189,6 @@ function drawBlackout(draw: Sequence, orders: readonly Fault[], peers: number): 
     node: i + 1,
   }));
 }
-
 
 /**
  * Generates a run that repeatedly isolates a minority while many clients read, so that a leader in

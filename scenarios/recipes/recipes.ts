@@ -5,7 +5,12 @@
 import { macros } from '../../search/strategies/macros.ts';
 import { EVERYTHING, drawLost, drawSwarm } from '../../sim/faults/swarm.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
-import { drawFigure8, drawLastOrders, drawMinorities, drawUsurpers } from './adversaries.ts';
+import {
+  drawFigure8,
+  drawLastMomentOperations,
+  drawMinorities,
+  drawEarlySuccessors,
+} from './adversaries.ts';
 import type { Scenario } from './scenario.ts';
 
 /** How the runs of a scenario are generated. */
@@ -47,7 +52,7 @@ export const LATE_FIGURE_8: Recipe = {
 };
 
 /** Figure 8 followed by permanent failures, so that the other servers' logs must suffice. */
-export const DEPARTED: Recipe = {
+export const FIGURE_8_WITH_FAILURES: Recipe = {
   where: 'in figure-8 with permanent failures',
   faults: [...FIGURE_8.faults, 'lost-for-good'],
   draw(seed, peers) {
@@ -79,10 +84,10 @@ export const COMPACTION: Recipe = {
 };
 
 /** Membership changes and transfers that start just before the faults stop. */
-export const LAST_ORDERS: Recipe = {
+export const LAST_MOMENT_OPERATIONS: Recipe = {
   where: 'with last-moment operations',
   faults: ['transfer', 'reconfigure', 'crash', 'lost-for-good'],
-  draw: drawLastOrders,
+  draw: drawLastMomentOperations,
 };
 
 /** Isolated minorities, often including the leader. */
@@ -93,10 +98,10 @@ export const MINORITIES: Recipe = {
 };
 
 /** Leaders that are isolated just when a successor may be elected early. */
-export const USURPERS: Recipe = {
+export const EARLY_SUCCESSORS: Recipe = {
   where: 'with early successors',
   faults: ['partition', 'message-cut', 'crash', 'slow', 'transfer'],
-  draw: drawUsurpers,
+  draw: drawEarlySuccessors,
 };
 
 /**

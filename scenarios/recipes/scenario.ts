@@ -32,7 +32,6 @@ export interface Scenario {
   draw(seed: Seed, peers: number): Drawn;
 }
 
-
 /** Returns a scenario with the same runs and a different choice of checks. */
 export function watchedBy(scenario: Scenario, rules: RuleChoice): Scenario {
   if (choosesNothing(rules)) return scenario;

@@ -133,7 +133,7 @@ function onDecisions(recording: Recording): Recording {
 }
 
 /** A message that never arrives counts as lost once this many others have been sent after it. */
-const LINGERS = 16;
+const LOST_AFTER_MESSAGES = 16;
 
 /** Runs random walks that take over a failing run at one of its decisions. */
 class Futures {
@@ -208,7 +208,10 @@ class Futures {
     }
     const alive = all.filter(({ event }, place) => {
       const { arrivals } = this.run.messages[event.ordinal]!;
-      return place >= all.length - LINGERS || countBelow(arrivals, position) < arrivals.length;
+      return (
+        place >= all.length - LOST_AFTER_MESSAGES ||
+        countBelow(arrivals, position) < arrivals.length
+      );
     });
     return {
       pending: alive.filter(({ again }) => !again).map(({ event }) => event),

@@ -38,8 +38,8 @@ export function crashBase<S, M extends PeerMessage>(
     if (recorder.decisions.length >= maxDecisions) break;
     simulation.runTo(simulation.position + 1);
   }
-  const told = recorder.beforeHeal < 0 ? recorder.decisions.length : recorder.beforeHeal;
-  const decisions = recorder.decisions.slice(0, Math.min(told, maxDecisions));
+  const recorded = recorder.beforeHeal < 0 ? recorder.decisions.length : recorder.beforeHeal;
+  const decisions = recorder.decisions.slice(0, Math.min(recorded, maxDecisions));
   const world = { ...schedule, config: takingTime(withHealPhase(schedule.config)) };
   const whole = withDecisions(world, decisions, true);
   const control = simulate<S, M>({ peer, ...whole });

@@ -51,7 +51,7 @@ export function describeContinuation(node: PeerId, continuation: Continuation): 
  * Returns the smallest majority that contains `node` and `by`, filled with the least up-to-date
  * voters: lowest term first, then oldest log. Empty if too few are up or `by` is not a voter.
  */
-export function partyOf<S, M extends PeerMessage>(
+export function weakestMajority<S, M extends PeerMessage>(
   { nodes }: Simulation<S, M>,
   node: PeerId,
   by: PeerId,

@@ -40,7 +40,7 @@ export class Driver<S, M extends PeerMessage> {
    * Delivers the newest message of each kind on each link from `id`. The receivers persist it, and their answers reach `id`,
    * whose own writes are still pending.
    */
-  converse(id: PeerId): void {
+  exchangeLastMessages(id: PeerId): void {
     const { size } = this.simulation;
     const { pool } = decisionsOf(this.simulation)!;
     const others = Array.from({ length: size }, (_, i) => i + 1).filter((each) => each !== id);

@@ -58,7 +58,7 @@ export interface CrashPoints {
 }
 
 /** The interval between two decisions of one server. */
-interface Stay {
+interface Interval {
   /** The number of decisions executed when it began. */
   readonly since: number;
   /** Whether it began with the completion of a write. */
@@ -82,25 +82,25 @@ export function findCrashPoints<S, M extends PeerMessage>(
   const { decisions = [] } = schedule;
   const simulation = simulate<S, M>({ peer, ...schedule, invariants: [] });
   const search = new Search();
-  const stays = simulation.nodes.map(() => stayFrom(0, false, false));
+  const intervals = simulation.nodes.map(() => startInterval(0, false, false));
   for (let i = 0; i < decisions.length; i++) {
     const decision = decisions[i]!;
     const id = placeOfDecision(decision);
-    const before = stillOf(simulation.nodes[id]!);
+    const before = captureCrashState(simulation.nodes[id]!);
     const { sent } = simulation.network;
     simulation.runTo(i + 1);
     if (simulation.violation !== null) break;
-    const after = stillOf(simulation.nodes[id]!);
+    const after = captureCrashState(simulation.nodes[id]!);
     const changed = before.up && after.up && hasChanged(before, after);
-    const stay = stays[id]!;
-    if (changed) search.look(id, stay, before, stay.changed ? stay.since : i);
+    const interval = intervals[id]!;
+    if (changed) search.addPoints(id, interval, before, interval.changed ? interval.since : i);
     const silent = isSilent(decision, before, after) && simulation.network.sent === sent;
-    const known = changed && silent ? (stay.outcomes ?? []) : [];
+    const known = changed && silent ? (interval.outcomes ?? []) : [];
     // A restart can issue writes, which are then pending.
     const begun = changed || (decision.do === 'restart' && after.disk.pendingWrites > 0);
-    const next = stayFrom(i + 1, decision.do === 'persist', begun, known);
-    stays[id] = next;
-    if (begun) search.look(id, next, after, i + 1);
+    const next = startInterval(i + 1, decision.do === 'persist', begun, known);
+    intervals[id] = next;
+    if (begun) search.addPoints(id, next, after, i + 1);
   }
   search.points.sort((a, b) => a.position - b.position);
   return { points: search.points, ways: search.ways };
@@ -111,48 +111,53 @@ class Search {
   ways = 0;
 
   /** Adds the crash points of one interval, unless they were already added. */
-  look(node: PeerId, stay: Stay, still: Still, position: number): void {
-    if (stay.outcomes === null) {
-      const { different, ways } = outcomesOf(still.disk);
-      stay.outcomes = different.map(({ durable }) => durable);
-      stay.ways = ways;
+  addPoints(node: PeerId, interval: Interval, state: CrashState, position: number): void {
+    if (interval.outcomes === null) {
+      const { different, ways } = outcomesOf(state.disk);
+      interval.outcomes = different.map(({ durable }) => durable);
+      interval.ways = ways;
       for (const { survival, durable } of different) {
-        if (stay.known.some((each) => sameDurable(each, durable))) continue;
-        const kind = kindOf(still, survival.torn === null ? survival.writes : -1, stay);
+        if (interval.known.some((each) => sameDurable(each, durable))) continue;
+        const kind = kindOf(state, survival.torn === null ? survival.writes : -1, interval);
         this.points.push({ position, node, survival, kind });
       }
     }
-    this.ways += stay.ways;
+    this.ways += interval.ways;
   }
 }
 
-function kindOf({ disk, held }: Still, kept: number, { afterWrite }: Stay): CrashKind {
+function kindOf({ disk, held }: CrashState, kept: number, { afterWrite }: Interval): CrashKind {
   if (disk.pendingWrites === 0) return afterWrite ? 'after-write' : 'before-write';
   return kept === disk.pendingWrites && held.length > 0 ? 'before-send' : 'in-write';
 }
 
-function stayFrom(
+function startInterval(
   since: number,
   afterWrite: boolean,
   changed: boolean,
   known: readonly Durable[] = [],
-): Stay {
+): Interval {
   return { since, afterWrite, changed, known, outcomes: null, ways: 0 };
 }
 
 /** The part of a server's state that matters to a crash. */
-interface Still {
+interface CrashState {
   readonly up: boolean;
   readonly disk: Disk;
   readonly held: readonly HeldSend<PeerMessage>[];
   readonly view: PeerView;
 }
 
-function stillOf<S, M extends PeerMessage>({ up, disk, held, view }: Node<S, M>): Still {
+function captureCrashState<S, M extends PeerMessage>({
+  up,
+  disk,
+  held,
+  view,
+}: Node<S, M>): CrashState {
   return { up, disk: disk.clone(), held: held.slice(), view };
 }
 
-function hasChanged(before: Still, after: Still): boolean {
+function hasChanged(before: CrashState, after: CrashState): boolean {
   return (
     before.disk.writes !== after.disk.writes ||
     before.disk.pendingWrites !== after.disk.pendingWrites ||
@@ -162,7 +167,7 @@ function hasChanged(before: Still, after: Still): boolean {
 }
 
 /** Whether the decision made a write durable without any effect that other servers can see. */
-function isSilent(decision: Decision, { held, view }: Still, after: Still): boolean {
+function isSilent(decision: Decision, { held, view }: CrashState, after: CrashState): boolean {
   return (
     decision.do === 'persist' &&
     held.length === after.held.length &&

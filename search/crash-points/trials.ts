@@ -13,14 +13,19 @@ import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
-import { continuationsFor, partyOf, type Continuation, type Takeover } from './continuation.ts';
+import {
+  continuationsFor,
+  weakestMajority,
+  type Continuation,
+  type Takeover,
+} from './continuation.ts';
 import { crashAt, type CrashPoint } from './find.ts';
 import { Driver } from './driver.ts';
 
 /** The maximum number of original decisions replayed after a crash. Later ones are unrelated. */
-const MAX_REST = 500;
+const MAX_REPLAYED_DECISIONS = 500;
 /** The number of events between checks for recovery. */
-const ASK_EVERY = 32;
+const RECOVERY_CHECK_INTERVAL = 32;
 
 /** A crash that leads to a violation. Serializable as JSON. */
 export interface CrashFinding {
@@ -62,7 +67,7 @@ export class CrashTrials<S, M extends PeerMessage> {
   /** Whether the inserted crash has happened in the current run. */
   private hasCrashed = false;
   /** For each server, the positions of the decisions that changed its term or its log. */
-  private readonly learnt: readonly (readonly number[])[];
+  private readonly logChanges: readonly (readonly number[])[];
   /** For each server, the latest checkpoint from which it was held back. */
   private readonly heldBack = new Map<PeerId, Place>();
 
@@ -83,7 +88,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     this.driver = new Driver(this.simulation, script);
     this.start = { position: 0, world: this.simulation.save() };
     this.here = this.start;
-    this.learnt = this.findLearnt();
+    this.logChanges = this.findLogChanges();
   }
 
   /** Tries one point. This is fastest when points are tried in order of position. */
@@ -106,7 +111,7 @@ export class CrashTrials<S, M extends PeerMessage> {
   ): CrashOutcome {
     const from = this.begin(point, continuation);
     if (from === null || !this.crash(point, continuation)) return before;
-    const rest = this.given.slice(point.position, point.position + MAX_REST);
+    const rest = this.given.slice(point.position, point.position + MAX_REPLAYED_DECISIONS);
     for (const decision of rest) this.driver.offer(decision);
     this.recover();
     const { violation, limit, position } = this.simulation;
@@ -132,7 +137,7 @@ export class CrashTrials<S, M extends PeerMessage> {
       return position;
     }
     const { by } = continuation;
-    const from = this.learnt[by]!.findLast((each) => each < position);
+    const from = this.logChanges[by]!.findLast((each) => each < position);
     if (by === node || from === undefined) return null;
     const place = this.placeAt(from, this.heldBack.get(by) ?? this.start);
     this.heldBack.set(by, place);
@@ -150,7 +155,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     const { node } = point;
     const takeover = continuation.kind === 'takeover' ? continuation : null;
     this.hasCrashed = false;
-    if (takeover !== null) driver.converse(node);
+    if (takeover !== null) driver.exchangeLastMessages(node);
     if (simulation.ended) return true;
     if (!driver.offer(crashAt(point))) return false;
     this.hasCrashed = true;
@@ -160,7 +165,7 @@ export class CrashTrials<S, M extends PeerMessage> {
   }
 
   private takeOver(node: PeerId, { by }: Takeover): boolean {
-    const party = partyOf(this.simulation, node, by);
+    const party = weakestMajority(this.simulation, node, by);
     if (party.length === 0) return false;
     this.driver.takeOver(by, party);
     return true;
@@ -170,7 +175,7 @@ export class CrashTrials<S, M extends PeerMessage> {
   private recover(): void {
     const { simulation } = this;
     while (!simulation.ended) {
-      simulation.runTo(simulation.position + ASK_EVERY);
+      simulation.runTo(simulation.position + RECOVERY_CHECK_INTERVAL);
       const { probeIndex } = simulation.host.services;
       if (probeIndex === 0) continue;
       const { nowUs } = simulation;
@@ -195,7 +200,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     for (let i = 0; i < position; i++) this.script.push(this.given[i]!);
   }
 
-  private findLearnt(): number[][] {
+  private findLogChanges(): number[][] {
     const { simulation, given } = this;
     const learnt: number[][] = simulation.nodes.map(() => []);
     withTripwires(() => {

@@ -36,7 +36,7 @@ function write(value: unknown, ofPeer: boolean): string {
       return `${value}n`;
     case 'object':
       if (value === null) return 'N';
-      return ofPeer ? remembered(value) : writeObject(value, false);
+      return ofPeer ? writeCached(value) : writeObject(value, false);
     default:
       throw opaque(`a ${typeof value}`);
   }
@@ -45,7 +45,7 @@ function write(value: unknown, ofPeer: boolean): string {
 /** Caches the text of peer values, which are immutable and mostly shared between states. */
 const texts = new WeakMap<object, string>();
 
-function remembered(value: object): string {
+function writeCached(value: object): string {
   let text = texts.get(value);
   if (text === undefined) {
     text = writeObject(value, true);

@@ -15,23 +15,23 @@ import type { Order, Waiting } from '../../sim/world/order.ts';
 import type { Reason } from '../../sim/world/reason.ts';
 import type { World } from '../../sim/world/world.ts';
 import { canonical } from './canonical.ts';
-import { carriedBy, load, isElection, placeOfMove, type Move } from './moves.ts';
+import { carriedBy, load, isElection, serverOfMove, type Move } from './moves.ts';
 import { endless, type SearchOptions } from './options.ts';
 import {
-  forsake,
+  orphanHeldReplies,
   GONE,
-  isHeard,
+  isDeliverable,
   messageText,
   nodeText,
   type State,
-  type Travelling,
+  type InFlightMessage,
 } from './state.ts';
 
 const SEED = { high: 0, low: 0 };
 
 export class Engine<S, M extends PeerMessage> {
   readonly nodes = new Interner<Node<S, M>>();
-  readonly messages = new Interner<Travelling<M>>();
+  readonly messages = new Interner<InFlightMessage<M>>();
   private readonly ledgers = new Interner<Ledger>();
   private readonly simulation: Simulation<S, M>;
   private readonly queue: OneMove<S, M>;
@@ -63,7 +63,7 @@ export class Engine<S, M extends PeerMessage> {
     const state = {
       nodes: nodes.map((node) => this.nodes.number(nodeText(node), node)),
       ledger: this.ledgers.number(canonical(simulation.ledger), simulation.ledger),
-      ...this.carried({ messages: this.travel(queue.sent, []), arrived: [] }),
+      ...this.carried({ messages: this.addSent(queue.sent, []), arrived: [] }),
       crashes: 0,
       proposals: 0,
       timeouts: 0,
@@ -75,10 +75,10 @@ export class Engine<S, M extends PeerMessage> {
   /** Applies `move` to `state`. If there is a violation, the returned state is meaningless. */
   after(state: State, move: Move): { readonly state: State; readonly violation: Violation | null } {
     const { simulation, queue } = this;
-    const place = placeOfMove(move, (number) => this.messages.at(number));
+    const place = serverOfMove(move, (number) => this.messages.at(number));
     state.nodes.forEach((number, i) => {
       const each = this.nodes.at(number);
-      simulation.nodes[i + 1] = this.concerns(each, place) ? each.clone() : each;
+      simulation.nodes[i + 1] = this.isAffected(each, place) ? each.clone() : each;
     });
     const node = simulation.nodes[place]!;
     simulation.ledger = this.ledgers.at(state.ledger).clone();
@@ -86,7 +86,7 @@ export class Engine<S, M extends PeerMessage> {
     queue.sent = [];
     queue.due = [this.eventOf(state, move, node)];
     this.drain();
-    return { state: this.describe(state, move, node), violation: simulation.violation };
+    return { state: this.captureState(state, move, node), violation: simulation.violation };
   }
 
   /** Whether messages travel over connections, which preserve their order. */
@@ -95,7 +95,7 @@ export class Engine<S, M extends PeerMessage> {
   }
 
   /** Whether a move at `place` can change a server: it may also end leases of others, or break connections. */
-  private concerns({ id, timers }: Node<S, M>, place: PeerId): boolean {
+  private isAffected({ id, timers }: Node<S, M>, place: PeerId): boolean {
     return id === place || timers.leases.length > 0 || this.isConnected;
   }
 
@@ -125,7 +125,7 @@ export class Engine<S, M extends PeerMessage> {
   }
 
   /** Captures the state of the simulation after a move. */
-  private describe(before: State, move: Move, node: Node<S, M>): State {
+  private captureState(before: State, move: Move, node: Node<S, M>): State {
     const { simulation, queue } = this;
     const { ledger } = simulation;
     let { messages, arrived } = before;
@@ -136,7 +136,7 @@ export class Engine<S, M extends PeerMessage> {
     let touched = 0;
     const nodes = before.nodes.map((number, i) => {
       const now = simulation.nodes[i + 1]!;
-      if (!this.concerns(now, node.id)) return number;
+      if (!this.isAffected(now, node.id)) return number;
       const next = this.nodes.number(nodeText(now), now);
       if (next !== number) touched = now.id;
       return next;
@@ -146,7 +146,7 @@ export class Engine<S, M extends PeerMessage> {
       arrived = [...new Set(this.orphaned(arrived, node.id))];
       nodes.forEach((number, i) => {
         const other = this.nodes.at(number).clone();
-        if (forsake(other, node.id)) nodes[i] = this.nodes.number(nodeText(other), other);
+        if (orphanHeldReplies(other, node.id)) nodes[i] = this.nodes.number(nodeText(other), other);
       });
     }
     const isTouched = this.options.interchangeable !== false;
@@ -154,7 +154,7 @@ export class Engine<S, M extends PeerMessage> {
       nodes,
       ledger: this.ledgers.number(canonical(ledger), ledger),
       ...this.carried({
-        messages: queue.sent.length === 0 ? messages : this.travel(queue.sent, messages),
+        messages: queue.sent.length === 0 ? messages : this.addSent(queue.sent, messages),
         arrived,
       }),
       crashes: before.crashes + (move.do === 'crash' || move.do === 'fail-write' ? 1 : 0),
@@ -165,10 +165,10 @@ export class Engine<S, M extends PeerMessage> {
   }
 
   /** Adds the sent messages to `on`, except replies to incarnations that have crashed. */
-  private travel(sent: readonly SimEvent<M>[], on: readonly number[]): number[] {
+  private addSent(sent: readonly SimEvent<M>[], on: readonly number[]): number[] {
     const numbers = on.slice();
     for (const { envelope } of sent) {
-      if (isHeard(envelope!.incarnation)) numbers.push(this.numberOf(envelope!));
+      if (isDeliverable(envelope!.incarnation)) numbers.push(this.numberOf(envelope!));
     }
     return numbers.sort(ascending);
   }
@@ -189,7 +189,7 @@ export class Engine<S, M extends PeerMessage> {
     return left.sort(ascending);
   }
 
-  private numberOf(travelling: Travelling<M>): number {
+  private numberOf(travelling: InFlightMessage<M>): number {
     return this.messages.number(messageText(travelling), travelling);
   }
 }
@@ -217,7 +217,7 @@ class OneMove<S, M extends PeerMessage> implements Order {
   private readonly nodes: readonly Node<S, M>[];
   due: SimEvent[] = [];
   /** Notifications of a broken connection, which come before all other events. */
-  private readonly news: SimEvent[] = [];
+  private readonly notifications: SimEvent[] = [];
   sent: SimEvent<M>[] = [];
   private readonly writesAtOnce: boolean;
   private readonly appliesAtOnce: boolean;
@@ -229,13 +229,13 @@ class OneMove<S, M extends PeerMessage> implements Order {
   }
 
   get size(): number {
-    return this.due.length + this.news.length;
+    return this.due.length + this.notifications.length;
   }
 
   push(event: SimEvent): void {
     const { Deliver, Persisted, Applied, SendFailed } = EventKind;
     if (event.kind === Deliver) this.sent.push(event as SimEvent<M>);
-    else if (event.kind === SendFailed) this.news.push(event);
+    else if (event.kind === SendFailed) this.notifications.push(event);
     else if (
       event.kind === Persisted ? this.writesAtOnce : event.kind === Applied && this.appliesAtOnce
     ) {
@@ -244,7 +244,7 @@ class OneMove<S, M extends PeerMessage> implements Order {
   }
 
   pop(): SimEvent | null {
-    const news = this.news.shift();
+    const news = this.notifications.shift();
     if (news !== undefined) return news;
     const [due] = this.due;
     if (due === undefined) return null;
@@ -252,7 +252,7 @@ class OneMove<S, M extends PeerMessage> implements Order {
   }
 
   pending(): SimEvent[] {
-    return [...this.news, ...this.due];
+    return [...this.notifications, ...this.due];
   }
 
   handOver(): void {
@@ -279,19 +279,19 @@ class OneMove<S, M extends PeerMessage> implements Order {
  */
 class Interner<T> {
   private readonly numbers = new Map<string, number>();
-  private readonly things: T[] = [];
+  private readonly values: T[] = [];
 
   /** Returns the number for `text`, counting from 0. Keeps the first value seen for each text. */
   number(text: string, thing: T): number {
     const known = this.numbers.get(text);
     if (known !== undefined) return known;
-    const next = this.things.length;
+    const next = this.values.length;
     this.numbers.set(text, next);
-    this.things.push(thing);
+    this.values.push(thing);
     return next;
   }
 
   at(number: number): T {
-    return this.things[number]!;
+    return this.values[number]!;
   }
 }

@@ -9,7 +9,7 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import { crashesOf, diskErrorsOf, enabledAt } from '../../sim/scheduler/enabled.ts';
 import { leaseBefore } from '../../sim/scheduler/leases.ts';
 import type { SearchOptions } from './options.ts';
-import type { State, Travelling } from './state.ts';
+import type { State, InFlightMessage } from './state.ts';
 
 export type Move =
   | { readonly do: 'deliver'; readonly message: number; readonly again: boolean }
@@ -34,10 +34,10 @@ export function isElection(move: Move, { timers }: { readonly timers: Timers }):
  * Returns all moves of a state in a fixed order. `nodes` lists its servers starting with n1, and
  * `messageAt` looks up an interned message.
  */
-export function movesOf<S, M extends PeerMessage>(
+export function enabledMoves<S, M extends PeerMessage>(
   state: State,
   nodes: readonly Node<S, M>[],
-  messageAt: (number: number) => Travelling<M>,
+  messageAt: (number: number) => InFlightMessage<M>,
   options: MoveOptions,
   isConnected = false,
 ): Move[] {
@@ -108,9 +108,9 @@ function localMoves<S, M extends PeerMessage>(
 }
 
 /** Returns the server at which a move happens, or the first if it involves two. */
-export function placeOfMove<M extends PeerMessage>(
+export function serverOfMove<M extends PeerMessage>(
   move: Move,
-  messageAt: (number: number) => Travelling<M>,
+  messageAt: (number: number) => InFlightMessage<M>,
 ): PeerId {
   return move.do === 'deliver' ? messageAt(move.message).to : move.node;
 }
@@ -125,7 +125,7 @@ type Carried = Pick<State, 'messages' | 'arrived'>;
 export function load<M extends PeerMessage>(
   inFlight: InFlight,
   { messages, arrived }: Carried,
-  known: { at(number: number): Travelling<M> },
+  known: { at(number: number): InFlightMessage<M> },
 ): readonly Envelope<M>[] {
   // Negative numbers cannot collide with those of messages sent later.
   let name = 0;
@@ -142,7 +142,7 @@ export function load<M extends PeerMessage>(
 /** Returns the messages that the connections currently hold. */
 export function carriedBy<M extends PeerMessage>(
   inFlight: InFlight,
-  numberOf: (message: Travelling<M>) => number,
+  numberOf: (message: InFlightMessage<M>) => number,
 ): Carried {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what arrives is what this peer sent
   const numbersOf = (all: readonly Envelope[]): number[] => (all as Envelope<M>[]).map(numberOf);
@@ -156,7 +156,7 @@ export function carriedBy<M extends PeerMessage>(
 function connectionMoves<M extends PeerMessage>(
   { messages, arrived }: Carried,
   nodes: readonly { readonly up: boolean }[],
-  messageAt: (number: number) => Travelling<M>,
+  messageAt: (number: number) => InFlightMessage<M>,
   reach: PeerId,
 ): Move[] {
   const moves: Move[] = [];

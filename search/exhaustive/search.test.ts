@@ -9,7 +9,7 @@ import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { Engine } from './engine.ts';
-import { movesOf, type Move } from './moves.ts';
+import { enabledMoves, type Move } from './moves.ts';
 import { plainConfig, type SearchOptions } from './options.ts';
 import { searchExhaustively, scheduleOf, type SearchResult } from './search.ts';
 import { keyOf, type State } from './state.ts';
@@ -256,7 +256,7 @@ function walk(
   while (moves.length < length) {
     const nodes = state.nodes.map((number) => engine.nodes.at(number));
     const messageAt = (number: number) => engine.messages.at(number);
-    const possible = movesOf(state, nodes, messageAt, options, engine.isConnected);
+    const possible = enabledMoves(state, nodes, messageAt, options, engine.isConnected);
     if (possible.length === 0) break;
     const move = draw.pick(possible);
     const { state: after, violation } = engine.after(state, move);

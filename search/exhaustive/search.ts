@@ -22,7 +22,7 @@ import type { Sent } from '../../sim/scheduler/decisions/message-pool.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { withDecisions } from '../../sim/write-down.ts';
 import { Engine } from './engine.ts';
-import { movesOf, type Move, type MoveOptions } from './moves.ts';
+import { enabledMoves, type Move, type MoveOptions } from './moves.ts';
 import type { SearchOptions } from './options.ts';
 import {
   keyOf,
@@ -31,7 +31,7 @@ import {
   messageText,
   PRESENT,
   type State,
-  type Travelling,
+  type InFlightMessage,
 } from './state.ts';
 
 export interface SearchResult {
@@ -120,7 +120,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
     this.engine = new Engine(peer, config, this.options);
     const { state, violation } = this.engine.initial();
     this.add(keyOf(state), -1, null);
-    if (violation !== null) this.broken([], violation);
+    if (violation !== null) this.reportViolation([], violation);
   }
 
   get progress(): SearchProgress {
@@ -154,13 +154,13 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
     const { engine, options } = this;
     const state = stateOf(this.keys[from]!);
     const nodes = state.nodes.map((number) => engine.nodes.at(number));
-    const messageAt = (number: number): Travelling<M> => engine.messages.at(number);
-    for (const move of movesOf(state, nodes, messageAt, options, engine.isConnected)) {
+    const messageAt = (number: number): InFlightMessage<M> => engine.messages.at(number);
+    for (const move of enabledMoves(state, nodes, messageAt, options, engine.isConnected)) {
       this.transitions++;
       const { state: after, violation } = engine.after(state, move);
-      if (violation !== null) return this.broken([...this.pathTo(from), move], violation);
+      if (violation !== null) return this.reportViolation([...this.pathTo(from), move], violation);
       // On a connection, even a delivery without effect unblocks the next message.
-      if (!engine.isConnected && leadsNowhere(state, after)) continue;
+      if (!engine.isConnected && hasNoEffect(state, after)) continue;
       const key = keyOf(after);
       if (!this.seen.has(key)) this.add(key, from, move);
     }
@@ -185,10 +185,10 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
     this.result = { verdict, states: keys.length, transitions, deepest, levels };
   }
 
-  private broken(path: readonly Move[], violation: Violation): void {
+  private reportViolation(path: readonly Move[], violation: Violation): void {
     const { peer, config, options, engine, scenario } = this;
     this.end('violation', this.depth);
-    const messageAt = (number: number): Travelling<M> => engine.messages.at(number);
+    const messageAt = (number: number): InFlightMessage<M> => engine.messages.at(number);
     const schedule = scheduleOf(peer, config, path, messageAt, options, scenario);
     const { invariants } = options;
     const chosen = invariants === undefined ? {} : { invariants };
@@ -201,7 +201,7 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
 }
 
 /** Whether a move changed no server or ledger and added no message. */
-function leadsNowhere(before: State, after: State): boolean {
+function hasNoEffect(before: State, after: State): boolean {
   return (
     after.ledger === before.ledger &&
     after.nodes.every((number, i) => number === before.nodes[i]) &&
@@ -217,7 +217,7 @@ export function scheduleOf<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   config: SimulationConfig,
   path: readonly Move[],
-  messageAt: (number: number) => Travelling<M>,
+  messageAt: (number: number) => InFlightMessage<M>,
   { invariants }: Pick<SearchOptions, 'invariants'>,
   scenario = peer.name,
 ): Schedule {
@@ -229,20 +229,20 @@ export function scheduleOf<S, M extends PeerMessage>(
       continue;
     }
     // Short runs are cheap, so replay the prefix to find each message.
-    const so = simulate<S, M>({
+    const prefix = simulate<S, M>({
       peer,
       invariants,
       ...withDecisions(world, decisions, false),
     });
-    so.run();
+    prefix.run();
     const { from, to, ...travelling } = messageAt(move.message);
     const wanted = messageText({ from, to, ...travelling });
-    const inFlight = so.network.connections?.inFlight;
+    const inFlight = prefix.network.connections?.inFlight;
     const isMeant = (each: Sent): boolean =>
       inFlight === undefined
-        ? each.again === move.again && textOf(so, each) === wanted
+        ? each.again === move.again && textOf(prefix, each) === wanted
         : each.name.from === from && each.name.to === to && inFlight.isNext(each.event.envelope!);
-    const sent = decisionsOf(so)!.pool.all().find(isMeant);
+    const sent = decisionsOf(prefix)!.pool.all().find(isMeant);
     if (sent === undefined) throw new Error(`a search took a message that is not there: ${wanted}`);
     decisions.push({ do: 'deliver', ...(move.again ? { again: true } : {}), ...sent.name });
   }

@@ -45,7 +45,10 @@ export interface State {
 }
 
 /** A message in flight. */
-export interface Travelling<M extends PeerMessage> extends Omit<Envelope<M>, 'nth' | 'number'> {
+export interface InFlightMessage<M extends PeerMessage> extends Omit<
+  Envelope<M>,
+  'nth' | 'number'
+> {
   /** PRESENT if it answers that incarnation of its receiver, or ANY_INCARNATION. */
   readonly incarnation: number;
   /** PRESENT or GONE. */
@@ -77,7 +80,7 @@ export function stateOf(key: string): State {
   };
 }
 
-export function messageText<M extends PeerMessage>(travelling: Travelling<M>): string {
+export function messageText<M extends PeerMessage>(travelling: InFlightMessage<M>): string {
   const { from, to, incarnation, fromIncarnation, message } = travelling;
   return `${from}>${to} ${incarnation} ${fromIncarnation} ${canonicalState(message)}`;
 }
@@ -149,7 +152,7 @@ function logText({
  * Marks the node's held replies to `to` as addressed to a crashed incarnation. Returns whether
  * there were any.
  */
-export function forsake<S, M extends PeerMessage>(node: Node<S, M>, to: PeerId): boolean {
+export function orphanHeldReplies<S, M extends PeerMessage>(node: Node<S, M>, to: PeerId): boolean {
   const isAnswer = (each: { readonly to: PeerId; readonly incarnation: number }): boolean =>
     each.to === to && each.incarnation === PRESENT;
   if (!node.held.some(isAnswer)) return false;
@@ -158,6 +161,6 @@ export function forsake<S, M extends PeerMessage>(node: Node<S, M>, to: PeerId):
 }
 
 /** Whether a message can still be handled when it arrives. */
-export function isHeard(incarnation: number): boolean {
+export function isDeliverable(incarnation: number): boolean {
   return incarnation === ANY_INCARNATION || incarnation === PRESENT;
 }

@@ -18,7 +18,7 @@ const MAX_LENGTH = 400;
 const MUTANTS_PER_PAIR = 40;
 
 /** Yields about `budget` mutants at most, generated from `seed`. */
-export function* research(start: Failing, seed: Seed, budget: number): Offers {
+export function* searchNeighbors(start: Failing, seed: Seed, budget: number): Offers {
   if (start.decisions.length > MAX_LENGTH || start.decisions.length < 2) return;
   const draw = new Sequence(seed, 'research');
   let current = start;

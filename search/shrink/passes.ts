@@ -8,7 +8,7 @@ import { withBootstrap } from '../../sim/schedule/bootstrap.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
-import { renamed, withoutServers, withPeers, mapped } from './rename.ts';
+import { renameServers, withoutServers, withPeers, mapDecisions } from './rename.ts';
 import type { Pass } from './trial.ts';
 
 // --- Removing decisions ---
@@ -17,7 +17,7 @@ import type { Pass } from './trial.ts';
  * Tries only the end of the run, from a fresh start, because the beginning is often irrelevant. Each end is twice as long as
  * the one before.
  */
-const endAlone: Pass = {
+const keepSuffix: Pass = {
   name: 'the end alone',
   *offer(base) {
     const { decisions } = base;
@@ -32,7 +32,7 @@ const endAlone: Pass = {
  * (Zeller and Hildebrandt, 2002). It works backward from the end, because a removal changes the
  * meaning of later decisions.
  */
-const leaveOut: Pass = {
+const removeRanges: Pass = {
   name: 'leave decisions out',
   *offer(start) {
     let current = start;
@@ -64,7 +64,7 @@ const leaveOut: Pass = {
  * Removes all decisions of a kind, then half of them, and so on: all heartbeats, a server's crashes, all proposals. Where
  * decisions of a kind only compensate for one another, removing ranges of the run cannot separate them from the rest.
  */
-const leaveOutKinds: Pass = {
+const removeKinds: Pass = {
   name: 'leave kinds out',
   *offer(start) {
     let current = start;
@@ -111,7 +111,7 @@ function kindOf(decision: Decision): string {
  * Removes round trips (a message and its reply) and single decisions from the middle of an
  * exchange. Later messages take the place of the removed ones.
  */
-const leaveOutRounds: Pass = {
+const removeRoundTrips: Pass = {
   name: 'leave rounds out',
   *offer(start) {
     let current = start;
@@ -143,7 +143,7 @@ const MAX_FOR_ROUNDS = 200;
  * Makes the result 1-minimal as it is stored in a file, where messages are identified by name
  * alone, without lineage.
  */
-const leaveOutByName: Pass = {
+const removeSingles: Pass = {
   name: 'leave single decisions out',
   *offer(start) {
     let current = start;
@@ -172,7 +172,8 @@ const dropServers: Pass = {
         const names = new Map(kept.map((id, i): [PeerId, PeerId] => [id, i + 1]));
         const nameOf = (id: PeerId): PeerId | undefined => names.get(id);
         const smaller = withPeers(config, peers, nameOf);
-        if ((yield { base: start, ...renamed(start, nameOf), config: smaller }) !== null) return;
+        if ((yield { base: start, ...renameServers(start, nameOf), config: smaller }) !== null)
+          return;
       }
     }
   },
@@ -235,11 +236,11 @@ function* subsets<T>(items: readonly T[], size: number): Generator<T[]> {
  * Moves the configuration toward the calm default: all servers vote and restart, clocks do not
  * drift, and disks and services take no time.
  */
-const calmTheWorld: Pass = {
+const simplifyConfig: Pass = {
   name: 'calm the world',
   *offer(start) {
     let current = start;
-    for (const calmer of CALMER) {
+    for (const calmer of CONFIG_SIMPLIFICATIONS) {
       const { config } = current.schedule;
       const tried = calmer(config);
       if (JSON.stringify(tried) === JSON.stringify(config)) continue;
@@ -248,7 +249,7 @@ const calmTheWorld: Pass = {
   },
 };
 
-const CALMER: readonly ((config: SimulationConfig) => SimulationConfig)[] = [
+const CONFIG_SIMPLIFICATIONS: readonly ((config: SimulationConfig) => SimulationConfig)[] = [
   (config) => withBootstrap(config, undefined),
   (config) => withLost(config, []),
   (config) => withLost(config, config.lostForGood?.slice(1) ?? []),
@@ -285,7 +286,7 @@ const CALMER: readonly ((config: SimulationConfig) => SimulationConfig)[] = [
 ];
 
 /** Simplifies crashes so that they lose all pending writes, or at least tear none. */
-const simplerWords: Pass = {
+const simplifyCrashes: Pass = {
   name: 'simplify decisions',
   *offer(start) {
     let current = start;
@@ -316,7 +317,7 @@ function serversIn(decision: Decision): PeerId[] {
 }
 
 /** Renumbers servers in order of appearance, and commands from one. */
-const plainNames: Pass = {
+const renumber: Pass = {
   name: 'rename',
   *offer(start) {
     const { peers } = start.schedule.config;
@@ -327,9 +328,9 @@ const plainNames: Pass = {
     for (let id = 1; id <= peers; id++) if (!order.includes(id)) order.push(id);
     const nameOf = (id: PeerId): PeerId => order.indexOf(id) + 1;
     const config = withPeers(start.schedule.config, peers, nameOf);
-    const named = (yield { base: start, ...renamed(start, nameOf), config }) ?? start;
+    const named = (yield { base: start, ...renameServers(start, nameOf), config }) ?? start;
     let count = 0;
-    const plain = mapped(named, (decision) =>
+    const plain = mapDecisions(named, (decision) =>
       decision.do === 'propose' ? { ...decision, command: commandOf(1, ++count) } : decision,
     );
     yield { base: named, ...plain };
@@ -339,18 +340,18 @@ const plainNames: Pass = {
 // --- The order of the passes ---
 
 /** Run once on the original schedule, which may have thousands of decisions. */
-export const BEGINNING: readonly Pass[] = [endAlone, calmTheWorld, leaveOutKinds, leaveOut];
+export const BEGINNING: readonly Pass[] = [keepSuffix, simplifyConfig, removeKinds, removeRanges];
 
 /** Run whenever the schedule has changed. The most effective passes come first. */
 export const PASSES: readonly Pass[] = [
-  calmTheWorld,
+  simplifyConfig,
   dropServers,
   mergeServers,
-  leaveOutKinds,
-  leaveOutRounds,
-  leaveOut,
-  simplerWords,
+  removeKinds,
+  removeRoundTrips,
+  removeRanges,
+  simplifyCrashes,
 ];
 
 /** Run once at the end. Renaming comes last because it does not affect what can be removed. */
-export const FINISHING: readonly Pass[] = [leaveOut, leaveOutByName, plainNames];
+export const FINISHING: readonly Pass[] = [removeRanges, removeSingles, renumber];

@@ -7,11 +7,14 @@ import { firstVoters, withBootstrap } from '../../sim/schedule/bootstrap.ts';
 import { mostLost, withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Candidate, Failing } from './trial.ts';
 
-type Told = Pick<Failing, 'decisions' | 'lineage'>;
+type DecisionList = Pick<Failing, 'decisions' | 'lineage'>;
 
 /** Renames the servers. Decisions that involve a server without a new name are dropped. */
-export function renamed(told: Told, nameOf: (id: PeerId) => PeerId | undefined): Told {
-  return mapped(told, (decision) => renameOne(decision, nameOf));
+export function renameServers(
+  list: DecisionList,
+  nameOf: (id: PeerId) => PeerId | undefined,
+): DecisionList {
+  return mapDecisions(list, (decision) => renameOne(decision, nameOf));
 }
 
 /**
@@ -48,10 +51,10 @@ export function withPeers(
 }
 
 /** Replaces or drops each decision, and updates the lineage to match. */
-export function mapped(
-  { decisions, lineage }: Told,
+export function mapDecisions(
+  { decisions, lineage }: DecisionList,
   next: (decision: Decision) => Decision | undefined,
-): Told {
+): DecisionList {
   const now = new Map<Decision, Decision>();
   for (const decision of decisions) {
     const mapping = next(decision);
@@ -121,6 +124,6 @@ export function withoutServers(failing: Failing, gone: ReadonlyMap<PeerId, PeerI
   const peers = config.peers - gone.size;
   const names = new Map<PeerId, PeerId>();
   for (let id = 1; id <= config.peers; id++) if (!gone.has(id)) names.set(id, names.size + 1);
-  const told = renamed(failing, (id) => names.get(gone.get(id) ?? id));
-  return { base: failing, ...told, config: withPeers(config, peers, (id) => names.get(id)) };
+  const list = renameServers(failing, (id) => names.get(gone.get(id) ?? id));
+  return { base: failing, ...list, config: withPeers(config, peers, (id) => names.get(id)) };
 }

@@ -13,7 +13,7 @@ import { mix32 } from '../../sim/random/mix.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
 import { Trials, type Offers, type Failing } from './trial.ts';
 import { BEGINNING, FINISHING, PASSES } from './passes.ts';
-import { research } from './neighbors.ts';
+import { searchNeighbors } from './neighbors.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 
@@ -80,7 +80,7 @@ function* shrinkSteps<S, M extends PeerMessage>(
   if (written.violation === null) return null;
   const trials = new Trials(peer, written.violation);
   const first = trials.first(written.schedule);
-  if (first === null) throw notTold();
+  if (first === null) throw timingError();
   const shrinker = new Shrinker(trials, first, written.events, maxRuns);
   yield* shrinker.run(schedule.seed);
   const { best, isMinimal } = shrinker;
@@ -119,7 +119,7 @@ class Shrinker<S, M extends PeerMessage> {
       }
       if (this.best === before) exhausted = before;
       const share = Math.floor((end - trials.runs) / (ROUNDS + 1 - round));
-      const mutants = research(this.best, otherSeed(seed, round), share);
+      const mutants = searchNeighbors(this.best, otherSeed(seed, round), share);
       yield* this.try('search around', mutants, trials.runs + share);
     }
     for (const { name, offer } of FINISHING) {
@@ -157,7 +157,7 @@ function isNotWorse(a: Failing, b: Failing): boolean {
   return saved > 0 || (saved === 0 && a.schedule.config.peers <= b.schedule.config.peers);
 }
 
-function notTold(): RaftSimError {
+function timingError(): RaftSimError {
   return new RaftSimError('E_TIMING', {
     source: 'the schedule',
     found: 'a liveness failure that does not recur when the same events happen in the same order',

@@ -50,7 +50,7 @@ export class Trials<S, M extends PeerMessage> {
   /** The schedule that is being shrunk. */
   private original: Schedule | null = null;
   /** For each cluster size, whether the liveness failure occurs without any decisions. */
-  private readonly stillborn = new Map<number, boolean>();
+  private readonly failsUnprovokedBySize = new Map<number, boolean>();
 
   /** `violation` is the one to reproduce. */
   constructor(peer: Peer<S, M>, violation: Violation) {
@@ -70,27 +70,27 @@ export class Trials<S, M extends PeerMessage> {
     const world = config === undefined ? base.schedule : { ...base.schedule, config };
     const schedule = withDecisions(world, decisions, this.heals);
     const failing = this.attempt(schedule, lineage ?? base.lineage, replacesLost);
-    return failing !== null && this.isOfItsSize(failing.schedule) ? null : failing;
+    return failing !== null && this.failsOnlyBySize(failing.schedule) ? null : failing;
   }
 
   /**
    * Whether a smaller cluster fails to recover only because of its size, which is a different bug.
    * For example, a Raft that waits for a second server commits nothing without one.
    */
-  private isOfItsSize(schedule: Schedule): boolean {
+  private failsOnlyBySize(schedule: Schedule): boolean {
     const { original } = this;
     if (!this.heals || original === null) return false;
     if (schedule.config.peers === original.config.peers) return false;
-    return this.isStillborn(schedule) && !this.isStillborn(original);
+    return this.failsUnprovoked(schedule) && !this.failsUnprovoked(original);
   }
 
-  private isStillborn(schedule: Schedule): boolean {
+  private failsUnprovoked(schedule: Schedule): boolean {
     const { peers } = schedule.config;
-    const known = this.stillborn.get(peers);
+    const known = this.failsUnprovokedBySize.get(peers);
     if (known !== undefined) return known;
-    const isStillborn = this.attempt(withDecisions(schedule, [], true), undefined) !== null;
-    this.stillborn.set(peers, isStillborn);
-    return isStillborn;
+    const fails = this.attempt(withDecisions(schedule, [], true), undefined) !== null;
+    this.failsUnprovokedBySize.set(peers, fails);
+    return fails;
   }
 
   private attempt(

@@ -104,11 +104,11 @@ export class LinksWalker implements Walker {
 
   next<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
     if (this.dice.happens(this.outsideLimit)) return this.outside.next(moves);
-    return this.foremost(moves) ?? this.outside.next(moves);
+    return this.nextByPriority(moves) ?? this.outside.next(moves);
   }
 
   /** The move of the thread with the highest priority; null if no thread has one. */
-  private foremost<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
+  private nextByPriority<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
     const { threads } = this;
     const { changes, perMessage } = this.plan;
     for (;;) {
@@ -125,7 +125,7 @@ export class LinksWalker implements Walker {
         }
         continue;
       }
-      const event = from === to ? onItsOwn(moves, to) : this.arrival(moves, from, to);
+      const event = from === to ? localMove(moves, to) : this.arrival(moves, from, to);
       if (event !== null) return event;
     }
   }
@@ -230,7 +230,7 @@ function isBusy<S, M extends PeerMessage>(moves: Moves<S, M>, id: number): boole
   return false;
 }
 
-function onItsOwn<S, M extends PeerMessage>(moves: Moves<S, M>, id: number): SimEvent | null {
+function localMove<S, M extends PeerMessage>(moves: Moves<S, M>, id: number): SimEvent | null {
   return moves.runOut(id, true) ?? moves.persist(id) ?? moves.apply(id);
 }
 

@@ -50,10 +50,7 @@ export function printSearch(given: Terminal, report: SearchReport): void {
     'Bounds',
     `at most ${grouped(crashes)} ${crashes === 1 ? 'crash' : 'crashes'}, ${plural(proposals, 'proposal')}, ${plural(timeouts, 'election timeout')}`,
   );
-  line(
-    'States',
-    `${grouped(states)}; by depth: ${levels.map(grouped).join(' ')}`,
-  );
+  line('States', `${grouped(states)}; by depth: ${levels.map(grouped).join(' ')}`);
   printUnwatched(terminal, report.unwatched);
   line(
     'Speed',
@@ -80,10 +77,7 @@ function verdictOf(terminal: Terminal, report: SearchReport): string {
       return `${title} with ${count}; none shorter within the bounds`;
     }
     case 'exhausted':
-      return terminal.style(
-        'green',
-        `EXHAUSTED: no violation within ${plural(depth, 'decision')}`,
-      );
+      return terminal.style('green', `EXHAUSTED: no violation within ${plural(depth, 'decision')}`);
     case 'limit':
       return `LIMIT: stopped after ${plural(limit, 'state')}; no violation within ${plural(result.deepest, 'decision')}`;
     case undefined:

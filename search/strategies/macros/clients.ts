@@ -1,6 +1,6 @@
 /** Macros for requests from outside the cluster: reads, client retries and operator requests. */
 import type { PeerId, PeerMessage, Command } from '../../../contract/peer.ts';
-import { bounced, exchanged, type Director } from './director.ts';
+import { crashAndRestart, exchange, type Director } from './director.ts';
 import { elect, reign } from './elections.ts';
 import { replicate } from './replications.ts';
 import type { Step } from './script.ts';
@@ -20,19 +20,19 @@ export function read<S, M extends PeerMessage>(director: Director<S, M>): Step[]
   const leader = director.newestLeader();
   if (leader === 0) return reign(director);
   const hasLeases = director.moves.node(leader).timers.meanings.includes('lease');
-  if (hasLeases && director.oneIn(2)) return succeededEarly(director, leader);
+  if (hasLeases && director.oneIn(2)) return overlapLease(director, leader);
   const old = director.oldLeader();
-  if (old !== 0) return askedLate(director, leader, old);
+  if (old !== 0) return readAfterCommit(director, leader, old);
   const [successor] = director.some(director.voters(leader), 1);
   if (successor === undefined || director.oneIn(3)) {
-    return askedLate(director, leader, director.anyone());
+    return readAfterCommit(director, leader, director.anyone());
   }
   // The leader commits an entry and is then replaced without noticing.
   const voters = director.voters(successor).filter((id) => id !== leader);
   return [
-    ...committed(director, leader, director.voters(leader)),
+    ...commitEntry(director, leader, director.voters(leader)),
     ...elect(director, successor, voters),
-    ...askedLate(director, successor, leader),
+    ...readAfterCommit(director, successor, leader),
   ];
 }
 
@@ -40,10 +40,7 @@ export function read<S, M extends PeerMessage>(director: Director<S, M>): Step[]
  * A leader obtains a lease, and a successor commits before it expires, either because the servers
  * that granted it restart or because leadership is transferred.
  */
-function succeededEarly<S, M extends PeerMessage>(
-  director: Director<S, M>,
-  leader: PeerId,
-): Step[] {
+function overlapLease<S, M extends PeerMessage>(director: Director<S, M>, leader: PeerId): Step[] {
   const [successor, ...others] = director.some(director.voters(leader), director.moves.size);
   if (successor === undefined) return [];
   const granting = others.slice(0, director.needed(leader));
@@ -52,17 +49,17 @@ function succeededEarly<S, M extends PeerMessage>(
     { do: 'propose', at: leader },
     ...director.round(leader, [successor, ...granting], true),
     // The first round may only complete an earlier request.
-    ...renewed(director, leader, granting),
-    ...renewed(director, leader, granting),
-    ...(handsOver ? handedOver(leader, successor) : granting.flatMap(bounced)),
+    ...renewLease(director, leader, granting),
+    ...renewLease(director, leader, granting),
+    ...(handsOver ? transferLeadership(leader, successor) : granting.flatMap(crashAndRestart)),
     ...elect(director, successor, granting),
-    ...committed(director, successor, granting),
+    ...commitEntry(director, successor, granting),
     { do: 'ask', at: leader, for: 'read' },
     { do: 'settle', at: leader },
   ];
 }
 
-function renewed<S, M extends PeerMessage>(
+function renewLease<S, M extends PeerMessage>(
   director: Director<S, M>,
   leader: PeerId,
   granting: readonly PeerId[],
@@ -71,7 +68,7 @@ function renewed<S, M extends PeerMessage>(
 }
 
 /** Transfers leadership, so that the successor starts an election. */
-function handedOver(leader: PeerId, successor: PeerId): Step[] {
+function transferLeadership(leader: PeerId, successor: PeerId): Step[] {
   return [
     { do: 'transfer', at: leader, to: successor },
     { do: 'deliverNewest', from: leader, to: successor },
@@ -80,7 +77,7 @@ function handedOver(leader: PeerId, successor: PeerId): Step[] {
 }
 
 /** Reads from `server` right after `leader` has committed an entry without it. */
-function askedLate<S, M extends PeerMessage>(
+function readAfterCommit<S, M extends PeerMessage>(
   director: Director<S, M>,
   leader: PeerId,
   server: PeerId,
@@ -89,14 +86,14 @@ function askedLate<S, M extends PeerMessage>(
   const informed = director.some(others, director.needed(leader));
   const rest = others.filter((id) => !informed.includes(id));
   return [
-    ...committed(director, leader, informed),
+    ...commitEntry(director, leader, informed),
     { do: 'ask', at: server, for: 'read' },
     ...director.round(server, rest, true),
     { do: 'settle', at: server },
   ];
 }
 
-function committed<S, M extends PeerMessage>(
+function commitEntry<S, M extends PeerMessage>(
   director: Director<S, M>,
   leader: PeerId,
   followers: readonly PeerId[],
@@ -131,7 +128,7 @@ export function retry<S, M extends PeerMessage>(director: Director<S, M>): Step[
     ...commitCommands(leader, voters, [...repeated, ...commandsOf(2)]),
     { do: 'capture', at: leader },
     { do: 'settle', at: leader },
-    ...bounced(leader),
+    ...crashAndRestart(leader),
     ...elect(director, leader, voters),
     ...commitCommands(leader, voters, [...repeated, ...commandsOf(2)]),
   ];
@@ -148,7 +145,7 @@ function commitCommands(
   return [
     ...commands.map((command): Step => ({ do: 'offer', at, command })),
     { do: 'settle', at },
-    ...Array.from({ length: ROUNDS }, () => exchanged(at, voters)).flat(),
+    ...Array.from({ length: ROUNDS }, () => exchange(at, voters)).flat(),
     { do: 'settle', at },
   ];
 }
@@ -174,6 +171,6 @@ export function operate<S, M extends PeerMessage>(director: Director<S, M>): Ste
   const asked = isChange || !inputs.includes('transfer') ? 'reconfigure' : 'transfer';
   const steps: Step[] = [{ do: 'ask', at: leader, for: asked }];
   if (!director.oneIn(4)) steps.push(...replicate(director, leader));
-  if (director.oneIn(4)) steps.push(...bounced(leader));
+  if (director.oneIn(4)) steps.push(...crashAndRestart(leader));
   return director.oneIn(2) ? [...steps, ...reign(director)] : steps;
 }

@@ -104,49 +104,49 @@ export class Director<S, M extends PeerMessage> {
   }
 
   /** Appends steps in which a server's writes complete, stay pending, or are lost in a crash. */
-  private written(steps: Step[], at: PeerId): void {
+  private appendWrites(steps: Step[], at: PeerId): void {
     if (!this.dice.happens(this.unwrittenLimit)) steps.push({ do: 'settle', at });
     else if (this.oneIn(3)) steps.push({ do: 'crash', at }, { do: 'restart', at });
   }
 
   /** Gives a leader a reason to send: a command, or its heartbeat timer. */
-  stirred(leader: PeerId): Step {
+  triggerSend(leader: PeerId): Step {
     return { do: this.oneIn(2) ? 'propose' : 'timeout', at: leader };
   }
 
   /** Delivers a leader's messages to its followers, and their replies if `answered` is set. */
   round(leader: PeerId, followers: readonly PeerId[], answered: boolean): Step[] {
     const steps: Step[] = [{ do: 'flush', at: leader }];
-    this.written(steps, leader);
+    this.appendWrites(steps, leader);
     for (const follower of followers) {
       steps.push({ do: 'deliverNewest', from: leader, to: follower });
-      this.written(steps, follower);
+      this.appendWrites(steps, follower);
       if (answered) steps.push({ do: 'deliverNewest', from: follower, to: leader });
     }
-    if (answered) this.written(steps, leader);
+    if (answered) this.appendWrites(steps, leader);
     return steps;
   }
 
   /** Restarts those of the servers that are down. */
-  roused(servers: readonly PeerId[]): Step[] {
+  restartDown(servers: readonly PeerId[]): Step[] {
     const steps: Step[] = [];
     for (const at of servers) if (!this.moves.node(at).up) steps.push({ do: 'restart', at });
     return steps;
   }
 
   /** Deposes any leader among the servers. */
-  deposed(servers: readonly PeerId[]): Step[] {
+  deposeLeaders(servers: readonly PeerId[]): Step[] {
     const steps: Step[] = [];
     for (const at of servers) {
       const { up, view } = this.moves.node(at);
-      if (up && view.role === 'leader') steps.push(...bounced(at));
+      if (up && view.role === 'leader') steps.push(...crashAndRestart(at));
     }
     return steps;
   }
 }
 
 /** A server crashes and restarts at once. */
-export function bounced(at: PeerId): Step[] {
+export function crashAndRestart(at: PeerId): Step[] {
   return [
     { do: 'crash', at },
     { do: 'restart', at },
@@ -154,7 +154,7 @@ export function bounced(at: PeerId): Step[] {
 }
 
 /** Each of the others in turn gets a message from `from`, finishes its writes, and answers. */
-export function exchanged(from: PeerId, others: readonly PeerId[]): Step[] {
+export function exchange(from: PeerId, others: readonly PeerId[]): Step[] {
   return others.flatMap((at): Step[] => [
     { do: 'deliverNewest', from, to: at },
     { do: 'settle', at },

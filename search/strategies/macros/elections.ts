@@ -2,7 +2,7 @@
 import type { PeerId, PeerMessage, PeerView } from '../../../contract/peer.ts';
 import { hasVote } from '../../../sim/check/quorum.ts';
 import { sameEntry } from '../../../sim/node/commands.ts';
-import { bounced, burst, exchanged, type Director } from './director.ts';
+import { crashAndRestart, burst, exchange, type Director } from './director.ts';
 import { late } from './disorder.ts';
 import type { Step } from './script.ts';
 
@@ -78,8 +78,8 @@ function campaign<S, M extends PeerMessage>(
   voters: readonly PeerId[],
 ): Step[] {
   return [
-    ...director.roused([candidate, ...voters]),
-    ...director.deposed([candidate]),
+    ...director.restartDown([candidate, ...voters]),
+    ...director.deposeLeaders([candidate]),
     ...ballot(candidate, voters),
   ];
 }
@@ -89,7 +89,7 @@ export function ballot(candidate: PeerId, voters: readonly PeerId[]): Step[] {
   return [
     { do: 'raiseTerm', at: candidate, voters },
     { do: 'settle', at: candidate },
-    ...exchanged(candidate, voters),
+    ...exchange(candidate, voters),
     { do: 'settle', at: candidate },
   ];
 }
@@ -100,7 +100,7 @@ export function ballot(candidate: PeerId, voters: readonly PeerId[]): Step[] {
  */
 export function unfit<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const { moves, dice } = director;
-  const lacking = thoseLacking(director);
+  const lacking = votersLackingCommit(director);
   if (lacking.length === 0) return [];
   const candidate = dice.pick(lacking);
   const others = director.voters(candidate);
@@ -115,7 +115,7 @@ export function unfit<S, M extends PeerMessage>(director: Director<S, M>): Step[
 }
 
 /** The voters that lack the newest committed entry. */
-function thoseLacking<S, M extends PeerMessage>({ moves }: Director<S, M>): PeerId[] {
+function votersLackingCommit<S, M extends PeerMessage>({ moves }: Director<S, M>): PeerId[] {
   const { ledger } = moves.world;
   const index = ledger.committedIndex;
   const committed = ledger.committedAt(index);
@@ -142,7 +142,7 @@ export function duel<S, M extends PeerMessage>(director: Director<S, M>): Step[]
   const [a, b, ...voters] = servers;
   if (a === undefined || b === undefined) return [];
   const isAnnounced = director.oneIn(4);
-  const steps = [...director.roused(servers), ...director.deposed([a, b])];
+  const steps = [...director.restartDown(servers), ...director.deposeLeaders([a, b])];
   const gap = moves.node(a).view.term - moves.node(b).view.term;
   for (let i = Math.min(3, Math.max(0, -gap)); i >= 0; i--) steps.push({ do: 'timeout', at: a });
   for (let i = Math.min(3, Math.max(0, gap)); i >= 0; i--) steps.push({ do: 'timeout', at: b });
@@ -152,11 +152,11 @@ export function duel<S, M extends PeerMessage>(director: Director<S, M>): Step[]
   const crashes = isAnnounced || director.oneIn(3);
   for (const voter of voters) {
     const [first, second] = director.oneIn(2) ? [a, b] : [b, a];
-    if (isAnnounced) steps.push(...told(first, voter));
+    if (isAnnounced) steps.push(...learnTerm(first, voter));
     steps.push({ do: 'deliverNewest', from: first, to: voter });
     if (!crashes || director.oneIn(2)) steps.push({ do: 'settle', at: voter });
     if (director.answers()) steps.push({ do: 'deliverNewest', from: voter, to: first });
-    if (crashes) steps.push(...bounced(voter));
+    if (crashes) steps.push(...crashAndRestart(voter));
     if (director.oneIn(3)) steps.push({ do: 'again', at: first });
     if (director.oneIn(3)) {
       // If that vote made it the leader, it now has messages for its voters.
@@ -173,7 +173,7 @@ export function duel<S, M extends PeerMessage>(director: Director<S, M>): Step[]
  * Makes a server learn the term of `candidate` without voting in it: its own vote request from an
  * older term is rejected.
  */
-function told(candidate: PeerId, at: PeerId): Step[] {
+function learnTerm(candidate: PeerId, at: PeerId): Step[] {
   return [
     { do: 'timeout', at },
     { do: 'settle', at },
@@ -187,7 +187,7 @@ function told(candidate: PeerId, at: PeerId): Step[] {
 /** A former leader leads again, and the old messages of its earlier terms arrive. */
 export function comeback<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const { dice } = director;
-  const candidate = mostAwaited(director);
+  const candidate = serverWithMostStaleMessages(director);
   if (candidate === 0) return [];
   const steps = elect(director, candidate, votersFor(director, candidate));
   steps.push(...burst(candidate, 1 + dice.below(3)));
@@ -199,7 +199,7 @@ export function comeback<S, M extends PeerMessage>(director: Director<S, M>): St
 }
 
 /** Returns the server with the most pending messages from past terms, or 0 if there are none. */
-function mostAwaited<S, M extends PeerMessage>({ moves }: Director<S, M>): PeerId {
+function serverWithMostStaleMessages<S, M extends PeerMessage>({ moves }: Director<S, M>): PeerId {
   const { newestLeaderTerm } = moves.world.ledger;
   let best = 0;
   let most = 0;

@@ -56,7 +56,7 @@ export function newestOn<S, M extends PeerMessage>(
 }
 
 /** Whether the newest message from `candidate` to `voter` asks for support in a pre-vote. */
-export function isAskedFirst<S, M extends PeerMessage>(
+export function isPreVotePending<S, M extends PeerMessage>(
   moves: Moves<S, M>,
   candidate: PeerId,
   voter: PeerId,

@@ -1,6 +1,6 @@
 /** Macros that replicate and compact logs. */
 import type { PeerMessage } from '../../../contract/peer.ts';
-import { bounced, burst, exchanged, type Director } from './director.ts';
+import { crashAndRestart, burst, exchange, type Director } from './director.ts';
 import { late } from './disorder.ts';
 import { elect } from './elections.ts';
 import type { Step } from './script.ts';
@@ -16,7 +16,7 @@ export function replicate<S, M extends PeerMessage>(
   const steps: Step[] = [];
   const answered = director.answers();
   for (let round = dice.below(4); round >= 0; round--) {
-    steps.push(director.stirred(leader));
+    steps.push(director.triggerSend(leader));
     steps.push(...director.round(leader, followers, answered));
   }
   return steps;
@@ -32,8 +32,8 @@ export function hasty<S, M extends PeerMessage>(director: Director<S, M>): Step[
     { do: 'settle', at: leader },
     ...burst(leader, 1 + director.dice.below(2)),
     { do: 'flush', at: leader },
-    ...exchanged(leader, followers),
-    ...bounced(leader),
+    ...exchange(leader, followers),
+    ...crashAndRestart(leader),
   ];
 }
 
@@ -56,7 +56,7 @@ export function relapse<S, M extends PeerMessage>(director: Director<S, M>): Ste
     ...elect(director, successor, others),
     { do: 'propose', at: successor },
     ...director.round(successor, [follower, ...others.slice(0, needed - 1)], true),
-    ...bounced(follower),
+    ...crashAndRestart(follower),
     { do: 'propose', at: leader },
     ...round,
     ...round,
@@ -70,13 +70,13 @@ export function revenant<S, M extends PeerMessage>(director: Director<S, M>): St
   const leader = director.oldLeader();
   if (leader === 0) return [];
   const followers = director.some(director.others(leader), 1);
-  const steps: Step[] = director.oneIn(2) ? followers.flatMap(bounced) : [];
+  const steps: Step[] = director.oneIn(2) ? followers.flatMap(crashAndRestart) : [];
   if (director.oneIn(3)) {
     // The old leader hears from its successor just before a client proposes a command.
     const successor = director.newestLeader();
     steps.push({ do: 'timeout', at: successor }, { do: 'flush', at: successor });
     steps.push({ do: 'deliverNewest', from: successor, to: leader }, { do: 'propose', at: leader });
-  } else steps.push(director.stirred(leader));
+  } else steps.push(director.triggerSend(leader));
   for (let i = 0; i < 3; i++) steps.push(...director.round(leader, followers, true));
   return steps;
 }
@@ -112,7 +112,7 @@ export function overtake<S, M extends PeerMessage>(director: Director<S, M>): St
       steps.push({ do: 'deliverNewest', from: leader, to: laggard }, { do: 'settle', at: laggard });
     }
     steps.push({ do: 'capture', at: leader }, { do: 'settle', at: leader });
-    steps.push(director.stirred(leader));
+    steps.push(director.triggerSend(leader));
     // A leader sends a snapshot again when it has waited for a while.
     const beats = director.oneIn(2) ? 0 : 4;
     for (let i = 0; i < beats; i++) steps.push({ do: 'timeout', at: leader });

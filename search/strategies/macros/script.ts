@@ -9,7 +9,13 @@ import type { SimEvent } from '../../../sim/node/events.ts';
 import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import { ballot } from './elections.ts';
-import { isAskedFirst, preVote, countOn, deliverOwn, isAuxiliary } from './protocol-messages.ts';
+import {
+  isPreVotePending,
+  preVote,
+  countOn,
+  deliverOwn,
+  isAuxiliary,
+} from './protocol-messages.ts';
 
 export type Step =
   /** The heartbeat timer of a leader fires, or the election timer of another server. */
@@ -63,7 +69,7 @@ export interface ScriptHabits {
 const MAX_STEPS = 200;
 
 /** A server that has failed this many pre-votes is unlikely to win one soon. */
-const MOST_PRE_VOTES = 2;
+const MAX_PRE_VOTES = 2;
 
 export class Script {
   /** A stack: the next step is the last element. */
@@ -160,9 +166,9 @@ export class Script {
     const isNewest = step.voters.every((voter) => moves.node(voter).view.term < term);
     if (role === 'leader' || (role === 'candidate' && isNewest)) return null;
     const { asked = 0, at, voters } = step;
-    const supporters = voters.filter((voter) => isAskedFirst(moves, at, voter));
+    const supporters = voters.filter((voter) => isPreVotePending(moves, at, voter));
     if (supporters.length > 0) {
-      if (asked === MOST_PRE_VOTES) return null;
+      if (asked === MAX_PRE_VOTES) return null;
       this.add([...preVote(moves, at, supporters), { ...step, asked: asked + 1 }]);
       return null;
     }
