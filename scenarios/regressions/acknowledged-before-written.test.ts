@@ -2,10 +2,10 @@
 // n1 sent AppendEntriesReply of term 1 to n2, vouching for its log up to 1, but its disk ends at 0.
 //
 // What happens in it, step by step (acknowledged-before-written.json):
-//   n2's election timer runs out
-//   the 1st RequestVote from n2 reaches n1
-//   the 1st RequestVoteReply from n1 reaches n2
-//   the 1st AppendEntries from n2 reaches n1
+//   n2's election timer fires
+//   n1 receives the 1st RequestVote from n2
+//   n2 receives the 1st RequestVoteReply from n1
+//   n1 receives the 1st AppendEntries from n2
 
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';

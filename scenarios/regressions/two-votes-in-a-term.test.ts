@@ -2,9 +2,9 @@
 // n1 voted for n2 in term 1 after it had voted for n1.
 //
 // What happens in it, step by step (two-votes-in-a-term.json):
-//   n2's election timer runs out
-//   n1's election timer runs out
-//   the 1st RequestVote from n2 reaches n1
+//   n2's election timer fires
+//   n1's election timer fires
+//   n1 receives the 1st RequestVote from n2
 
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
