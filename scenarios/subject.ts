@@ -5,7 +5,7 @@
 import type { Peer } from '../contract/peer.ts';
 import { withMembers } from '../lib/with-members.ts';
 import { raft } from '../raft/index.ts';
-import { keyValue } from './key-value.ts';
+import { keyValue } from './services/key-value.ts';
 
 /** The built-in basic Raft with a key/value service. */
 export const ownRaft: Peer = withClients(raft);

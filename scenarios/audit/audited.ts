@@ -49,7 +49,8 @@ export interface AuditedState {
  * Wraps a peer so that its runs are unchanged, but end at the first violation of an audit rule.
  *
  * @example
- * runSchedule(audited(createRaftPeer({ mustSaveHardState: () => true })), schedule).violation?.property; // 'Write Economy'
+ * const wasteful = createRaftPeer({ mustSaveHardState: () => true });
+ * runSchedule(audited(wasteful), schedule).violation?.property; // 'Write Economy'
  */
 export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audited {
   const hasOptions = peer.options !== undefined;

@@ -5,7 +5,7 @@ import { withExpiringSessions, type WithExpiry } from '../../sim/clients/expirin
 import { withSessions, type SessionRules, type WithSessions } from '../../sim/clients/sessions.ts';
 import { ownerOf, sequenceOf } from '../../sim/node/clients.ts';
 import { COMPACTION } from '../recipes/recipes.ts';
-import { keyValue } from '../key-value.ts';
+import { keyValue } from '../services/key-value.ts';
 import type { CatalogueEntry, RaftEffect } from './planting.ts';
 
 export function serving(replaced: Partial<SessionRules>): RaftPeer {

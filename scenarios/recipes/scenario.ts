@@ -26,7 +26,9 @@ export interface Scenario {
   readonly faults: readonly FaultName[];
   /** Whether a large campaign must reach every coverage point and evaluate every invariant. */
   readonly thorough: boolean;
-  /** What it exists to test. With a peer that lacks one of these, `--strict` fails. Default: none. */
+  /**
+   * What it exists to test. With a peer that lacks one of these, `--strict` fails. Default: none.
+   */
   readonly features?: readonly ScenarioFeature[] | undefined;
   /** Generates the run for `seed` with `peers` servers. Must be pure. */
   draw(seed: Seed, peers: number): Drawn;

@@ -16,7 +16,10 @@ export interface Takeover {
   readonly kind: 'takeover';
   /** The candidate. It may be the crashed server itself. */
   readonly by: PeerId;
-  /** Whether the candidate has missed everything since just before it got its newest term or entries. */
+  /**
+   * Whether the candidate has missed everything since just before it got its newest term or
+   * entries.
+   */
   readonly behind: boolean;
 }
 

@@ -37,8 +37,8 @@ export class Driver<S, M extends PeerMessage> {
   }
 
   /**
-   * Delivers the newest message of each kind on each link from `id`. The receivers persist it, and their answers reach `id`,
-   * whose own writes are still pending.
+   * Delivers the newest message of each kind on each link from `id`. The receivers persist it, and
+   * their answers reach `id`, whose own writes are still pending.
    */
   exchangeLastMessages(id: PeerId): void {
     const { size } = this.simulation;
@@ -75,7 +75,10 @@ export class Driver<S, M extends PeerMessage> {
     return quiet;
   }
 
-  /** Delivers all messages sent since `seen`, including those of new kinds. Returns whether there were any. */
+  /**
+   * Delivers all messages sent since `seen`, including those of new kinds. Returns whether there
+   * were any.
+   */
   private deliverSince(
     seen: Map<string, number>,
     senders: readonly PeerId[],

@@ -33,8 +33,8 @@ const TINY: readonly Decision[] = [
   persist(2),
 ];
 
-/** `5 n1 1/1 in-write`: behind decision 5, one write of one kept. */
-function told(schedule: Schedule): string[] {
+/** `5 n1 1/1 in-write`: after decision 5, one write of one kept. */
+function describePoints(schedule: Schedule): string[] {
   return findCrashPoints(raft, schedule).points.map(({ position, node, survival, kind }) => {
     return `${position} n${node} ${survival.writes} ${kind}`;
   });
@@ -42,7 +42,7 @@ function told(schedule: Schedule): string[] {
 
 describe('crash points', () => {
   test('of a tiny run are those that one finds by hand', () => {
-    expect(told(decided(TINY))).toEqual([
+    expect(describePoints(decided(TINY))).toEqual([
       // n1 votes for itself.
       '0 n1 0 before-write',
       '1 n1 0 in-write',
@@ -78,14 +78,14 @@ describe('crash points', () => {
       { do: 'restart', node: 2 },
       timeout(2),
     ];
-    expect(told(decided([...TINY, ...again])).slice(15)).toEqual([
+    expect(describePoints(decided([...TINY, ...again])).slice(15)).toEqual([
       '12 n2 0 before-write',
       '13 n2 0 in-write',
       '13 n2 1 before-send',
     ]);
   });
 
-  test('are told in words', () => {
+  test('have a description', () => {
     const survival = { writes: 1, torn: null };
     const point: CrashPoint = { position: 3, node: 2, survival, kind: 'before-send' };
     expect(describeCrashPoint(point)).toBe(

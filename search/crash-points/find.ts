@@ -65,7 +65,9 @@ interface Interval {
   readonly afterWrite: boolean;
   /** Whether that decision changed anything that matters to a crash. */
   readonly changed: boolean;
-  /** Outcomes on disk that are indistinguishable from those of a crash just before that decision. */
+  /**
+   * Outcomes on disk that are indistinguishable from those of a crash just before that decision.
+   */
   readonly known: readonly Durable[];
   /** Its distinct outcomes, once computed. */
   outcomes: readonly Durable[] | null;

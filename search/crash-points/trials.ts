@@ -32,7 +32,9 @@ export interface CrashFinding {
   readonly point: CrashPoint;
   readonly continuation: Continuation;
   readonly violation: Violation;
-  /** Whether the violation occurred before the crash, because other servers had answered at once. */
+  /**
+   * Whether the violation occurred before the crash, because other servers had answered at once.
+   */
   readonly beforeCrash: boolean;
   /** The whole run, as applicable decisions. */
   readonly schedule: Schedule;
@@ -60,7 +62,9 @@ export class CrashTrials<S, M extends PeerMessage> {
   private readonly continuations: readonly Continuation[];
   private readonly simulation: Simulation<S, M>;
   private readonly driver: Driver<S, M>;
-  /** The decisions that the simulation runs on. It reads them as it goes, so more can be appended. */
+  /**
+   * The decisions that the simulation runs on. It reads them as it goes, so more can be appended.
+   */
   private readonly script: Decision[] = [];
   private readonly start: Place;
   private here: Place;

@@ -94,7 +94,10 @@ export class Engine<S, M extends PeerMessage> {
     return this.simulation.network.connections !== null;
   }
 
-  /** Whether a move at `place` can change a server: it may also end leases of others, or break connections. */
+  /**
+   * Whether a move at `place` can change a server: it may also end leases of others, or break
+   * connections.
+   */
   private isAffected({ id, timers }: Node<S, M>, place: PeerId): boolean {
     return id === place || timers.leases.length > 0 || this.isConnected;
   }

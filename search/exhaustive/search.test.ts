@@ -154,9 +154,9 @@ describe('states that are taken for one', () => {
     expect(pairs.length).toBe(PAIRS);
     pairs.forEach(([one, other], n) => {
       const draw = new Sequence({ high: 1, low: n }, 'continuation');
-      const behind = walk(engine, draw, one.state, options, 14);
-      const left = outcomeOf([...one.path, ...behind]);
-      expect(outcomeOf([...other.path, ...behind])).toEqual(left);
+      const suffix = walk(engine, draw, one.state, options, 14);
+      const left = outcomeOf([...one.path, ...suffix]);
+      expect(outcomeOf([...other.path, ...suffix])).toEqual(left);
       if ((left as { violation: unknown }).violation !== null) broken++;
     });
     // Otherwise the test would compare nothing.
@@ -164,7 +164,7 @@ describe('states that are taken for one', () => {
   });
 });
 
-ciTest('states that differ only in what is remembered of their past are told apart', () => {
+ciTest('states that differ only in what is remembered of their past are distinct', () => {
   const options: SearchOptions = { ...BOUNDS, crashes: 2, timeouts: 4, depth: 9 };
   const { peer } = scenarioNamed('bug-wiped-disk')!;
   const engine = new Engine(peer, { ...plainConfig(2), checks: 'end-to-end' }, options);
@@ -184,7 +184,7 @@ ciTest('states that differ only in what is remembered of their past are told apa
   expect(apart).toBeGreaterThan(0);
 });
 
-test('states that differ only in which timer outlasts a lease are told apart', () => {
+test('states that differ only in which timer outlasts a lease are distinct', () => {
   const set = (timer: string, us: number) =>
     ({ type: 'setTimer', timer, minUs: us, maxUs: us }) as const;
   /** Whoever is asked for something sets a timer: n1 a long one, n2 a lease. */

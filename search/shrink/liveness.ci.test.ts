@@ -29,7 +29,7 @@ describe('shrinking a cluster that never recovers', () => {
     expect(runSchedule(peer, back).violation).toBeNull();
   });
 
-  nightlyTest('a failure that nobody need be lost for ends without', () => {
+  nightlyTest('drops permanent failures that the violation does not need', () => {
     const { peer } = scenarioNamed('bug-scan-stops-at-old-entry')!;
     const schedule = drawn('bug-scan-stops-at-old-entry', '3');
     const losing = { ...schedule, config: withLost(schedule.config, [1]) };
@@ -46,7 +46,7 @@ describe('shrinking a cluster that never recovers', () => {
     expect(best.decisions.length).toBeLessThan(20);
   });
 
-  nightlyTest('never becomes the story of a Raft that cannot be alone', () => {
+  nightlyTest('does not shrink to a cluster that fails only because of its size', () => {
     const { peer } = scenarioNamed('bug-scan-stops-at-old-entry')!;
     // It waits for a second server, as many do: with one nothing ever commits, whatever happens.
     const sociable: typeof peer = {

@@ -14,11 +14,11 @@ import type { Pass } from './trial.ts';
 // --- Removing decisions ---
 
 /**
- * Tries only the end of the run, from a fresh start, because the beginning is often irrelevant. Each end is twice as long as
- * the one before.
+ * Tries only the end of the run, from a fresh start, because the beginning is often irrelevant.
+ * Each end is twice as long as the one before.
  */
 const keepSuffix: Pass = {
-  name: 'the end alone',
+  name: 'keep a suffix',
   *offer(base) {
     const { decisions } = base;
     for (let length = 16; length < decisions.length; length *= 2) {
@@ -33,7 +33,7 @@ const keepSuffix: Pass = {
  * meaning of later decisions.
  */
 const removeRanges: Pass = {
-  name: 'leave decisions out',
+  name: 'remove decisions',
   *offer(start) {
     let current = start;
     const half = Math.floor(start.decisions.length / 2);
@@ -61,11 +61,12 @@ const removeRanges: Pass = {
 };
 
 /**
- * Removes all decisions of a kind, then half of them, and so on: all heartbeats, a server's crashes, all proposals. Where
- * decisions of a kind only compensate for one another, removing ranges of the run cannot separate them from the rest.
+ * Removes all decisions of a kind, then half of them, and so on: all heartbeats, a server's
+ * crashes, all proposals. Where decisions of a kind only compensate for one another, removing
+ * ranges of the run cannot separate them from the rest.
  */
 const removeKinds: Pass = {
-  name: 'leave kinds out',
+  name: 'remove kinds',
   *offer(start) {
     let current = start;
     const kinds = [...new Set(start.decisions.map(kindOf))];
@@ -112,7 +113,7 @@ function kindOf(decision: Decision): string {
  * exchange. Later messages take the place of the removed ones.
  */
 const removeRoundTrips: Pass = {
-  name: 'leave rounds out',
+  name: 'remove round trips',
   *offer(start) {
     let current = start;
     if (current.decisions.length > MAX_FOR_ROUNDS) return;
@@ -144,7 +145,7 @@ const MAX_FOR_ROUNDS = 200;
  * alone, without lineage.
  */
 const removeSingles: Pass = {
-  name: 'leave single decisions out',
+  name: 'remove single decisions',
   *offer(start) {
     let current = start;
     for (let at = current.decisions.length - 1; at >= 0; at--) {
@@ -180,8 +181,8 @@ const dropServers: Pass = {
 };
 
 /**
- * Merges two servers into one: voters that only complete a majority can be one server. It also merges two pairs at once,
- * because a cluster of four needs as many votes as one of five.
+ * Merges two servers into one: voters that only complete a majority can be one server. It also
+ * merges two pairs at once, because a cluster of four needs as many votes as one of five.
  */
 const mergeServers: Pass = {
   name: 'merge servers',
@@ -237,7 +238,7 @@ function* subsets<T>(items: readonly T[], size: number): Generator<T[]> {
  * drift, and disks and services take no time.
  */
 const simplifyConfig: Pass = {
-  name: 'calm the world',
+  name: 'simplify configuration',
   *offer(start) {
     let current = start;
     for (const calmer of CONFIG_SIMPLIFICATIONS) {

@@ -36,7 +36,10 @@ export interface ShrinkResult {
   readonly best: Failing;
   /** The number of runs used. */
   readonly runs: number;
-  /** Whether removing any single decision loses the violation; false if the budget ran out before that was known. */
+  /**
+   * Whether removing any single decision loses the violation; false if the budget ran out before
+   * that was known.
+   */
   readonly isMinimal: boolean;
 }
 
@@ -120,14 +123,17 @@ class Shrinker<S, M extends PeerMessage> {
       if (this.best === before) exhausted = before;
       const share = Math.floor((end - trials.runs) / (ROUNDS + 1 - round));
       const mutants = searchNeighbors(this.best, otherSeed(seed, round), share);
-      yield* this.try('search around', mutants, trials.runs + share);
+      yield* this.try('local search', mutants, trials.runs + share);
     }
     for (const { name, offer } of FINISHING) {
       this.isMinimal = yield* this.try(name, offer(this.best), maxRuns);
     }
   }
 
-  /** Tries the candidates until `limit` runs have been used in all. Returns whether it tried every one. */
+  /**
+   * Tries the candidates until `limit` runs have been used in all. Returns whether it tried every
+   * one.
+   */
   private *try(pass: string, offers: Offers, limit: number): Generator<ShrinkProgress, boolean> {
     let found: Failing | null = null;
     while (this.trials.runs < limit) {

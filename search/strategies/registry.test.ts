@@ -200,7 +200,7 @@ describe('an invariant of a user', () => {
     expect(caught(() => registerInvariant({ ...noTermTwo })).code).toBe('E_USAGE');
   });
 
-  test('has what ours have: a signature, what it is shrunk to, a story with its witnesses', () => {
+  test('has a signature, a shrunk run and a counterexample with witnesses', () => {
     const schedule = drawn('portfolio', 1);
     const { violation } = runSchedule(raft, schedule);
     expect(violation).toMatchObject({ code: 'term-two', facts: { term: 2 } });

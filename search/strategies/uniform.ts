@@ -1,6 +1,6 @@
 /**
- * The uniform walk is the baseline for all other strategies. It draws the kind of the next event by fixed weights, and its
- * target uniformly. It is kept simple and unchanged.
+ * The uniform walk is the baseline for all other strategies. It draws the kind of the next event by
+ * fixed weights, and its target uniformly. It is kept simple and unchanged.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { threshold } from '../../sim/random/choose.ts';

@@ -18,7 +18,9 @@ export const WALK_EVENTS = 300;
 /** The fewest events of a walk before a heal phase. */
 const SHORTEST_WALK = 10;
 
-/** One in this many walks ends with a heal phase, which costs several times the events of the walk. */
+/**
+ * One in this many walks ends with a heal phase, which costs several times the events of the walk.
+ */
 const HEALS_ONE_IN = 4;
 
 /** In one of this many heal phases, leaders send frequent heartbeats. */

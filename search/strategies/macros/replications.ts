@@ -22,7 +22,10 @@ export function replicate<S, M extends PeerMessage>(
   return steps;
 }
 
-/** A leader's entries are on the disks of some followers before they are on its own, and then it crashes. */
+/**
+ * A leader's entries are on the disks of some followers before they are on its own, and then it
+ * crashes.
+ */
 export function hasty<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const leader = director.someLeader();
   if (leader === 0) return [];
@@ -92,8 +95,8 @@ export function compact<S, M extends PeerMessage>(director: Director<S, M>): Ste
 }
 
 /**
- * A leader commits with a majority, compacts its log, and sends a snapshot to the server left behind. Other messages between
- * the two arrive before or after it.
+ * A leader commits with a majority, compacts its log, and sends a snapshot to the server left
+ * behind. Other messages between the two arrive before or after it.
  */
 export function overtake<S, M extends PeerMessage>(director: Director<S, M>): Step[] {
   const { dice, moves } = director;

@@ -1,10 +1,10 @@
 /** The store in whole runs. */
 import { expect, test } from '@jest/globals';
-import { modernRaft } from '../raft/index.ts';
-import { withExpiringSessions } from '../sim/clients/expiring-sessions.ts';
-import { runSchedule } from '../sim/run.ts';
-import { sized } from '../test/tier.ts';
-import { modernChaos } from './modern.ts';
+import { modernRaft } from '../../raft/index.ts';
+import { withExpiringSessions } from '../../sim/clients/expiring-sessions.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { sized } from '../../test/tier.ts';
+import { modernChaos } from '../modern.ts';
 import { keyValue } from './key-value.ts';
 
 function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
