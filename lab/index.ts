@@ -10,19 +10,19 @@ export type {
   StartResult,
   StateResult,
 } from './api/api.ts';
-export type { ApplyChannel, LabClerk, LabKeyValue, LabServer, ServerEnv } from './api/key-value.ts';
+export type { ApplyChannel, LabClerk, LabKeyValue, LabServer, ServerEnv } from './api/api.ts';
 export type { Act, ActListener, Call, OpenCall } from './acts/act.ts';
 export { ClassCluster } from './cluster/class-cluster.ts';
 export type { ClassClusterOptions } from './cluster/class-cluster.ts';
 export type { LabCluster, LabRandom } from './api/cluster.ts';
-export { LabFailure } from './harness/failure.ts';
+export { LabFailure } from './harness/base-harness.ts';
 export { Harness } from './harness/harness.ts';
-export type { LabTest } from './report/lab-test.ts';
+export type { LabTest } from './suite/lab-test.ts';
 export { Persister } from './api/persister.ts';
 export { PureCluster } from './cluster/pure-cluster.ts';
 export type { PureClusterOptions } from './cluster/pure-cluster.ts';
-export { formatLabHeading, formatLabReport, runLabTest } from './report/report.ts';
-export type { LabReport } from './report/report.ts';
+export { formatLabHeading, formatLabReport, runLabTest } from './report.ts';
+export type { LabReport } from './report.ts';
 export { runLab, runLabClass } from './run.ts';
 export type { LabRun } from './run.ts';
 export { LAB_RAFT } from './cluster/simulated-cluster.ts';

@@ -1,8 +1,8 @@
 /** The 28 tests of the lab on this project's Raft. */
 import { describe, expect, test } from '@jest/globals';
 import { createRaftPeer, raft } from '../raft/index.ts';
-import type { LabTest } from './report/lab-test.ts';
-import { formatLabHeading, formatLabReport } from './report/report.ts';
+import type { LabTest } from './suite/lab-test.ts';
+import { formatLabHeading, formatLabReport } from './report.ts';
 import { runLab, type LabRun } from './run.ts';
 import { LAB_TESTS, labTestNamed } from './suite/index.ts';
 import { leading } from '../test/tier.ts';

@@ -5,7 +5,7 @@ import { raft } from '../raft/index.ts';
 import { errorOf } from '../test/error-of.ts';
 import { makeFigure2Raft } from './examples/figure-2-raft.ts';
 import { recordLab, recordLabClass } from './record.ts';
-import type { Seen } from './recording/seen.ts';
+import type { Seen } from './class-recorder.ts';
 import { runLab, runLabClass } from './run.ts';
 import { labTestNamed } from './suite/index.ts';
 

@@ -1,6 +1,6 @@
 /**
- * A run of the lab as a recording, for the debugger, the page and all exports. The test, a script, decided it together with
- * the seed; so it can be read but not resumed at some position, and what other order of events there might be is unknown.
+ * Records a lab run for the debugger, the explorer and the exports. The run is driven by the test's
+ * script as well as the seed, so the recording can be read, but not resumed or branched.
  */
 import { NONE, type Peer, type PeerMessage } from '../contract/peer.ts';
 import { Recording } from '../record/recording.ts';
@@ -13,11 +13,11 @@ import { ClassCluster } from './cluster/class-cluster.ts';
 import { PureCluster } from './cluster/pure-cluster.ts';
 import type { SimulatedCluster } from './cluster/simulated-cluster.ts';
 import type { Seed } from '../sim/random/choose.ts';
-import type { LabTest } from './report/lab-test.ts';
+import type { LabTest } from './suite/lab-test.ts';
 import { describeRpc, rpcKinds } from './network/rpc-message.ts';
-import { ClassKeeper } from './recording/class-keeper.ts';
+import { ClassKeeper } from './class-recorder.ts';
 import { runOn, type LabRun } from './run.ts';
-import { outsideResults } from './rules/outside.ts';
+import { outsideResults } from './checks/black-box.ts';
 
 export interface RecordedLab {
   readonly run: LabRun;
@@ -31,7 +31,7 @@ interface Recorded {
   readonly without?: readonly string[];
 }
 
-/** Runs `test` with a pure peer and keeps all of it. Deterministic. Throws as `runLab` does. */
+/** Runs `test` with a pure peer and records it. Deterministic. Throws as `runLab` does. */
 export function recordLab<S, M extends PeerMessage>(
   test: LabTest,
   { peer, seed, without }: Recorded & { readonly peer: Peer<S, M> },
@@ -48,7 +48,7 @@ export function recordLab<S, M extends PeerMessage>(
   return record(test, seed, cluster, observer);
 }
 
-/** The same with a peer in the lab's own style; as deterministic as the peer. Throws as `runLabClass` does. */
+/** Runs `test` with lab-style servers and records it. Throws as `runLabClass` does. */
 export function recordLabClass(
   test: LabTest,
   { make, seed, without }: Recorded & { readonly make: MakeRaft },
@@ -92,11 +92,11 @@ async function record<S, M extends PeerMessage>(
   const recording = new Recording(simulation.peer, schedule, {
     run: { keeper, result, travel: null },
   });
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- readers do not care whose states these are
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- readers ignore the state type
   return { run, recording: recording as unknown as Recording };
 }
 
-/** What broke in a run of `test`. If only the test was dissatisfied, that is the property that broke. */
+/** Returns the run's violation. A failed expectation becomes a violation named after the test. */
 export function violationIn(
   test: LabTest,
   { violation, limit, report }: Pick<LabRun, 'violation' | 'limit' | 'report'>,

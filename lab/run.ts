@@ -1,4 +1,4 @@
-/** One run of one test of the lab: a test, a peer and a seed go in; a report and a trace hash come out. */
+/** Runs one lab test with a peer and a seed, and returns the report and the trace hash. */
 import type { PeerMessage, Us } from '../contract/peer.ts';
 import type { Unwatched } from '../sim/check/unwatched.ts';
 import type { Violation } from '../sim/check/violation.ts';
@@ -6,9 +6,9 @@ import type { LimitReached } from '../sim/engine/run-limits.ts';
 import type { TraceSource } from '../record/lines/trace-lines.ts';
 import type { OpenCall } from './acts/act.ts';
 import { ClassCluster, type ClassClusterOptions } from './cluster/class-cluster.ts';
-import type { LabTest } from './report/lab-test.ts';
+import type { LabTest } from './suite/lab-test.ts';
 import { PureCluster, type PureClusterOptions } from './cluster/pure-cluster.ts';
-import { runLabTest, type LabReport } from './report/report.ts';
+import { runLabTest, type LabReport } from './report.ts';
 import type { SimulatedCluster } from './cluster/simulated-cluster.ts';
 import { thrownAt } from '../sim/peer/thrown.ts';
 import type { CheckCounts } from '../sim/check/invariants/catalogue.ts';
@@ -16,29 +16,32 @@ import { argumentsOf } from '../lib/arguments.ts';
 
 export interface LabRun {
   readonly report: LabReport;
-  /** The property that the simulator found broken, if it did; the report says the same as a failure. */
+  /** The violation that the simulator found, if any. The report also has it as its failure. */
   readonly violation: Violation | null;
   readonly limit: LimitReached | null;
   /** @deprecated The place where the peer threw, or empty. `violation.message` includes it. */
   readonly thrownAt?: string;
-  /** The rules that did not watch, and why. */
+  /** The checks that were disabled, with reasons. */
   readonly unwatched: readonly Unwatched[];
   /** How often each check was evaluated. */
   readonly checkCounts?: CheckCounts;
-  /** Handlers of peers in the lab's own style that had not returned when the run ended. */
+  /** The handlers of lab-style servers that had not returned when the run ended. */
   readonly openCalls: readonly OpenCall[];
-  /** 64-bit trace hash: equal hashes, equal runs. */
+  /** The 64-bit trace hash, which identifies the run. */
   readonly hash: string;
   readonly events: number;
   readonly simulatedUs: Us;
 }
 
 export interface Watched {
-  /** Is shown the world before it begins: observers such as trace lines look into it. */
+  /** Receives the simulation before it starts, for observers that need to inspect it. */
   readonly onReady?: ((world: TraceSource & { readonly nowUs: Us }) => void) | undefined;
 }
 
-/** Runs `test` with a pure peer. Deterministic. Throws only what is wrong with the test or the simulator itself. */
+/**
+ * Runs `test` with a pure peer. Deterministic. A failure is returned in the report; only invalid
+ * arguments and errors in the test or the simulator are thrown.
+ */
 export function runLab<S, M extends PeerMessage>(
   test: LabTest,
   options: Omit<PureClusterOptions<S, M>, 'servers'> & Watched,
@@ -48,8 +51,8 @@ export function runLab<S, M extends PeerMessage>(
 }
 
 /**
- * Runs `test` with a peer in the lab's own style. As deterministic as the peer: one that awaits anything but its calls and
- * its `env` goes its own ways. Throws only what is wrong with the test or the simulator itself.
+ * Runs `test` with lab-style servers. Deterministic as long as they await only their calls,
+ * `applyCh` and `env`. Throws as {@link runLab} does.
  */
 export function runLabClass(
   test: LabTest,
@@ -94,7 +97,7 @@ export async function runOn<S, M extends PeerMessage>(
   };
 }
 
-/** A broken property fails any test, also one that has not noticed, and one that it cut short. */
+/** A violation fails any test, even one that passed its own checks or did not finish. */
 function failureOf(
   violation: Violation | null,
   limit: LimitReached | null,

@@ -1,17 +1,16 @@
 /**
- * The names of MIT's 6.824 Raft lab, in TypeScript. Servers are numbered from 0 and durations are virtual milliseconds,
- * as in the lab; everything else of this project counts servers from 1 and time in microseconds.
+ * The API of MIT's 6.824 Raft and key/value labs (2022 edition), in TypeScript. docs/lab.md maps
+ * each Go name to its counterpart here.
  *
- * Go to TypeScript, name by name: docs/lab.md.
+ * As in the course, servers are numbered from 0 and durations are virtual milliseconds. The rest of
+ * this project numbers servers from 1 and measures time in microseconds.
  */
-
-import type { LabKeyValue } from './key-value.ts';
 import type { Persister } from './persister.ts';
 
-/** What a test replicates: a number or a string, as the lab's tests do. */
+/** A command that a test replicates. As in the course, it is a number or a string. */
 export type LabCommand = number | string;
 
-/** What a peer hands to its service, one message at a time and in the order of the log (Go: `ApplyMsg`). */
+/** A committed command or a snapshot. Raft sends these in log order (Go: `ApplyMsg`). */
 export interface ApplyMsg {
   readonly commandValid: boolean;
   readonly command?: LabCommand;
@@ -22,70 +21,73 @@ export interface ApplyMsg {
   readonly snapshotIndex?: number;
 }
 
-/** The answer to `start` (Go: `index, term, isLeader`). Index and term mean nothing unless `isLeader`. */
+/** The result of `start`. `index` and `term` are meaningful only if `isLeader` is true. */
 export interface StartResult {
   readonly index: number;
   readonly term: number;
   readonly isLeader: boolean;
 }
 
-/** The answer to `getState` (Go: `term, isLeader`). */
+/** The result of `getState` (Go: `term, isLeader`). */
 export interface StateResult {
   readonly term: number;
   readonly isLeader: boolean;
 }
 
-/** A peer in the lab's own style: an object whose code awaits calls and pauses (Go: `Raft`). */
+/** A lab-style server: an object with RPC methods and asynchronous tasks (Go: `Raft`). */
 export interface LabRaft {
-  /** Takes a command if this server leads (Go: `Start`). Returns at once, without waiting for agreement. */
+  /** Appends a command if this server is the leader. Must not wait for the commit (Go: `Start`). */
   start(command: LabCommand): StartResult;
-  /** The current term, and whether this server believes to lead it (Go: `GetState`). */
+  /** Returns the current term and whether this server believes it is leader (Go: `GetState`). */
   getState(): StateResult;
   /**
-   * The service holds a snapshot of everything up to `index`: the log up to there may go (Go: `Snapshot`). The service waits
-   * until it returns, and takes nothing from the `applyCh` meanwhile.
+   * Notifies Raft that the service has a snapshot up to and including `index`, so the log up to
+   * there can be discarded (Go: `Snapshot`). The service reads nothing from `applyCh` until this
+   * call has returned.
    */
   snapshot(index: number, snapshot: Uint8Array): void | Promise<void>;
-  /** Whether the service may switch to this snapshot (Go: `CondInstallSnapshot`). */
+  /** Returns whether the service should switch to this snapshot (Go: `CondInstallSnapshot`). */
   condInstallSnapshot(
     lastIncludedTerm: number,
     lastIncludedIndex: number,
     snapshot: Uint8Array,
   ): boolean;
-  /** The server is being killed: its tasks should end (Go: `Kill`). */
+  /** Called when the server is killed. Its tasks should then end (Go: `Kill`). */
   kill(): void;
 }
 
-/**
- * One server's way to call another (Go: `*labrpc.ClientEnd`). There is one for each server, the own one included.
- */
+/** An RPC endpoint (Go: `*labrpc.ClientEnd`). A server has one per server, including itself. */
 export interface ClientEnd {
   /**
-   * Calls the method of that name at the other server with a copy of `args`, and returns a copy of what it returns, or
-   * null if the call failed (Go: `Call` returning false). A call always returns, though it may take seconds of virtual time.
+   * Calls the named method of the remote server. Arguments and reply are copied. Resolves to null
+   * if the call fails (Go: `Call` returns false). It always resolves, but may take seconds of
+   * virtual time.
    */
   call<Reply>(method: string, args: unknown): Promise<Reply | null>;
 }
 
-/** Where a peer hands committed commands and snapshots to its service (Go: `applyCh`). */
+/** The channel on which Raft sends committed commands and snapshots (Go: `applyCh`). */
 export interface ApplyCh {
-  /** Resolves when the service has taken the message. */
+  /** Resolves when the service has received the message. */
   send(message: ApplyMsg): Promise<void>;
 }
 
-/** What the lab's peers take from Go's runtime. All time is virtual, all chance is drawn from the seed. */
+/** Replaces Go's runtime. Time is virtual and random numbers are derived from the seed. */
 export interface LabEnv {
   /** Virtual time in milliseconds (Go: `time.Now`). */
   nowMs(): number;
-  /** Go: `time.Sleep`. */
+  /** Waits for `ms` virtual milliseconds (Go: `time.Sleep`). Negative values count as 0. */
   sleep(ms: number): Promise<void>;
-  /** An integer of 0..n-1, uniform (Go: `rand.Intn`). */
+  /** Returns a uniform integer in 0..n-1 (Go: `rand.Intn`). Throws unless n is in 1..2^32. */
   int(n: number): number;
-  /** Starts a task of its own; what it throws fails the run (Go: `go`). */
+  /** Starts a concurrent task (Go: `go`). If the task throws, the run fails. */
   go(task: () => Promise<void>): void;
 }
 
-/** Go: `Make`. Builds a peer from what its persister holds; it must return at once, starting tasks with `env.go`. */
+/**
+ * Creates a server from the state in its persister (Go: `Make`). It must return immediately, so
+ * start long-running work with `env.go`.
+ */
 export interface MakeRaft {
   (
     peers: readonly ClientEnd[],
@@ -95,10 +97,56 @@ export interface MakeRaft {
     env: LabEnv,
   ): LabRaft;
   /**
-   * Says what stored Raft state holds: at least `currentTerm` and `votedFor`, for the rules that compare votes with the disk.
-   * Default: bytes that are JSON are read as such.
+   * Decodes persisted Raft state, so that the checks can compare votes with what is on disk. The
+   * result needs at least `currentTerm` and `votedFor`. By default, the bytes are parsed as JSON.
    */
   readonly decodeState?: (state: Uint8Array) => unknown;
-  /** The author's own key/value service, for part 3. Default: the lab's tests use theirs. */
+  /** Your key/value service, for parts 3A and 3B. By default, the tests use a built-in one. */
   readonly keyValue?: LabKeyValue;
+}
+
+// The key/value service (parts 3A and 3B).
+
+/** The channel from a server's Raft to its service (Go: `chan ApplyMsg`). */
+export interface ApplyChannel extends ApplyCh {
+  /** Waits for the next message. */
+  receive(): Promise<ApplyMsg>;
+}
+
+export interface ServerEnv extends LabEnv {
+  /** Creates the channel to pass to this server's Raft (Go: `make(chan raft.ApplyMsg)`). */
+  applyCh(): ApplyChannel;
+}
+
+/** A key/value server (Go: `KVServer`). Clerks call its methods; peers call those of its Raft. */
+export interface LabServer {
+  /** The Raft instance that this server created. */
+  readonly raft: LabRaft;
+  /** Called when the server is killed. It must also kill its Raft (Go: `Kill`). */
+  kill(): void;
+}
+
+/** A client (Go: `Clerk`). It runs one operation at a time and retries until that succeeds. */
+export interface LabClerk {
+  /** Returns the value, or an empty string if the key is absent. */
+  get(key: string): Promise<string>;
+  put(key: string, value: string): Promise<void>;
+  append(key: string, value: string): Promise<void>;
+}
+
+export interface LabKeyValue {
+  /**
+   * Creates a server from the state in its persister (Go: `StartKVServer`). It must return
+   * immediately. The server should take a snapshot when its persisted Raft state exceeds
+   * `maxRaftState` bytes; -1 disables snapshots.
+   */
+  readonly startServer: (
+    servers: readonly ClientEnd[],
+    me: number,
+    persister: Persister,
+    maxRaftState: number,
+    env: ServerEnv,
+  ) => LabServer;
+  /** Go: `MakeClerk`. */
+  readonly makeClerk: (servers: readonly ClientEnd[], env: LabEnv) => LabClerk;
 }

@@ -1,56 +1,62 @@
 /**
- * What the lab's harness needs of the world that it runs in: servers to start and crash, cables to plug, a clock to sleep
- * by. The harness and the 28 tests know nothing else, so they run on whatever fills this interface.
+ * The interface between the lab's harness and a cluster: starting and crashing servers, controlling
+ * links, and virtual time. The tests depend on nothing else, so they run on any implementation.
  */
-import type { ApplyMsg, LabCommand, LabEnv, StartResult, StateResult } from './api.ts';
-import type { LabKeyValue } from './key-value.ts';
+import type { ApplyMsg, LabCommand, LabEnv, StartResult, StateResult, LabKeyValue } from './api.ts';
 
-/** Draws of the harness; a stream of its own, so that they move nothing in the network or at the peers. */
+/** A random stream for the harness. It is independent of those of the network and the peers. */
 export interface LabRandom {
-  /** An integer of 0..n-1, uniform (Go: `rand.Int() % n`). n: 1..2^31. */
+  /** Returns a uniform integer in 0..n-1, for n in 1..2^31 (Go: `rand.Int() % n`). */
   int(n: number): number;
 }
 
-/** The author's own service, as clients see it. */
+/** The client-side interface of a user-written key/value service. */
 export interface OwnKeyValue {
   readonly makeClerk: LabKeyValue['makeClerk'];
-  /** Calls a method of server `i`, which must be up, as a client. Null: it was killed meanwhile. */
+  /** Calls server `i`, which must be up. Resolves to null if it is killed before it replies. */
   call(i: number, method: string, args: unknown): Promise<unknown>;
-  /** What a client's code takes from Go's runtime; `name` names its draws. */
+  /** Returns the environment for a client. `name` selects its random stream. */
   env(name: string): LabEnv;
 }
 
 export interface LabCluster {
   /** Number of servers, numbered 0..size-1. */
   readonly size: number;
-  /** Virtual time since the test began, in milliseconds; not necessarily whole. */
+  /** Virtual milliseconds since the test began. May be fractional. */
   nowMs(): number;
-  /** Lets `ms` of virtual time go by. The only thing that a test may await, but for other tasks of its own. */
+  /** Waits for `ms` of virtual time. A test may await only this and its own tasks. */
   sleep(ms: number): Promise<void>;
-  /** A stream of draws by name: `harness`, `client 2`. The same name gives the same stream, further on. */
+  /** Returns a named stream, such as `client 2`. Asking again continues the same stream. */
   random(name: string): LabRandom;
 
   /** Whether server `i` is running (Go: `cfg.rafts[i] != nil`), connected or not. */
   isUp(i: number): boolean;
-  /** Starts a new incarnation of `i` from what is stored there. It is up when this returns, with all its ends disabled. */
+  /** Starts `i` from its persisted state. On return it is up, with all its endpoints disabled. */
   boot(i: number): void;
-  /** Kills `i`; what it has stored by now stays. */
+  /** Kills `i`. Its persisted state survives. */
   crash(i: number): void;
-  /** Offers a command to the peer of `i`, which must be up. */
+  /** Proposes a command to server `i`, which must be up. */
   start(i: number, command: LabCommand): StartResult;
   getState(i: number): StateResult;
-  /** The service of `i` has captured its state up to `index`; the log up to there may go (Go: `Snapshot`). Callable from {@link onApply}. */
+  /**
+   * Notifies server `i` that its service has a snapshot up to `index` (Go: `Snapshot`). May be
+   * called from {@link onApply}.
+   */
   snapshot(i: number, index: number, data: Uint8Array): void;
-  /** Whether the peer switches to this snapshot (Go: `CondInstallSnapshot`). To be called from {@link onApply}. */
+  /**
+   * Returns whether server `i` accepts this snapshot (Go: `CondInstallSnapshot`). Call it from
+   * {@link onApply}.
+   */
   condInstallSnapshot(i: number, term: number, index: number, data: Uint8Array): boolean;
   /**
-   * From now on each server starts with the key/value service of its peer's author. Null: there is none.
+   * Makes servers that start from now on run the user's key/value service. Returns null if the peer
+   * does not provide one.
    */
   serveKeyValue(maxRaftState: number): OwnKeyValue | null;
-  /** Hears what the peers hand to their services, in order; set by the harness before it boots a server. */
+  /** Receives the servers' apply messages, in order. The harness sets it before the first boot. */
   onApply: (i: number, message: ApplyMsg) => void;
 
-  /** Enables or disables the end that carries calls (and their replies) from one server to another. All start disabled. */
+  /** Controls the endpoint for calls from `from` to `to` and their replies. All start disabled. */
   enable(from: number, to: number, enabled: boolean): void;
   /** Go: `net.Reliable(yes)`. */
   setReliable(reliable: boolean): void;
@@ -59,13 +65,16 @@ export interface LabCluster {
   /** Go: `net.LongDelays(yes)`. */
   setLongDelays(long: boolean): void;
 
-  /** Requests handed to the handlers of server `i` since it was last started (Go: `net.GetCount`). */
+  /** Requests that server `i` has received since it last started (Go: `net.GetCount`). */
   rpcCount(i: number): number;
-  /** All calls so far, whatever became of them (Go: `net.GetTotalCount`). */
+  /** All calls so far, including failed ones (Go: `net.GetTotalCount`). */
   totalRpcs(): number;
   /** Bytes of all requests, and of all replies that arrived (Go: `net.GetTotalBytes`). */
   totalBytes(): number;
-  /** Bytes of the stored Raft state of `i`, without the snapshot (Go: `saved[i].RaftStateSize()`). Works while `i` is down. */
+  /**
+   * Bytes of the persisted Raft state of `i`, excluding the snapshot (Go:
+   * `saved[i].RaftStateSize()`). Also works while `i` is down.
+   */
   raftStateSize(i: number): number;
   /** The stored snapshot of `i`, or null. Works while `i` is down. */
   storedSnapshot(i: number): Uint8Array | null;

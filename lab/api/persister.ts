@@ -1,12 +1,12 @@
 /**
- * The lab's stable storage: two byte strings, Raft state and snapshot. Writing takes no time and cannot fail; reads and
- * writes copy. (Go: `Persister`.)
+ * The lab's stable storage (Go: `Persister`). It holds two byte strings: the Raft state and the
+ * snapshot. Writes are instantaneous and cannot fail. Reads and writes copy their data.
  */
 import { argumentsOf } from '../../lib/arguments.ts';
 
 const NOTHING = new Uint8Array();
 
-/** Hears of each write; `snapshot` is null if only Raft state was stored. */
+/** Called after each write. `snapshot` is null if only the Raft state was written. */
 export type OnStore = (state: Uint8Array, snapshot: Uint8Array | null) => void;
 
 export class Persister {
@@ -19,7 +19,7 @@ export class Persister {
     this.onStore = onStore;
   }
 
-  /** Stores Raft state and leaves the snapshot alone. */
+  /** Stores the Raft state and keeps the current snapshot. */
   saveRaftState(state: Uint8Array): void {
     this.state = state.slice();
     this.onStore?.(this.state, null);
@@ -29,19 +29,19 @@ export class Persister {
     return this.state.slice();
   }
 
-  /** Bytes of the stored Raft state; the lab limits them where services take snapshots. */
+  /** The size of the Raft state in bytes. The snapshot tests put a limit on it. */
   raftStateSize(): number {
     return this.state.length;
   }
 
-  /** Stores both in one action: no crash comes between them. */
+  /** Stores both atomically. */
   saveStateAndSnapshot(state: Uint8Array, snapshot: Uint8Array): void {
     this.state = state.slice();
     this.snapshot = snapshot.slice();
     this.onStore?.(this.state, this.snapshot);
   }
 
-  /** Empty until a snapshot was stored. */
+  /** Returns an empty array if no snapshot has been stored. */
   readSnapshot(): Uint8Array {
     return this.snapshot.slice();
   }
@@ -50,7 +50,7 @@ export class Persister {
     return this.snapshot.length;
   }
 
-  /** Another persister with the same content; what is written to one does not show in the other. */
+  /** Returns an independent persister with the same content. */
   copy(onStore: OnStore | null = null): Persister {
     const copy = new Persister(onStore);
     copy.state = this.state;

@@ -1,27 +1,24 @@
 /**
- * The lab's cluster made of objects in the lab's own style, whose code awaits calls and pauses. It runs on the same
- * simulation, seeds and network as pure peers do. Nobody can look into them, so they are judged from outside: see rules/.
+ * A cluster of lab-style servers. It uses the same simulation, seeds and network as pure peers. The
+ * servers' state is hidden, so invariants are checked on their observable behaviour (see
+ * lab/checks/).
  */
 import { NONE, type PeerId, type PeerView, type Snapshot } from '../../contract/peer.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
 import type { Unwatched } from '../../sim/check/unwatched.ts';
 import type { Act, ActListener, OpenCall } from '../acts/act.ts';
-import type { ApplyMsg, LabRaft, MakeRaft, StateResult } from '../api/api.ts';
+import type { ApplyMsg, LabRaft, MakeRaft, StateResult, LabKeyValue } from '../api/api.ts';
 import type { OwnKeyValue } from '../api/cluster.ts';
-import type { LabKeyValue } from '../api/key-value.ts';
-import { checkedConsent } from './answers.ts';
-import { watchModules } from './host-modules.ts';
-import { ClassHub } from './class-hub.ts';
-import type { HubWorld } from './hub-world.ts';
+import { checkedConsent, watchModules, watchStrayErrors } from './guards.ts';
+import { ClassHub, type HubWorld } from './class-hub.ts';
 import { classPeer } from './class-peer.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
-import { labEnv } from '../runtime/env.ts';
+import { labEnv } from './runtime.ts';
 import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
-import { messageBytes, plainBytes } from '../network/size.ts';
+import { messageBytes, plainBytes } from '../network/rpc-meter.ts';
 import { plainIn } from '../acts/brief.ts';
-import { OutsideRules, PLAIN_RULES } from '../rules/outside.ts';
+import { OutsideRules, PLAIN_RULES } from '../checks/black-box.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
-import { watchStrayErrors } from './stray-errors.ts';
 import {
   addCheckCounts,
   type CheckCounts,
@@ -30,7 +27,7 @@ import {
 import { argumentsOf } from '../../lib/arguments.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 
-/** What the contract of peers comes to for a class. */
+/** The peer contract, as it applies to lab-style servers. */
 const CONTRACT = {
   statement:
     "a server's code throws nothing, has the methods that others call, and awaits only calls, env.sleep and applyCh.send",
@@ -39,7 +36,7 @@ const CONTRACT = {
 
 export interface ClassClusterOptions extends ClusterOptions<RpcMessage> {
   readonly make: MakeRaft;
-  /** Hears what the servers do, as it happens. */
+  /** Receives every observable action of the servers as it happens. */
   readonly onAct?: ActListener | undefined;
 }
 
@@ -47,7 +44,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   private readonly hub: ClassHub;
   private readonly keyValue: LabKeyValue | undefined;
   private readonly onAct: ActListener | undefined;
-  /** Off where the caller gives invariants of his own. */
+  /** Null if the caller supplies custom invariants. */
   private readonly rules: OutsideRules | null;
 
   constructor(options: ClassClusterOptions) {
@@ -80,8 +77,8 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   }
 
   /**
-   * While it runs, a promise that nobody awaits and that is rejected is a peer's: tasks of its own that it has not started
-   * with `env.go`.
+   * Also attributes unhandled rejections to the servers while it runs. They come from tasks that
+   * were not started with `env.go`.
    */
   override async drive<T>(task: () => Promise<T>): Promise<T | undefined> {
     const stop = watchStrayErrors((reason) => this.hub.failed(NONE, reason));
@@ -151,10 +148,10 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     return snapshot.length === 0 ? null : snapshot;
   }
 
-  /** These peers hand snapshots to their service themselves. */
+  /** Does nothing: lab-style servers send snapshots to their service themselves. */
   onServiceRestore(_peer: PeerId, _snapshot: Snapshot): void {}
 
-  // What the servers need.
+  // The implementation of HubWorld.
 
   interrupt(): void {
     this.simulation.interrupt();
@@ -175,7 +172,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     this.onAct?.(act);
     const violation = this.rules?.hear(act) ?? null;
     if (violation === null) return;
-    // Not reported: the checker passes over rules that cannot watch such a peer from within.
+    // Set directly, because the checker ignores reports of invariants that need the peer's state.
     checker.violation = violation;
     this.simulation.interrupt();
   }
@@ -202,7 +199,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     this.simulation.host.blame(peer, finding, thrownAt(thrown));
   }
 
-  /** Tasks may have changed what servers say of themselves outside of any event: the invariants must see that too. */
+  /** Shows the invariants any changes of term or role that tasks made between events. */
   private lookAtAll(): void {
     const { nodes, host, ended } = this.simulation;
     if (ended) return;
@@ -217,7 +214,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   }
 }
 
-/** Arguments or reply. */
+/** The size of the arguments or the reply. */
 function bytesOf({ body }: RpcMessage): number {
   const isStructure = typeof body === 'object' && body !== null && !Array.isArray(body);
   return isStructure ? messageBytes(body) : plainBytes(body);

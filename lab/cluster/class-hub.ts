@@ -1,14 +1,17 @@
 /**
- * All servers of a cluster in the lab's own style, and the calls between them. It stands on both sides of the simulator's
- * seam: called through it when something reaches a server, watching the run to learn what became of each call.
+ * Owns the lab-style servers of a cluster and routes the calls between them. The simulator calls
+ * the hub through the peer interface when something reaches a server. The hub also observes the
+ * run, to learn the outcome of each message.
  */
 import { NONE, type Command, type PeerId } from '../../contract/peer.ts';
-import type { Seed } from '../../sim/random/choose.ts';
-import { turnTo } from '../../sim/peer/purity-guard.ts';
-import { EventKind } from '../../sim/node/events.ts';
-import type { Envelope } from '../../sim/node/envelope.ts';
+import type { ContractFinding } from '../../sim/check/contract.ts';
 import type { Fate } from '../../sim/network/network.ts';
+import type { Envelope } from '../../sim/node/envelope.ts';
+import { EventKind } from '../../sim/node/events.ts';
+import { turnTo } from '../../sim/peer/purity-guard.ts';
+import type { Seed } from '../../sim/random/choose.ts';
 import type { Happening, Observer } from '../../sim/world/observer.ts';
+import type { Call, OpenCall, Act } from '../acts/act.ts';
 import type {
   ApplyMsg,
   LabCommand,
@@ -17,27 +20,25 @@ import type {
   StartResult,
   StateResult,
 } from '../api/api.ts';
-import type { Call, OpenCall } from '../acts/act.ts';
+import type { LabRandom } from '../api/cluster.ts';
+import { Persister, type OnStore } from '../api/persister.ts';
 import { Calls } from '../network/calls.ts';
-import { advised } from './advice.ts';
-import { checkedState, isState, show } from './answers.ts';
-import type { ClassServers } from './class-peer.ts';
-import type { HubWorld } from './hub-world.ts';
-import { ClassServer, type ServerWorld } from './class-server.ts';
-import { Storage } from '../runtime/storage.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
+import type { ClassServers } from './class-peer.ts';
+import { ClassServer, type ServerWorld } from './class-server.ts';
+import { advised, checkedState, isState, show } from './guards.ts';
 
-/** Nothing is shared between servers: what one gives another is cloned, as if it had been encoded. */
+/** Servers share no objects: arguments and replies are cloned, as if they had been serialised. */
 export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage> {
   readonly calls: Calls;
-  /** What the key/value service of the peers' author is told when a server starts; null: it does not run. */
+  /** Passed to the user's key/value service when a server starts. Null if that is not in use. */
   maxRaftState: number | null = null;
   private readonly make: MakeRaft;
   private world!: HubWorld;
-  /** By peer id: the newest incarnation, dead or alive. */
+  /** The latest incarnation of each server, dead or alive, by peer id. */
   private readonly servers: ClassServer[] = [];
   readonly storage = new Storage();
-  /** The calls that nobody has gone on from yet, by number. */
+  /** The calls whose callers are still waiting, by call number. */
   private readonly pending = new Map<number, Call>();
 
   constructor(make: MakeRaft, seed: Seed) {
@@ -53,7 +54,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     );
   }
 
-  /** Says where the servers live. To be called before any of them starts. */
+  /** Connects the hub to its cluster. Must be called before any server starts. */
   attach(world: HubWorld): void {
     this.world = world;
   }
@@ -66,7 +67,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     return this.world.sleep(ms, server);
   }
 
-  /** Kills a server. What it stores from now on is lost. */
+  /** Kills a server. Its later writes are lost. */
   kill(id: PeerId): void {
     this.world.notice({ kind: 'kill', server: id });
     this.storage.takeFrom(id);
@@ -74,7 +75,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     this.calls.lookAround();
   }
 
-  // What reaches the servers through the seam.
+  // Inputs from the simulator.
 
   boot(id: PeerId): void {
     const { world } = this;
@@ -99,7 +100,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     return this.servers[id]?.dead === false ? this.getStateOf(id).term : null;
   }
 
-  /** Asks a server for something at once. Returns undefined if it throws, which ends the run. */
+  /** Calls into a server synchronously. If that throws, ends the run and returns undefined. */
   attempt<T>(id: PeerId, ask: (raft: LabRaft, server: ClassServer) => T): T | undefined {
     turnTo(id);
     try {
@@ -113,7 +114,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
 
   startAt(id: PeerId, command: Command): StartResult {
     this.world.interrupt();
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the harness offers nothing else
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the harness proposes only these
     const offered = command as LabCommand;
     this.world.notice({ kind: 'offer', server: id, command: offered });
     const result = this.servers[id]!.raft.start(offered);
@@ -141,7 +142,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
       return;
     }
     const reply = (returned: unknown): void => {
-      // The call is bound to this object: what a dead one answers reaches nobody.
+      // The call is bound to this incarnation, so the reply of a killed server is dropped.
       if (server.dead) {
         this.calls.settle(call, null);
         return;
@@ -161,7 +162,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     });
   }
 
-  /** A client calls a server that is up. */
+  /** Makes a client's call to a server, which must be up. */
   ask(to: PeerId, method: string, args: unknown): Promise<unknown> {
     return new Promise((resolve) => {
       const call = this.calls.begin(NONE, to, resolve);
@@ -170,7 +171,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     });
   }
 
-  // What the servers do.
+  // Outputs of the servers.
 
   call(server: ClassServer, to: PeerId, method: string, args: unknown): Promise<unknown> {
     return new Promise((resolve) => {
@@ -195,7 +196,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     });
   }
 
-  /** No network comes between a server and itself, but its end to itself may be disabled. */
+  /** A call to oneself bypasses the network, but still fails if that endpoint is disabled. */
   private async callItself(server: ClassServer, message: RpcMessage): Promise<void> {
     await this.sleep(0);
     if (server.dead || !this.world.reaches(server.id, server.id)) {
@@ -221,9 +222,9 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     this.world.blame(id, { code, facts: { error: what } }, error);
   }
 
-  // What becomes of the calls.
+  // Outcomes of calls.
 
-  /** What is at work now: handlers, those that began first before the others, and calls of services. */
+  /** Returns the running RPC handlers, oldest first, and then the running `snapshot` calls. */
   openCalls(): readonly OpenCall[] {
     const handlers = this.calls.underWork().flatMap(({ number, sinceMs }) => {
       const made = this.pending.get(number);
@@ -246,8 +247,45 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
   }
 
   onEvent({ event, discarded }: Happening<RpcMessage>): void {
-    // The other side has been replaced meanwhile: a server that cannot answer, or a caller that is no more.
+    // The message was discarded because its recipient has crashed or restarted, so the call fails.
     if (event.kind !== EventKind.Deliver || discarded === null) return;
     this.calls.settle(event.envelope!.message.call, null);
+  }
+}
+
+/** What the hub needs from its cluster. */
+export interface HubWorld {
+  readonly size: number;
+  nowMs(): number;
+  /** `server` identifies the sleeper, if that is a server. */
+  sleep(ms: number, server?: PeerId): Promise<void>;
+  random(name: string): LabRandom;
+  interrupt(): void;
+  reaches(from: PeerId, to: PeerId): boolean;
+  transmit(from: PeerId, to: PeerId, message: RpcMessage): void;
+  apply(peer: PeerId, message: ApplyMsg): void;
+  /** Reports an observable action of a server. */
+  notice(act: Act): void;
+  /** Reports a contract violation. `thrown` is the peer's exception, if any. */
+  blame(peer: PeerId, finding: ContractFinding, thrown?: unknown): void;
+}
+
+/** The persisted state of all servers. It survives crashes and ignores killed servers' writes. */
+export class Storage {
+  /** What each server would read if it started now, by peer id. */
+  private readonly stored: Persister[] = [];
+
+  of(id: PeerId): Persister {
+    return (this.stored[id] ??= new Persister());
+  }
+
+  /** Returns the persister for a new incarnation. */
+  handTo(id: PeerId, onStore: OnStore): Persister {
+    return (this.stored[id] = this.of(id).copy(onStore));
+  }
+
+  /** Detaches a killed server from its state. */
+  takeFrom(id: PeerId): void {
+    this.stored[id] = this.of(id).copy();
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Puts servers in the lab's own style behind the simulator's seam. This peer is not pure: its states only name what the
- * objects behind it look like, so a run can be repeated from its seed, but not be taken back to a checkpoint.
+ * Adapts lab-style servers to the simulator's peer interface. The adapter is not pure: its states
+ * only summarise the objects behind it. A run can therefore be repeated from its seed, but not
+ * restored from a checkpoint.
  */
 import {
   NONE,
@@ -12,7 +13,7 @@ import {
   type StepResult,
 } from '../../contract/peer.ts';
 import type { StartResult, StateResult } from '../api/api.ts';
-import { withAdvice } from './advice.ts';
+import { withAdvice } from './guards.ts';
 import {
   describeRpc,
   rpcKind,
@@ -21,13 +22,13 @@ import {
   type RpcMessage,
 } from '../network/rpc-message.ts';
 
-/** The objects behind the seam. */
+/** The servers behind the adapter. */
 export interface ClassServers {
   /** Builds a new incarnation of a server. */
   boot(id: PeerId): void;
   getStateOf(id: PeerId): StateResult;
   startAt(id: PeerId, command: Command): StartResult;
-  /** Hands a call to a server, or a reply to the caller who waits for it. */
+  /** Delivers a call to its handler, or a reply to the waiting caller. */
   take(id: PeerId, from: PeerId, message: RpcMessage): void;
 }
 
@@ -46,7 +47,7 @@ export function classPeer(servers: ClassServers): Peer<PeerView, RpcMessage> {
   ): StepResult<PeerView, RpcMessage> {
     const { term, isLeader } = servers.getStateOf(id);
     const state: PeerView = {
-      // Candidates do not say so.
+      // `getState` does not distinguish candidates from followers.
       role: isLeader ? 'leader' : 'follower',
       term,
       votedFor: NONE,

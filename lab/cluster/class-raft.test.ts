@@ -3,7 +3,7 @@ import { parseSeed } from '../../sim/random/choose.ts';
 import type { ApplyCh, ApplyMsg, LabEnv, LabRaft, MakeRaft } from '../api/api.ts';
 import { ClassCluster } from './class-cluster.ts';
 import { makeFigure2Raft, type Figure2Raft } from '../examples/figure-2-raft.ts';
-import type { LabTest } from '../report/lab-test.ts';
+import type { LabTest } from '../suite/lab-test.ts';
 import { runLabClass, type LabRun } from '../run.ts';
 import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
 import { leading, sized } from '../../test/tier.ts';

@@ -1,35 +1,32 @@
 /**
- * One incarnation of a server in the lab's own style: the object that `make` built, with its ends, its storage and its
- * share of virtual time. A killed one is not stopped, no more than goroutines are: its tasks run on until they look, but
- * nothing that they do reaches anybody.
+ * One incarnation of a lab-style server: the object that `make` returned, with its endpoints,
+ * persister and environment. Like goroutines, its tasks keep running after a kill until they check
+ * for it, but they no longer have any effect.
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { OpenCall } from '../acts/act.ts';
-import type { ApplyMsg, ClientEnd, LabRaft, MakeRaft } from '../api/api.ts';
+import type { ApplyMsg, ClientEnd, LabRaft, MakeRaft, LabServer } from '../api/api.ts';
 import type { LabRandom } from '../api/cluster.ts';
 import type { Persister } from '../api/persister.ts';
-import type { LabServer } from '../api/key-value.ts';
-import { checkedServer } from './answers.ts';
-import { Channel } from '../runtime/apply-channel.ts';
-import { labEnv } from '../runtime/env.ts';
-import { checkTurn } from '../runtime/host-wait.ts';
+import { checkedServer } from './guards.ts';
+import { Channel, labEnv, checkTurn } from './runtime.ts';
 
 /** What a server needs of its cluster. */
 export interface ServerWorld {
   nowMs(): number;
   sleep(ms: number, server?: PeerId): Promise<void>;
-  /** Calls a method at another server; null if that fails. */
+  /** Calls a method of another server. Resolves to null if the call fails. */
   call(from: ClassServer, to: PeerId, method: string, args: unknown): Promise<unknown>;
-  /** The service takes a message. */
+  /** Delivers a message to the service. */
   apply(from: PeerId, message: ApplyMsg): void;
-  /** The server's code has thrown. */
+  /** Reports an exception from the server's code. */
   failed(server: PeerId, error: unknown): void;
 }
 
-/** What the server's author has written. */
+/** The user's implementation. */
 export interface Author {
   readonly make: MakeRaft;
-  /** What the author's own key/value service is told; null: it does not run. */
+  /** Passed to the user's key/value service. Null if that is not in use. */
   readonly maxRaftState: number | null;
 }
 
@@ -37,12 +34,12 @@ export class ClassServer {
   readonly id: PeerId;
   readonly raft: LabRaft;
   dead = false;
-  /** The key/value server above it, if that is its author's. */
+  /** The user's key/value server, if any. */
   private readonly service: LabServer | null = null;
   private readonly world: ServerWorld;
-  /** What is on the applyCh; the first one is being taken. */
+  /** The messages queued on `applyCh`. The first one is being delivered. */
   private readonly handed: { readonly message: ApplyMsg; readonly taken: () => void }[] = [];
-  /** The service waits for `snapshot` to return, and takes nothing from the applyCh meanwhile. */
+  /** A running `snapshot` call. The service reads nothing from `applyCh` until it returns. */
   private capture: { readonly done: Promise<void>; readonly sinceMs: number } | null = null;
 
   constructor(
@@ -71,13 +68,13 @@ export class ClassServer {
     this.raft = this.service.raft;
   }
 
-  /** Nothing that it does from here on reaches anybody. */
+  /** After this, the server's actions have no effect. */
   kill(): void {
     this.dead = true;
     (this.service ?? this.raft).kill();
   }
 
-  /** Its method of this name, to be called with the arguments; null: it has none. */
+  /** Returns the bound method of this name, or null if there is none. */
   handler(method: string): ((args: unknown) => unknown) | null {
     for (const object of [this.service, this.raft]) {
       const found = object === null ? undefined : (Reflect.get(object, method) as unknown);
@@ -90,13 +87,13 @@ export class ClassServer {
     return {
       call: <Reply>(method: string, args: unknown) => {
         checkTurn();
-        // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the other server's method says what it returns
+        // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the caller knows the reply type
         return this.world.call(this, to, method, args) as Promise<Reply | null>;
       },
     };
   }
 
-  /** The service takes messages one by one and in order, at some later point of the same instant. */
+  /** The service receives messages one at a time and in order, later in the same instant. */
   private send(message: ApplyMsg): Promise<void> {
     checkTurn();
     return new Promise((resolve) => {
@@ -121,13 +118,13 @@ export class ClassServer {
     if (!this.dead) this.world.apply(this.id, message);
   }
 
-  /** The service has captured its state, while it takes a message. */
+  /** Called by the service while it processes an apply message. */
   snapshot(index: number, data: Uint8Array): void {
     const done = this.raft.snapshot(index, data);
     if (done instanceof Promise) this.capture = { done, sinceMs: this.world.nowMs() };
   }
 
-  /** The call of `snapshot` that has not returned, if there is one. */
+  /** Returns the running `snapshot` call, if any. */
   openCalls(): readonly OpenCall[] {
     if (this.capture === null || this.dead) return [];
     const forMs = this.world.nowMs() - this.capture.sinceMs;

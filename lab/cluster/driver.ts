@@ -1,10 +1,10 @@
 /**
- * Runs code that awaits on virtual time. The simulation goes on until a moment that somebody waits for; then the promise
- * is kept, and everything that follows from it happens before the simulation goes on. One promise at a time: JavaScript
- * runs what was waiting in a fixed order, so a run depends on nothing but its seed.
+ * Runs asynchronous code in virtual time. The simulation advances until a sleep ends. The driver
+ * then resolves that one promise, and lets all resulting microtasks finish before the simulation
+ * continues. JavaScript runs microtasks in a fixed order, so a run depends only on its seed.
  *
- * Such code may await `sleep` and its own promises only. Timers, files or sockets of the host would let the simulation go
- * on without it, at a moment that depends on the machine.
+ * The code may await only `sleep` and its own promises. With host timers, files or sockets, it
+ * would resume at a point of the simulation that depends on the machine.
  */
 
 import { NONE, type PeerId } from '../../contract/peer.ts';
@@ -15,7 +15,7 @@ import {
   removeTripwires,
 } from '../../sim/peer/purity-guard.ts';
 
-/** As they are without tripwires, which would catch the driver as well. */
+/** Captured before the tripwires are installed, which would otherwise catch the driver too. */
 const nextTick = process.nextTick.bind(process);
 const later = setImmediate;
 
@@ -29,16 +29,16 @@ export interface Drivable {
 }
 
 interface Wait {
-  /** The server whose code waits; NONE: the test, or the network. */
+  /** The server that is sleeping, or NONE for the test and the network. */
   readonly server: PeerId;
   readonly wake: () => void;
 }
 
 export class Driver {
-  /** Called whenever everything has run that could. */
+  /** Called whenever all runnable code has run. */
   onSettled: () => void = () => undefined;
   private readonly simulation: Drivable;
-  /** Who waits, by the number of the wait. */
+  /** The pending sleeps, by number. */
   private readonly waiting = new Map<number, Wait>();
   private waits = 0;
 
@@ -46,7 +46,7 @@ export class Driver {
     this.simulation = simulation;
   }
 
-  /** Resolves after `us` microseconds of virtual time. Never, if the run ends before. */
+  /** Resolves after `us` microseconds of virtual time, or never if the run ends first. */
   sleep(us: number, server: PeerId = NONE): Promise<void> {
     const { simulation, waiting } = this;
     const number = this.waits++;
@@ -55,13 +55,13 @@ export class Driver {
   }
 
   /**
-   * Runs `task` together with the simulation until the task has settled, and returns its value. Returns undefined if the
-   * run ended first, by a violation for example. Throws what the task throws.
+   * Runs `task` together with the simulation and returns its value. Returns undefined if the run
+   * ends first, for example with a violation. Rethrows the task's errors.
    */
   async drive<T>(task: () => Promise<T>): Promise<T | undefined> {
-    // Whoever else has promises to work off does so first: once the task has begun, all such code is taken for it.
+    // Let unrelated microtasks finish first, because all later ones are attributed to the task.
     await new Promise((resolve) => later(resolve));
-    // For the whole run: to lay and remove them at each step of the harness takes longer than the steps.
+    // Install the tripwires once per run. Doing it for each step would cost more than the step.
     layTripwires();
     try {
       return await this.driveWired(task);
@@ -100,12 +100,12 @@ export class Driver {
 }
 
 /**
- * Lets everything run that has no more to wait for: promises are worked off before the host's event loop goes on. Peers have
- * no part in what the host does after that, so code of theirs that it wakes can be told.
+ * Waits until the microtask queue is empty. Peer code must not run after that point, which is how
+ * code woken by the host's event loop is detected.
  */
 function allSettledDown(): Promise<void> {
   return new Promise((resolve) => {
-    // A tick that is asked for while promises are worked off comes behind the last of them.
+    // A tick requested from within a microtask runs after the last microtask.
     void Promise.resolve().then(() => nextTick(closeTasks));
     later(resolve);
   });

@@ -1,9 +1,9 @@
-/** The lab's cluster made of pure peers. All invariants watch, which the lab itself never does. */
+/** A lab cluster of pure peers. Unlike in the course, all invariants are checked. */
 import { isReply } from '../../record/replies.ts';
 import type { Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
 import type { StateResult } from '../api/api.ts';
 import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
-import { messageBytes, stateBytes } from '../network/size.ts';
+import { messageBytes, stateBytes } from '../network/rpc-meter.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
@@ -29,7 +29,7 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
     host.services.capture(nodes[i + 1]!, data);
   }
 
-  /** A pure peer has decided before it hands a snapshot over: the service may always switch. */
+  /** Always true, because a pure peer emits a snapshot only after it has decided to install it. */
   condInstallSnapshot(): boolean {
     return true;
   }
@@ -54,14 +54,14 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
   }
 }
 
-/** Replies are told by the names of their kinds. */
+/** Recognises replies by the declared meaning of their kind, or else by its name. */
 function repliesOf<S, M extends PeerMessage>(peer: Peer<S, M>): (message: M) => boolean {
   const complete = completePeer(peer);
   return (message) => isReply(complete.messageKinds[complete.messageKind(message)]!);
 }
 
-/** What the harness has put into a snapshot. */
+/** Returns the bytes that the harness stored in a snapshot. */
 function contentOf({ data }: Snapshot): Uint8Array {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `snapshot` above has made it
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- created by `snapshot` above
   return (data as { readonly content: Uint8Array }).content;
 }

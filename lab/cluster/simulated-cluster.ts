@@ -1,40 +1,48 @@
 /**
- * What the lab's clusters have in common, whatever their peers are made of: the ordinary simulation with the lab's network,
- * driven by the harness, with the harness in the place of the services.
+ * The base class of the lab's clusters, for both pure and lab-style peers. It is the ordinary
+ * simulation with the lab's network. The harness drives it and replaces the services.
  */
-import { requestOf } from '../../sim/node/clients.ts';
 import type { LogEntry, Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
-import { streamKey, seedOf, type Seed, type SeedLike } from '../../sim/random/choose.ts';
+import { upgradeObserver } from '../../deprecated/sim/observer.ts';
+import { argumentsOf } from '../../lib/arguments.ts';
+import type { Invariant } from '../../sim/check/invariant.ts';
+import type { CheckCounts } from '../../sim/check/invariants/catalogue.ts';
+import { unwatchedBy } from '../../sim/check/invariants/rules.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
+import { Simulation } from '../../sim/engine/simulation.ts';
+import { RpcNetwork } from '../../sim/network/rpc-network.ts';
+import { requestOf } from '../../sim/node/clients.ts';
+import { completePeer } from '../../sim/peer/complete-peer.ts';
+import {
+  streamKey,
+  seedOf,
+  below,
+  draw,
+  type Seed,
+  type SeedLike,
+  type StreamKey,
+} from '../../sim/random/choose.ts';
+import { checkCountsOf } from '../../sim/run.ts';
 import {
   CALM_CONFIG,
   DEFAULT_LIMITS,
   type RaftConfig,
   type SimulationConfig,
 } from '../../sim/schedule/config.ts';
-import type { Unwatched } from '../../sim/check/unwatched.ts';
-import { unwatchedBy } from '../../sim/check/invariants/rules.ts';
-import type { Invariant } from '../../sim/check/invariant.ts';
+import { withRules } from '../../sim/schedule/rule-choice.ts';
 import { observers, type Observer } from '../../sim/world/observer.ts';
-import { RpcNetwork } from '../../sim/network/rpc-network.ts';
-import { Simulation } from '../../sim/engine/simulation.ts';
 import type { ServiceListener } from '../../sim/world/world.ts';
 import type { OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, LabCommand, StartResult, StateResult } from '../api/api.ts';
 import type { LabCluster, LabRandom, OwnKeyValue } from '../api/cluster.ts';
-import { Driver } from './driver.ts';
-import { LONGEST_US } from '../runtime/env.ts';
-import { Stream } from '../runtime/stream.ts';
 import { RpcMeter } from '../network/rpc-meter.ts';
-import { completePeer } from '../../sim/peer/complete-peer.ts';
-import { upgradeObserver } from '../../deprecated/sim/observer.ts';
-import { withRules } from '../../sim/schedule/rule-choice.ts';
-import { checkCountsOf } from '../../sim/run.ts';
-import type { CheckCounts } from '../../sim/check/invariants/catalogue.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
+import { Driver } from './driver.ts';
+import { LONGEST_US } from './runtime.ts';
 
 /**
- * What fits the lab's rules: at most ten heartbeats a second, elections slower than in the paper, no entry of the
- * leader's own (the tests expect the first command at index 1).
+ * A configuration that meets the lab's requirements: at most ten heartbeats per second, longer
+ * election timeouts than in the paper, and no no-op entry, because the tests expect the first
+ * command at index 1.
  */
 export const LAB_RAFT: RaftConfig = {
   electionTimeoutMinUs: 250_000,
@@ -53,11 +61,11 @@ export interface ClusterOptions<M extends PeerMessage> {
   /** The names of checks to disable. */
   readonly without?: readonly string[] | undefined;
   readonly observer?: Observer<M> | undefined;
-  /** Freezes what crosses the seam between peer and world. */
+  /** Freezes the values that the peer and the simulator exchange. */
   readonly strict?: boolean | undefined;
 }
 
-/** What the world must know of a message to tell and measure calls. */
+/** How to classify and measure messages as RPCs. */
 export interface RpcDescription<M extends PeerMessage> {
   readonly isReply: (message: M) => boolean;
   readonly bytesOf: (message: M) => number;
@@ -115,8 +123,9 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
   }
 
   /**
-   * Runs `task`, which may await `sleep` and what follows from it, together with the cluster. Returns undefined if the run
-   * ended before the task: by a violation, or at a limit. Throws what the task throws.
+   * Runs `task` together with the cluster. The task may await only `sleep` and promises derived
+   * from it. Returns undefined if a violation or a limit ends the run first. Rethrows the task's
+   * errors.
    */
   drive<T>(task: () => Promise<T>): Promise<T | undefined> {
     return this.driver.drive(task);
@@ -209,12 +218,12 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
     return this.meter.bytes;
   }
 
-  /** The handlers that have not returned by now. Pure peers have none: they answer with messages. */
+  /** Returns the RPC handlers that are still running. Pure peers have none. */
   openCalls(): readonly OpenCall[] {
     return [];
   }
 
-  /** The rules that did not watch this run, and why. */
+  /** Returns the checks that were disabled in this run, with reasons. */
   unwatched(): readonly Unwatched[] {
     return unwatchedBy(this.simulation.checker, this.simulation.peer);
   }
@@ -231,7 +240,7 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
   onServiceApply(peer: PeerId, index: number, { command }: LogEntry): void {
     this.onApply(peer - 1, {
       commandValid: true,
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what is applied is what `start` was given
+      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it was passed to `start`
       command: command as LabCommand,
       commandIndex: index,
       snapshotValid: false,
@@ -245,7 +254,7 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
   }
 }
 
-/** The world of the lab, as a configuration. */
+/** Returns the simulator configuration for a lab run. */
 export function labConfig(peers: number, raft: RaftConfig): SimulationConfig {
   return {
     ...CALM_CONFIG,
@@ -256,7 +265,21 @@ export function labConfig(peers: number, raft: RaftConfig): SimulationConfig {
     disk: { writeMinUs: 0, writeMaxUs: 0, onCrash: 'keep' },
     service: { applyMinUs: 0, applyMaxUs: 0, snapshotEvery: 0 },
     clients: { ...CALM_CONFIG.clients, count: 0 },
-    // Without latency whole logs are replicated and applied in one instant.
+    // With no latency, whole logs are replicated and applied in one instant.
     limits: { ...DEFAULT_LIMITS, maxEventsPerInstant: 50_000 },
   };
+}
+
+/** A sequence of random numbers derived from one key. */
+export class Stream implements LabRandom {
+  private readonly key: StreamKey;
+  private draws = 0;
+
+  constructor(key: StreamKey) {
+    this.key = key;
+  }
+
+  int(n: number): number {
+    return below(draw(this.key, this.draws++), n);
+  }
 }

@@ -1,8 +1,10 @@
 /**
- * Raft as a student of the lab writes it: figure 2 of the paper as an object whose tasks await calls and pauses. Elections
- * and log replication, for parts 2A and 2B. It stores nothing and takes no snapshots: parts 2C and 2D are not for it.
+ * A minimal lab-style Raft: the elections and log replication of figure 2 of the paper. It passes
+ * parts 2A and 2B. It has no persistence or snapshots, so it fails 2C and 2D; see complete/ for
+ * those.
  *
- * Not a model of speed or of completeness; the pure peer in raft/ is. It is here to show the other style at work.
+ * No lock is needed, because code runs without interruption until it awaits. Any state may change
+ * during an await, so check the term and role again after each one.
  */
 import type {
   ApplyCh,
@@ -49,7 +51,7 @@ interface AppendArgs {
 interface AppendReply {
   readonly term: number;
   readonly success: boolean;
-  /** On a mismatch: where to go on. */
+  /** After a mismatch, the index that the leader should retry from. */
   readonly conflictIndex: number;
 }
 
@@ -62,7 +64,7 @@ export class Figure2Raft implements LabRaft {
   private role: 'follower' | 'candidate' | 'leader' = 'follower';
   private term = 0;
   private votedFor = NOBODY;
-  /** Place 0 is taken, so that the first entry has index 1. */
+  /** Position 0 holds a dummy entry, so that the first real entry has index 1. */
   private readonly log: Entry[] = [{ term: 0, command: 0 }];
   private commitIndex = 0;
   private lastApplied = 0;
@@ -105,11 +107,12 @@ export class Figure2Raft implements LabRaft {
     this.killed = true;
   }
 
-  // What the others call.
+  // RPC handlers.
 
   requestVote({ term, candidateId, lastLogIndex, lastLogTerm }: VoteArgs): VoteReply {
     if (term > this.term) this.becomeFollower(term);
     const ownTerm = this.log[this.lastIndex()]!.term;
+    // Compare the last terms first, and the log lengths only if those are equal (§5.4.1).
     const upToDate =
       lastLogTerm > ownTerm || (lastLogTerm === ownTerm && lastLogIndex >= this.lastIndex());
     const free = this.votedFor === NOBODY || this.votedFor === candidateId;
@@ -136,6 +139,7 @@ export class Figure2Raft implements LabRaft {
       const conflictIndex = here === undefined ? this.log.length : this.beginOfTerm(prevLogIndex);
       return { term: this.term, success: false, conflictIndex };
     }
+    // Truncate only at a conflict. This may be a delayed request, and newer entries must stay.
     entries.forEach((entry, i) => {
       const index = prevLogIndex + 1 + i;
       if (this.log[index]?.term === entry.term) return;
@@ -192,7 +196,7 @@ export class Figure2Raft implements LabRaft {
 
   // Replication (§5.3).
 
-  /** Commands that were given in one instant leave in one call. */
+  /** Sends new commands immediately. Those that arrive in the same instant share one call. */
   private async flush(): Promise<void> {
     this.flushing = true;
     await this.env.sleep(0);
@@ -200,7 +204,7 @@ export class Figure2Raft implements LabRaft {
     if (this.role === 'leader') this.everyOther((peer) => this.replicate(peer));
   }
 
-  /** Sends what the peer is missing, again and again until it holds all. */
+  /** Sends the entries that `peer` lacks, backing up until the logs match. */
   private async replicate(peer: number): Promise<void> {
     const { term } = this;
     while (!this.killed && this.role === 'leader' && this.term === term) {
@@ -219,7 +223,7 @@ export class Figure2Raft implements LabRaft {
         this.acknowledged(peer, prevLogIndex + entries.length);
         return;
       }
-      // An old rejection must not undo what has been acknowledged since.
+      // A stale rejection must not undo what has been acknowledged since.
       if (reply.conflictIndex <= this.matchIndex[peer]! || prevLogIndex >= this.nextIndex[peer]!)
         return;
       this.nextIndex[peer] = reply.conflictIndex;
@@ -232,7 +236,7 @@ export class Figure2Raft implements LabRaft {
     this.matchIndex[this.me] = this.lastIndex();
     const sorted = this.matchIndex.toSorted((a, b) => b - a);
     const majority = sorted[Math.floor(this.peers.length / 2)]!;
-    // Only entries of one's own term are committed by counting (§5.4.2).
+    // Only entries of the current term are committed by counting replicas (§5.4.2).
     if (this.log[majority]!.term === this.term) this.commit(majority);
   }
 
@@ -253,9 +257,12 @@ export class Figure2Raft implements LabRaft {
     this.applying = false;
   }
 
-  // Small things.
+  // Helpers.
 
-  /** Whether an answer to something of `term` still matters; steps down if it tells of a newer term. */
+  /**
+   * Returns whether the reply to a request of `term` is still relevant. Steps down if the reply has
+   * a newer term.
+   */
   private stillIn(term: number, replied: number): boolean {
     if (replied > this.term) this.becomeFollower(replied);
     return this.term === term && !this.killed;
@@ -294,5 +301,5 @@ export class Figure2Raft implements LabRaft {
 export const makeFigure2Raft: MakeRaft = (peers, me, _persister, applyCh, env) =>
   new Figure2Raft(peers, me, applyCh, env);
 
-// What `raft-sim lab --peer` takes.
+// `raft-sim lab --peer` loads the default export.
 export default makeFigure2Raft;

@@ -1,12 +1,12 @@
 /** The lab's third part with a service in its own style: the complete one passes, and each mistake is told. */
 import { expect, test } from '@jest/globals';
 import { leading, sized } from '../../test/tier.ts';
-import type { LabKeyValue } from '../api/key-value.ts';
+import type { LabKeyValue } from '../api/api.ts';
 import { runLabClass } from '../run.ts';
 import { KEY_VALUE_TESTS, labTestNamed } from '../suite/index.ts';
 import makeComplete from './complete/key-value.ts';
 import { make } from './complete/raft.ts';
-import * as mistakes from './testing/key-value-mistakes.ts';
+import * as mistakes from './testing/key-value-bugs.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const PLANTED: Readonly<Record<string, LabKeyValue>> = { ...mistakes };

@@ -1,17 +1,17 @@
 /**
- * Tasks that run beside the line of a test, the lab's goroutines. What one of them throws is kept until the test joins
- * them, so a failure always reaches the test and never becomes a rejection that nobody handles.
+ * A group of concurrent tasks, like the goroutines in the course's tests. Errors are kept until
+ * `join`, so they always reach the test and never become unhandled rejections.
  */
 export class Tasks {
   private readonly running: Promise<void>[] = [];
   private readonly failures: unknown[] = [];
 
-  /** Runs `task` up to where it first awaits, and the rest of it when its time comes. */
+  /** Starts `task`. It runs synchronously up to its first await. */
   start(task: () => Promise<unknown>): void {
     this.running.push(this.guard(task));
   }
 
-  /** Waits for all tasks; throws what was thrown first. */
+  /** Waits for all tasks, then throws the first error, if any. */
   async join(): Promise<void> {
     await Promise.all(this.running);
     if (this.failures.length > 0) throw this.failures[0];

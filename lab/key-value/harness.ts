@@ -1,32 +1,36 @@
-/** The harness of the lab's third part (Go: `kvraft/config.go`): key/value servers, clerks, and what these were told. */
+/** The harness of the key/value tests (Go: `kvraft/config.go`): servers, clerks and history. */
 import { drawLanes } from '../../linearizability/lanes.ts';
 import type { LabCluster, OwnKeyValue } from '../api/cluster.ts';
-import type { LabClerk } from '../api/key-value.ts';
-import { LabFrame } from '../harness/frame.ts';
-import { Clerk, type ClerkWorld } from './clerk.ts';
-import { OwnClerk } from './own-clerk.ts';
-import { KeyValueServers, type Reply } from './servers.ts';
-import { OwnServers, type KeyValueService, type Request } from './service.ts';
+import type { LabClerk } from '../api/api.ts';
+import { LabFrame } from '../harness/base-harness.ts';
+import { Clerk, OwnClerk, type ClerkWorld } from './clerks.ts';
+import {
+  KeyValueServers,
+  OwnServers,
+  type Reply,
+  type KeyValueService,
+  type Request,
+} from './servers.ts';
 
-/** What labrpc does to calls of clients. */
+/** The delays and loss rate that labrpc applies to client calls. */
 const UNREACHABLE_MS = 100;
 const DELAY_MS = 27;
 const LOST_PER_MILLE = 100;
 
 export interface KeyValueOptions {
   readonly reliable: boolean;
-  /** Bytes of Raft state above which a server takes a snapshot; -1: none ever. */
+  /** The size of Raft state in bytes above which a server takes a snapshot; -1 for never. */
   readonly maxRaftState: number;
 }
 
-/** A client, and the servers that the network connects it to. */
+/** A client and the servers that it can reach. */
 export interface ConnectedClerk extends LabClerk {
-  /** From 1. */
+  /** Starts at 1. */
   readonly number: number;
   to: readonly number[];
 }
 
-/** Who serves the clients: the author of the peers, or else the lab. */
+/** The service under test: the user's if there is one, and otherwise the built-in one. */
 type Serving =
   | { readonly own: OwnKeyValue; readonly services: KeyValueService }
   | { readonly own: null; readonly services: KeyValueServers };
@@ -57,7 +61,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     return Array.from({ length: this.servers }, (_, i) => i);
   }
 
-  /** A clerk that the network connects to some servers (Go: `makeClient`). */
+  /** Creates a clerk that can reach the servers in `to` (Go: `makeClient`). */
   clerk(to = this.all): ConnectedClerk {
     const number = ++this.clerks;
     const { own } = this.serving;
@@ -69,7 +73,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
         call: async <T>(method: string, args: unknown): Promise<T | null> => {
           clerk.checkPatience();
           const reply = await this.reach(clerk, i, () => own.call(i, method, args));
-          // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the server's method says what it returns
+          // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the caller knows the type
           return (reply ?? null) as T | null;
         },
       }));
@@ -77,7 +81,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     });
   }
 
-  /** Splits the servers: those of a group reach each other, and nobody else. */
+  /** Partitions the servers, so that only those in the same group can communicate. */
   partition(...groups: readonly (readonly number[])[]): void {
     const groupOf = (i: number): number => groups.findIndex((group) => group.includes(i));
     for (const i of this.all) {
@@ -85,7 +89,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     }
   }
 
-  /** Every server reaches every other one. */
+  /** Heals all partitions. */
   connectAll(): void {
     this.partition(this.all);
   }
@@ -105,7 +109,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     return this.reach(clerk, i, () => services.ask(i, request));
   }
 
-  /** What labrpc does to a call of a client. Undefined: there was no reply. */
+  /** Applies labrpc's delays and losses to a client call. Undefined means no reply. */
   private async reach<T>(
     clerk: Pick<ConnectedClerk, 'number' | 'to'>,
     i: number,
@@ -135,7 +139,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     this.services.end(request, output);
   }
 
-  /** Those of clerks too, as the lab counts them. */
+  /** Includes the clerks' calls, as in the course. */
   override rpcTotal(): number {
     return super.rpcTotal() + this.calls;
   }
@@ -157,7 +161,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     this.fail(`expected answers that one server could have given, found ${lanes}`);
   }
 
-  /** Where servers take snapshots, logs may be eight times as long as asked for: servers look only now and then. */
+  /** Allows eight times `maxRaftState`, because servers check the size only occasionally. */
   checkLog(): void {
     const most = 8 * this.maxRaftState;
     const size = this.logSize();
@@ -166,7 +170,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     }
   }
 
-  /** Bytes of the largest snapshot that is stored. */
+  /** The size of the largest persisted snapshot, in bytes. */
   snapshotSize(): number {
     return Math.max(...this.all.map((i) => this.cluster.storedSnapshot(i)?.length ?? 0));
   }

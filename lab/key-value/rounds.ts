@@ -1,23 +1,24 @@
 /**
- * The test that most others of the lab's third part are (Go: `GenericTest`): clients read and append for three rounds of five
- * seconds, while the network splits and servers restart. Each then finds all that it has appended, once and in order.
+ * The workload of most key/value tests (Go: `GenericTest`). Clients read and append for three
+ * rounds of five seconds, with optional partitions and restarts. After each round, every key must
+ * hold all its appends, exactly once and in order.
  */
-import { ELECTION_TIMEOUT_MS } from '../harness/frame.ts';
+import { ELECTION_TIMEOUT_MS } from '../harness/base-harness.ts';
 import { Tasks } from '../harness/tasks.ts';
 import type { KeyValueHarness } from './harness.ts';
 
 const ROUNDS = 3;
 const ROUND_MS = 5_000;
-/** The network stays as it is for so long, and up to 200 ms more. */
+/** How long a partition lasts, plus a random 0..199 ms. */
 const SPLIT_MS = 1_000;
 
 export interface Rounds {
   readonly clients: number;
   /** Whether all servers are shut down and started again after each round. */
   readonly restarts?: boolean;
-  /** Whether the network is split all the time. */
+  /** Whether the network is repartitioned continually. */
   readonly partitions?: boolean;
-  /** Whether clients share their keys; else each has one of its own, and knows what must be there. */
+  /** Whether clients share keys. Otherwise each has its own key and can predict its value. */
   readonly sharedKeys?: boolean;
 }
 
@@ -61,7 +62,7 @@ export async function playRounds(h: KeyValueHarness, rounds: Rounds): Promise<vo
   }
 }
 
-/** Returns what its key must hold in the end. `shared`: the number of keys, if they are shared. */
+/** Returns the expected final value of the client's key. `shared` is the number of shared keys. */
 async function beClient(
   h: KeyValueHarness,
   client: number,
@@ -90,7 +91,7 @@ async function beClient(
   return expected;
 }
 
-/** Splits the servers into two groups, again and again. */
+/** Repeatedly partitions the servers into two random groups. */
 async function split(h: KeyValueHarness, isDone: () => boolean): Promise<void> {
   await h.sleep(SPLIT_MS);
   while (!isDone()) {

@@ -1,36 +1,96 @@
 /**
- * Key/value servers above the peers (Go: `kvraft.KVServer`): each offers what a clerk asks for to its Raft, and answers when it
- * has applied that. Sessions keep a repeated request from taking effect twice, also behind a snapshot.
+ * The server side of the key/value tests: the sequential model, the history of operations, and the
+ * built-in servers.
  */
-import { hashName, mix32 } from '../../sim/random/mix.ts';
+import type { ClientRequest, Service } from '../../contract/index.ts';
+import { register, type RegisterInput } from '../../linearizability/model/register.ts';
+import { judgeByZones } from '../../linearizability/model/zones.ts';
+import { History } from '../../sim/check/history.ts';
 import { withSessions, type WithSessions } from '../../sim/clients/sessions.ts';
+import { commandOf } from '../../sim/node/clients.ts';
+import { hashName, mix32 } from '../../sim/random/mix.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
-import { show } from '../harness/applier.ts';
-import { keyValue, KeyValueService, nameOf, type Request } from './service.ts';
+import { AboveRaft, show } from '../harness/services.ts';
 
-/** The answer; null: this server does not lead, or no longer, and the request may have been applied or not. */
+export type Request = ClientRequest<RegisterInput>;
+
+/** A list of pairs, because engines are slow to copy objects with numeric keys like the lab's. */
+type Values = readonly (readonly [key: unknown, value: unknown])[];
+
+/** The sequential model: strings by key, initially empty. */
+export const keyValue: Service = {
+  ...register,
+  name: 'key/value store',
+  initial: [],
+  apply(values: Values, input: RegisterInput) {
+    const place = values.findIndex((pair) => pair[0] === input.key);
+    const before = place < 0 ? '' : values[place]![1];
+    const [after, output] = register.apply(before, input);
+    if (after === before) return [values, output];
+    const next = values.slice();
+    next[place < 0 ? values.length : place] = [input.key, after];
+    return [next, output];
+  },
+  judge: (operations: never) => judgeByZones(operations, ''),
+  request: () => null,
+};
+
+export abstract class KeyValueService extends AboveRaft {
+  private readonly inputs = new Map<unknown, RegisterInput>();
+  /** The clients' operations and their results. */
+  readonly history = new History(keyValue, (asked) => this.inputs.get(asked));
+
+  /** Records the invocation of an operation. */
+  begin(request: Request): void {
+    this.inputs.set(nameOf(request), request.input);
+    this.history.begin(nameOf(request));
+  }
+
+  /** Records the result of an operation. */
+  end(request: Request, output: unknown): void {
+    this.history.answer(nameOf(request), output);
+  }
+}
+
+export function nameOf({ client, sequence }: Request): number {
+  return commandOf(client, sequence);
+}
+
+/** Stands in for user-written servers, whose state is hidden. */
+export class OwnServers extends KeyValueService {
+  override starting(): void {}
+
+  override apply(_i: number, { commandIndex = 0 }: ApplyMsg): void {
+    this.maxIndex = Math.max(this.maxIndex, commandIndex);
+  }
+}
+
+/** Null if the server is not, or no longer, the leader. The request may still have been applied. */
 export type Reply = { readonly output: unknown } | null;
 
-/** A server looks so often whether a request is applied: clients of the lab's servers get some fifty answers a second. */
+/** How often a handler checks whether its request was applied. Gives about 50 replies/s. */
 const POLL_MS = 15;
 
-/** A handler gives up then: its leader may be cut off for ever. */
+/** A handler gives up after this long, because its server may be isolated forever. */
 const PATIENCE_MS = 10_000;
 
-/** A clerk asks for one thing at a time. */
+/** A clerk has one request in flight, so each session remembers one result. */
 const replica = withSessions(keyValue, { remembered: 1 });
 
-/** Snapshots end at multiples of this: with many clients the log is never short, and servers that agree write the same ones. */
+/**
+ * Snapshots are taken at multiples of this index. With many clients the log is always over the
+ * limit, and fixed indexes let the servers share the encoded snapshots.
+ */
 const SNAPSHOT_INTERVAL = 32;
 
-/** So many are kept for servers that are behind. */
+/** How many encoded snapshots are cached for lagging servers. */
 const KEPT = 8;
 
-/** Servers that are no more than so many entries behind the first take over what it has worked out. */
+/** How many command results are cached, so that only the first server has to compute each. */
 const SHARED = 256;
 
-/** What a command came to, behind those whose digest is `before`. */
+/** The result of a command, given that the earlier commands have the digest `before`. */
 interface Applied {
   readonly index: number;
   readonly before: number;
@@ -42,21 +102,25 @@ interface Applied {
 class Server {
   state: WithSessions = replica.initial;
   applied = 0;
-  /** Of all commands up to there. */
+  /** A digest of all applied commands. */
   digest = 0;
-  /** What was applied since it started, with its answer, by index. */
+  /** The commands applied since the server started and their outputs, by index. */
   readonly replies = new Map<number, Applied['reply']>();
 }
 
+/**
+ * The built-in servers (Go: `kvraft.KVServer`). Each passes a request to its Raft and replies once
+ * it is applied. Sessions deduplicate retries and are included in snapshots.
+ */
 export class KeyValueServers extends KeyValueService {
-  /** Bytes of Raft state above which a server takes a snapshot; -1: none ever. */
+  /** The size of Raft state in bytes above which a server takes a snapshot; -1 for never. */
   private readonly maxRaftState: number;
   private readonly servers: Server[];
-  /** What clients have asked for, by the command that says so in the log. */
+  /** The clients' requests, by their log command. */
   private readonly requests = new Map<unknown, Request>();
-  /** The newest snapshots, by index and digest: to write one takes longer than all else. */
+  /** The latest snapshots, by index and digest. Encoding them would dominate the run time. */
   private readonly written = new Map<string, Uint8Array>();
-  /** By index, in a ring. */
+  /** A ring buffer of command results, by index. */
   private readonly shared: (Applied | undefined)[] = [];
 
   constructor(cluster: LabCluster, maxRaftState: number) {
@@ -101,7 +165,7 @@ export class KeyValueServers extends KeyValueService {
     if (cluster.raftStateSize(i) > maxRaftState) cluster.snapshot(i, index, this.capture(server));
   }
 
-  /** null: no client has asked for that. */
+  /** Returns null if no client issued the command. */
   private outcomeOf(server: Server, index: number, command: unknown): Applied | null {
     const before = server.digest;
     const known = this.shared[index % SHARED];
@@ -140,7 +204,7 @@ export class KeyValueServers extends KeyValueService {
     server.digest = content.digest;
   }
 
-  /** A clerk asks server `i`, which must be up. Undefined: the server was killed before it could answer. */
+  /** Handles a request at server `i`, which must be up. Undefined if the server is killed first. */
   async ask(i: number, request: Request): Promise<Reply | undefined> {
     const { cluster } = this;
     const command = commandFor(request);
@@ -151,7 +215,7 @@ export class KeyValueServers extends KeyValueService {
     const sinceMs = cluster.nowMs();
     while (cluster.nowMs() - sinceMs < PATIENCE_MS) {
       const reply = server.replies.get(index);
-      // Another leader may have put something else there.
+      // Another leader may have put a different command at this index.
       if (reply !== undefined) return reply.command === command ? reply : null;
       if (server !== this.servers[i] || !cluster.isUp(i)) return undefined;
       const now = cluster.getState(i);
@@ -162,7 +226,7 @@ export class KeyValueServers extends KeyValueService {
   }
 }
 
-/** `3.17 append 2 x 3 5 y`: short, since each server and each message digests it. */
+/** Encodes a request as `3.17 append 2 x 3 5 y`. Short, as every server and message hashes it. */
 function commandFor({ client, sequence, input }: Request): string {
   const value = 'value' in input ? ` ${String(input.value)}` : '';
   return `${client}.${sequence} ${input.f} ${String(input.key)}${value}`;

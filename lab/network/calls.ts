@@ -1,11 +1,11 @@
 /**
- * Calls under way between peers in the lab's own style, and how their callers learn that one has failed. The rules are
- * labrpc's:
+ * Tracks the calls in flight between lab-style servers, and decides when a caller learns that its
+ * call has failed. The behaviour is that of labrpc:
  *
- * - A call that cannot reach a server fails after 0..99 ms, with long delays after 0..6999 ms.
- * - A lost request or reply is known to the caller at once.
- * - While a handler is at work, every 100 ms the network looks whether the end is still enabled and the server still
- *   there; if not, the call fails, though the handler goes on.
+ * - A call to an unreachable server fails after 0..99 ms, or 0..6999 ms with long delays.
+ * - The caller learns of a lost request or reply without a timeout.
+ * - While a handler runs, the network checks every 100 ms that the endpoint is enabled and the
+ *   server is alive. If not, the call fails, although the handler continues.
  */
 import type { PeerId } from '../../contract/peer.ts';
 import { below, draw, streamKey, type Seed, type StreamKey } from '../../sim/random/choose.ts';
@@ -20,18 +20,18 @@ interface Call {
   readonly from: PeerId;
   readonly to: PeerId;
   readonly settle: (reply: unknown) => void;
-  /** When its handler began, in virtual milliseconds; null before, and when the reply has left. */
+  /** When the handler started, in virtual ms. Null before that, and after the reply is sent. */
   servedSinceMs: number | null;
   handlerIsGone: (() => boolean) | null;
 }
 
-/** What calls need of their world. */
+/** What the call tracker needs from its cluster. */
 export interface CallWorld {
   nowMs(): number;
   sleep(ms: number): Promise<void>;
   /** Whether a call from one server to another would get through now. */
   reaches(from: PeerId, to: PeerId): boolean;
-  /** Somebody may go on: let him, before anything else happens. */
+  /** Stops the simulation, so that a resumed caller runs before the next event. */
   interrupt(): void;
 }
 
@@ -47,7 +47,7 @@ export class Calls {
     this.key = streamKey(seed, 'lab call');
   }
 
-  /** A new call. `settle` hears the reply, or null. */
+  /** Registers a call and returns its number. `settle` receives the reply, or null on failure. */
   begin(from: PeerId, to: PeerId, settle: (reply: unknown) => void): number {
     const number = this.numbers++;
     this.open.set(number, { number, from, to, settle, servedSinceMs: null, handlerIsGone: null });
@@ -59,12 +59,12 @@ export class Calls {
     this.failAfter(number, this.longDelays ? UNREACHABLE_LONG_MS : UNREACHABLE_MS);
   }
 
-  /** The request was lost on its way, which took a while. */
+  /** The request was lost in flight, after the usual network delay. */
   requestLost(number: number): void {
     this.failAfter(number, REQUEST_DELAY_MS);
   }
 
-  /** A handler takes the call up; `handlerIsGone` tells whether its server has been killed. */
+  /** A handler has started. `handlerIsGone` returns whether its server has been killed. */
   served(number: number, handlerIsGone: () => boolean): void {
     const call = this.open.get(number);
     if (call === undefined) return;
@@ -72,7 +72,7 @@ export class Calls {
     call.handlerIsGone = handlerIsGone;
   }
 
-  /** The call is over; null: without a reply. */
+  /** Completes the call. A null reply means that it failed. */
   settle(number: number, reply: unknown): void {
     const call = this.open.get(number);
     if (call === undefined) return;
@@ -81,30 +81,30 @@ export class Calls {
     this.world.interrupt();
   }
 
-  /** The calls whose handlers are at work in servers that are up, with the virtual time when that began. */
+  /** Returns the calls whose handlers are running on live servers, with their start times. */
   underWork(): readonly { readonly number: number; readonly sinceMs: number }[] {
     return [...this.open.values()].flatMap(({ number, servedSinceMs: sinceMs, handlerIsGone }) =>
       sinceMs === null || handlerIsGone?.() === true ? [] : [{ number, sinceMs }],
     );
   }
 
-  /** The reply has left its server: whatever becomes of the two now, it will arrive. */
+  /** The reply has been sent. Later disconnections no longer affect it. */
   replied(number: number): void {
     const call = this.open.get(number);
     if (call !== undefined) call.servedSinceMs = null;
   }
 
-  /** An end was disabled or a server is gone: calls being handled may be among those that can get no reply. */
+  /** Called after a kill or disconnection. Schedules the failure of the calls that it affects. */
   lookAround(): void {
     for (const call of this.open.values()) if (this.isLost(call)) void this.lookLater(call);
   }
 
-  /** Whether a call is being handled whose reply could not come now. */
+  /** Whether the call's handler is running but could not reply now. */
   private isLost({ servedSinceMs, handlerIsGone, from, to }: Call): boolean {
     return servedSinceMs !== null && (handlerIsGone?.() === true || !this.world.reaches(from, to));
   }
 
-  /** The network looks every 100 ms; what was mended until then it does not notice. */
+  /** Waits for the next 100 ms check. A link that is restored before then causes no failure. */
   private async lookLater(call: Call): Promise<void> {
     const workedMs = this.world.nowMs() - (call.servedSinceMs ?? 0);
     await this.world.sleep(LOOK_EVERY_MS - (workedMs % LOOK_EVERY_MS));

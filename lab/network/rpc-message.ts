@@ -1,18 +1,18 @@
-/** Calls between peers in the lab's own style, as the messages of the simulator. */
+/** Represents the calls and replies of lab-style servers as simulator messages. */
 import type { PeerMessage } from '../../contract/peer.ts';
 import { structuralDigest } from '../../sim/node/commands.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 
 export interface RpcMessage extends PeerMessage {
   readonly type: 'call' | 'reply';
-  /** Number of the call; the reply carries the same. */
+  /** The call's number, which its reply also carries. */
   readonly call: number;
   readonly method: string;
-  /** Arguments or reply: a copy that nobody else holds. */
+  /** A private copy of the arguments or the reply. */
   readonly body: unknown;
 }
 
-/** The methods of the paper; the fate of others is drawn from a stream that they share. */
+/** The paper's methods. All others share one message kind, and so one random stream. */
 const METHODS = ['requestVote', 'appendEntries', 'installSnapshot', 'other'];
 
 export const rpcKinds: Readonly<Record<string, null>> = Object.fromEntries(
@@ -31,7 +31,7 @@ export function rpcMessageDigest({ type, call, method, body }: RpcMessage): numb
   );
 }
 
-/** `requestVote(...) #12` and `requestVote #12 -> ...`. */
+/** Formats a call as `requestVote(...) #12` and a reply as `requestVote #12 -> ...`. */
 export function describeRpc({ type, call, method, body }: RpcMessage): string {
   const text = JSON.stringify(body, withoutBytes) ?? 'undefined';
   const short = text.length <= 120 ? text : `${text.slice(0, 117)}...`;

@@ -1,12 +1,12 @@
-/** Part 2A: elections, without a single command. */
-import { ELECTION_TIMEOUT_MS } from '../harness/frame.ts';
+/** Part 2A: leader election. */
+import { ELECTION_TIMEOUT_MS } from '../harness/base-harness.ts';
 import type { Harness } from '../harness/harness.ts';
-import type { RaftTest } from '../report/lab-test.ts';
+import type { RaftTest } from './lab-test.ts';
 
 async function initialElection(h: Harness): Promise<void> {
   await h.checkOneLeader();
 
-  // Let the followers hear of the election before their terms are compared.
+  // Let the followers learn of the election before comparing their terms.
   await h.sleep(50);
   const term = h.checkTerms();
   if (term < 1) h.fail(`expected a term of at least 1, found ${term}`);
@@ -24,11 +24,11 @@ async function reElection(h: Harness): Promise<void> {
   h.disconnect(first);
   await h.checkOneLeader();
 
-  // The old leader must give way to the new one.
+  // The old leader must step down.
   h.connect(first);
   const second = await h.checkOneLeader();
 
-  // One of three cannot elect anybody, however long it tries.
+  // One server of three cannot elect a leader.
   const follower = (second + 1) % h.servers;
   h.disconnect(second);
   h.disconnect(follower);
@@ -44,7 +44,7 @@ async function reElection(h: Harness): Promise<void> {
 async function manyElections(h: Harness): Promise<void> {
   await h.checkOneLeader();
   for (let round = 1; round < 10; round++) {
-    // Three draws, perhaps of the same server: four at least are left.
+    // The three draws may repeat a server, so at least four stay connected.
     const cut = [h.int(h.servers), h.int(h.servers), h.int(h.servers)];
     for (const i of cut) h.disconnect(i);
     await h.checkOneLeader();

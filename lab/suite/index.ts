@@ -1,22 +1,22 @@
-/** The suites: the 28 tests of a Raft, parts 2A to 2D, and the 23 of a key/value service above it, in the order of the lab. */
-import type { KeyValueTest, LabTest, RaftTest } from '../report/lab-test.ts';
+/** The course's tests in their original order: 28 for Raft and 23 for the key/value service. */
+import type { KeyValueTest, LabTest, RaftTest } from './lab-test.ts';
 import { elections } from './elections.ts';
 import { keyValue } from './key-value.ts';
 import { keyValueSnapshots } from './key-value-snapshots.ts';
-import { log } from './log.ts';
+import { log } from './replication.ts';
 import { persistence } from './persistence.ts';
 import { snapshots } from './snapshots.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
-/** Those of a Raft. */
+/** The Raft tests, parts 2A to 2D. */
 export const LAB_TESTS: readonly RaftTest[] = [...elections, ...log, ...persistence, ...snapshots];
 
-/** Those of a key/value service. */
+/** The key/value tests, parts 3A and 3B. */
 export const KEY_VALUE_TESTS: readonly KeyValueTest[] = [...keyValue, ...keyValueSnapshots];
 
 export const ALL_LAB_TESTS: readonly LabTest[] = [...LAB_TESTS, ...KEY_VALUE_TESTS];
 
-/** The test of this name, `TestInitialElection2A`. */
+/** Returns the test with this name in the 2022 edition, such as `TestInitialElection2A`. */
 export function labTestNamed(name: string): LabTest | undefined {
   argumentsOf('labTestNamed').text('name', name);
   return ALL_LAB_TESTS.find((test) => test.name === name);

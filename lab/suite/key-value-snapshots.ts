@@ -1,13 +1,15 @@
-/** Part 3B: the key/value servers take snapshots, so that their Raft can forget its log. */
-import { ELECTION_TIMEOUT_MS } from '../harness/frame.ts';
-import type { KeyValueTest } from '../report/lab-test.ts';
+/** Part 3B: the key/value servers take snapshots, so that Raft can compact its log. */
+import { ELECTION_TIMEOUT_MS } from '../harness/base-harness.ts';
+import type { KeyValueTest } from './lab-test.ts';
 import type { KeyValueHarness } from '../key-value/harness.ts';
 import { expectValue, inRounds, measureSpeed } from './key-value.ts';
 
 const MOST_LOG = 1_000;
 const MOST_SNAPSHOT = 500;
 
-/** Two servers go on without the third, which then has to serve clients together with one of them. */
+/**
+ * Two servers make progress without the third, which must then form a majority with one of them.
+ */
 async function installSnapshot(h: KeyValueHarness): Promise<void> {
   const clerk = h.clerk();
   await clerk.put('a', 'A');
@@ -76,7 +78,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
     name: 'TestSnapshotSize3B',
     title: 'snapshot size is reasonable',
     servers: 3,
-    catches: 'snapshots that keep what nobody needs',
+    catches: 'snapshots that keep unnecessary data',
     serve: measureSnapshot,
   },
   {
@@ -84,7 +86,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
     name: 'TestSpeed3B',
     title: 'ops complete fast enough',
     servers: 3,
-    catches: 'snapshots that hold up the clients',
+    catches: 'snapshots that delay the clients',
     serve: measureSpeed,
   },
   inRounds(
@@ -92,7 +94,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
       ...BASE,
       name: 'TestSnapshotRecover3B',
       title: 'restarts, snapshots, one client',
-      catches: 'a restart that does not go on from snapshot and log together',
+      catches: 'a restart that does not restore both the snapshot and the log',
     },
     { clients: 1, restarts: true },
   ),
@@ -101,7 +103,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
       ...BASE,
       name: 'TestSnapshotRecoverManyClients3B',
       title: 'restarts, snapshots, many clients',
-      catches: 'sessions that a snapshot leaves out',
+      catches: 'snapshots that omit the client sessions',
     },
     { clients: 20, restarts: true },
   ),
@@ -111,7 +113,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
       name: 'TestSnapshotUnreliable3B',
       title: 'unreliable net, snapshots, many clients',
       reliable: false,
-      catches: 'a late snapshot that takes a server back',
+      catches: 'a stale snapshot that rolls a server back',
     },
     { clients: 5 },
   ),
@@ -121,7 +123,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
       name: 'TestSnapshotUnreliableRecover3B',
       title: 'unreliable net, restarts, snapshots, many clients',
       reliable: false,
-      catches: 'requests that are repeated over a snapshot and a restart',
+      catches: 'requests that are retried across a snapshot and a restart',
     },
     { clients: 5, restarts: true },
   ),
@@ -131,7 +133,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
       name: 'TestSnapshotUnreliableRecoverConcurrentPartition3B',
       title: 'unreliable net, restarts, partitions, snapshots, many clients',
       reliable: false,
-      catches: 'all of this at once',
+      catches: 'bugs that need message loss, restarts, partitions and snapshots together',
     },
     { clients: 5, restarts: true, partitions: true },
   ),
@@ -142,7 +144,7 @@ export const keyValueSnapshots: readonly KeyValueTest[] = [
       title: 'unreliable net, restarts, partitions, snapshots, random keys, many clients',
       servers: 7,
       reliable: false,
-      catches: 'answers that no single server would give',
+      catches: 'results that are not linearizable',
     },
     { clients: 15, restarts: true, partitions: true, sharedKeys: true },
   ),

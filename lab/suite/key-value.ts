@@ -1,15 +1,15 @@
-/** Part 3A: clients of a key/value service above the peers. */
-import { ELECTION_TIMEOUT_MS } from '../harness/frame.ts';
-import type { KeyValueTest } from '../report/lab-test.ts';
+/** Part 3A: a key/value service without snapshots. */
+import { ELECTION_TIMEOUT_MS } from '../harness/base-harness.ts';
+import type { KeyValueTest } from './lab-test.ts';
 import { Tasks } from '../harness/tasks.ts';
 import type { KeyValueHarness } from '../key-value/harness.ts';
 import { playRounds, type Rounds } from '../key-value/rounds.ts';
 
-/** Three operations for each heartbeat of 100 ms. */
+/** The tests require three operations per heartbeat interval of 100 ms. */
 const SLOWEST_MS = 100 / 3;
 const APPENDS = 1_000;
 
-/** A client that waits for each answer must not wait for the next heartbeat. */
+/** Checks that sequential operations do not each wait for the next heartbeat. */
 export async function measureSpeed(h: KeyValueHarness): Promise<void> {
   const clerk = h.clerk();
   await clerk.get('x');
@@ -53,7 +53,7 @@ async function appendToOneKey(h: KeyValueHarness): Promise<void> {
   }
 }
 
-/** The leader and another server are cut off: the three others go on, and nobody is told anything by the two. */
+/** Partitions off the leader and one follower. Only the majority may complete operations. */
 async function cutOffLeader(h: KeyValueHarness): Promise<void> {
   const clerk = h.clerk();
   await clerk.put('1', '13');
@@ -104,7 +104,7 @@ export async function expectValue(
 
 const BASE = { part: '3A', servers: 5, reliable: true, maxRaftState: -1 } as const;
 
-/** Clients read and append in rounds. */
+/** Defines a test that runs the generic workload of {@link playRounds}. */
 export function inRounds(test: Omit<KeyValueTest, 'serve'>, rounds: Rounds): KeyValueTest {
   return { ...test, serve: (h) => playRounds(h, rounds) };
 }
@@ -153,14 +153,14 @@ export const keyValue: readonly KeyValueTest[] = [
     title: 'concurrent append to same key, unreliable',
     servers: 3,
     reliable: false,
-    catches: 'appends that are lost, doubled or out of order',
+    catches: 'appends that are lost, duplicated or out of order',
     serve: appendToOneKey,
   },
   {
     ...BASE,
     name: 'TestOnePartition3A',
     title: 'progress in majority, none in minority, completion after heal',
-    catches: 'a leader that answers although it is cut off',
+    catches: 'a leader that replies although it is partitioned',
     serve: cutOffLeader,
   },
   inRounds(
@@ -168,7 +168,7 @@ export const keyValue: readonly KeyValueTest[] = [
       ...BASE,
       name: 'TestManyPartitionsOneClient3A',
       title: 'partitions, one client',
-      catches: 'a client that never leaves a leader that is cut off',
+      catches: 'a client that keeps waiting for a partitioned leader',
     },
     { clients: 1, partitions: true },
   ),
@@ -205,7 +205,7 @@ export const keyValue: readonly KeyValueTest[] = [
       name: 'TestPersistConcurrentUnreliable3A',
       title: 'unreliable net, restarts, many clients',
       reliable: false,
-      catches: 'requests that are repeated over a restart',
+      catches: 'requests that are retried across a restart',
     },
     { clients: 5, restarts: true },
   ),
@@ -214,7 +214,7 @@ export const keyValue: readonly KeyValueTest[] = [
       ...BASE,
       name: 'TestPersistPartition3A',
       title: 'restarts, partitions, many clients',
-      catches: 'logs that part before a restart',
+      catches: 'logs that diverge before a restart',
     },
     { clients: 5, restarts: true, partitions: true },
   ),
@@ -224,7 +224,7 @@ export const keyValue: readonly KeyValueTest[] = [
       name: 'TestPersistPartitionUnreliable3A',
       title: 'unreliable net, restarts, partitions, many clients',
       reliable: false,
-      catches: 'all of this at once',
+      catches: 'bugs that need message loss, restarts and partitions together',
     },
     { clients: 5, restarts: true, partitions: true },
   ),
@@ -235,7 +235,7 @@ export const keyValue: readonly KeyValueTest[] = [
       title: 'unreliable net, restarts, partitions, random keys, many clients',
       servers: 7,
       reliable: false,
-      catches: 'answers that no single server would give',
+      catches: 'results that are not linearizable',
     },
     { clients: 15, restarts: true, partitions: true, sharedKeys: true },
   ),

@@ -1,10 +1,9 @@
-/** Part 2C: servers crash and come back with what they stored, and the network turns hostile. */
+/** Part 2C: persistence. Servers crash and restart, and the network may be unreliable. */
+import type { LabCommand } from '../api/api.ts';
+import { ELECTION_TIMEOUT_MS, randomCommand } from '../harness/base-harness.ts';
 import type { Harness } from '../harness/harness.ts';
-import { ELECTION_TIMEOUT_MS } from '../harness/frame.ts';
-import type { RaftTest } from '../report/lab-test.ts';
 import { Tasks } from '../harness/tasks.ts';
-import { churn } from './churn.ts';
-import { figure8, figure8Unreliable } from './figure-8.ts';
+import type { RaftTest } from './lab-test.ts';
 
 async function persist1(h: Harness): Promise<void> {
   await h.one(11, h.servers, true);
@@ -26,7 +25,7 @@ async function persist1(h: Harness): Promise<void> {
   h.disconnect(second);
   await h.one(14, h.servers - 1, true);
   revive(h, second);
-  // It must have caught up before the next server goes.
+  // It must catch up before the next server is disconnected.
   await h.wait(4, h.servers, -1);
 
   // A follower that misses one.
@@ -48,7 +47,7 @@ async function persist2(h: Harness): Promise<void> {
     h.disconnect(behind(2));
     await h.one(command++, h.servers - 2, true);
 
-    // Now nobody; then those two again, which know less than the third to join them.
+    // Disconnect the rest. Then bring back the two stale servers, and later an up-to-date one.
     h.disconnect(behind(0));
     h.disconnect(behind(3));
     h.disconnect(behind(4));
@@ -73,7 +72,7 @@ async function persist3(h: Harness): Promise<void> {
   h.disconnect(third);
   await h.one(102, 2, true);
 
-  // Both that have 102 crash. The one that lacks it may not lead the old leader astray.
+  // Both servers that have 102 crash. The one that lacks it must not be able to erase it.
   h.crash1(leader);
   h.crash1(second);
   h.connect(third);
@@ -120,7 +119,7 @@ export const persistence: readonly RaftTest[] = [
     title: 'more persistence',
     servers: 5,
     reliable: true,
-    catches: 'elections that go wrong among restarted servers, logs that stay different after',
+    catches: 'failed elections among restarted servers, logs that do not converge afterwards',
     run: persist2,
   },
   {
@@ -129,7 +128,7 @@ export const persistence: readonly RaftTest[] = [
     title: 'partitioned leader and one follower crash, leader restarts',
     servers: 3,
     reliable: true,
-    catches: 'a committed entry that is gone when all that had it crash',
+    catches: 'a committed entry that is lost when all its replicas crash',
     run: persist3,
   },
   {
@@ -147,7 +146,7 @@ export const persistence: readonly RaftTest[] = [
     title: 'unreliable agreement',
     servers: 5,
     reliable: false,
-    catches: 'lost, repeated and late messages that stall the log or upset it',
+    catches: 'lost, repeated or delayed messages that stall or corrupt the log',
     run: unreliableAgree,
   },
   {
@@ -156,8 +155,7 @@ export const persistence: readonly RaftTest[] = [
     title: 'Figure 8 (unreliable)',
     servers: 5,
     reliable: false,
-    catches:
-      'late answers taken for new ones, leaders that lose their place in the logs of followers',
+    catches: 'stale replies mistaken for current ones, a wrong nextIndex or matchIndex',
     run: figure8Unreliable,
   },
   {
@@ -166,7 +164,7 @@ export const persistence: readonly RaftTest[] = [
     title: 'churn',
     servers: 5,
     reliable: true,
-    catches: 'a committed value that is lost while servers come and go',
+    catches: 'a committed value that is lost during crashes and disconnections',
     run: churn,
   },
   {
@@ -175,7 +173,177 @@ export const persistence: readonly RaftTest[] = [
     title: 'unreliable churn',
     servers: 5,
     reliable: false,
-    catches: 'a committed value that is lost while servers come and go and messages too',
+    catches: 'a committed value that is lost during crashes, disconnections and message loss',
     run: churn,
   },
 ];
+
+const FIGURE_8_ROUNDS = 1000;
+/** The number of servers that the test tries to keep available: a majority of five. */
+const ENOUGH = 3;
+const REORDERING_FROM_ROUND = 200;
+
+/**
+ * TestFigure82C: a thousand rounds of the paper's figure 8. Leaders crash soon after accepting a
+ * command, sometimes before they have replicated it.
+ */
+export async function figure8(h: Harness): Promise<void> {
+  await h.one(h.command(), 1, true);
+  let up = h.servers;
+  for (let round = 0; round < FIGURE_8_ROUNDS; round++) {
+    let leader = -1;
+    for (let i = 0; i < h.servers; i++) {
+      if (h.isUp(i) && h.start(i, h.command()).isLeader) leader = i;
+    }
+    await pause(h);
+    if (leader !== -1) {
+      h.crash1(leader);
+      up--;
+    }
+    if (up < ENOUGH) {
+      const i = h.int(h.servers);
+      if (!h.isUp(i)) {
+        h.start1(i);
+        h.connect(i);
+        up++;
+      }
+    }
+  }
+
+  for (let i = 0; i < h.servers; i++) {
+    if (h.isUp(i)) continue;
+    h.start1(i);
+    h.connect(i);
+  }
+  await h.one(h.command(), h.servers, true);
+}
+
+/**
+ * TestFigure8Unreliable2C: the same with disconnections instead of crashes. The network loses,
+ * delays and reorders messages until the end, and all five servers must still agree.
+ */
+export async function figure8Unreliable(h: Harness): Promise<void> {
+  const command = (): number => h.int(10_000);
+  await h.one(command(), 1, true);
+  let connected = h.servers;
+  for (let round = 0; round < FIGURE_8_ROUNDS; round++) {
+    if (round === REORDERING_FROM_ROUND) h.setLongReordering(true);
+    // Disconnected leaders also receive commands, which fill their logs.
+    let leader = -1;
+    for (let i = 0; i < h.servers; i++) {
+      if (h.start(i, command()).isLeader && h.isConnected(i)) leader = i;
+    }
+    await pause(h);
+    if (leader !== -1 && h.chance(500)) {
+      h.disconnect(leader);
+      connected--;
+    }
+    if (connected < ENOUGH) {
+      const i = h.int(h.servers);
+      if (!h.isConnected(i)) {
+        h.connect(i);
+        connected++;
+      }
+    }
+  }
+
+  for (let i = 0; i < h.servers; i++) {
+    if (!h.isConnected(i)) h.connect(i);
+  }
+  await h.one(command(), h.servers, true);
+}
+
+/** Waits for a time that is usually too short for a command to commit. */
+async function pause(h: Harness): Promise<void> {
+  await h.sleep(h.chance(100) ? h.int(ELECTION_TIMEOUT_MS / 2) : h.int(13));
+}
+
+const CLIENTS = 3;
+const CHURN_ROUNDS = 20;
+/** A client checks for the commit before each of these pauses, and then gives up. */
+const LOOKS_MS = [10, 20, 50, 100, 200];
+
+/** What the clients share with the test. */
+interface Clients {
+  stopped: boolean;
+  readonly committed: number[];
+}
+
+/**
+ * TestReliableChurn2C and TestUnreliableChurn2C: servers crash and disconnect while three clients
+ * propose commands. The final log must contain every value that a client saw committed.
+ */
+export async function churn(h: Harness): Promise<void> {
+  const clients: Clients = { stopped: false, committed: [] };
+  const tasks = new Tasks();
+  for (let id = 0; id < CLIENTS; id++) tasks.start(() => client(h, id, clients));
+  try {
+    await comeAndGo(h);
+    await h.sleep(ELECTION_TIMEOUT_MS);
+    h.setUnreliable(false);
+    for (let i = 0; i < h.servers; i++) startAndConnect(h, i);
+  } finally {
+    clients.stopped = true;
+  }
+  await tasks.join();
+  await h.sleep(ELECTION_TIMEOUT_MS);
+
+  const last = await h.one(h.command(), h.servers, true);
+  const log = new Set<LabCommand | null>();
+  for (let index = 1; index <= last; index++) log.add(await h.wait(index, h.servers, -1));
+  for (const value of clients.committed) {
+    if (!log.has(value)) {
+      h.fail(`expected ${value} in the log as a client saw it committed, found it missing`);
+    }
+  }
+}
+
+/** Injects faults at a rate at which the cluster often, but not always, keeps up. */
+async function comeAndGo(h: Harness): Promise<void> {
+  for (let round = 0; round < CHURN_ROUNDS; round++) {
+    if (h.chance(200)) h.disconnect(h.int(h.servers));
+    if (h.chance(500)) startAndConnect(h, h.int(h.servers));
+    if (h.chance(200)) {
+      const i = h.int(h.servers);
+      if (h.isUp(i)) h.crash1(i);
+    }
+    await h.sleep((ELECTION_TIMEOUT_MS * 7) / 10);
+  }
+}
+
+function startAndConnect(h: Harness, i: number): void {
+  if (!h.isUp(i)) h.start1(i);
+  h.connect(i);
+}
+
+/** Proposes one value at a time to all servers, and records those that it sees committed. */
+async function client(h: Harness, id: number, clients: Clients): Promise<void> {
+  const random = h.stream(`client ${id}`);
+  while (!clients.stopped) {
+    const value = randomCommand(random);
+    let index = -1;
+    for (let i = 0; i < h.servers; i++) {
+      if (!h.isUp(i)) continue;
+      const offer = h.start(i, value);
+      if (offer.isLeader) index = offer.index;
+    }
+    if (index === -1) await h.sleep(79 + 17 * id);
+    else if (await sees(h, index, value)) clients.committed.push(value);
+  }
+}
+
+/** Whether `value` commits at `index` before another value does or the client gives up. */
+async function sees(h: Harness, index: number, value: number): Promise<boolean> {
+  for (const [look, ms] of LOOKS_MS.entries()) {
+    const { count, command } = h.nCommitted(index);
+    if (count > 0) {
+      // A stale leader returned an index that is already committed. Computation takes no virtual
+      // time, so without this pause the client would retry in the same instant until that leader's
+      // log is longer than the others'.
+      if (look === 0) await h.sleep(ms);
+      return command === value;
+    }
+    await h.sleep(ms);
+  }
+  return false;
+}

@@ -1,22 +1,22 @@
-/** Part 2D: the services take snapshots, and the log before them goes. */
+/** Part 2D: log compaction with snapshots. */
 import type { Harness } from '../harness/harness.ts';
-import { SNAPSHOT_INTERVAL } from '../harness/applier.ts';
-import type { RaftTest } from '../report/lab-test.ts';
+import { SNAPSHOT_INTERVAL } from '../harness/services.ts';
+import type { RaftTest } from './lab-test.ts';
 
 const ROUNDS = 30;
 const CRASH_ROUNDS = 5;
-/** Bytes of Raft state. A log that nobody trims reaches this within a few rounds. */
+/** Bytes of Raft state. A log that is never compacted reaches this within a few rounds. */
 const LOG_LIMIT = 2000;
 
-/** What happens to one of the servers in every round, while the others go on. */
+/** The fault that one server suffers in each round. */
 type Fault = 'none' | 'disconnect' | 'crash';
 
 async function snapshotRounds(h: Harness, fault: Fault): Promise<void> {
   await h.one(h.command(), h.servers, true);
   let leader = await h.checkOneLeader();
   for (let round = 0; round < ROUNDS; round++) {
-    // In every third round the leader is the victim. What is then offered to the other server is mostly refused: that
-    // leads only if the fault made it the leader.
+    // In every third round the leader is the victim. The other server then usually rejects the
+    // commands, unless the fault made it the leader.
     const next = (leader + 1) % h.servers;
     const [victim, sender] = round % 3 === 1 ? [leader, next] : [next, leader];
     if (fault === 'disconnect') h.disconnect(victim);
@@ -25,13 +25,13 @@ async function snapshotRounds(h: Harness, fault: Fault): Promise<void> {
 
     const commands = drawCommandCount(h);
     for (let k = 0; k < commands; k++) h.start(sender, h.command());
-    // Without a fault nobody may fall behind, for then no snapshot need be sent.
+    // Without a fault, wait for all servers, so that none of them needs InstallSnapshot.
     await h.one(h.command(), fault === 'none' ? h.servers : h.servers - 1, true);
     const size = h.logSize();
     if (size >= LOG_LIMIT) h.fail(`expected less than ${LOG_LIMIT} bytes of log, found ${size}`);
 
     if (fault === 'none') continue;
-    // The victim is back, mostly too far behind for what is left of the log.
+    // Bring the victim back. It is usually too far behind to catch up from the log.
     if (fault === 'crash') h.start1(victim);
     h.connect(victim);
     await h.one(h.command(), h.servers, true);
@@ -39,7 +39,7 @@ async function snapshotRounds(h: Harness, fault: Fault): Promise<void> {
   }
 }
 
-/** About enough for a snapshot. */
+/** Returns roughly enough commands to trigger a snapshot. */
 function drawCommandCount(h: Harness): number {
   return SNAPSHOT_INTERVAL / 2 + h.int(SNAPSHOT_INTERVAL);
 }
@@ -63,7 +63,7 @@ async function snapshotInit(h: Harness): Promise<void> {
   // Enough for a snapshot.
   for (let k = 0; k < SNAPSHOT_INTERVAL + 1; k++) await h.one(h.command(), h.servers, true);
   restartAll(h);
-  // One command, so that state is stored again: with the snapshot that is stored already.
+  // One command makes the servers persist again, which must preserve the existing snapshot.
   await h.one(h.command(), h.servers, true);
   restartAll(h);
   await h.one(h.command(), h.servers, true);
@@ -102,7 +102,7 @@ export const snapshots: readonly RaftTest[] = [
     name: 'TestSnapshotInstallUnreliable2D',
     title: 'install snapshots (disconnect+unreliable)',
     reliable: false,
-    catches: 'a late or repeated snapshot that takes a service back',
+    catches: 'a stale or repeated snapshot that rolls a service back',
     run: (h) => snapshotRounds(h, 'disconnect'),
   },
   {
@@ -110,7 +110,7 @@ export const snapshots: readonly RaftTest[] = [
     name: 'TestSnapshotInstallCrash2D',
     title: 'install snapshots (crash)',
     reliable: true,
-    catches: 'a restart that does not go on from snapshot and log together',
+    catches: 'a restart that does not restore both the snapshot and the log',
     run: (h) => snapshotRounds(h, 'crash'),
   },
   {
@@ -126,7 +126,7 @@ export const snapshots: readonly RaftTest[] = [
     name: 'TestSnapshotAllCrash2D',
     title: 'crash and restart all servers',
     reliable: true,
-    catches: 'indexes that start over when all servers do',
+    catches: 'indexes that start over after all servers restart',
     run: crashAll,
   },
   {
@@ -134,7 +134,7 @@ export const snapshots: readonly RaftTest[] = [
     name: 'TestSnapshotInit2D',
     title: 'snapshot initialization after crash',
     reliable: true,
-    catches: 'a stored snapshot that is not read at a restart and erased by what is stored next',
+    catches: 'a snapshot that is not read at a restart and is erased by the next write',
     run: snapshotInit,
   },
 ];

@@ -1,4 +1,4 @@
-/** What runs of the lab came to, for reporters. */
+/** Converts the results of lab runs to the report that reporters receive. */
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
 import { thisEngine } from '../../../project/files/version.ts';
 import {
@@ -10,10 +10,10 @@ import {
 import { originOf, subjectUnderTest } from '../../../project/config/under-test.ts';
 import { printable } from '../../../lib/errors.ts';
 import { commandLine, ruleOptions } from '../../terminal/commands.ts';
-import { replayCommand } from './words.ts';
+import { replayCommand } from './failure.ts';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 
-/** What the command for one seed and the one for many know alike. */
+/** The results that single-seed runs and campaigns have in common. */
 export interface LabEnd extends Pick<
   CampaignReport,
   'title' | 'verdict' | 'exitCode' | 'hash' | 'furtherFailures' | 'problems' | 'elapsedMs'

@@ -1,16 +1,16 @@
-/** The command `raft-sim lab`: its options, and what they ask for. */
+/** The `lab` command: its options and the selection of tests. */
 import { Option, type Command } from 'commander';
 import { jobsOption } from '../../options/common.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
-import type { LabTest } from '../../../lab/report/lab-test.ts';
+import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, LAB_TESTS, labTestNamed } from '../../../lab/suite/index.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation } from '../../terminal/format.ts';
-import { labMany } from './many.ts';
-import { labOnce, labTrace } from './once.ts';
+import { labMany } from './campaign.ts';
+import { labOnce, labTrace } from './single-seed.ts';
 import { parseInteger, parseSeedRange, usage, type SeedRange } from '../../options/parse.ts';
 import { reporterOption, Reporters, type ReporterChoice } from '../../reporters/reporters.ts';
 import {
@@ -140,7 +140,7 @@ async function runLabCommand(
   return labMany(terminal, { ...common, spec, jobs, maxFailures, results }, reporters);
 }
 
-/** Only campaigns that end leave a result. Throws RaftSimError E_USAGE. */
+/** Only a finite campaign writes a result file. Throws RaftSimError E_USAGE otherwise. */
 function checkShared({ seeds: { first, last }, shard }: LabFlags): void {
   if (last !== undefined && last !== first) return;
   const found = last === undefined ? `--seeds ${first}..` : `--seeds ${first}`;

@@ -1,6 +1,8 @@
 /**
- * Hands what is committed to the service, in the order of the log. One task does it, since the service may take its time
- * and may ask for a snapshot meanwhile: nothing waits for this task, and it holds nothing that others wait for.
+ * Sends committed entries to the service, in log order.
+ *
+ * A single task does this, because the service may be slow and may call `snapshot` while it handles
+ * a message. No other code waits for this task, so it cannot cause a deadlock.
  */
 import type { ApplyCh, ApplyMsg, LabEnv } from '../../api/api.ts';
 import type { Log } from './log.ts';
@@ -8,7 +10,7 @@ import type { Log } from './log.ts';
 export class Applier {
   commitIndex = 0;
   lastApplied = 0;
-  /** One from the leader, which the service has not got yet. */
+  /** A snapshot from the leader that has not been sent to the service yet. */
   snapshot: Uint8Array | null = null;
   private isAtWork = false;
   private readonly log: Log;
@@ -21,20 +23,20 @@ export class Applier {
     this.env = env;
   }
 
-  /** After a start: the service has what the stored snapshot covers. */
+  /** Called after a restart. The service restores the persisted snapshot by itself. */
   restart(): void {
     this.commitIndex = this.log.lastIncludedIndex;
     this.lastApplied = this.commitIndex;
   }
 
-  /** What is committed stays so: an old message changes nothing. */
+  /** Raises the commit index. It never decreases, even if a delayed message has a lower one. */
   commit(index: number): void {
     if (index <= this.commitIndex) return;
     this.commitIndex = index;
     this.wake();
   }
 
-  /** The log begins with a snapshot from the leader: everything up to there is committed, and reaches the service with it. */
+  /** Queues a snapshot from the leader. Everything that it covers is committed. */
   install(snapshot: Uint8Array): void {
     this.snapshot = snapshot;
     this.commitIndex = this.log.lastIncludedIndex;
@@ -53,7 +55,10 @@ export class Applier {
     this.isAtWork = false;
   }
 
-  /** If commitIndex > lastApplied: apply the next entry (figure 2, all servers). A snapshot goes first. */
+  /**
+   * Returns the next message: a pending snapshot first, and otherwise the next entry if commitIndex
+   * > lastApplied (figure 2, all servers).
+   */
   next(): ApplyMsg | null {
     const { log, snapshot } = this;
     if (snapshot !== null) {
@@ -68,7 +73,7 @@ export class Applier {
     return { commandValid: true, command, commandIndex, snapshotValid: false };
   }
 
-  /** The snapshot contains what these entries did, and they are gone. */
+  /** Skips the entries that the snapshot covers. They are no longer in the log. */
   skip(): void {
     this.lastApplied = this.log.lastIncludedIndex;
   }

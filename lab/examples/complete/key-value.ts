@@ -1,12 +1,19 @@
 /**
- * The lab's third part in its own style: a key/value server above the Raft beside this file, and its clerk. It passes parts 3A and
- * 3B.
+ * A key/value server and its clerk, built on the Raft in raft.ts. It passes parts 3A and 3B.
  *
- * A server offers what a clerk asks for to its Raft, and answers when it has applied that. It remembers the last request of each
- * client, with the answer, since a clerk that hears nothing asks again.
+ * The server passes each request to Raft and replies once it has applied the request. A clerk
+ * retries when it gets no reply, so a request may appear in the log more than once. The server
+ * therefore remembers each client's latest request and its result.
  */
-import type { ApplyMsg, ClientEnd, LabEnv } from '../../api/api.ts';
-import type { ApplyChannel, LabClerk, LabKeyValue, LabServer } from '../../api/key-value.ts';
+import type {
+  ApplyMsg,
+  ClientEnd,
+  LabEnv,
+  ApplyChannel,
+  LabClerk,
+  LabKeyValue,
+  LabServer,
+} from '../../api/api.ts';
 import type { Persister } from '../../api/persister.ts';
 import { make, type Raft } from './raft.ts';
 
@@ -15,20 +22,20 @@ export interface Request {
   readonly key: string;
   readonly value: string;
   readonly client: number;
-  /** Counts the requests of the client, from 1. */
+  /** Numbers the client's requests, starting at 1. */
   readonly sequence: number;
 }
 
 export interface Reply {
-  /** Whether the request was applied. If not, another server may lead. */
+  /** Whether the request was applied. If not, the clerk should try another server. */
   readonly isDone: boolean;
   readonly value: string;
 }
 
-/** A handler looks so often whether its request is applied: some fifty answers a second are enough. */
+/** How often a handler checks whether its request was applied. About 50 replies/s are enough. */
 const POLL_MS = 15;
 
-/** Between two rounds of a clerk in which nobody led. */
+/** How long a clerk waits after it has tried every server without finding a leader. */
 const PAUSE_MS = 50;
 
 const NOT_DONE: Reply = { isDone: false, value: '' };
@@ -36,7 +43,7 @@ const NOT_DONE: Reply = { isDone: false, value: '' };
 export class KeyValueServer implements LabServer {
   readonly raft: Raft;
   values: Record<string, string> = {};
-  /** The newest request of each client, and what it was answered. */
+  /** The latest request of each client, and its result. */
   answered: Record<number, { readonly sequence: number; readonly value: string }> = {};
   isKilled = false;
   private readonly persister: Persister;
@@ -50,12 +57,12 @@ export class KeyValueServer implements LabServer {
     this.env = env;
     this.restore(persister.readSnapshot());
     const applyCh = env.applyCh();
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it is the one that make has built
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `make` returns a Raft
     this.raft = make(servers, me, persister, applyCh, env) as Raft;
     env.go(() => this.applyAll(applyCh));
   }
 
-  /** What clerks call. */
+  /** The RPC handler for clerks. */
   async request(request: Request): Promise<Reply> {
     const { term, isLeader } = this.raft.start(JSON.stringify(request));
     if (!isLeader) return NOT_DONE;
@@ -78,14 +85,14 @@ export class KeyValueServer implements LabServer {
   }
 
   private apply({ command, commandIndex }: ApplyMsg): void {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only requests are started
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- every command is a Request
     this.execute(JSON.parse(String(command)) as Request);
     const { maxRaftState, persister } = this;
     if (maxRaftState < 0 || persister.raftStateSize() < maxRaftState) return;
     this.raft.snapshot(commandIndex!, this.capture());
   }
 
-  /** Once, however often it was asked for. */
+  /** Executes a request, unless it is a duplicate. */
   execute({ do: what, key, value, client, sequence }: Request): void {
     if ((this.answered[client]?.sequence ?? 0) >= sequence) return;
     const before = this.values[key] ?? '';
@@ -99,6 +106,7 @@ export class KeyValueServer implements LabServer {
     }
   }
 
+  /** The snapshot includes `answered`, or duplicates would go undetected after a restore. */
   capture(): Uint8Array {
     const { values, answered } = this;
     return new TextEncoder().encode(JSON.stringify({ values, answered }));
@@ -106,7 +114,7 @@ export class KeyValueServer implements LabServer {
 
   private restore(snapshot: Uint8Array): void {
     if (snapshot.length === 0) return;
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- capture has written it
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by `capture`
     const stored = JSON.parse(new TextDecoder().decode(snapshot)) as KeyValueServer;
     this.values = stored.values;
     this.answered = stored.answered;
@@ -123,7 +131,7 @@ export class KeyValueClerk implements LabClerk {
   private readonly env: LabEnv;
   private readonly client: number;
   private sequence = 0;
-  /** Who answered last. */
+  /** The server that replied last. The next request goes there first. */
   private leader = 0;
 
   constructor(servers: readonly ClientEnd[], env: LabEnv) {

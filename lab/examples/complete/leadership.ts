@@ -1,6 +1,7 @@
 /**
- * What a leader does in its term (§5.3, and §7 for snapshots), with the volatile state on leaders of figure 2. There is a new
- * one for each election that is won, so nothing is left over from the last time.
+ * The leader's work: log replication (§5.3) and sending snapshots (§7). The class holds figure 2's
+ * "volatile state on leaders". Each election win creates a new instance, so no state is left over
+ * from an earlier term.
  */
 import type { Raft } from './raft.ts';
 import type {
@@ -10,14 +11,16 @@ import type {
   InstallSnapshotReply,
 } from './rpc.ts';
 
-/** The lab allows some ten heartbeats a second. */
+/** The lab allows about ten heartbeats per second. */
 export const HEARTBEAT_MS = 100;
 
 export class Leadership {
   readonly term: number;
-  /** For each server: the next entry to send to it. A guess, and where it is wrong the follower says so. */
+  /**
+   * The next entry to send to each server. It is a guess, which a follower's rejection corrects.
+   */
   readonly nextIndex: number[];
-  /** For each server: the highest entry known to be stored there. Never a guess: commits depend on it. */
+  /** The highest entry known to be stored on each server. Commits rely on it, so never guess. */
   readonly matchIndex: number[];
   private readonly raft: Raft;
   private isFlushing = false;
@@ -29,7 +32,9 @@ export class Leadership {
     this.matchIndex = raft.peers.map(() => 0);
   }
 
-  /** Whether it still leads. To be asked after each await: meanwhile another term may have begun. */
+  /**
+   * Whether this server is still the leader. Check after every await: the term may have changed.
+   */
   lasts(): boolean {
     return this.raft.leadership === this && !this.raft.isKilled;
   }
@@ -41,7 +46,10 @@ export class Leadership {
     }
   }
 
-  /** Sends new commands at once, but those of one instant together: the lab counts RPCs. */
+  /**
+   * Sends new commands without waiting for the next heartbeat. Commands that arrive in the same
+   * instant are batched, because the tests count RPCs.
+   */
   async flush(): Promise<void> {
     if (this.isFlushing) return;
     this.isFlushing = true;
@@ -54,7 +62,7 @@ export class Leadership {
     this.raft.forEachOther((peer) => this.replicate(peer));
   }
 
-  /** Sends what `peer` is missing, going back as long as its log does not match. */
+  /** Sends the entries that `peer` lacks, backing up until the logs match. */
   async replicate(peer: number): Promise<void> {
     while (this.lasts()) {
       const goesOn =
@@ -65,7 +73,7 @@ export class Leadership {
     }
   }
 
-  /** Returns whether there is more to send at once. */
+  /** Sends one AppendEntries. Returns whether to send again immediately. */
   async sendEntries(peer: number): Promise<boolean> {
     const { raft, term } = this;
     const prevLogIndex = this.nextIndex[peer]! - 1;
@@ -83,22 +91,22 @@ export class Leadership {
     raft.noticeTerm(reply.term);
     if (!this.lasts()) return false;
     if (reply.success) {
-      // Not what the log holds by now: what was sent.
+      // Use what was sent. The log may have grown during the call.
       this.acknowledge(peer, prevLogIndex + entries.length);
       return false;
     }
-    // Replies may overtake each other. One that was refused before others got further says nothing new.
+    // Replies can be reordered. Ignore a rejection if nextIndex has changed since the request.
     if (this.nextIndex[peer] !== prevLogIndex + 1) return false;
     this.nextIndex[peer] = this.nextAfter(reply, prevLogIndex);
     return true;
   }
 
-  /** Where to go on after a refusal: not before what is known to match. */
+  /** Returns nextIndex after a rejection. It moves back by at least one entry, but not below 1. */
   nextAfter({ conflictIndex }: AppendEntriesReply, prevLogIndex: number): number {
     return Math.max(1, Math.min(conflictIndex, prevLogIndex));
   }
 
-  /** The entries that it needs are gone (§7). */
+  /** Sends the snapshot, because the entries that `peer` needs have been compacted (§7). */
   async sendSnapshot(peer: number): Promise<boolean> {
     const { raft, term } = this;
     const { lastIncludedIndex, lastIncludedTerm } = raft.log;
@@ -123,7 +131,10 @@ export class Leadership {
     this.commit();
   }
 
-  /** Commits what a majority has stored, if it is of this term: older entries are committed along with it (§5.4.2). */
+  /**
+   * Commits the highest entry that a majority has stored, but only if it is from the current term.
+   * Older entries are committed indirectly, along with it (§5.4.2).
+   */
   commit(): void {
     const { log, me, applier } = this.raft;
     const stored = this.matchIndex.map((index, peer) => (peer === me ? log.lastIndex() : index));

@@ -1,6 +1,6 @@
 /**
- * The log, of which a snapshot may have replaced the beginning (§7). Everybody else uses the indexes of the whole log, which
- * begin at 1; only this file knows where an entry really is.
+ * The log, whose prefix may have been replaced by a snapshot (§7). All other code uses Raft
+ * indexes, which start at 1. Only this file converts them to array positions.
  */
 import type { LabCommand } from '../../api/api.ts';
 
@@ -9,7 +9,7 @@ export interface Entry {
   readonly command: LabCommand;
 }
 
-/** What is stored of a log. */
+/** The persisted form of the log. */
 export interface StoredLog {
   readonly lastIncludedIndex: number;
   readonly lastIncludedTerm: number;
@@ -20,7 +20,7 @@ export class Log {
   /** The last entry that the snapshot covers; 0 before the first snapshot. */
   lastIncludedIndex = 0;
   lastIncludedTerm = 0;
-  /** What comes after the snapshot. */
+  /** The entries after the snapshot. */
   private entries: Entry[] = [];
 
   lastIndex(): number {
@@ -31,27 +31,27 @@ export class Log {
     return this.termAt(this.lastIndex())!;
   }
 
-  /** Undefined if there is no such entry, or if the snapshot has swallowed it. */
+  /** Returns undefined if the entry does not exist or has been compacted. */
   entryAt(index: number): Entry | undefined {
     return this.entries[this.placeOf(index)];
   }
 
-  /** The last entry in the snapshot is gone, but its term is still known: the entry behind it is compared with that. */
+  /** Also works for the snapshot's last entry, whose term the consistency check still needs. */
   termAt(index: number): number | undefined {
     return index === this.lastIncludedIndex ? this.lastIncludedTerm : this.entryAt(index)?.term;
   }
 
-  /** All entries behind `index`. */
+  /** Returns all entries after `index`. */
   after(index: number): readonly Entry[] {
     return this.entries.slice(this.placeOf(index + 1));
   }
 
-  /** Whether it agrees with another log up to `index`. What a snapshot covers is committed, so that always agrees. */
+  /** The consistency check (§5.3). Entries in the snapshot are committed, so they always match. */
   matches(index: number, term: number): boolean {
     return index < this.lastIncludedIndex || this.termAt(index) === term;
   }
 
-  /** Where the term of the entry at `index` begins, as far as that is known. */
+  /** Returns the first index in the log that has the same term as the entry at `index`. */
   beginOfTerm(index: number): number {
     let begin = index;
     while (this.entryAt(begin - 1)?.term === this.termAt(index)) begin--;
@@ -63,8 +63,11 @@ export class Log {
   }
 
   /**
-   * Takes over what follows `prevLogIndex` in the leader's log (figure 2, AppendEntries 3 and 4). Cuts off only what
-   * conflicts: this may be an old request, and what came after it must stay. Returns whether anything has changed.
+   * Adds the leader's entries after `prevLogIndex` (figure 2, AppendEntries steps 3 and 4). Returns
+   * whether the log changed.
+   *
+   * The log is truncated only at a conflict. The request may be a delayed one, and entries from
+   * newer requests must not be lost.
    */
   merge(prevLogIndex: number, entries: readonly Entry[]): boolean {
     const first = entries.findIndex(({ term }, i) => !this.matches(prevLogIndex + 1 + i, term));
@@ -74,7 +77,10 @@ export class Log {
     return true;
   }
 
-  /** A snapshot covers everything up to `index`. What follows stays if it belongs to the same log (figure 13, 6 and 7). */
+  /**
+   * Discards the entries up to `index`. Later entries are kept only if the log matches the snapshot
+   * at `index` (figure 13, steps 6 and 7).
+   */
   compact(index: number, term: number): void {
     this.entries = this.termAt(index) === term ? [...this.after(index)] : [];
     this.lastIncludedIndex = index;
@@ -92,7 +98,9 @@ export class Log {
     this.entries = [...entries];
   }
 
-  /** Forget this subtraction once, and it works until the first snapshot. */
+  /**
+   * Converts an index to an array position. Code that skips this fails after the first snapshot.
+   */
   placeOf(index: number): number {
     return index - this.lastIncludedIndex - 1;
   }

@@ -1,9 +1,12 @@
 /**
- * A complete Raft in the style of the lab: figure 2 of the paper, and figure 13 for snapshots. It passes parts 2A to 2D.
+ * A complete lab-style Raft: figure 2 of the paper, and figure 13 for snapshots. It passes parts 2A
+ * to 2D.
  *
- * This file has what every server does: vote, take entries and snapshots, stand for election. What only leaders do is in
- * leadership.ts, and how commands reach the service in applier.ts. There is no lock: code runs alone until it awaits. All state
- * may have changed after that, so whatever awaits looks again before it goes on.
+ * This file has what every server does: voting, accepting entries and snapshots, and starting
+ * elections. leadership.ts has the leader's work, and applier.ts sends commands to the service.
+ *
+ * No lock is needed, because code runs without interruption until it awaits. Any state may change
+ * during an await, so check your assumptions again after each one.
  */
 import type {
   ClientEnd,
@@ -27,7 +30,10 @@ import type {
   RequestVoteReply,
 } from './rpc.ts';
 
-/** Several heartbeats long, and apart by more than a round trip (§5.6); the lab wants a leader within five seconds. */
+/**
+ * The timeout spans several heartbeats, and its random range exceeds a round trip (§5.6). The tests
+ * require a leader within five seconds.
+ */
 const ELECTION_MIN_MS = 250;
 const ELECTION_RANGE_MS = 250;
 const NOBODY = -1;
@@ -43,11 +49,11 @@ export class Raft implements LabRaft {
   currentTerm = 0;
   votedFor = NOBODY;
   readonly log = new Log();
-  /** Has commitIndex and lastApplied. */
+  /** Holds commitIndex and lastApplied. */
   readonly applier: Applier;
-  /** Null unless this server leads. */
+  /** Null unless this server is the leader. */
   leadership: Leadership | null = null;
-  /** Who votes for this server in its present term. */
+  /** The servers that voted for this one in its latest election. */
   readonly votes = new Set<number>();
   electionDueMs = 0;
   isKilled = false;
@@ -67,7 +73,7 @@ export class Raft implements LabRaft {
     env.go(() => this.holdElections());
   }
 
-  // What the service asks for.
+  // Methods that the service calls.
 
   start(command: LabCommand): StartResult {
     const { leadership, currentTerm: term } = this;
@@ -88,7 +94,7 @@ export class Raft implements LabRaft {
     this.persist(snapshot);
   }
 
-  /** Snapshots and commands reach the service in order, so there is nothing newer that it could miss. */
+  /** Always true: snapshots and commands reach the service in order, so none is ever stale. */
   condInstallSnapshot(): boolean {
     return true;
   }
@@ -97,9 +103,11 @@ export class Raft implements LabRaft {
     this.isKilled = true;
   }
 
-  // Storage. Whatever is persistent and has changed is stored before anybody hears of it.
+  // Persistence. Always persist a change before sending a message that depends on it.
 
-  /** A new snapshot and the log that begins behind it are stored in one action: neither is of use without the other. */
+  /**
+   * A new snapshot and the log after it are saved atomically: each is useless without the other.
+   */
   persist(snapshot: Uint8Array | null = null): void {
     const { currentTerm, votedFor, log } = this;
     const stored: Stored = { currentTerm, votedFor, log: log.store() };
@@ -117,13 +125,13 @@ export class Raft implements LabRaft {
     this.applier.restart();
   }
 
-  // What other servers call.
+  // RPC handlers.
 
   requestVote(args: RequestVoteArgs): RequestVoteReply {
     const { term, candidateId, lastLogIndex, lastLogTerm } = args;
     this.noticeTerm(term);
     const isFree = this.votedFor === NOBODY || this.votedFor === candidateId;
-    // Terms first, lengths only between equals (§5.4.1).
+    // Compare the last terms first, and the log lengths only if those are equal (§5.4.1).
     const isUpToDate =
       lastLogTerm > this.log.lastTerm() ||
       (lastLogTerm === this.log.lastTerm() && lastLogIndex >= this.log.lastIndex());
@@ -145,14 +153,14 @@ export class Raft implements LabRaft {
       return { term, success: false, conflictIndex };
     }
     if (this.log.merge(prevLogIndex, entries)) this.persist();
-    // Behind the entries that this request has confirmed, the log may still hold some of another leader.
+    // Commit only what this request has confirmed. Later entries may be from another leader.
     this.applier.commit(Math.min(leaderCommit, prevLogIndex + entries.length));
     return { term, success: true, conflictIndex: 0 };
   }
 
   installSnapshot(args: InstallSnapshotArgs): InstallSnapshotReply {
     const { term, lastIncludedIndex, lastIncludedTerm, data } = args;
-    // One that is late would take the service back.
+    // Ignore a stale snapshot, which would roll the service back.
     if (this.follows(term) && lastIncludedIndex > this.applier.commitIndex) {
       this.log.compact(lastIncludedIndex, lastIncludedTerm);
       this.persist(data);
@@ -197,7 +205,7 @@ export class Raft implements LabRaft {
     if (reply.voteGranted && this.isCandidateIn(args.term)) this.count(peer);
   }
 
-  /** A vote counts in the term in which it was asked for, and in no later one. */
+  /** A vote counts only in the term in which it was requested. */
   isCandidateIn(term: number): boolean {
     return this.currentTerm === term && this.votedFor === this.me && this.leadership === null;
   }
@@ -216,7 +224,7 @@ export class Raft implements LabRaft {
 
   // Terms (§5.1).
 
-  /** Whoever hears of a newer term is a follower in it, and has not voted yet. */
+  /** On seeing a newer term, adopts it, becomes a follower and clears the vote. */
   noticeTerm(term: number): void {
     if (term <= this.currentTerm) return;
     this.currentTerm = term;
@@ -225,7 +233,7 @@ export class Raft implements LabRaft {
     this.persist();
   }
 
-  /** Whether a leader of `term` is one to follow. If so, this server does not stand against it. */
+  /** Returns whether a leader of `term` is current. If so, resets the election timer. */
   follows(term: number): boolean {
     this.noticeTerm(term);
     if (term < this.currentTerm) return false;
@@ -243,5 +251,5 @@ export class Raft implements LabRaft {
 /** Go: `Make`. */
 export const make: MakeRaft = (...args) => new Raft(...args);
 
-// What `raft-sim lab --peer` takes.
+// `raft-sim lab --peer` loads the default export.
 export default make;

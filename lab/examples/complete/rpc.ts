@@ -1,4 +1,4 @@
-/** What servers say to each other: the arguments and results of figures 2 and 13, under the paper's names. */
+/** The RPC arguments and results of figures 2 and 13, with the paper's field names. */
 import type { Entry } from './log.ts';
 
 export interface RequestVoteArgs {
@@ -25,11 +25,11 @@ export interface AppendEntriesArgs {
 export interface AppendEntriesReply {
   readonly term: number;
   readonly success: boolean;
-  /** If the logs do not match at `prevLogIndex`: where the leader may go on. It skips a whole term (end of §5.3). */
+  /** After a mismatch, the index to retry from. It skips a whole term at once (end of §5.3). */
   readonly conflictIndex: number;
 }
 
-/** The snapshot travels in one piece, so `offset` and `done` of figure 13 are not needed. */
+/** The snapshot is sent in one piece, so `offset` and `done` of figure 13 are not needed. */
 export interface InstallSnapshotArgs {
   readonly term: number;
   readonly leaderId: number;

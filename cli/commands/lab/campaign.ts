@@ -1,0 +1,298 @@
+/**
+ * `lab` with a range of seeds: runs a campaign on worker threads and prints a summary table. Apart
+ * from the speed, the output depends only on the request.
+ */
+import { workersFor } from '../../../campaign/engine/chunk.ts';
+import type { Progress } from '../../../campaign/engine/kind.ts';
+import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
+import { labPart, labPartState } from '../../../campaign/journal/lab-part.ts';
+import { isOver, writeResult } from '../../../campaign/journal/result.ts';
+import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
+import { runLabCampaign, type LabOutcome } from '../../../campaign/kinds/lab/lab.ts';
+import {
+  labPartOf,
+  labRunAt,
+  labRunCount,
+  type LabSpec,
+} from '../../../campaign/kinds/lab/runs.ts';
+import type { LabTestTotals, Spread } from '../../../campaign/kinds/lab/totals.ts';
+import { LAB_TESTS } from '../../../lab/suite/index.ts';
+import { printable } from '../../../lib/errors.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
+import { nameUnderTest, subjectUnderTest } from '../../../project/config/under-test.ts';
+import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
+import {
+  problemWords,
+  verdictOf,
+  ENDINGS,
+  exitCodeOf,
+  hashWords,
+  printProblems,
+  printVerdict,
+  repeatWords,
+  speedWords,
+} from '../../report/campaign.ts';
+import { printCheckSummary } from '../../report/checks.ts';
+import { missingProblems, printMissing } from '../../report/missing.ts';
+import type { Reporters } from '../../reporters/reporters.ts';
+import { commandLine, ruleOptions } from '../../terminal/commands.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
+import { formatDuration, grouped, plural, rateWords, label } from '../../terminal/format.ts';
+import { columnsOf, type Terminal } from '../../terminal/terminal.ts';
+import { underWatch, type Display } from '../../terminal/watch.ts';
+import { printLabDetails, printWarnings, replayCommand } from './failure.ts';
+import { labReport, type LabEnd } from './lab-report.ts';
+
+export interface LabManyOptions {
+  readonly subject: LabSubject;
+  readonly spec: LabSpec;
+  readonly jobs: number;
+  readonly maxFailures: number;
+  /** The directory for failure files, or null to write none. */
+  readonly failures: string | null;
+  /** The directory for the result file, or null to write none. */
+  readonly results: string | null;
+}
+
+/** Returns the exit code. */
+export async function labMany(
+  terminal: Terminal,
+  options: LabManyOptions,
+  reporters: Reporters,
+): Promise<ExitCode> {
+  const { spec, subject, maxFailures, failures, results } = options;
+  const count = labRunCount(spec);
+  const jobs = workersFor(count, options.jobs);
+  const display: Display<Progress> = { share: ({ done }) => done / Number(count), describe };
+  return underWatch(terminal, display, async (watch) => {
+    const outcome = await runLabCampaign(
+      { spec, subject, jobs, maxFailures, failuresDirectory: failures },
+      {
+        ...watch,
+        onFailure(report): void {
+          watch.pause();
+          printLabFailure(reporters.console, report);
+        },
+      },
+    );
+    watch.pause();
+    if (results !== null && isOver(outcome)) {
+      const request = { ...spec, maxFailures };
+      const state = labPartState(outcome);
+      writeResult(results, labPart, { peer: subject, request, state });
+    }
+    return concludeLab(outcome, reporters, plural(jobs, 'worker'), null);
+  });
+}
+
+/**
+ * Prints and reports the outcome of a campaign or a merge. `missing` describes the shards that have
+ * no result.
+ */
+export async function concludeLab(
+  outcome: LabOutcome,
+  reporters: Reporters,
+  work: string,
+  missing: string | null,
+): Promise<ExitCode> {
+  const exitCode = printLabSummary(reporters.console, outcome, { work, missing });
+  return reporters.conclude(labReport(endOf(outcome, exitCode, missing)), exitCode);
+}
+
+/** Returns the first and last seed, or null if nothing ran or shards are missing. */
+function seedsOf({ spec, runs }: LabOutcome, missing: string | null): LabEnd['seeds'] {
+  if (runs === 0 || missing !== null) return null;
+  const { first } = labPartOf(spec);
+  const last = labRunAt(spec, first + BigInt(runs) - 1n);
+  return { first: labRunAt(spec, first).seed, last: last.seed };
+}
+
+function endOf(outcome: LabOutcome, exitCode: ExitCode, missing: string | null): LabEnd {
+  const { tests, runs, failed, limited, repeats, events, hash, failures } = outcome;
+  return {
+    title: headline(outcome),
+    seeds: seedsOf(outcome, missing),
+    verdict: exitCode === ExitCode.Untested ? 'untested' : verdictOf(outcome, outcome),
+    exitCode,
+    hash,
+    counts: { runs, violations: failed, limits: limited, repeats, events },
+    tests,
+    catalogue: labChecksOf(outcome),
+    failures,
+    furtherFailures: outcome.furtherFailures,
+    problems: [...problemWords(outcome), ...missingProblems(missing)],
+    elapsedMs: outcome.elapsedMs,
+  };
+}
+
+function describe(progress: Progress, elapsedMs: number): string {
+  return [
+    rateWords(progress, 'runs', elapsedMs),
+    `${formatDuration(progress.simulatedUs / 1_000)} simulated`,
+    `${grouped(progress.found)} failures`,
+  ].join(', ');
+}
+
+const NAME_WIDTH = 36;
+/** The width of the full table. */
+const WIDE = 139;
+
+const INCOMPLETE = 'INCOMPLETE: every run passed, but not all are there';
+
+export function printLabFailure(terminal: Terminal, report: LabFailureReport): void {
+  const { test, seed, run } = report;
+  terminal.out('');
+  terminal.out(
+    `${terminal.style('red', `FAILED ${test.name}`)} with seed ${seed}, ${plural(test.servers, 'server')}`,
+  );
+  const failure = printable(run.report.failure ?? '');
+  terminal.out(`${label('Failure')}${terminal.style('bold', failure)}`);
+  printWarnings(terminal, run.report.warnings);
+  printLabDetails(terminal, report);
+}
+
+/** Returns the exit code. */
+export function printLabSummary(
+  terminal: Terminal,
+  outcome: LabOutcome,
+  { work, missing }: { readonly work: string; readonly missing: string | null },
+): ExitCode {
+  const { runs, failed, seconds } = outcome;
+  const out = (text: string): void => terminal.out(text);
+  const verdict = verdictOf(outcome, outcome);
+  out('');
+  out(terminal.style('bold', headline(outcome)));
+  printMissing(terminal, missing);
+  const isUntested = verdict === 'passed' && missing !== null;
+  if (isUntested) out(`${label('Verdict')}${terminal.style('yellow', INCOMPLETE)}`);
+  else {
+    printVerdict(terminal, verdict, outcome, {
+      same: 'seed',
+      failed: `FAILED: ${plural(failed, 'run')}`,
+      passed: 'every run passed',
+    });
+  }
+  for (const { test, seed, run } of outcome.failures) {
+    out(`    ${test.name}, seed ${seed}: ${printable(run.report.failure ?? '')}`);
+  }
+  printProblems(terminal, outcome, 'failures', (run) => [replayCommand(run, outcome.spec.without)]);
+  if (runs > 0) {
+    printCheckSummary(terminal, labChecksOf(outcome));
+    out(`${label('Repeated')}${repeatWords(outcome.repeats, outcome)}`);
+    out(`${label('Hash')}${hashWords(outcome.hash, outcome)}`);
+    printTable(terminal, outcome.tests);
+    out('');
+    out(`${label('Speed')}${speedWords(outcome, work, { runs }, seconds * 1_000_000)}`);
+    printNext(terminal, outcome);
+  }
+  return isUntested ? ExitCode.Untested : exitCodeOf(verdict, outcome);
+}
+
+/** Empty if some runs are from a version that did not count checks. */
+export function labChecksOf({ spec, sums }: LabOutcome): readonly CheckResult[] {
+  if (sums.isUncounted === true) return [];
+  return subjectUnderTest().without(spec.without).checkResults(sums);
+}
+
+export function headline({ spec, runs, endedBy }: LabOutcome): string {
+  const peerFile = nameUnderTest();
+  const { tests, firstSeed, lastSeed, shard } = spec;
+  const to = lastSeed === MAX_SEED ? '' : lastSeed;
+  const part = shard === undefined ? '' : ` (part ${shard.index} of ${shard.count})`;
+  const peer = peerFile === null ? '' : ` with peer ${printable(peerFile)}`;
+  return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${firstSeed}..${to}${part}: ${plural(runs, 'run')}${ENDINGS[endedBy]}`;
+}
+
+interface Row {
+  readonly name: string;
+  readonly counts: readonly string[];
+  readonly seconds: readonly string[];
+  readonly rpcs: readonly string[];
+  readonly bytes: readonly string[];
+}
+
+/**
+ * Prints a row per test with the minimum, median and maximum cost of its passing runs. If that does
+ * not fit into `width`, prints only the medians.
+ */
+export function printTable(
+  terminal: Terminal,
+  tests: readonly LabTestTotals[],
+  width = columnsOf(process.stdout),
+): void {
+  const longest = Math.max(...tests.map(({ test }) => test.length));
+  const nameWidth = Math.max(NAME_WIDTH, longest + 5);
+  const out = (row: Row): void => terminal.out(formatRow(row, nameWidth));
+  const heads = ['min', 'median', 'max'];
+  const counts = ['runs', 'failed'];
+  const isNarrow = width < WIDE;
+  terminal.out('');
+  if (isNarrow) {
+    out({
+      name: '  Test, medians',
+      counts,
+      seconds: ['seconds'],
+      rpcs: ['RPCs'],
+      bytes: ['bytes'],
+    });
+  } else {
+    out({
+      name: '',
+      counts: ['', ''],
+      seconds: ['', '', 'virtual seconds'],
+      rpcs: ['', '', 'RPCs'],
+      bytes: ['', '', 'bytes'],
+    });
+    out({ name: '  Test', counts, seconds: heads, rpcs: heads, bytes: heads });
+  }
+  const shown = (cells: readonly string[]): readonly string[] =>
+    isNarrow ? cells.slice(1, 2) : cells;
+  for (const { test, runs, failed, seconds, rpcs, bytes } of tests) {
+    if (runs === 0) continue;
+    const line = formatRow(
+      {
+        name: `    ${test}`,
+        counts: [grouped(runs), grouped(failed)],
+        seconds: shown(spread(seconds, (value) => value.toFixed(1))),
+        rpcs: shown(spread(rpcs, grouped)),
+        bytes: shown(spread(bytes, grouped)),
+      },
+      nameWidth,
+    );
+    terminal.out(failed > 0 ? terminal.style('red', line) : line);
+  }
+}
+
+function formatRow({ name, counts, seconds, rpcs, bytes }: Row, nameWidth: number): string {
+  return [
+    name.padEnd(nameWidth),
+    formatCells(counts, 8),
+    formatCells(seconds, 8),
+    formatCells(rpcs, 9),
+    formatCells(bytes, bytes.length === 1 ? 11 : 12),
+  ].join('');
+}
+
+/** Right-aligns cells in their columns. A wide text extends into the empty cells before it. */
+function formatCells(cells: readonly string[], width: number): string {
+  const text = cells.filter((cell) => cell !== '').map((cell) => cell.padStart(width));
+  return text.join('').padStart(cells.length * width);
+}
+
+function spread(values: Spread | null, format: (value: number) => string): readonly string[] {
+  if (values === null) return ['-', '-', '-'];
+  return [values.min, values.median, values.max].map((value) => format(value));
+}
+
+/** Prints the command that resumes an interrupted campaign at its first incomplete seed. */
+function printNext(terminal: Terminal, { spec, runs, endedBy }: LabOutcome): void {
+  const { tests, firstSeed, lastSeed, shard, without = [] } = spec;
+  const next = firstSeed + BigInt(runs) / BigInt(tests.length);
+  // A shard can only be rerun as a whole.
+  if (endedBy !== 'interrupt' || next > lastSeed || shard !== undefined) return;
+  const isDefault = tests.join() === LAB_TESTS.map(({ name }) => name).join();
+  const names = isDefault ? '' : ` ${tests.join(' ')}`;
+  const to = lastSeed === MAX_SEED ? '' : lastSeed;
+  const again = commandLine(`lab${names}${ruleOptions({ without })} --seeds ${next}..${to}`);
+  terminal.out(`${label('Next')}${again} continues where this ended`);
+}

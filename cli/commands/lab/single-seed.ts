@@ -1,0 +1,169 @@
+/** `lab` with one seed: runs the tests in sequence and prints results in the course's format. */
+import { createHash } from 'node:crypto';
+import { verdictOf } from '../../../campaign/kinds/lab/runs.ts';
+import {
+  investigateLab,
+  NOT_WRITTEN,
+  type LabFailureReport,
+} from '../../../campaign/kinds/lab/failure.ts';
+import { sameRun } from '../../../campaign/kinds/lab/same-run.ts';
+import type { LabSubject } from '../../../project/config/lab-subject.ts';
+import { traceLab } from '../../../campaign/kinds/lab/trace.ts';
+import { toSeed } from '../../../campaign/engine/seeds.ts';
+import type { LabTest } from '../../../lab/suite/lab-test.ts';
+import { formatLabHeading, formatLabReport } from '../../../lab/report.ts';
+import type { LabRun } from '../../../lab/run.ts';
+import { ExitCode } from '../../terminal/exit-codes.ts';
+import { printable } from '../../../lib/errors.ts';
+import { formatDuration, label, plural } from '../../terminal/format.ts';
+import { printLabAgain, printLabDetails, printWarnings } from './failure.ts';
+import type { Reporters } from '../../reporters/reporters.ts';
+import { labReport, type LabEnd } from './lab-report.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { addCheckCounts, NO_CHECK_COUNTS } from '../../../sim/check/invariants/catalogue.ts';
+import { summariseChecks } from '../../../record/format/checks.ts';
+
+/** The column at which the real time follows the course's columns. */
+const TIME_COLUMN = 48;
+
+export interface LabOnceOptions {
+  readonly subject: LabSubject;
+  readonly tests: readonly LabTest[];
+  readonly seed: bigint;
+  /** The directory for failure files, or null to write none. */
+  readonly failures: string | null;
+}
+
+/** Returns the exit code. Throws RaftSimError if a failure does not reproduce. */
+export async function labOnce(options: LabOnceOptions, reporters: Reporters): Promise<ExitCode> {
+  const { subject, tests, seed, failures } = options;
+  const terminal = reporters.console;
+  const totals = new Totals();
+  const reports: LabFailureReport[] = [];
+  /** The first test that reported each kind of failure. */
+  const told = new Map<string, string>();
+  for (const test of tests) {
+    terminal.out(formatLabHeading(test));
+    const startMs = performance.now();
+    const run = await subject.run(test, { seed: toSeed(seed) });
+    const elapsedMs = performance.now() - startMs;
+    totals.add(run, elapsedMs);
+    printReport(terminal, run, elapsedMs);
+    if (verdictOf(run) === 'failed') {
+      const report = await investigateLab(subject, { test: test.name, seed, run }, failures);
+      reports.push(report);
+      const kind = kindOf(run);
+      const first = told.get(kind);
+      if (first === undefined) printLabDetails(terminal, report);
+      else printLabAgain(terminal, report, first);
+      told.set(kind, first ?? test.name);
+    }
+  }
+  const catalogue = subject.checkResults(totals.checks);
+  terminal.out(`Checks: ${printable(summariseChecks(catalogue))}`);
+  totals.print(terminal);
+  const title = `Lab, ${plural(tests.length, 'test')}, seed ${seed}`;
+  const ran = tests.map(({ name: test }) => ({ test, runs: 1 }));
+  const seeds = { first: seed, last: seed };
+  const end = { ...totals.facts(), title, seeds, tests: ran, catalogue, failures: reports };
+  return reporters.conclude(labReport(end), totals.exitCode());
+}
+
+/**
+ * The failure without its numbers and strings. It groups tests that fail for one reason, such as a
+ * server that cannot start.
+ */
+function kindOf({ report }: LabRun): string {
+  return (report.failure ?? '').replaceAll(/"[^"]*"|\d+/g, '');
+}
+
+/** Runs a test with a trace and again without. Throws RaftSimError if the runs differ. */
+export async function labTrace(
+  terminal: Terminal,
+  options: Omit<LabOnceOptions, 'tests'> & { readonly test: LabTest },
+): Promise<ExitCode> {
+  const { subject, test, seed } = options;
+  terminal.out(formatLabHeading(test));
+  const traced = await traceLab(subject, test, seed, (_number, lines) => {
+    for (const line of lines) terminal.out(line);
+  });
+  const startMs = performance.now();
+  const second = await subject.run(test, { seed: toSeed(seed) });
+  const elapsedMs = performance.now() - startMs;
+  const run = await sameRun(subject, { test: test.name, seed }, second, traced);
+  printReport(terminal, run, elapsedMs);
+  if (verdictOf(run) === 'failed') {
+    const report = { ...NOT_WRITTEN, test, seed, run, without: subject.disabled, lines: [] };
+    printLabDetails(terminal, report);
+  }
+  terminal.out(`${label('Hash')}${run.hash}, in two runs of ${run.events} events`);
+  const totals = new Totals();
+  totals.add(run, elapsedMs);
+  return totals.exitCode();
+}
+
+/** Prints the course's result line with the real time, followed by any failure and warnings. */
+function printReport(terminal: Terminal, run: LabRun, elapsedMs: number): void {
+  const [line = '', ...more] = formatLabReport(run.report).split('\n');
+  const time = terminal.style('dim', `${elapsedMs.toFixed(0).padStart(6)} ms`);
+  const word = run.report.passed ? 'Passed' : 'Failed';
+  const coloured = line
+    .padEnd(TIME_COLUMN)
+    .replace(word, terminal.style(run.report.passed ? 'green' : 'red', word));
+  terminal.out(`${coloured}${time}`);
+  for (const text of more) terminal.out(terminal.style('bold', printable(text)));
+  printWarnings(terminal, run.report.warnings);
+}
+
+class Totals {
+  private readonly counts = { passed: 0, failed: 0, limit: 0 };
+  checks = NO_CHECK_COUNTS;
+  private seconds = 0;
+  private elapsedMs = 0;
+  private readonly digest = createHash('sha256');
+
+  add(run: LabRun, elapsedMs: number): void {
+    this.counts[verdictOf(run)]++;
+    this.checks = addCheckCounts(this.checks, run.checkCounts ?? NO_CHECK_COUNTS);
+    this.seconds += run.report.seconds;
+    this.elapsedMs += elapsedMs;
+    this.digest.update(run.hash);
+  }
+
+  /** Makes no claim that the hash is reproducible, because only a second run could show that. */
+  print(terminal: Terminal): void {
+    const { passed, failed, limit } = this.counts;
+    const all = passed + failed + limit;
+    const virtual = `${this.seconds.toFixed(1)} virtual seconds in ${formatDuration(this.elapsedMs)}`;
+    const factor = Math.round((this.seconds * 1_000) / Math.max(this.elapsedMs, 1));
+    const words = `${passed} of ${all} passed`;
+    const unknown = limit === 0 ? '' : `, ${limit} reached a limit, so nothing is known about them`;
+    terminal.out(
+      `${terminal.style(passed === all ? 'green' : 'red', words)}${unknown}: ${virtual}, ${factor} times faster`,
+    );
+    terminal.out(`Hash ${this.hash()}`);
+  }
+
+  private hash(): string {
+    return this.digest.copy().digest('hex').slice(0, 16);
+  }
+
+  facts(): Omit<LabEnd, 'title' | 'seeds' | 'tests' | 'catalogue' | 'failures'> {
+    const { passed, failed, limit } = this.counts;
+    const verdict = failed > 0 ? 'failed' : limit > 0 ? 'limited' : 'passed';
+    return {
+      verdict,
+      exitCode: this.exitCode(),
+      hash: this.hash(),
+      counts: { runs: passed + failed + limit, violations: failed, limits: limit },
+      furtherFailures: 0,
+      problems: limit === 0 ? [] : [`${plural(limit, 'run')} reached a limit`],
+      elapsedMs: this.elapsedMs,
+    };
+  }
+
+  exitCode(): ExitCode {
+    if (this.counts.failed > 0) return ExitCode.Violation;
+    return this.counts.limit > 0 ? ExitCode.Limit : ExitCode.Pass;
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * Checks invariants on lab-style servers. Their state is hidden, so the checks use only what they
+ * apply, what they persist, and the fields of their RPCs that have the paper's names. This covers a
+ * subset of the simulator's invariants, plus Commit Own Term.
+ */
+import type { PeerId } from '../../contract/peer.ts';
+import type { Unwatched } from '../../sim/check/unwatched.ts';
+import { electionSafety } from '../../sim/check/invariants/end-to-end/election-safety.ts';
+import { allInvariants } from '../../sim/check/invariants/index.ts';
+import { monotoneTerm } from '../../sim/check/invariants/local/monotone.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
+import { violationOf, type Violation, type Property } from '../../sim/check/violation.ts';
+import type { Act } from '../acts/act.ts';
+import { ApplyWatch } from './applies.ts';
+import { LogWatch } from './logs.ts';
+import { OwnTermWatch, commitOwnTerm } from './own-term.ts';
+import { VoteWatch, type DecodeState } from './votes.ts';
+import type { Watch } from './monitor.ts';
+import { applyOrder } from '../../sim/check/invariants/end-to-end/apply-order.ts';
+import { stateMachineSafety } from '../../sim/check/invariants/end-to-end/state-machine-safety.ts';
+import { logMatching } from '../../sim/check/invariants/end-to-end/log-matching.ts';
+import { leaderCompleteness } from '../../sim/check/invariants/end-to-end/leader-completeness.ts';
+import { voteOnce } from '../../sim/check/invariants/local/vote-once.ts';
+import { restartTruth } from '../../sim/check/invariants/local/restart-truth.ts';
+import { effectOrdering } from '../../sim/check/invariants/local/effect-ordering.ts';
+import {
+  type CheckCounts,
+  type CheckResult,
+  DISABLED_BY_NAME,
+  lacking,
+  resultsOf,
+  skippedFor,
+} from '../../sim/check/invariants/catalogue.ts';
+
+/** The invariants that need only the term and role, which `getState` provides. */
+export const PLAIN_RULES = [electionSafety, monotoneTerm];
+
+/** The invariants that the monitors check. */
+const OUTSIDE_RULES: readonly Property[] = [
+  applyOrder,
+  stateMachineSafety,
+  logMatching,
+  leaderCompleteness,
+  voteOnce,
+  restartTruth,
+  effectOrdering,
+  commitOwnTerm,
+];
+
+export interface OutsideWorld {
+  readonly ledger: Ledger;
+  readonly decode: DecodeState;
+  /** Returns the term that a server last reported. */
+  readonly termOf: (server: PeerId) => number;
+  /** Asks a server for its term now; null if it cannot be asked. */
+  readonly currentTerm: (server: PeerId) => number | null;
+  /** The names of the disabled checks. */
+  readonly without?: readonly string[] | undefined;
+}
+
+export class OutsideRules {
+  private readonly watches: readonly Watch[];
+  private readonly logs: LogWatch;
+  private readonly without: readonly string[];
+
+  constructor({ ledger, decode, termOf, currentTerm, without = [] }: OutsideWorld) {
+    this.logs = new LogWatch(ledger);
+    this.without = without;
+    this.watches = [
+      new ApplyWatch(ledger, this.logs, termOf),
+      this.logs,
+      new VoteWatch(ledger, decode, currentTerm),
+      new OwnTermWatch(),
+    ];
+  }
+
+  /** Returns the first violation of an enabled invariant that the event causes, or null. */
+  hear(act: Act): Violation | null {
+    for (const watch of this.watches) {
+      const broken = watch.hear(act);
+      if (broken === null || this.without.includes(broken.property.name)) continue;
+      return violationOf(broken.property, broken.server, broken.finding);
+    }
+    return null;
+  }
+
+  /** How often each enabled invariant has been evaluated. */
+  counts(): CheckCounts {
+    const evaluations = this.watches
+      .flatMap((watch) => [...watch.evaluations])
+      .filter(([{ name }]) => !this.without.includes(name))
+      .map(([{ name }, times]) => [name, times] as const);
+    return {
+      evaluations: Object.fromEntries(evaluations),
+      lacks: this.logs.isShifted ? ['log indexes'] : [],
+    };
+  }
+
+  /** Returns the invariants that were never evaluated, with reasons. */
+  unwatched(): readonly Unwatched[] {
+    const { evaluations } = this.counts();
+    return [...new Set([...OUTSIDE_RULES, ...allInvariants])].flatMap(({ name }): Unwatched[] => {
+      if (this.without.includes(name)) return [{ name, why: 'left-out' }];
+      if (Object.hasOwn(evaluations, name) || isAmong(PLAIN_RULES, name)) return [];
+      const isHidden =
+        !isAmong(OUTSIDE_RULES, name) || (name === leaderCompleteness.name && this.logs.isShifted);
+      return [{ name, why: isHidden ? 'state-hidden' : 'nothing-to-judge' }];
+    });
+  }
+}
+
+function isAmong(properties: readonly Property[], name: string): boolean {
+  return properties.some((each) => each.name === name);
+}
+
+/** Returns the result of every check for runs of lab-style servers. */
+export function outsideResults(
+  counts: CheckCounts,
+  without: readonly string[],
+): readonly CheckResult[] {
+  return resultsOf(counts, ({ name, group }) => {
+    if (without.includes(name)) return DISABLED_BY_NAME;
+    if (name === leaderCompleteness.name && counts.lacks.includes('log indexes'))
+      return lacking('log indexes');
+    if (group === 'contract' || isAmong(PLAIN_RULES, name)) return null;
+    return skippedFor(isAmong(OUTSIDE_RULES, name) ? 'nothing-to-judge' : 'state-hidden');
+  });
+}

@@ -1,0 +1,102 @@
+/**
+ * The interface of the black-box monitors, and their parsers for RPC arguments. The parsers
+ * recognise the field names of figures 2 and 13 of the paper. For other names they return null, and
+ * the message is not checked.
+ */
+import type { PeerId, LogEntry } from '../../contract/peer.ts';
+import type { Finding } from '../../sim/check/finding.ts';
+import type { Property } from '../../sim/check/violation.ts';
+import type { Act } from '../acts/act.ts';
+
+/** A violation found by a monitor. */
+export interface Broken {
+  readonly property: Property;
+  readonly server: PeerId;
+  readonly finding: Finding;
+}
+
+/** How often each property was evaluated. */
+export class Evaluations extends Map<Property, number> {
+  add(property: Property): this {
+    return this.set(property, (this.get(property) ?? 0) + 1);
+  }
+}
+
+export interface Watch {
+  readonly evaluations: Evaluations;
+  /** Checks an event. Events are passed in the order in which they happen. */
+  hear(act: Act): Broken | null;
+}
+
+/** Arguments of RequestVote. */
+export interface VoteRequest {
+  readonly term: number;
+  readonly candidateId: number;
+}
+
+/** Arguments of AppendEntries. */
+export interface AppendRequest {
+  readonly term: number;
+  readonly prevLogIndex: number;
+  readonly prevLogTerm: number;
+  readonly entries: readonly LogEntry[];
+  readonly leaderCommit: number | null;
+}
+
+/** Parses RequestVote arguments. Returns null for other calls, including pre-votes. */
+export function voteRequestIn(args: unknown, method = ''): VoteRequest | null {
+  const term = integerIn(args, 'term');
+  const candidateId = integerIn(args, 'candidateId');
+  if (term === null || candidateId === null || asksBeforehand(args) || /pre_?vote/i.test(method))
+    return null;
+  return { term, candidateId };
+}
+
+/** Pre-votes (Ongaro §9.6) are not binding. */
+function asksBeforehand(args: unknown): boolean {
+  return Object.keys(args as object).some((name) => /^(is_?)?pre/i.test(name));
+}
+
+/** A cache, because several monitors parse each request and it may contain a whole log. */
+const read = new WeakMap<object, AppendRequest | null>();
+
+export function appendRequestIn(args: unknown): AppendRequest | null {
+  if (typeof args !== 'object' || args === null) return null;
+  let request = read.get(args);
+  if (request === undefined) {
+    request = readAppendRequest(args);
+    read.set(args, request);
+  }
+  return request;
+}
+
+function readAppendRequest(args: object): AppendRequest | null {
+  const term = integerIn(args, 'term');
+  const prevLogIndex = integerIn(args, 'prevLogIndex');
+  const prevLogTerm = integerIn(args, 'prevLogTerm');
+  const entries = fieldIn(args, 'entries');
+  if (term === null || prevLogIndex === null || prevLogTerm === null) return null;
+  if (!Array.isArray(entries) || !entries.every(isEntry)) return null;
+  return {
+    term,
+    prevLogIndex,
+    prevLogTerm,
+    entries,
+    leaderCommit: integerIn(args, 'leaderCommit'),
+  };
+}
+
+function isEntry(value: unknown): value is LogEntry {
+  // A no-op may have no command.
+  return integerIn(value, 'term') !== null;
+}
+
+export function integerIn(value: unknown, name: string): number | null {
+  const field = fieldIn(value, name);
+  return Number.isInteger(field) ? (field as number) : null;
+}
+
+export function fieldIn(value: unknown, name: string): unknown {
+  if (typeof value !== 'object' || value === null) return undefined;
+  return Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined;
+}

@@ -1,0 +1,119 @@
+/**
+ * Commit Own Term (Raft §5.4.2, figure 8): a leader counts replicas only for entries of its own
+ * term, and older entries commit along with those. An older entry that is committed by counting can
+ * be overwritten, but only after a rare sequence of crashes. The bug itself is visible immediately:
+ * the leader announces a commit index that it cannot have reached in any other way.
+ *
+ * The check passes whenever there is another explanation: the leader may have learned of the commit
+ * before its election, or a server has acknowledged an entry of its term.
+ */
+import type { PeerId } from '../../contract/peer.ts';
+import { peerName } from '../../sim/check/explain.ts';
+import { breach } from '../../sim/check/finding.ts';
+import { invariant } from '../../sim/check/invariant.ts';
+import type { Act } from '../acts/act.ts';
+import {
+  appendRequestIn,
+  fieldIn,
+  integerIn,
+  Evaluations,
+  type AppendRequest,
+  type Broken,
+  type Watch,
+} from './monitor.ts';
+import { LAB_CHECKS } from '../../sim/check/external-checks.ts';
+
+export const commitOwnTerm = invariant({
+  name: 'Commit Own Term',
+  kind: 'local',
+  ...LAB_CHECKS['Commit Own Term'],
+  breaches: {
+    'counted-older-entry': breach<{
+      server: PeerId;
+      term: number;
+      index: number;
+      entryTerm: number;
+    }>({
+      words: ({ server, term, index, entryTerm }) =>
+        `${peerName(server)}, leader of term ${term}, committed index ${index}, an entry of term ${entryTerm}, before any server had acknowledged an entry of term ${term}.`,
+      refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
+    }),
+  },
+  compares: 'own',
+});
+
+/** What has been observed of one leader in one term. */
+interface Leadership {
+  /** The terms of the entries that it sent, by index. */
+  readonly terms: Map<number, number>;
+  /** Whether another server has acknowledged an entry of this term. */
+  acknowledged: boolean;
+}
+
+export class OwnTermWatch implements Watch {
+  readonly evaluations = new Evaluations();
+  /** The highest commit index that each server could have reached legitimately. */
+  private readonly known = new Map<PeerId, number>();
+  private readonly leaderships = new Map<string, Leadership>();
+
+  hear(act: Act): Broken | null {
+    const { server } = act;
+    if (act.kind === 'install' || act.kind === 'capture') this.learn(server, act.index);
+    else if (act.kind === 'apply' && act.isOwn) this.learn(server, act.message.snapshotIndex ?? 0);
+    else if (act.kind === 'handle' && act.from !== server) {
+      this.learn(server, integerIn(act.args, 'leaderCommit') ?? 0);
+      this.learn(server, integerIn(act.args, 'lastIncludedIndex') ?? 0);
+    } else if (act.kind === 'resume' && act.to !== server) this.acknowledge(server, act);
+    else if (act.kind === 'call') {
+      const request = appendRequestIn(act.args);
+      if (request !== null) return this.judge(server, request);
+    }
+    return null;
+  }
+
+  private learn(server: PeerId, index: number): void {
+    this.known.set(server, Math.max(this.known.get(server) ?? 0, index));
+  }
+
+  private acknowledge(
+    server: PeerId,
+    { args, reply }: { readonly args: unknown; readonly reply: unknown },
+  ): void {
+    const request = fieldIn(reply, 'success') === true ? appendRequestIn(args) : null;
+    if (request === null) return;
+    // The peer's replies evidently have a `success` field, so the check can be evaluated.
+    this.evaluations.add(commitOwnTerm);
+    const { term, entries, prevLogIndex, prevLogTerm } = request;
+    if ((entries.at(-1)?.term ?? prevLogTerm) !== term) return;
+    this.leadership(server, term).acknowledged = true;
+    // The leader may commit up to here, step down, and first announce it in a later term.
+    this.learn(server, prevLogIndex + entries.length);
+  }
+
+  private judge(server: PeerId, request: AppendRequest): Broken | null {
+    const { term, prevLogIndex, prevLogTerm, entries, leaderCommit: index } = request;
+    const { terms, acknowledged } = this.leadership(server, term);
+    if (acknowledged) {
+      this.learn(server, index ?? 0);
+      return null;
+    }
+    terms.set(prevLogIndex, prevLogTerm);
+    for (const [i, entry] of entries.entries()) terms.set(prevLogIndex + 1 + i, entry.term);
+    if (index === null || index <= (this.known.get(server) ?? 0)) return null;
+    const entryTerm = terms.get(index);
+    if (!this.evaluations.has(commitOwnTerm) || entryTerm === undefined || entryTerm >= term)
+      return null;
+    const facts = { server, term, index, entryTerm };
+    return { property: commitOwnTerm, server, finding: { code: 'counted-older-entry', facts } };
+  }
+
+  private leadership(server: PeerId, term: number): Leadership {
+    const key = `${server} ${term}`;
+    let leadership = this.leaderships.get(key);
+    if (leadership === undefined) {
+      leadership = { terms: new Map(), acknowledged: false };
+      this.leaderships.set(key, leadership);
+    }
+    return leadership;
+  }
+}

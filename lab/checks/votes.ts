@@ -1,0 +1,114 @@
+/**
+ * Checks the votes that RPCs reveal. A candidate that requests votes has voted for itself, and a
+ * reply with `voteGranted` is a vote in the request's term. Each vote is compared with earlier
+ * ones, and with the persisted state if that can be decoded. The lab's writes are instantaneous, so
+ * a revealed vote must already be persisted.
+ */
+import type { PeerId } from '../../contract/peer.ts';
+import { effectOrdering } from '../../sim/check/invariants/local/effect-ordering.ts';
+import { restartTruth } from '../../sim/check/invariants/local/restart-truth.ts';
+import { voteOnce } from '../../sim/check/invariants/local/vote-once.ts';
+import type { Ledger } from '../../sim/check/ledger.ts';
+import type { Act } from '../acts/act.ts';
+import {
+  fieldIn,
+  integerIn,
+  voteRequestIn,
+  Evaluations,
+  type VoteRequest,
+  type Broken,
+  type Watch,
+} from './monitor.ts';
+
+interface Vote extends VoteRequest {
+  readonly server: PeerId;
+  /** The candidate. */
+  readonly vote: PeerId;
+  /** The recipient of the message that reveals the vote. */
+  readonly to: PeerId;
+  readonly message: string;
+}
+
+/** Decodes Raft state to an object with `currentTerm` (or `term`) and `votedFor`. */
+export type DecodeState = (state: Uint8Array) => unknown;
+
+export class VoteWatch implements Watch {
+  readonly evaluations = new Evaluations();
+  private readonly ledger: Ledger;
+  private readonly decode: DecodeState;
+  /** The highest term that each server had revealed before its latest start. */
+  private readonly termAtStart = new Map<PeerId, number>();
+  private readonly stored = new Map<PeerId, Uint8Array>();
+
+  private readonly currentTerm: (server: PeerId) => number | null;
+  /** The calls that have the fields of a vote request but may be pre-votes, by number. */
+  private readonly unconfirmed = new Set<number>();
+
+  /** `currentTerm` asks a server for its term; null if it cannot be asked. */
+  constructor(ledger: Ledger, decode: DecodeState, currentTerm: (server: PeerId) => number | null) {
+    this.currentTerm = currentTerm;
+    this.ledger = ledger;
+    this.decode = decode;
+  }
+
+  hear(act: Act): Broken | null {
+    const { server } = act;
+    if (act.kind === 'start') this.termAtStart.set(server, this.ledger.revealed[server]!.term);
+    else if (act.kind === 'store') this.stored.set(server, act.state);
+    else if (act.kind === 'call') {
+      const request = voteRequestIn(act.args, act.method);
+      if (request === null) return null;
+      // A request for a term that the caller has not entered is a pre-vote, whatever its name.
+      if (request.term > (this.currentTerm(server) ?? -1)) {
+        this.unconfirmed.add(act.call);
+        return null;
+      }
+      return this.judge({ ...request, server, vote: server, to: act.to, message: act.method });
+    } else if (act.kind === 'return' && fieldIn(act.reply, 'voteGranted') === true) {
+      const request = voteRequestIn(act.args, act.method);
+      if (request === null || this.unconfirmed.has(act.call)) return null;
+      const message = `the reply to ${act.method}`;
+      return this.judge({ ...request, server, vote: act.from, to: act.from, message });
+    }
+    return null;
+  }
+
+  private judge(given: Vote): Broken | null {
+    const { server, term, vote } = given;
+    const revealed = this.ledger.revealed[server]!;
+    const first = revealed.votes.get(term);
+    const revealedTerm = this.termAtStart.get(server) ?? 0;
+    revealed.recordVote(term, vote);
+    revealed.term = Math.max(revealed.term, term);
+    this.evaluations.add(voteOnce).add(restartTruth);
+    if (first !== undefined && first !== vote) {
+      const facts = { server, term, vote, first };
+      return { property: voteOnce, server, finding: { code: 'second-vote', facts } };
+    }
+    if (term < revealedTerm) {
+      const facts = { server, term, revealedTerm };
+      return { property: restartTruth, server, finding: { code: 'forgot-term', facts } };
+    }
+    return this.compareStored(given);
+  }
+
+  private compareStored({ candidateId, vote, ...sent }: Vote): Broken | null {
+    const { server, term } = sent;
+    const state = this.stored.get(server);
+    const held = state === undefined ? undefined : this.decode(state);
+    const storedTerm = integerIn(held, 'currentTerm') ?? integerIn(held, 'term');
+    const votedFor = fieldIn(held, 'votedFor');
+    // A vote in another form, such as a name, cannot be compared with `candidateId`.
+    if (storedTerm === null || (votedFor !== null && typeof votedFor !== 'number')) return null;
+    this.evaluations.add(effectOrdering);
+    if (storedTerm < term) {
+      const facts = { ...sent, storedTerm };
+      return { property: effectOrdering, server, finding: { code: 'unsaved-term', facts } };
+    }
+    // A handler that waited may answer for an earlier term.
+    if (storedTerm > term || votedFor === candidateId) return null;
+    const isServer = typeof votedFor === 'number' && votedFor >= 0;
+    const facts = { ...sent, vote, storedVote: isServer ? votedFor + 1 : null };
+    return { property: effectOrdering, server, finding: { code: 'unsaved-vote', facts } };
+  }
+}

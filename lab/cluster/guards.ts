@@ -1,0 +1,163 @@
+/**
+ * Guards around the code of lab-style servers. They validate its return values, and catch its stray
+ * errors and its use of the host's timers and randomness.
+ */
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import timers from 'node:timers';
+import promises from 'node:timers/promises';
+import { AmbientNondeterminismError, codeUnderWay } from '../../sim/peer/purity-guard.ts';
+import type { LabRaft, StateResult, LabServer } from '../api/api.ts';
+
+/** The replacement for each forbidden function. Any other source is a clock. */
+const INSTEAD: Readonly<Record<string, string>> = {
+  'Math.random': 'env.int',
+  'crypto.getRandomValues': 'env.int',
+  'crypto.randomUUID': 'env.int',
+  'crypto.randomInt': 'env.int',
+  'crypto.randomBytes': 'env.int',
+  setTimeout: 'env.sleep',
+  setInterval: 'env.sleep',
+  setImmediate: 'env.go',
+  queueMicrotask: 'env.go',
+  'process.nextTick': 'env.go',
+  fetch: 'a call to another server',
+};
+
+/** Makes a nondeterminism error name the `env` function to use instead. The stack is kept. */
+export function advised(error: unknown): unknown {
+  if (!(error instanceof AmbientNondeterminismError)) return error;
+  const { source } = error;
+  error.message = `called ${source}; use ${INSTEAD[source] ?? 'env.nowMs'} instead, so that runs can be replayed`;
+  return error;
+}
+
+/** Runs a server's code, and passes its errors through {@link addEnvHint}. */
+export function withAdvice<T>(code: () => T): T {
+  try {
+    return code();
+  } catch (error) {
+    throw advised(error);
+  }
+}
+
+// User code may return anything, whatever its declared types, so results are validated.
+
+/** Calls `getState`. Throws TypeError if the result is malformed. */
+export function checkedState(raft: LabRaft): StateResult {
+  const state = raft.getState();
+  if (isState(state)) return state;
+  throw new TypeError(`getState returned ${show(state)}, not { term, isLeader }`);
+}
+
+/** Validates the result of `startServer`. Throws TypeError if it has no `raft`. */
+export function checkedServer(server: unknown): LabServer {
+  const raft: unknown =
+    typeof server === 'object' && server !== null && 'raft' in server && server.raft;
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- other members fail when called
+  if (typeof raft === 'object' && raft !== null) return server as LabServer;
+  throw new TypeError(
+    `startServer returned ${show(server)}, not a server with the raft that it has made`,
+  );
+}
+
+/** Validates the result of `condInstallSnapshot`. A promise would otherwise count as true. */
+export function checkedConsent(answer: unknown): boolean {
+  if (typeof answer === 'boolean') return answer;
+  throw new TypeError(`condInstallSnapshot returned ${show(answer)}, not true or false`);
+}
+
+export function isState(value: unknown): value is StateResult {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'term' in value &&
+    Number.isInteger(value.term) &&
+    'isLeader' in value &&
+    typeof value.isLeader === 'boolean'
+  );
+}
+
+/** Briefly describes a value that user code returned or threw. */
+export function show(value: unknown): string {
+  if (value instanceof Promise) return 'a promise';
+  return typeof value === 'object' && value !== null ? 'an object' : String(value);
+}
+
+type Holder = Record<string, unknown>;
+
+/**
+ * Imported timers and random sources, which the tripwires on globals do not cover. Students often
+ * take `setTimeout` from `node:timers/promises` for Go's `time.Sleep`. Their servers would then
+ * sleep through the whole test, which lasts only milliseconds of real time.
+ */
+const WATCHED: readonly (readonly [holder: object, keys: readonly string[], prefix: string])[] = [
+  [timers, ['setTimeout', 'setInterval', 'setImmediate'], ''],
+  [promises, ['setTimeout', 'setInterval', 'setImmediate'], ''],
+  [crypto, ['randomInt', 'randomBytes', 'randomUUID'], 'crypto.'],
+];
+
+let users = 0;
+let originals: (() => void)[] = [];
+
+/** Makes these functions throw in peer code until the result is called. Calls may be nested. */
+export function watchModules(): () => void {
+  if (users++ === 0) {
+    originals = WATCHED.flatMap(([holder, keys, prefix]) =>
+      keys.map((key) => replace(holder as Holder, key, `${prefix}${key}`)),
+    );
+    syncBuiltinESMExports();
+  }
+  return () => {
+    if (--users > 0) return;
+    for (const restore of originals) restore();
+    syncBuiltinESMExports();
+  };
+}
+
+/** Returns a function that restores the original. */
+function replace(holder: Holder, key: string, name: string): () => void {
+  const original = holder[key] as (...args: unknown[]) => unknown;
+  const watched = function (this: unknown, ...args: unknown[]): unknown {
+    const code = codeUnderWay();
+    if (code === null) return Reflect.apply(original, this, args);
+    throw new AmbientNondeterminismError(`n${code.peer} called ${name}`, name);
+  };
+  holder[key] = Object.assign(watched, original);
+  return () => {
+    holder[key] = original;
+  };
+}
+
+type Handler = (error: unknown) => void;
+
+const handlers = new Set<Handler>();
+/** Other `uncaughtException` listeners. They would end the process, so they are suspended. */
+let others: NodeJS.UncaughtExceptionListener[] = [];
+
+function tellAll(error: unknown): void {
+  for (const handler of handlers) handler(error);
+}
+
+/**
+ * Reports unhandled rejections and uncaught exceptions to `handler` until the result is called.
+ * While lab-style servers run, such errors are attributed to them. If several clusters run in one
+ * process, the origin is unknown, so all of them are notified.
+ */
+export function watchStrayErrors(handler: Handler): () => void {
+  if (handlers.size === 0) {
+    others = process.listeners('uncaughtException');
+    for (const other of others) process.off('uncaughtException', other);
+    process.on('uncaughtException', tellAll);
+    process.on('unhandledRejection', tellAll);
+  }
+  handlers.add(handler);
+  return () => {
+    handlers.delete(handler);
+    if (handlers.size > 0) return;
+    process.off('uncaughtException', tellAll);
+    process.off('unhandledRejection', tellAll);
+    for (const other of others) process.on('uncaughtException', other);
+    others = [];
+  };
+}

@@ -1,0 +1,158 @@
+/** The services that the harness runs on top of the peers. */
+import type { ApplyMsg, LabCommand } from '../api/api.ts';
+import type { LabCluster } from '../api/cluster.ts';
+
+/**
+ * The base class of services. Errors arise inside simulator events, so they are stored until the
+ * test's next check instead of being thrown.
+ */
+export abstract class AboveRaft {
+  /** The highest index that any server applied. */
+  maxIndex = 0;
+  /** The first error and its virtual time. */
+  error: { readonly what: string; readonly atMs: number } | null = null;
+  protected readonly cluster: LabCluster;
+
+  constructor(cluster: LabCluster) {
+    this.cluster = cluster;
+  }
+
+  /** Called before server `i` starts. The service must load the persisted snapshot itself. */
+  abstract starting(i: number): void;
+
+  /** Receives an apply message from server `i`. */
+  abstract apply(i: number, message: ApplyMsg): void;
+
+  /** Returns the snapshot in `message`, or null if the service must not install it. */
+  protected snapshotFor(i: number, message: ApplyMsg): Uint8Array | null {
+    const { snapshotTerm, snapshotIndex, snapshot } = message;
+    if (snapshot === undefined) {
+      this.fail(`expected server ${i} to hand up a snapshot, found a message without data`);
+      return null;
+    }
+    const isNew = this.cluster.condInstallSnapshot(i, snapshotTerm!, snapshotIndex!, snapshot);
+    return isNew ? snapshot : null;
+  }
+
+  protected fail(what: string): void {
+    this.error ??= { what, atMs: this.cluster.nowMs() };
+  }
+}
+
+/** A service takes a snapshot at the index before each multiple of this. */
+export const SNAPSHOT_INTERVAL = 10;
+
+/** A service's state: all applied commands. Position 0 is unused, as indexes start at 1. */
+interface SnapshotContent {
+  readonly index: number;
+  readonly commands: readonly (LabCommand | null)[];
+}
+
+/**
+ * The services of the Raft tests. They record what each server applies and compare it with the
+ * other servers. In the snapshot tests they also take a snapshot at every tenth index.
+ */
+export class Services extends AboveRaft {
+  /** What each server applied, by index. Kept across crashes: a replay must give the same. */
+  readonly applied: readonly Map<number, LabCommand>[];
+  private readonly snapshots: boolean;
+  private readonly lastApplied: number[];
+
+  constructor(cluster: LabCluster, snapshots: boolean) {
+    super(cluster);
+    this.snapshots = snapshots;
+    this.applied = Array.from({ length: cluster.size }, () => new Map<number, LabCommand>());
+    this.lastApplied = Array.from({ length: cluster.size }, () => 0);
+  }
+
+  override starting(i: number): void {
+    if (!this.snapshots) return;
+    this.lastApplied[i] = 0;
+    const stored = this.cluster.storedSnapshot(i);
+    if (stored !== null && stored.length > 0) this.install(i, stored, null);
+  }
+
+  override apply(i: number, message: ApplyMsg): void {
+    if (this.snapshots) this.applyOrInstall(i, message);
+    else if (message.commandValid) this.record(i, message.commandIndex!, message.command!);
+  }
+
+  private applyOrInstall(i: number, message: ApplyMsg): void {
+    if (message.snapshotValid) {
+      const snapshot = this.snapshotFor(i, message);
+      if (snapshot !== null) this.install(i, snapshot, message.snapshotIndex!);
+    } else if (message.commandValid) {
+      const index = message.commandIndex!;
+      const expected = this.lastApplied[i]! + 1;
+      if (index !== expected) {
+        this.fail(`expected server ${i} to apply index ${expected}, found ${index}`);
+        return;
+      }
+      this.record(i, index, message.command!);
+      this.lastApplied[i] = index;
+      if ((index + 1) % SNAPSHOT_INTERVAL === 0) this.capture(i, index);
+    }
+  }
+
+  private record(i: number, index: number, command: LabCommand): void {
+    for (const [other, records] of this.applied.entries()) {
+      const known = records.get(index);
+      if (known === undefined || known === command) continue;
+      this.fail(
+        `expected ${show(known)} at index ${index} as on server ${other}, found that server ${i} applies ${show(command)}`,
+      );
+    }
+    const own = this.applied[i]!;
+    if (index > 1 && !own.has(index - 1)) {
+      this.fail(`expected server ${i} to apply index ${index - 1} first, found ${index}`);
+    }
+    own.set(index, command);
+    this.maxIndex = Math.max(this.maxIndex, index);
+  }
+
+  /** Called while the peer is applying `index`. A peer must accept a snapshot at that point. */
+  private capture(i: number, index: number): void {
+    const commands: (LabCommand | null)[] = [];
+    for (let at = 0; at <= index; at++) commands.push(this.applied[i]!.get(at) ?? null);
+    const content: SnapshotContent = { index, commands };
+    this.cluster.snapshot(i, index, new TextEncoder().encode(JSON.stringify(content)));
+  }
+
+  /** Restores the service from a snapshot. `announced` is null if it comes from the persister. */
+  private install(i: number, data: Uint8Array, announced: number | null): void {
+    const content = decode(data);
+    if (content === null) {
+      this.fail(`expected a snapshot that its service wrote, found other bytes at server ${i}`);
+      return;
+    }
+    if (announced !== null && announced !== content.index) {
+      this.fail(
+        `expected the snapshot at server ${i} to end at index ${announced}, found ${content.index}`,
+      );
+      return;
+    }
+    const own = this.applied[i]!;
+    own.clear();
+    for (const [index, command] of content.commands.entries()) {
+      if (command !== null) own.set(index, command);
+    }
+    this.lastApplied[i] = content.index;
+  }
+}
+
+/** Formats a command for a message, truncating long ones. */
+export function show(command: LabCommand | undefined): string {
+  if (command === undefined) return 'nothing';
+  const text = JSON.stringify(command);
+  return text.length <= 24 ? text : `${text.slice(0, 20)}..."`;
+}
+
+function decode(data: Uint8Array): SnapshotContent | null {
+  try {
+    const content = JSON.parse(new TextDecoder().decode(data)) as Partial<SnapshotContent> | null;
+    const { index, commands } = content ?? {};
+    return typeof index === 'number' && Array.isArray(commands) ? { index, commands } : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,83 @@
+/** Runs one lab test on a cluster, and formats the result as the course does. */
+import type { LabCluster } from './api/cluster.ts';
+import { LabFailure, type LabFigures, type LabFrame } from './harness/base-harness.ts';
+import { Harness } from './harness/harness.ts';
+import { KeyValueHarness } from './key-value/harness.ts';
+import type { LabTest } from './suite/lab-test.ts';
+import { argumentsOf } from '../lib/arguments.ts';
+
+/** The result of a test. For a failed test, the statistics count up to the failure. */
+export interface LabReport extends LabFigures {
+  readonly name: string;
+  readonly passed: boolean;
+  /** What was expected and found, and when; null if the test passed. */
+  readonly failure: string | null;
+  /** Virtual time of the failure; null if the test passed. */
+  readonly failedAtMs: number | null;
+  /** Anomalies that the course only warns about. */
+  readonly warnings: readonly string[];
+}
+
+/** Runs `test`. The cluster must be fresh, with as many servers as the test asks for. */
+export async function runLabTest(test: LabTest, cluster: LabCluster): Promise<LabReport> {
+  argumentsOf('runLabTest').object('test', test, 'name', 'servers').object('cluster', cluster);
+  const [h, run] = prepare(test, cluster);
+  h.begin();
+  const failure =
+    (await failureOf(async () => {
+      await run();
+      h.end();
+    })) ?? (await failureOf(() => h.cleanup()));
+  return {
+    name: test.name,
+    passed: failure === null,
+    failure: failure?.message ?? null,
+    failedAtMs: failure?.atMs ?? null,
+    warnings: h.warnings.slice(),
+    ...h.figures(),
+  };
+}
+
+function prepare(test: LabTest, cluster: LabCluster): readonly [LabFrame, () => Promise<void>] {
+  if ('serve' in test) {
+    const h = new KeyValueHarness(cluster, test);
+    return [h, () => test.serve(h)];
+  }
+  const h = new Harness(cluster, test);
+  return [h, () => test.run(h)];
+}
+
+/** Returns the LabFailure that `run` throws, or null. Rethrows any other error. */
+async function failureOf(run: () => Promise<void> | void): Promise<LabFailure | null> {
+  try {
+    await run();
+    return null;
+  } catch (error) {
+    if (error instanceof LabFailure) return error;
+    throw error;
+  }
+}
+
+/** Formats the line before a test: `Test (2A): initial election ...`. */
+export function formatLabHeading(test: LabTest): string {
+  argumentsOf('formatLabHeading').object('test', test, 'title');
+  return `Test (${test.part}): ${test.title} ...`;
+}
+
+/**
+ * Formats the line after a test: `  ... Passed --   4.0  3   32    9170    0`. The columns are
+ * virtual seconds, peers, RPCs, bytes and commands. A failure adds a second line.
+ */
+export function formatLabReport(report: LabReport): string {
+  argumentsOf('formatLabReport').object('report', report, 'passed');
+  const { passed, failure, seconds, peers, rpcs, bytes, commands } = report;
+  const figures = [
+    seconds.toFixed(1).padStart(4),
+    ` ${peers}`,
+    String(rpcs).padStart(4),
+    String(bytes).padStart(7),
+    String(commands).padStart(4),
+  ].join(' ');
+  const line = `  ... ${passed ? 'Passed' : 'Failed'} --  ${figures}`;
+  return failure === null ? line : `${line}\n      ${failure}`;
+}
