@@ -18,7 +18,7 @@ import type { Happening } from '../sim/world/observer.ts';
 import type { Act, Call } from './acts/act.ts';
 import { plainIn } from './acts/brief.ts';
 import type { ApplyMsg, LabCommand } from './api/api.ts';
-import { fieldIn } from './checks/monitor.ts';
+import { ownField } from './checks/monitor.ts';
 import type { RpcMessage } from './network/rpc-message.ts';
 
 /** What the recorder reads from the simulation. */
@@ -28,18 +28,18 @@ export interface ClassWorld extends RecordedWorld<PeerView> {
 }
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
-type SeenServer = Writable<RecordedWorld<PeerView>['nodes'][number]> & { state: Seen };
+type ObservedServer = Writable<RecordedWorld<PeerView>['nodes'][number]> & { state: ObservedState };
 
-export class ClassKeeper extends Keeper<PeerView, RpcMessage> {
+export class ClassRecorder extends Keeper<PeerView, RpcMessage> {
   private readonly decode: Decode | undefined;
   private world!: ClassWorld;
-  private servers: readonly SeenServer[] = [];
+  private servers: readonly ObservedServer[] = [];
   /** The last event, to which servers may still be reacting, and the hash after it. */
   private held: {
     readonly happening: Happening<RpcMessage>;
     readonly hash: ClassWorld['hash'];
   } | null = null;
-  private did: Effect<RpcMessage>[] = [];
+  private heldEffects: Effect<RpcMessage>[] = [];
   /** The server that has acted since the last event, or NONE. */
   private actor: PeerId = NONE;
   private writes = 0;
@@ -55,11 +55,11 @@ export class ClassKeeper extends Keeper<PeerView, RpcMessage> {
   override attach(world: ClassWorld): void {
     this.world = world;
     this.servers = world.nodes.map(({ id, up, incarnation, view, timers, service }) => {
-      const state = unseen(view);
+      const state = initialState(view);
       return { id, up, incarnation, view: state, state, timers, service };
     });
     const { servers } = this;
-    const held = (): ClassKeeper['held'] => this.held;
+    const held = (): ClassRecorder['held'] => this.held;
     super.attach({
       nodes: servers,
       get nowUs() {
@@ -80,11 +80,11 @@ export class ClassKeeper extends Keeper<PeerView, RpcMessage> {
     const { server } = act;
     // A kill is an action of the test, not of the server.
     if (act.kind !== 'kill') this.actor = server;
-    this.see(server, afterAct(this.servers[server]!.state, act, this.decode));
+    this.setState(server, stateAfter(this.servers[server]!.state, act, this.decode));
     if (act.kind === 'offer') this.offered = act.command;
     else if (act.kind === 'answer' && act.result.isLeader && this.offered !== undefined) {
       this.accepted.set(`${server} ${act.result.index}`, this.offered);
-    } else if (act.kind === 'apply') this.applies(server, act.message);
+    } else if (act.kind === 'apply') this.recordApply(server, act.message);
     else if (act.kind === 'store') {
       this.write('raft state', act.state);
       if (act.snapshot !== null) this.write('snapshot', act.snapshot);
@@ -99,14 +99,14 @@ export class ClassKeeper extends Keeper<PeerView, RpcMessage> {
 
   override onStep({ node, effects }: Step<RpcMessage>): void {
     this.begin();
-    this.did.push(...effects);
+    this.heldEffects.push(...effects);
     const server = this.servers[node.id]!;
     const { up, incarnation } = this.world.nodes[node.id]!;
     Object.assign(server, { up, incarnation });
     const { role, term, leader } = node.view;
     const { state } = server;
     if (state.role !== role || state.term !== term)
-      this.see(node.id, { ...state, role, term, leader });
+      this.setState(node.id, { ...state, role, term, leader });
   }
 
   protected override note(aside: Aside): void {
@@ -116,13 +116,13 @@ export class ClassKeeper extends Keeper<PeerView, RpcMessage> {
   }
 
   override onEvent(happening: Happening<RpcMessage>): void {
-    this.release();
+    this.recordHeld();
     const { first, second } = this.world.hash;
     this.held = { happening, hash: { first, second } };
   }
 
   override finish(): void {
-    this.release();
+    this.recordHeld();
     super.finish();
   }
 
@@ -136,40 +136,40 @@ export class ClassKeeper extends Keeper<PeerView, RpcMessage> {
 
   /** Records the held event if a new one has begun. */
   private begin(): void {
-    if (this.world.underWay !== null) this.release();
+    if (this.world.underWay !== null) this.recordHeld();
   }
 
-  private release(): void {
+  private recordHeld(): void {
     const { held } = this;
     if (held === null) return;
-    this.effects = this.did;
+    this.effects = this.heldEffects;
     super.onEvent(held.happening);
     this.held = null;
-    this.did = [];
+    this.heldEffects = [];
     this.actor = NONE;
   }
 
-  private see(id: PeerId, state: Seen): void {
+  private setState(id: PeerId, state: ObservedState): void {
     const server = this.servers[id]!;
     server.state = state;
     server.view = state;
   }
 
   private write(key: string, data: Uint8Array): void {
-    this.did.push({ type: 'saveBlob', token: ++this.writes, key, data });
+    this.heldEffects.push({ type: 'saveBlob', token: ++this.writes, key, data });
   }
 
-  private applies(server: PeerId, message: ApplyMsg): void {
+  private recordApply(server: PeerId, message: ApplyMsg): void {
     const { snapshotValid, snapshotIndex = 0, snapshotTerm = 0, snapshot } = message;
     if (snapshotValid) {
       const handed = { index: snapshotIndex, term: snapshotTerm, data: snapshot };
-      this.did.push({ type: 'applySnapshot', snapshot: handed });
+      this.heldEffects.push({ type: 'applySnapshot', snapshot: handed });
       return;
     }
     const { commandIndex: first = 0, command } = message;
     // An ApplyMsg does not include the entry's term.
     const entry: LogEntry = { term: 0, command };
-    this.did.push({ type: 'apply', first, entries: [entry] });
+    this.heldEffects.push({ type: 'apply', first, entries: [entry] });
     const place = `${server} ${first}`;
     if (command !== undefined && this.accepted.get(place) === command) {
       this.accepted.delete(place);
@@ -185,7 +185,7 @@ type Calls = Readonly<Record<string, string>>;
  * The observable state of a lab-style server, in the shape of a pure peer's state. The log and
  * commit index are hidden, so the last applied index serves as a lower bound for the latter.
  */
-export interface Seen extends PeerView {
+export interface ObservedState extends PeerView {
   /** The persisted Raft state: decoded if possible, otherwise its size. Null if there is none. */
   readonly stored: unknown;
   /** Bytes of the snapshot in its persister. */
@@ -200,12 +200,12 @@ export interface Seen extends PeerView {
 export type Decode = (state: Uint8Array) => unknown;
 
 /** The state of a server that has never run. */
-export function unseen(view: PeerView): Seen {
+export function initialState(view: PeerView): ObservedState {
   return { ...view, stored: null, snapshotBytes: 0, calls: {}, handles: {} };
 }
 
 /** Returns a server's state after one of its events, or the same object if nothing changed. */
-export function afterAct(seen: Seen, act: Act, decode: Decode = plainIn): Seen {
+export function stateAfter(seen: ObservedState, act: Act, decode: Decode = plainIn): ObservedState {
   switch (act.kind) {
     case 'start': {
       // A restarted server applies again from the end of its snapshot.
@@ -214,7 +214,7 @@ export function afterAct(seen: Seen, act: Act, decode: Decode = plainIn): Seen {
     }
     case 'store': {
       const stored = decode(act.state) ?? `${act.state.length} bytes`;
-      const votedFor = voteIn(stored);
+      const votedFor = storedVote(stored);
       const snapshotBytes = act.snapshot?.length ?? seen.snapshotBytes;
       return { ...seen, stored, votedFor, snapshotBytes };
     }
@@ -239,13 +239,13 @@ export function afterAct(seen: Seen, act: Act, decode: Decode = plainIn): Seen {
   }
 }
 
-function upTo(index: number): Pick<Seen, 'commitIndex' | 'lastApplied'> {
+function upTo(index: number): Pick<ObservedState, 'commitIndex' | 'lastApplied'> {
   return { commitIndex: index, lastApplied: index };
 }
 
 /** Reads the paper's `votedFor` and converts it from the lab's 0-based numbering. */
-function voteIn(stored: unknown): PeerId {
-  const vote = fieldIn(stored, 'votedFor');
+function storedVote(stored: unknown): PeerId {
+  const vote = ownField(stored, 'votedFor');
   return Number.isInteger(vote) && Number(vote) >= 0 ? Number(vote) + 1 : NONE;
 }
 

@@ -5,7 +5,7 @@ import { raft } from '../raft/index.ts';
 import { errorOf } from '../test/error-of.ts';
 import { makeFigure2Raft } from './examples/figure-2-raft.ts';
 import { recordLab, recordLabClass } from './record.ts';
-import type { Seen } from './class-recorder.ts';
+import type { ObservedState } from './class-recorder.ts';
 import { runLab, runLabClass } from './run.ts';
 import { labTestNamed } from './suite/index.ts';
 
@@ -25,8 +25,8 @@ describe('a class', () => {
   test('shows what it did, event by event', async () => {
     const { recording } = await recordLabClass(agree, { make: makeFigure2Raft, seed });
     const { length } = recording;
-    const at = (position: number): Seen[] =>
-      [1, 2, 3].flatMap((id) => (recording.viewAt(id, position) as Seen | null) ?? []);
+    const at = (position: number): ObservedState[] =>
+      [1, 2, 3].flatMap((id) => (recording.viewAt(id, position) as ObservedState | null) ?? []);
     expect(at(length).filter(({ role }) => role === 'leader')).toHaveLength(1);
     expect(at(length).map(({ lastApplied }) => lastApplied)).toEqual([3, 3, 3]);
     expect(at(10).map(({ lastApplied }) => lastApplied)).toEqual([0, 0, 0]);

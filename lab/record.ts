@@ -15,7 +15,7 @@ import type { SimulatedCluster } from './cluster/simulated-cluster.ts';
 import type { Seed } from '../sim/random/choose.ts';
 import type { LabTest } from './suite/lab-test.ts';
 import { describeRpc, rpcKinds } from './network/rpc-message.ts';
-import { ClassKeeper } from './class-recorder.ts';
+import { ClassRecorder } from './class-recorder.ts';
 import { runOn, type LabRun } from './run.ts';
 import { outsideResults } from './checks/black-box.ts';
 
@@ -25,7 +25,7 @@ export interface RecordedLab {
   readonly recording: Recording;
 }
 
-interface Recorded {
+interface RecordOptions {
   readonly seed: Seed;
   /** The names of checks to disable. */
   readonly without?: readonly string[];
@@ -34,7 +34,7 @@ interface Recorded {
 /** Runs `test` with a pure peer and records it. Deterministic. Throws as `runLab` does. */
 export function recordLab<S, M extends PeerMessage>(
   test: LabTest,
-  { peer, seed, without }: Recorded & { readonly peer: Peer<S, M> },
+  { peer, seed, without }: RecordOptions & { readonly peer: Peer<S, M> },
 ): Promise<RecordedLab> {
   const observer = new Keeper<S, M>(completePeer(peer));
   const cluster = new PureCluster({
@@ -51,10 +51,10 @@ export function recordLab<S, M extends PeerMessage>(
 /** Runs `test` with lab-style servers and records it. Throws as `runLabClass` does. */
 export function recordLabClass(
   test: LabTest,
-  { make, seed, without }: Recorded & { readonly make: MakeRaft },
+  { make, seed, without }: RecordOptions & { readonly make: MakeRaft },
 ): Promise<RecordedLab> {
   const speaker = { messageKinds: Object.keys(rpcKinds), describe: describeRpc };
-  const observer = new ClassKeeper(speaker, make.decodeState);
+  const observer = new ClassRecorder(speaker, make.decodeState);
   const { servers } = test;
   const cluster = new ClassCluster({
     make,
@@ -71,12 +71,12 @@ async function record<S, M extends PeerMessage>(
   test: LabTest,
   seed: Seed,
   cluster: SimulatedCluster<S, M>,
-  keeper: Keeper<S, M>,
+  recorder: Keeper<S, M>,
 ): Promise<RecordedLab> {
   const { simulation } = cluster;
-  keeper.attach(simulation);
+  recorder.attach(simulation);
   const run = await runOn(test, cluster);
-  keeper.finish();
+  recorder.finish();
   const schedule = { scenario: test.name, seed, config: simulation.config, faults: [] };
   const summary = summarise(simulation);
   const violation = violationIn(test, run);
@@ -90,7 +90,7 @@ async function record<S, M extends PeerMessage>(
     }),
   };
   const recording = new Recording(simulation.peer, schedule, {
-    run: { keeper, result, travel: null },
+    run: { keeper: recorder, result, travel: null },
   });
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- readers ignore the state type
   return { run, recording: recording as unknown as Recording };

@@ -1,6 +1,6 @@
 /** Runs one lab test on a cluster, and formats the result as the course does. */
 import type { LabCluster } from './api/cluster.ts';
-import { LabFailure, type LabFigures, type LabFrame } from './harness/base-harness.ts';
+import { LabFailure, type LabFigures, type BaseHarness } from './harness/base-harness.ts';
 import { Harness } from './harness/harness.ts';
 import { KeyValueHarness } from './key-value/harness.ts';
 import type { LabTest } from './suite/lab-test.ts';
@@ -24,10 +24,10 @@ export async function runLabTest(test: LabTest, cluster: LabCluster): Promise<La
   const [h, run] = prepare(test, cluster);
   h.begin();
   const failure =
-    (await failureOf(async () => {
+    (await catchFailure(async () => {
       await run();
       h.end();
-    })) ?? (await failureOf(() => h.cleanup()));
+    })) ?? (await catchFailure(() => h.cleanup()));
   return {
     name: test.name,
     passed: failure === null,
@@ -38,7 +38,7 @@ export async function runLabTest(test: LabTest, cluster: LabCluster): Promise<La
   };
 }
 
-function prepare(test: LabTest, cluster: LabCluster): readonly [LabFrame, () => Promise<void>] {
+function prepare(test: LabTest, cluster: LabCluster): readonly [BaseHarness, () => Promise<void>] {
   if ('serve' in test) {
     const h = new KeyValueHarness(cluster, test);
     return [h, () => test.serve(h)];
@@ -48,7 +48,7 @@ function prepare(test: LabTest, cluster: LabCluster): readonly [LabFrame, () => 
 }
 
 /** Returns the LabFailure that `run` throws, or null. Rethrows any other error. */
-async function failureOf(run: () => Promise<void> | void): Promise<LabFailure | null> {
+async function catchFailure(run: () => Promise<void> | void): Promise<LabFailure | null> {
   try {
     await run();
     return null;

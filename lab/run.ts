@@ -80,7 +80,7 @@ export async function runOn<S, M extends PeerMessage>(
     commands: 0,
     warnings: [],
   };
-  const failure = failureOf(violation, limit, finished);
+  const failure = describeFailure(violation, limit, finished);
   const cutShort = violation !== null || limit !== null || finished === undefined;
   const failedAtMs = cutShort ? cluster.nowMs() : finished.failedAtMs;
   return {
@@ -98,7 +98,7 @@ export async function runOn<S, M extends PeerMessage>(
 }
 
 /** A violation fails any test, even one that passed its own checks or did not finish. */
-function failureOf(
+function describeFailure(
   violation: Violation | null,
   limit: LimitReached | null,
   finished: LabReport | undefined,

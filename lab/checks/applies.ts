@@ -8,16 +8,16 @@ import { stateMachineSafety } from '../../sim/check/invariants/end-to-end/state-
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';
-import { factOf, type Logs } from './logs.ts';
-import { Evaluations, type Broken, type Watch } from './monitor.ts';
+import { toEntryFact, type Logs } from './logs.ts';
+import { Evaluations, type MonitorViolation, type Monitor } from './monitor.ts';
 
-export class ApplyWatch implements Watch {
+export class ApplyMonitor implements Monitor {
   readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
   private readonly logs: Logs;
   private readonly termOf: (server: PeerId) => number;
   /** The last index that each server has applied. Absent if unknown. */
-  private readonly handed = new Map<PeerId, number>();
+  private readonly lastApplied = new Map<PeerId, number>();
 
   constructor(ledger: Ledger, logs: Logs, termOf: (server: PeerId) => number) {
     this.ledger = ledger;
@@ -25,21 +25,21 @@ export class ApplyWatch implements Watch {
     this.termOf = termOf;
   }
 
-  hear(act: Act): Broken | null {
-    const { server } = act;
-    if (act.kind === 'start') this.handed.delete(server);
-    if (act.kind === 'install') this.handed.set(server, act.index);
-    if (act.kind !== 'apply') return null;
-    if (act.isOwn && act.message.snapshotValid) this.handed.delete(server);
-    if (!act.message.commandValid) return null;
-    const { commandIndex: index, command } = act.message;
+  onEvent(event: Act): MonitorViolation | null {
+    const { server } = event;
+    if (event.kind === 'start') this.lastApplied.delete(server);
+    if (event.kind === 'install') this.lastApplied.set(server, event.index);
+    if (event.kind !== 'apply') return null;
+    if (event.isOwn && event.message.snapshotValid) this.lastApplied.delete(server);
+    if (!event.message.commandValid) return null;
+    const { commandIndex: index, command } = event.message;
     if (index === undefined || !Number.isInteger(index)) return null;
-    return this.order(server, index) ?? this.agreement(server, index, command);
+    return this.checkOrder(server, index) ?? this.checkAgreement(server, index, command);
   }
 
-  private order(server: PeerId, index: number): Broken | null {
-    const handedIndex = this.handed.get(server);
-    this.handed.set(server, index);
+  private checkOrder(server: PeerId, index: number): MonitorViolation | null {
+    const handedIndex = this.lastApplied.get(server);
+    this.lastApplied.set(server, index);
     if (handedIndex === undefined) return null;
     this.evaluations.add(applyOrder);
     if (index === handedIndex + 1) return null;
@@ -51,7 +51,7 @@ export class ApplyWatch implements Watch {
     };
   }
 
-  private agreement(server: PeerId, index: number, command: unknown): Broken | null {
+  private checkAgreement(server: PeerId, index: number, command: unknown): MonitorViolation | null {
     const { ledger } = this;
     const entry: LogEntry = { term: this.logs.termOf(index, command), command };
     const agreed = ledger.committedAt(index) ?? null;
@@ -65,8 +65,8 @@ export class ApplyWatch implements Watch {
     if (agreed.kind === undefined && sameCommand(agreed.command, command)) return null;
     const facts = {
       server,
-      entry: factOf(index, entry),
-      agreed: factOf(index, agreed),
+      entry: toEntryFact(index, entry),
+      agreed: toEntryFact(index, agreed),
       by: ledger.committedByAt(index),
       term: ledger.commitTermAt(index),
     };

@@ -2,14 +2,14 @@ import { describe, expect, test } from '@jest/globals';
 import { Ledger } from '../../sim/check/ledger.ts';
 import type { Act, Call } from '../acts/act.ts';
 import { plainIn } from '../acts/brief.ts';
-import { OutsideRules, outsideResults } from './black-box.ts';
+import { BlackBoxChecker, outsideResults } from './black-box.ts';
 
 /** Three servers in term 5 whose acts are made up. */
 function watched(decode: (state: Uint8Array) => unknown = plainIn): {
   readonly hear: (...acts: readonly Act[]) => string | null;
-  readonly rules: OutsideRules;
+  readonly rules: BlackBoxChecker;
 } {
-  const rules = new OutsideRules({
+  const rules = new BlackBoxChecker({
     ledger: new Ledger(3),
     decode,
     termOf: () => 5,
@@ -19,7 +19,7 @@ function watched(decode: (state: Uint8Array) => unknown = plainIn): {
     rules,
     hear(...acts): string | null {
       for (const act of acts) {
-        const violation = rules.hear(act);
+        const violation = rules.onEvent(act);
         if (violation !== null) return `${violation.property}: ${violation.message}`;
       }
       return null;

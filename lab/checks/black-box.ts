@@ -11,11 +11,11 @@ import { monotoneTerm } from '../../sim/check/invariants/local/monotone.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { violationOf, type Violation, type Property } from '../../sim/check/violation.ts';
 import type { Act } from '../acts/act.ts';
-import { ApplyWatch } from './applies.ts';
-import { LogWatch } from './logs.ts';
-import { OwnTermWatch, commitOwnTerm } from './own-term.ts';
-import { VoteWatch, type DecodeState } from './votes.ts';
-import type { Watch } from './monitor.ts';
+import { ApplyMonitor } from './applies.ts';
+import { LogMonitor } from './logs.ts';
+import { OwnTermMonitor, commitOwnTerm } from './own-term.ts';
+import { VoteMonitor, type DecodeState } from './votes.ts';
+import type { Monitor } from './monitor.ts';
 import { applyOrder } from '../../sim/check/invariants/end-to-end/apply-order.ts';
 import { stateMachineSafety } from '../../sim/check/invariants/end-to-end/state-machine-safety.ts';
 import { logMatching } from '../../sim/check/invariants/end-to-end/log-matching.ts';
@@ -33,10 +33,10 @@ import {
 } from '../../sim/check/invariants/catalogue.ts';
 
 /** The invariants that need only the term and role, which `getState` provides. */
-export const PLAIN_RULES = [electionSafety, monotoneTerm];
+export const TERM_AND_ROLE_INVARIANTS = [electionSafety, monotoneTerm];
 
 /** The invariants that the monitors check. */
-const OUTSIDE_RULES: readonly Property[] = [
+const MONITORED_INVARIANTS: readonly Property[] = [
   applyOrder,
   stateMachineSafety,
   logMatching,
@@ -47,7 +47,7 @@ const OUTSIDE_RULES: readonly Property[] = [
   commitOwnTerm,
 ];
 
-export interface OutsideWorld {
+export interface BlackBoxOptions {
   readonly ledger: Ledger;
   readonly decode: DecodeState;
   /** Returns the term that a server last reported. */
@@ -58,36 +58,36 @@ export interface OutsideWorld {
   readonly without?: readonly string[] | undefined;
 }
 
-export class OutsideRules {
-  private readonly watches: readonly Watch[];
-  private readonly logs: LogWatch;
+export class BlackBoxChecker {
+  private readonly monitors: readonly Monitor[];
+  private readonly logs: LogMonitor;
   private readonly without: readonly string[];
 
-  constructor({ ledger, decode, termOf, currentTerm, without = [] }: OutsideWorld) {
-    this.logs = new LogWatch(ledger);
+  constructor({ ledger, decode, termOf, currentTerm, without = [] }: BlackBoxOptions) {
+    this.logs = new LogMonitor(ledger);
     this.without = without;
-    this.watches = [
-      new ApplyWatch(ledger, this.logs, termOf),
+    this.monitors = [
+      new ApplyMonitor(ledger, this.logs, termOf),
       this.logs,
-      new VoteWatch(ledger, decode, currentTerm),
-      new OwnTermWatch(),
+      new VoteMonitor(ledger, decode, currentTerm),
+      new OwnTermMonitor(),
     ];
   }
 
   /** Returns the first violation of an enabled invariant that the event causes, or null. */
-  hear(act: Act): Violation | null {
-    for (const watch of this.watches) {
-      const broken = watch.hear(act);
-      if (broken === null || this.without.includes(broken.property.name)) continue;
-      return violationOf(broken.property, broken.server, broken.finding);
+  onEvent(event: Act): Violation | null {
+    for (const monitor of this.monitors) {
+      const violation = monitor.onEvent(event);
+      if (violation === null || this.without.includes(violation.property.name)) continue;
+      return violationOf(violation.property, violation.server, violation.finding);
     }
     return null;
   }
 
   /** How often each enabled invariant has been evaluated. */
   counts(): CheckCounts {
-    const evaluations = this.watches
-      .flatMap((watch) => [...watch.evaluations])
+    const evaluations = this.monitors
+      .flatMap((monitor) => [...monitor.evaluations])
       .filter(([{ name }]) => !this.without.includes(name))
       .map(([{ name }, times]) => [name, times] as const);
     return {
@@ -99,13 +99,16 @@ export class OutsideRules {
   /** Returns the invariants that were never evaluated, with reasons. */
   unwatched(): readonly Unwatched[] {
     const { evaluations } = this.counts();
-    return [...new Set([...OUTSIDE_RULES, ...allInvariants])].flatMap(({ name }): Unwatched[] => {
-      if (this.without.includes(name)) return [{ name, why: 'left-out' }];
-      if (Object.hasOwn(evaluations, name) || isAmong(PLAIN_RULES, name)) return [];
-      const isHidden =
-        !isAmong(OUTSIDE_RULES, name) || (name === leaderCompleteness.name && this.logs.isShifted);
-      return [{ name, why: isHidden ? 'state-hidden' : 'nothing-to-judge' }];
-    });
+    return [...new Set([...MONITORED_INVARIANTS, ...allInvariants])].flatMap(
+      ({ name }): Unwatched[] => {
+        if (this.without.includes(name)) return [{ name, why: 'left-out' }];
+        if (Object.hasOwn(evaluations, name) || isAmong(TERM_AND_ROLE_INVARIANTS, name)) return [];
+        const isHidden =
+          !isAmong(MONITORED_INVARIANTS, name) ||
+          (name === leaderCompleteness.name && this.logs.isShifted);
+        return [{ name, why: isHidden ? 'state-hidden' : 'nothing-to-judge' }];
+      },
+    );
   }
 }
 
@@ -122,7 +125,7 @@ export function outsideResults(
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (name === leaderCompleteness.name && counts.lacks.includes('log indexes'))
       return lacking('log indexes');
-    if (group === 'contract' || isAmong(PLAIN_RULES, name)) return null;
-    return skippedFor(isAmong(OUTSIDE_RULES, name) ? 'nothing-to-judge' : 'state-hidden');
+    if (group === 'contract' || isAmong(TERM_AND_ROLE_INVARIANTS, name)) return null;
+    return skippedFor(isAmong(MONITORED_INVARIANTS, name) ? 'nothing-to-judge' : 'state-hidden');
   });
 }

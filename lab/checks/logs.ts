@@ -11,10 +11,10 @@ import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';
 import { brief } from '../acts/brief.ts';
-import { appendRequestIn, Evaluations, type Broken, type Watch } from './monitor.ts';
+import { parseAppendRequest, Evaluations, type MonitorViolation, type Monitor } from './monitor.ts';
 
 /** Converts an entry to a violation fact, with its command as the test proposed it. */
-export function factOf(index: number, { term, command }: LogEntry): EntryFact {
+export function toEntryFact(index: number, { term, command }: LogEntry): EntryFact {
   return { index, term, command: brief(command) };
 }
 
@@ -26,7 +26,7 @@ export interface Logs {
   applied(index: number, command: unknown): void;
 }
 
-export class LogWatch implements Watch, Logs {
+export class LogMonitor implements Monitor, Logs {
   readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
   /** For each index, one entry per term, newest last. */
@@ -58,10 +58,10 @@ export class LogWatch implements Watch, Logs {
     }
   }
 
-  hear(act: Act): Broken | null {
-    const sent = act.kind === 'call' ? appendRequestIn(act.args) : null;
+  onEvent(event: Act): MonitorViolation | null {
+    const sent = event.kind === 'call' ? parseAppendRequest(event.args) : null;
     if (sent === null) return null;
-    const leadership = `${act.server} ${sent.term}`;
+    const leadership = `${event.server} ${sent.term}`;
     const known = this.known.get(leadership) ?? new Set();
     this.known.set(leadership, known);
     let prevTerm = sent.prevLogTerm;
@@ -72,10 +72,10 @@ export class LogWatch implements Watch, Logs {
       if (known.has(index)) continue;
       known.add(index);
       const entry: LogEntry = { term, command };
-      const broken =
-        this.compare(act.server, index, entry, before) ??
-        this.complete(act.server, sent.term, index, entry);
-      if (broken !== null) return broken;
+      const violation =
+        this.checkMatching(event.server, index, entry, before) ??
+        this.checkCompleteness(event.server, sent.term, index, entry);
+      if (violation !== null) return violation;
       this.ledger.recordAppend(index, entry, before);
       if (sent.term > (this.newest.get(index)?.term ?? 0))
         this.newest.set(index, { term: sent.term, command });
@@ -86,16 +86,26 @@ export class LogWatch implements Watch, Logs {
     return null;
   }
 
-  private compare(server: PeerId, index: number, entry: LogEntry, prevTerm: number): Broken | null {
+  private checkMatching(
+    server: PeerId,
+    index: number,
+    entry: LogEntry,
+    prevTerm: number,
+  ): MonitorViolation | null {
     this.evaluations.add(logMatching);
     const clash = this.ledger.clashingVariant(index, entry, prevTerm);
     if (clash === null) return null;
-    const earlier = { earlier: factOf(index, clash.entry), earlierPrevTerm: clash.prevTerm };
-    const facts = { server, entry: factOf(index, entry), prevTerm, ...earlier };
+    const earlier = { earlier: toEntryFact(index, clash.entry), earlierPrevTerm: clash.prevTerm };
+    const facts = { server, entry: toEntryFact(index, entry), prevTerm, ...earlier };
     return { property: logMatching, server, finding: { code: 'written-otherwise-before', facts } };
   }
 
-  private complete(leader: PeerId, term: number, index: number, held: LogEntry): Broken | null {
+  private checkCompleteness(
+    leader: PeerId,
+    term: number,
+    index: number,
+    held: LogEntry,
+  ): MonitorViolation | null {
     if (this.isShifted || !this.confirmed.has(index)) return null;
     const committed = this.ledger.committedAt(index) ?? null;
     const commitTerm = this.ledger.commitTermAt(index);
@@ -105,9 +115,9 @@ export class LogWatch implements Watch, Logs {
     const facts = {
       leader,
       term,
-      committed: factOf(index, committed),
+      committed: toEntryFact(index, committed),
       commitTerm,
-      held: factOf(index, held),
+      held: toEntryFact(index, held),
     };
     return {
       property: leaderCompleteness,

@@ -9,7 +9,7 @@ import type { Property } from '../../sim/check/violation.ts';
 import type { Act } from '../acts/act.ts';
 
 /** A violation found by a monitor. */
-export interface Broken {
+export interface MonitorViolation {
   readonly property: Property;
   readonly server: PeerId;
   readonly finding: Finding;
@@ -22,10 +22,10 @@ export class Evaluations extends Map<Property, number> {
   }
 }
 
-export interface Watch {
+export interface Monitor {
   readonly evaluations: Evaluations;
   /** Checks an event. Events are passed in the order in which they happen. */
-  hear(act: Act): Broken | null;
+  onEvent(act: Act): MonitorViolation | null;
 }
 
 /** Arguments of RequestVote. */
@@ -44,37 +44,37 @@ export interface AppendRequest {
 }
 
 /** Parses RequestVote arguments. Returns null for other calls, including pre-votes. */
-export function voteRequestIn(args: unknown, method = ''): VoteRequest | null {
-  const term = integerIn(args, 'term');
-  const candidateId = integerIn(args, 'candidateId');
-  if (term === null || candidateId === null || asksBeforehand(args) || /pre_?vote/i.test(method))
+export function parseVoteRequest(args: unknown, method = ''): VoteRequest | null {
+  const term = integerField(args, 'term');
+  const candidateId = integerField(args, 'candidateId');
+  if (term === null || candidateId === null || hasPreVoteField(args) || /pre_?vote/i.test(method))
     return null;
   return { term, candidateId };
 }
 
 /** Pre-votes (Ongaro §9.6) are not binding. */
-function asksBeforehand(args: unknown): boolean {
+function hasPreVoteField(args: unknown): boolean {
   return Object.keys(args as object).some((name) => /^(is_?)?pre/i.test(name));
 }
 
 /** A cache, because several monitors parse each request and it may contain a whole log. */
-const read = new WeakMap<object, AppendRequest | null>();
+const parsedRequests = new WeakMap<object, AppendRequest | null>();
 
-export function appendRequestIn(args: unknown): AppendRequest | null {
+export function parseAppendRequest(args: unknown): AppendRequest | null {
   if (typeof args !== 'object' || args === null) return null;
-  let request = read.get(args);
+  let request = parsedRequests.get(args);
   if (request === undefined) {
     request = readAppendRequest(args);
-    read.set(args, request);
+    parsedRequests.set(args, request);
   }
   return request;
 }
 
 function readAppendRequest(args: object): AppendRequest | null {
-  const term = integerIn(args, 'term');
-  const prevLogIndex = integerIn(args, 'prevLogIndex');
-  const prevLogTerm = integerIn(args, 'prevLogTerm');
-  const entries = fieldIn(args, 'entries');
+  const term = integerField(args, 'term');
+  const prevLogIndex = integerField(args, 'prevLogIndex');
+  const prevLogTerm = integerField(args, 'prevLogTerm');
+  const entries = ownField(args, 'entries');
   if (term === null || prevLogIndex === null || prevLogTerm === null) return null;
   if (!Array.isArray(entries) || !entries.every(isEntry)) return null;
   return {
@@ -82,21 +82,21 @@ function readAppendRequest(args: object): AppendRequest | null {
     prevLogIndex,
     prevLogTerm,
     entries,
-    leaderCommit: integerIn(args, 'leaderCommit'),
+    leaderCommit: integerField(args, 'leaderCommit'),
   };
 }
 
 function isEntry(value: unknown): value is LogEntry {
   // A no-op may have no command.
-  return integerIn(value, 'term') !== null;
+  return integerField(value, 'term') !== null;
 }
 
-export function integerIn(value: unknown, name: string): number | null {
-  const field = fieldIn(value, name);
+export function integerField(value: unknown, name: string): number | null {
+  const field = ownField(value, name);
   return Number.isInteger(field) ? (field as number) : null;
 }
 
-export function fieldIn(value: unknown, name: string): unknown {
+export function ownField(value: unknown, name: string): unknown {
   if (typeof value !== 'object' || value === null) return undefined;
   return Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined;
 }

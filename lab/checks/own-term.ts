@@ -13,13 +13,13 @@ import { breach } from '../../sim/check/finding.ts';
 import { invariant } from '../../sim/check/invariant.ts';
 import type { Act } from '../acts/act.ts';
 import {
-  appendRequestIn,
-  fieldIn,
-  integerIn,
+  parseAppendRequest,
+  ownField,
+  integerField,
   Evaluations,
   type AppendRequest,
-  type Broken,
-  type Watch,
+  type MonitorViolation,
+  type Monitor,
 } from './monitor.ts';
 import { LAB_CHECKS } from '../../sim/check/external-checks.ts';
 
@@ -50,23 +50,24 @@ interface Leadership {
   acknowledged: boolean;
 }
 
-export class OwnTermWatch implements Watch {
+export class OwnTermMonitor implements Monitor {
   readonly evaluations = new Evaluations();
   /** The highest commit index that each server could have reached legitimately. */
   private readonly known = new Map<PeerId, number>();
   private readonly leaderships = new Map<string, Leadership>();
 
-  hear(act: Act): Broken | null {
-    const { server } = act;
-    if (act.kind === 'install' || act.kind === 'capture') this.learn(server, act.index);
-    else if (act.kind === 'apply' && act.isOwn) this.learn(server, act.message.snapshotIndex ?? 0);
-    else if (act.kind === 'handle' && act.from !== server) {
-      this.learn(server, integerIn(act.args, 'leaderCommit') ?? 0);
-      this.learn(server, integerIn(act.args, 'lastIncludedIndex') ?? 0);
-    } else if (act.kind === 'resume' && act.to !== server) this.acknowledge(server, act);
-    else if (act.kind === 'call') {
-      const request = appendRequestIn(act.args);
-      if (request !== null) return this.judge(server, request);
+  onEvent(event: Act): MonitorViolation | null {
+    const { server } = event;
+    if (event.kind === 'install' || event.kind === 'capture') this.learn(server, event.index);
+    else if (event.kind === 'apply' && event.isOwn)
+      this.learn(server, event.message.snapshotIndex ?? 0);
+    else if (event.kind === 'handle' && event.from !== server) {
+      this.learn(server, integerField(event.args, 'leaderCommit') ?? 0);
+      this.learn(server, integerField(event.args, 'lastIncludedIndex') ?? 0);
+    } else if (event.kind === 'resume' && event.to !== server) this.acknowledge(server, event);
+    else if (event.kind === 'call') {
+      const request = parseAppendRequest(event.args);
+      if (request !== null) return this.checkRequest(server, request);
     }
     return null;
   }
@@ -79,7 +80,7 @@ export class OwnTermWatch implements Watch {
     server: PeerId,
     { args, reply }: { readonly args: unknown; readonly reply: unknown },
   ): void {
-    const request = fieldIn(reply, 'success') === true ? appendRequestIn(args) : null;
+    const request = ownField(reply, 'success') === true ? parseAppendRequest(args) : null;
     if (request === null) return;
     // The peer's replies evidently have a `success` field, so the check can be evaluated.
     this.evaluations.add(commitOwnTerm);
@@ -90,7 +91,7 @@ export class OwnTermWatch implements Watch {
     this.learn(server, prevLogIndex + entries.length);
   }
 
-  private judge(server: PeerId, request: AppendRequest): Broken | null {
+  private checkRequest(server: PeerId, request: AppendRequest): MonitorViolation | null {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit: index } = request;
     const { terms, acknowledged } = this.leadership(server, term);
     if (acknowledged) {

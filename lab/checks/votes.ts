@@ -11,13 +11,13 @@ import { voteOnce } from '../../sim/check/invariants/local/vote-once.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import type { Act } from '../acts/act.ts';
 import {
-  fieldIn,
-  integerIn,
-  voteRequestIn,
+  ownField,
+  integerField,
+  parseVoteRequest,
   Evaluations,
   type VoteRequest,
-  type Broken,
-  type Watch,
+  type MonitorViolation,
+  type Monitor,
 } from './monitor.ts';
 
 interface Vote extends VoteRequest {
@@ -32,7 +32,7 @@ interface Vote extends VoteRequest {
 /** Decodes Raft state to an object with `currentTerm` (or `term`) and `votedFor`. */
 export type DecodeState = (state: Uint8Array) => unknown;
 
-export class VoteWatch implements Watch {
+export class VoteMonitor implements Monitor {
   readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
   private readonly decode: DecodeState;
@@ -51,29 +51,35 @@ export class VoteWatch implements Watch {
     this.decode = decode;
   }
 
-  hear(act: Act): Broken | null {
-    const { server } = act;
-    if (act.kind === 'start') this.termAtStart.set(server, this.ledger.revealed[server]!.term);
-    else if (act.kind === 'store') this.stored.set(server, act.state);
-    else if (act.kind === 'call') {
-      const request = voteRequestIn(act.args, act.method);
+  onEvent(event: Act): MonitorViolation | null {
+    const { server } = event;
+    if (event.kind === 'start') this.termAtStart.set(server, this.ledger.revealed[server]!.term);
+    else if (event.kind === 'store') this.stored.set(server, event.state);
+    else if (event.kind === 'call') {
+      const request = parseVoteRequest(event.args, event.method);
       if (request === null) return null;
       // A request for a term that the caller has not entered is a pre-vote, whatever its name.
       if (request.term > (this.currentTerm(server) ?? -1)) {
-        this.unconfirmed.add(act.call);
+        this.unconfirmed.add(event.call);
         return null;
       }
-      return this.judge({ ...request, server, vote: server, to: act.to, message: act.method });
-    } else if (act.kind === 'return' && fieldIn(act.reply, 'voteGranted') === true) {
-      const request = voteRequestIn(act.args, act.method);
-      if (request === null || this.unconfirmed.has(act.call)) return null;
-      const message = `the reply to ${act.method}`;
-      return this.judge({ ...request, server, vote: act.from, to: act.from, message });
+      return this.checkVote({
+        ...request,
+        server,
+        vote: server,
+        to: event.to,
+        message: event.method,
+      });
+    } else if (event.kind === 'return' && ownField(event.reply, 'voteGranted') === true) {
+      const request = parseVoteRequest(event.args, event.method);
+      if (request === null || this.unconfirmed.has(event.call)) return null;
+      const message = `the reply to ${event.method}`;
+      return this.checkVote({ ...request, server, vote: event.from, to: event.from, message });
     }
     return null;
   }
 
-  private judge(given: Vote): Broken | null {
+  private checkVote(given: Vote): MonitorViolation | null {
     const { server, term, vote } = given;
     const revealed = this.ledger.revealed[server]!;
     const first = revealed.votes.get(term);
@@ -92,12 +98,12 @@ export class VoteWatch implements Watch {
     return this.compareStored(given);
   }
 
-  private compareStored({ candidateId, vote, ...sent }: Vote): Broken | null {
+  private compareStored({ candidateId, vote, ...sent }: Vote): MonitorViolation | null {
     const { server, term } = sent;
     const state = this.stored.get(server);
     const held = state === undefined ? undefined : this.decode(state);
-    const storedTerm = integerIn(held, 'currentTerm') ?? integerIn(held, 'term');
-    const votedFor = fieldIn(held, 'votedFor');
+    const storedTerm = integerField(held, 'currentTerm') ?? integerField(held, 'term');
+    const votedFor = ownField(held, 'votedFor');
     // A vote in another form, such as a name, cannot be compared with `candidateId`.
     if (storedTerm === null || (votedFor !== null && typeof votedFor !== 'number')) return null;
     this.evaluations.add(effectOrdering);

@@ -9,15 +9,15 @@ import type { Unwatched } from '../../sim/check/unwatched.ts';
 import type { Act, ActListener, OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, LabRaft, MakeRaft, StateResult, LabKeyValue } from '../api/api.ts';
 import type { OwnKeyValue } from '../api/cluster.ts';
-import { checkedConsent, watchModules, watchStrayErrors } from './guards.ts';
+import { checkedInstallResult, guardHostModules, catchStrayErrors } from './guards.ts';
 import { ClassHub, type HubWorld } from './class-hub.ts';
 import { classPeer } from './class-peer.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
-import { labEnv } from './runtime.ts';
+import { createLabEnv } from './runtime.ts';
 import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
 import { messageBytes, plainBytes } from '../network/rpc-meter.ts';
 import { plainIn } from '../acts/brief.ts';
-import { OutsideRules, PLAIN_RULES } from '../checks/black-box.ts';
+import { BlackBoxChecker, TERM_AND_ROLE_INVARIANTS } from '../checks/black-box.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
 import {
   addCheckCounts,
@@ -45,16 +45,16 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   private readonly keyValue: LabKeyValue | undefined;
   private readonly onAct: ActListener | undefined;
   /** Null if the caller supplies custom invariants. */
-  private readonly rules: OutsideRules | null;
+  private readonly blackBox: BlackBoxChecker | null;
 
   constructor(options: ClassClusterOptions) {
     argumentsOf('ClassCluster').object('options', options).function('make', options.make);
     const hub = new ClassHub(options.make, seedOf(options.seed, 'ClassCluster'));
-    super(classPeer(hub), { isReply: ({ type }) => type === 'reply', bytesOf }, hub, {
+    super(classPeer(hub), { isReply: ({ type }) => type === 'reply', bytesOf: rpcBytes }, hub, {
       ...options,
       invariants:
         options.invariants ??
-        PLAIN_RULES.filter(({ name }) => options.without?.includes(name) !== true),
+        TERM_AND_ROLE_INVARIANTS.filter(({ name }) => options.without?.includes(name) !== true),
     });
     this.hub = hub;
     this.keyValue = options.make.keyValue;
@@ -62,9 +62,9 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     const { ledger, nodes } = this.simulation;
     const decode = options.make.decodeState ?? plainIn;
     const termOf = (server: PeerId): number => nodes[server]!.view.term;
-    this.rules =
+    this.blackBox =
       options.invariants === undefined
-        ? new OutsideRules({
+        ? new BlackBoxChecker({
             ledger,
             decode,
             termOf,
@@ -73,7 +73,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
           })
         : null;
     hub.attach(this);
-    this.driver.onSettled = () => this.lookAtAll();
+    this.driver.onSettled = () => this.pollServerStates();
   }
 
   /**
@@ -81,8 +81,8 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
    * were not started with `env.go`.
    */
   override async drive<T>(task: () => Promise<T>): Promise<T | undefined> {
-    const stop = watchStrayErrors((reason) => this.hub.failed(NONE, reason));
-    const release = watchModules();
+    const stop = catchStrayErrors((reason) => this.hub.failed(NONE, reason));
+    const release = guardHostModules();
     try {
       return await super.drive(task);
     } finally {
@@ -102,8 +102,8 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     };
     return {
       makeClerk: this.keyValue.makeClerk,
-      call: (i, method, args) => this.hub.ask(i + 1, method, args),
-      env: (name) => labEnv(this, NONE, this.random(name), guard),
+      call: (i, method, args) => this.hub.callFromClient(i + 1, method, args),
+      env: (name) => createLabEnv(this, NONE, this.random(name), guard),
     };
   }
 
@@ -123,7 +123,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
 
   condInstallSnapshot(i: number, term: number, index: number, data: Uint8Array): boolean {
     const accepts = (raft: LabRaft): boolean =>
-      checkedConsent(raft.condInstallSnapshot(term, index, data));
+      checkedInstallResult(raft.condInstallSnapshot(term, index, data));
     const agrees = this.hub.attempt(i + 1, accepts) ?? false;
     if (agrees) this.notice({ kind: 'install', server: i + 1, index });
     return agrees;
@@ -131,7 +131,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
 
   override enable(from: number, to: number, enabled: boolean): void {
     super.enable(from, to, enabled);
-    if (!enabled) this.hub.calls.lookAround();
+    if (!enabled) this.hub.calls.failDisconnected();
   }
 
   override setLongDelays(long: boolean): void {
@@ -170,7 +170,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     const { checker } = this.simulation;
     if (checker.violation !== null) return;
     this.onAct?.(act);
-    const violation = this.rules?.hear(act) ?? null;
+    const violation = this.blackBox?.onEvent(act) ?? null;
     if (violation === null) return;
     // Set directly, because the checker ignores reports of invariants that need the peer's state.
     checker.violation = violation;
@@ -178,12 +178,12 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   }
 
   override unwatched(): readonly Unwatched[] {
-    return this.rules?.unwatched() ?? super.unwatched();
+    return this.blackBox?.unwatched() ?? super.unwatched();
   }
 
   override checkCounts(): CheckCounts {
     const { evaluations } = super.checkCounts();
-    return addCheckCounts({ evaluations, lacks: [] }, this.rules?.counts() ?? NO_CHECK_COUNTS);
+    return addCheckCounts({ evaluations, lacks: [] }, this.blackBox?.counts() ?? NO_CHECK_COUNTS);
   }
 
   override openCalls(): readonly OpenCall[] {
@@ -200,7 +200,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   }
 
   /** Shows the invariants any changes of term or role that tasks made between events. */
-  private lookAtAll(): void {
+  private pollServerStates(): void {
     const { nodes, host, ended } = this.simulation;
     if (ended) return;
     for (let id = 1; id <= this.size; id++) {
@@ -215,7 +215,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
 }
 
 /** The size of the arguments or the reply. */
-function bytesOf({ body }: RpcMessage): number {
+function rpcBytes({ body }: RpcMessage): number {
   const isStructure = typeof body === 'object' && body !== null && !Array.isArray(body);
   return isStructure ? messageBytes(body) : plainBytes(body);
 }

@@ -26,7 +26,7 @@ import { Calls } from '../network/calls.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
 import type { ClassServers } from './class-peer.ts';
 import { ClassServer, type ServerWorld } from './class-server.ts';
-import { advised, checkedState, isState, show } from './guards.ts';
+import { addEnvHint, checkedState, isState, describeUserValue } from './guards.ts';
 
 /** Servers share no objects: arguments and replies are cloned, as if they had been serialised. */
 export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage> {
@@ -70,9 +70,9 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
   /** Kills a server. Its later writes are lost. */
   kill(id: PeerId): void {
     this.world.notice({ kind: 'kill', server: id });
-    this.storage.takeFrom(id);
+    this.storage.detach(id);
     this.attempt(id, () => this.servers[id]!.kill());
-    this.calls.lookAround();
+    this.calls.failDisconnected();
   }
 
   // Inputs from the simulator.
@@ -80,7 +80,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
   boot(id: PeerId): void {
     const { world } = this;
     world.notice({ kind: 'start', server: id });
-    const persister = this.storage.handTo(id, (state, snapshot) => {
+    const persister = this.storage.attach(id, (state, snapshot) => {
       if (this.servers[id]?.dead !== true) {
         world.notice({ kind: 'store', server: id, state, snapshot });
       }
@@ -122,10 +122,12 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
       this.world.notice({ kind: 'answer', server: id, result });
       return result;
     }
-    throw new TypeError(`start returned ${show(result)}, not { index, term, isLeader }`);
+    throw new TypeError(
+      `start returned ${describeUserValue(result)}, not { index, term, isLeader }`,
+    );
   }
 
-  take(id: PeerId, from: PeerId, message: RpcMessage): void {
+  deliver(id: PeerId, from: PeerId, message: RpcMessage): void {
     if (message.type === 'reply') this.calls.settle(message.call, message.body);
     else this.serve(this.servers[id]!, from, message);
     this.world.interrupt();
@@ -163,7 +165,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
   }
 
   /** Makes a client's call to a server, which must be up. */
-  ask(to: PeerId, method: string, args: unknown): Promise<unknown> {
+  callFromClient(to: PeerId, method: string, args: unknown): Promise<unknown> {
     return new Promise((resolve) => {
       const call = this.calls.begin(NONE, to, resolve);
       const message: RpcMessage = { type: 'call', call, method, body: structuredClone(args) };
@@ -216,8 +218,9 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
   }
 
   failed(id: PeerId, thrown: unknown): void {
-    const error = advised(thrown);
-    const what = error instanceof Error ? `${error.name}: ${error.message}` : show(error);
+    const error = addEnvHint(thrown);
+    const what =
+      error instanceof Error ? `${error.name}: ${error.message}` : describeUserValue(error);
     const code = id === NONE ? 'threw-outside-tasks' : 'threw-in-task';
     this.world.blame(id, { code, facts: { error: what } }, error);
   }
@@ -226,7 +229,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
 
   /** Returns the running RPC handlers, oldest first, and then the running `snapshot` calls. */
   openCalls(): readonly OpenCall[] {
-    const handlers = this.calls.underWork().flatMap(({ number, sinceMs }) => {
+    const handlers = this.calls.running().flatMap(({ number, sinceMs }) => {
       const made = this.pending.get(number);
       if (made === undefined) return [];
       const { from, to: server, method } = made;
@@ -280,12 +283,12 @@ export class Storage {
   }
 
   /** Returns the persister for a new incarnation. */
-  handTo(id: PeerId, onStore: OnStore): Persister {
+  attach(id: PeerId, onStore: OnStore): Persister {
     return (this.stored[id] = this.of(id).copy(onStore));
   }
 
   /** Detaches a killed server from its state. */
-  takeFrom(id: PeerId): void {
+  detach(id: PeerId): void {
     this.stored[id] = this.of(id).copy();
   }
 }

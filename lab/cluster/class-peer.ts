@@ -13,7 +13,7 @@ import {
   type StepResult,
 } from '../../contract/peer.ts';
 import type { StartResult, StateResult } from '../api/api.ts';
-import { withAdvice } from './guards.ts';
+import { withEnvHint } from './guards.ts';
 import {
   describeRpc,
   rpcKind,
@@ -29,7 +29,7 @@ export interface ClassServers {
   getStateOf(id: PeerId): StateResult;
   startAt(id: PeerId, command: Command): StartResult;
   /** Delivers a call to its handler, or a reply to the waiting caller. */
-  take(id: PeerId, from: PeerId, message: RpcMessage): void;
+  deliver(id: PeerId, from: PeerId, message: RpcMessage): void;
 }
 
 const NO_LOG: PeerView['log'] = {
@@ -41,7 +41,7 @@ const NO_LOG: PeerView['log'] = {
 };
 
 export function classPeer(servers: ClassServers): Peer<PeerView, RpcMessage> {
-  function look(
+  function observe(
     id: PeerId,
     effects: readonly Effect<RpcMessage>[] = [],
   ): StepResult<PeerView, RpcMessage> {
@@ -64,17 +64,17 @@ export function classPeer(servers: ClassServers): Peer<PeerView, RpcMessage> {
     name: 'class',
     states: 'unrepeatable',
     init({ id }) {
-      withAdvice(() => servers.boot(id));
-      return look(id);
+      withEnvHint(() => servers.boot(id));
+      return observe(id);
     },
     step({ id }, _state, input) {
       if (input.type === 'message') {
         const { from, message } = input;
-        withAdvice(() => servers.take(id, from, message));
+        withEnvHint(() => servers.deliver(id, from, message));
       }
-      if (input.type !== 'propose') return look(id);
-      const { index, term, isLeader } = withAdvice(() => servers.startAt(id, input.command));
-      return look(id, [
+      if (input.type !== 'propose') return observe(id);
+      const { index, term, isLeader } = withEnvHint(() => servers.startAt(id, input.command));
+      return observe(id, [
         isLeader
           ? { type: 'proposalAccepted', id: input.id, index, term }
           : { type: 'requestDropped', id: input.id, leader: NONE },

@@ -9,7 +9,7 @@ import type { ApplyMsg, ClientEnd, LabRaft, MakeRaft, LabServer } from '../api/a
 import type { LabRandom } from '../api/cluster.ts';
 import type { Persister } from '../api/persister.ts';
 import { checkedServer } from './guards.ts';
-import { Channel, labEnv, checkTurn } from './runtime.ts';
+import { Channel, createLabEnv, checkResumedBySimulator } from './runtime.ts';
 
 /** What a server needs of its cluster. */
 export interface ServerWorld {
@@ -24,7 +24,7 @@ export interface ServerWorld {
 }
 
 /** The user's implementation. */
-export interface Author {
+export interface Implementation {
   readonly make: MakeRaft;
   /** Passed to the user's key/value service. Null if that is not in use. */
   readonly maxRaftState: number | null;
@@ -38,12 +38,12 @@ export class ClassServer {
   private readonly service: LabServer | null = null;
   private readonly world: ServerWorld;
   /** The messages queued on `applyCh`. The first one is being delivered. */
-  private readonly handed: { readonly message: ApplyMsg; readonly taken: () => void }[] = [];
+  private readonly applyQueue: { readonly message: ApplyMsg; readonly taken: () => void }[] = [];
   /** A running `snapshot` call. The service reads nothing from `applyCh` until it returns. */
   private capture: { readonly done: Promise<void>; readonly sinceMs: number } | null = null;
 
   constructor(
-    { make, maxRaftState }: Author,
+    { make, maxRaftState }: Implementation,
     id: PeerId,
     servers: number,
     persister: Persister,
@@ -53,7 +53,7 @@ export class ClassServer {
     this.id = id;
     this.world = world;
     const ends = Array.from({ length: servers }, (_, to) => this.end(to + 1));
-    const env = labEnv(world, id, random, (task) => this.guard(task));
+    const env = createLabEnv(world, id, random, (task) => this.runTask(task));
     const { keyValue } = make;
     if (keyValue === undefined || maxRaftState === null) {
       const applyCh = { send: (message: ApplyMsg) => this.send(message) };
@@ -86,7 +86,7 @@ export class ClassServer {
   private end(to: PeerId): ClientEnd {
     return {
       call: <Reply>(method: string, args: unknown) => {
-        checkTurn();
+        checkResumedBySimulator();
         // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the caller knows the reply type
         return this.world.call(this, to, method, args) as Promise<Reply | null>;
       },
@@ -95,22 +95,22 @@ export class ClassServer {
 
   /** The service receives messages one at a time and in order, later in the same instant. */
   private send(message: ApplyMsg): Promise<void> {
-    checkTurn();
+    checkResumedBySimulator();
     return new Promise((resolve) => {
-      this.handed.push({ message, taken: resolve });
-      if (this.handed.length === 1) void this.guard(() => this.serveApplyCh());
+      this.applyQueue.push({ message, taken: resolve });
+      if (this.applyQueue.length === 1) void this.runTask(() => this.serveApplyCh());
     });
   }
 
   private async serveApplyCh(): Promise<void> {
-    while (this.handed.length > 0) {
+    while (this.applyQueue.length > 0) {
       await this.world.sleep(0);
-      const { message, taken } = this.handed[0]!;
+      const { message, taken } = this.applyQueue[0]!;
       this.taken(message);
       taken();
       if (this.capture !== null) await this.capture.done;
       this.capture = null;
-      this.handed.shift();
+      this.applyQueue.shift();
     }
   }
 
@@ -131,7 +131,7 @@ export class ClassServer {
     return [{ server: this.id, from: NONE, method: 'snapshot', forMs }];
   }
 
-  private async guard(task: () => Promise<void>): Promise<void> {
+  private async runTask(task: () => Promise<void>): Promise<void> {
     try {
       await task();
     } catch (error) {

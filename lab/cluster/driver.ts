@@ -64,20 +64,20 @@ export class Driver {
     // Install the tripwires once per run. Doing it for each step would cost more than the step.
     layTripwires();
     try {
-      return await this.driveWired(task);
+      return await this.driveGuarded(task);
     } finally {
       removeTripwires();
     }
   }
 
-  private async driveWired<T>(task: () => Promise<T>): Promise<T | undefined> {
+  private async driveGuarded<T>(task: () => Promise<T>): Promise<T | undefined> {
     const outcome: { value?: T; error?: unknown; settled: boolean } = { settled: false };
     openTasks();
     task().then(
       (value) => Object.assign(outcome, { settled: true, value }),
       (error: unknown) => Object.assign(outcome, { settled: true, error }),
     );
-    await this.settleDown();
+    await this.settle();
     while (!outcome.settled && !this.simulation.ended) {
       this.simulation.runTo(Infinity);
       const woken = this.simulation.takeWoken();
@@ -85,14 +85,14 @@ export class Driver {
       this.waiting.delete(woken);
       openTasks(wait?.server);
       wait?.wake();
-      await this.settleDown();
+      await this.settle();
     }
     if ('error' in outcome) throw outcome.error;
     return outcome.value;
   }
 
-  private async settleDown(): Promise<void> {
-    await allSettledDown();
+  private async settle(): Promise<void> {
+    await drainMicrotasks();
     openTasks();
     this.onSettled();
     closeTasks();
@@ -103,7 +103,7 @@ export class Driver {
  * Waits until the microtask queue is empty. Peer code must not run after that point, which is how
  * code woken by the host's event loop is detected.
  */
-function allSettledDown(): Promise<void> {
+function drainMicrotasks(): Promise<void> {
   return new Promise((resolve) => {
     // A tick requested from within a microtask runs after the last microtask.
     void Promise.resolve().then(() => nextTick(closeTasks));

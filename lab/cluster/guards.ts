@@ -10,7 +10,7 @@ import { AmbientNondeterminismError, codeUnderWay } from '../../sim/peer/purity-
 import type { LabRaft, StateResult, LabServer } from '../api/api.ts';
 
 /** The replacement for each forbidden function. Any other source is a clock. */
-const INSTEAD: Readonly<Record<string, string>> = {
+const REPLACEMENTS: Readonly<Record<string, string>> = {
   'Math.random': 'env.int',
   'crypto.getRandomValues': 'env.int',
   'crypto.randomUUID': 'env.int',
@@ -25,19 +25,19 @@ const INSTEAD: Readonly<Record<string, string>> = {
 };
 
 /** Makes a nondeterminism error name the `env` function to use instead. The stack is kept. */
-export function advised(error: unknown): unknown {
+export function addEnvHint(error: unknown): unknown {
   if (!(error instanceof AmbientNondeterminismError)) return error;
   const { source } = error;
-  error.message = `called ${source}; use ${INSTEAD[source] ?? 'env.nowMs'} instead, so that runs can be replayed`;
+  error.message = `called ${source}; use ${REPLACEMENTS[source] ?? 'env.nowMs'} instead, so that runs can be replayed`;
   return error;
 }
 
 /** Runs a server's code, and passes its errors through {@link addEnvHint}. */
-export function withAdvice<T>(code: () => T): T {
+export function withEnvHint<T>(code: () => T): T {
   try {
     return code();
   } catch (error) {
-    throw advised(error);
+    throw addEnvHint(error);
   }
 }
 
@@ -47,7 +47,7 @@ export function withAdvice<T>(code: () => T): T {
 export function checkedState(raft: LabRaft): StateResult {
   const state = raft.getState();
   if (isState(state)) return state;
-  throw new TypeError(`getState returned ${show(state)}, not { term, isLeader }`);
+  throw new TypeError(`getState returned ${describeUserValue(state)}, not { term, isLeader }`);
 }
 
 /** Validates the result of `startServer`. Throws TypeError if it has no `raft`. */
@@ -57,14 +57,16 @@ export function checkedServer(server: unknown): LabServer {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- other members fail when called
   if (typeof raft === 'object' && raft !== null) return server as LabServer;
   throw new TypeError(
-    `startServer returned ${show(server)}, not a server with the raft that it has made`,
+    `startServer returned ${describeUserValue(server)}, not a server with the raft that it has made`,
   );
 }
 
 /** Validates the result of `condInstallSnapshot`. A promise would otherwise count as true. */
-export function checkedConsent(answer: unknown): boolean {
+export function checkedInstallResult(answer: unknown): boolean {
   if (typeof answer === 'boolean') return answer;
-  throw new TypeError(`condInstallSnapshot returned ${show(answer)}, not true or false`);
+  throw new TypeError(
+    `condInstallSnapshot returned ${describeUserValue(answer)}, not true or false`,
+  );
 }
 
 export function isState(value: unknown): value is StateResult {
@@ -79,7 +81,7 @@ export function isState(value: unknown): value is StateResult {
 }
 
 /** Briefly describes a value that user code returned or threw. */
-export function show(value: unknown): string {
+export function describeUserValue(value: unknown): string {
   if (value instanceof Promise) return 'a promise';
   return typeof value === 'object' && value !== null ? 'an object' : String(value);
 }
@@ -91,32 +93,36 @@ type Holder = Record<string, unknown>;
  * take `setTimeout` from `node:timers/promises` for Go's `time.Sleep`. Their servers would then
  * sleep through the whole test, which lasts only milliseconds of real time.
  */
-const WATCHED: readonly (readonly [holder: object, keys: readonly string[], prefix: string])[] = [
+const GUARDED_FUNCTIONS: readonly (readonly [
+  holder: object,
+  keys: readonly string[],
+  prefix: string,
+])[] = [
   [timers, ['setTimeout', 'setInterval', 'setImmediate'], ''],
   [promises, ['setTimeout', 'setInterval', 'setImmediate'], ''],
   [crypto, ['randomInt', 'randomBytes', 'randomUUID'], 'crypto.'],
 ];
 
-let users = 0;
+let guardDepth = 0;
 let originals: (() => void)[] = [];
 
 /** Makes these functions throw in peer code until the result is called. Calls may be nested. */
-export function watchModules(): () => void {
-  if (users++ === 0) {
-    originals = WATCHED.flatMap(([holder, keys, prefix]) =>
-      keys.map((key) => replace(holder as Holder, key, `${prefix}${key}`)),
+export function guardHostModules(): () => void {
+  if (guardDepth++ === 0) {
+    originals = GUARDED_FUNCTIONS.flatMap(([holder, keys, prefix]) =>
+      keys.map((key) => guardFunction(holder as Holder, key, `${prefix}${key}`)),
     );
     syncBuiltinESMExports();
   }
   return () => {
-    if (--users > 0) return;
+    if (--guardDepth > 0) return;
     for (const restore of originals) restore();
     syncBuiltinESMExports();
   };
 }
 
 /** Returns a function that restores the original. */
-function replace(holder: Holder, key: string, name: string): () => void {
+function guardFunction(holder: Holder, key: string, name: string): () => void {
   const original = holder[key] as (...args: unknown[]) => unknown;
   const watched = function (this: unknown, ...args: unknown[]): unknown {
     const code = codeUnderWay();
@@ -133,9 +139,9 @@ type Handler = (error: unknown) => void;
 
 const handlers = new Set<Handler>();
 /** Other `uncaughtException` listeners. They would end the process, so they are suspended. */
-let others: NodeJS.UncaughtExceptionListener[] = [];
+let suspendedListeners: NodeJS.UncaughtExceptionListener[] = [];
 
-function tellAll(error: unknown): void {
+function notifyAll(error: unknown): void {
   for (const handler of handlers) handler(error);
 }
 
@@ -144,20 +150,20 @@ function tellAll(error: unknown): void {
  * While lab-style servers run, such errors are attributed to them. If several clusters run in one
  * process, the origin is unknown, so all of them are notified.
  */
-export function watchStrayErrors(handler: Handler): () => void {
+export function catchStrayErrors(handler: Handler): () => void {
   if (handlers.size === 0) {
-    others = process.listeners('uncaughtException');
-    for (const other of others) process.off('uncaughtException', other);
-    process.on('uncaughtException', tellAll);
-    process.on('unhandledRejection', tellAll);
+    suspendedListeners = process.listeners('uncaughtException');
+    for (const other of suspendedListeners) process.off('uncaughtException', other);
+    process.on('uncaughtException', notifyAll);
+    process.on('unhandledRejection', notifyAll);
   }
   handlers.add(handler);
   return () => {
     handlers.delete(handler);
     if (handlers.size > 0) return;
-    process.off('uncaughtException', tellAll);
-    process.off('unhandledRejection', tellAll);
-    for (const other of others) process.on('uncaughtException', other);
-    others = [];
+    process.off('uncaughtException', notifyAll);
+    process.off('unhandledRejection', notifyAll);
+    for (const other of suspendedListeners) process.on('uncaughtException', other);
+    suspendedListeners = [];
   };
 }

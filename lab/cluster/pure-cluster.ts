@@ -15,7 +15,7 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
   constructor(options: PureClusterOptions<S, M>) {
     argumentsOf('PureCluster').object('options', options, 'peer');
     const { peer } = options;
-    const calls = { isReply: repliesOf(peer), bytesOf: messageBytes };
+    const calls = { isReply: replyPredicate(peer), bytesOf: messageBytes };
     super(peer, calls, undefined, options);
   }
 
@@ -40,14 +40,14 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
 
   storedSnapshot(i: number): Uint8Array | null {
     const { snapshot } = this.simulation.nodes[i + 1]!.disk;
-    return snapshot === null ? null : contentOf(snapshot);
+    return snapshot === null ? null : snapshotContent(snapshot);
   }
 
   onServiceRestore(peer: PeerId, snapshot: Snapshot): void {
     this.onApply(peer - 1, {
       commandValid: false,
       snapshotValid: true,
-      snapshot: contentOf(snapshot),
+      snapshot: snapshotContent(snapshot),
       snapshotTerm: snapshot.term,
       snapshotIndex: snapshot.index,
     });
@@ -55,13 +55,14 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
 }
 
 /** Recognises replies by the declared meaning of their kind, or else by its name. */
-function repliesOf<S, M extends PeerMessage>(peer: Peer<S, M>): (message: M) => boolean {
+function replyPredicate<S, M extends PeerMessage>(peer: Peer<S, M>): (message: M) => boolean {
   const complete = completePeer(peer);
-  return (message) => isReply(complete.messageKinds[complete.messageKind(message)]!);
+  const replies = complete.messageKinds.map((kind, i) => isReply(kind, complete.meanings[i]));
+  return (message) => replies[complete.messageKind(message)]!;
 }
 
 /** Returns the bytes that the harness stored in a snapshot. */
-function contentOf({ data }: Snapshot): Uint8Array {
+function snapshotContent({ data }: Snapshot): Uint8Array {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- created by `snapshot` above
   return (data as { readonly content: Uint8Array }).content;
 }

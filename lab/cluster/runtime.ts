@@ -10,13 +10,13 @@ export interface EnvWorld {
 }
 
 /** The upper bound on a run's duration. No test comes close to it. */
-export const LONGEST_US: Us = 3_600_000_000;
+export const MAX_RUN_US: Us = 3_600_000_000;
 
 /**
  * Creates the environment of `server`, or of a client if that is NONE. `guard` runs a task and
  * handles its errors.
  */
-export function labEnv(
+export function createLabEnv(
   world: EnvWorld,
   server: PeerId,
   random: LabRandom,
@@ -24,19 +24,19 @@ export function labEnv(
 ): LabEnv {
   return {
     nowMs: () => {
-      checkTurn();
+      checkResumedBySimulator();
       return world.nowMs();
     },
     sleep: (ms) => {
-      checkTurn();
+      checkResumedBySimulator();
       return world.sleep(checkPause(ms), server);
     },
     int: (n) => {
-      checkTurn();
+      checkResumedBySimulator();
       return random.int(checkRange(n));
     },
     go: (task) => {
-      checkTurn();
+      checkResumedBySimulator();
       void guard(task);
     },
   };
@@ -45,7 +45,7 @@ export function labEnv(
 /** As in Go, a negative duration counts as 0. */
 function checkPause(ms: number): number {
   if (typeof ms === 'number' && !Number.isNaN(ms))
-    return Math.min(Math.max(0, ms), LONGEST_US / 1000);
+    return Math.min(Math.max(0, ms), MAX_RUN_US / 1000);
   throw new TypeError(`sleep was called with ${String(ms)}, not with milliseconds`);
 }
 
@@ -57,34 +57,34 @@ function checkRange(n: number): number {
 /** An unbuffered channel to a user-written service. `send` waits until the message is received. */
 export class Channel implements ApplyChannel {
   private readonly sent: { readonly message: ApplyMsg; readonly taken: () => void }[] = [];
-  private readonly takers: ((message: ApplyMsg) => void)[] = [];
-  private readonly onTake: (message: ApplyMsg) => void;
+  private readonly receivers: ((message: ApplyMsg) => void)[] = [];
+  private readonly onReceive: (message: ApplyMsg) => void;
 
   constructor(onTake: (message: ApplyMsg) => void) {
-    this.onTake = onTake;
+    this.onReceive = onTake;
   }
 
   send(message: ApplyMsg): Promise<void> {
-    checkTurn();
+    checkResumedBySimulator();
     return new Promise((taken) => {
       this.sent.push({ message, taken });
-      this.handOver();
+      this.rendezvous();
     });
   }
 
   receive(): Promise<ApplyMsg> {
-    checkTurn();
+    checkResumedBySimulator();
     return new Promise((take) => {
-      this.takers.push(take);
-      this.handOver();
+      this.receivers.push(take);
+      this.rendezvous();
     });
   }
 
-  private handOver(): void {
-    if (this.sent.length === 0 || this.takers.length === 0) return;
+  private rendezvous(): void {
+    if (this.sent.length === 0 || this.receivers.length === 0) return;
     const { message, taken } = this.sent.shift()!;
-    this.onTake(message);
-    this.takers.shift()!(message);
+    this.onReceive(message);
+    this.receivers.shift()!(message);
     taken();
   }
 }
@@ -98,7 +98,7 @@ export class HostWaitError extends Error {
 }
 
 /** Throws if the calling code was resumed by the host instead of the simulation. */
-export function checkTurn(): void {
+export function checkResumedBySimulator(): void {
   if (codeUnderWay() !== null) return;
   throw new HostWaitError(
     'awaited a timer, a file or something else of the host; await env.sleep, calls and applyCh.send only, so that runs can be replayed',

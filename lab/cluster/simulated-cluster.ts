@@ -37,7 +37,7 @@ import type { ApplyMsg, LabCommand, StartResult, StateResult } from '../api/api.
 import type { LabCluster, LabRandom, OwnKeyValue } from '../api/cluster.ts';
 import { RpcMeter } from '../network/rpc-meter.ts';
 import { Driver } from './driver.ts';
-import { LONGEST_US } from './runtime.ts';
+import { MAX_RUN_US } from './runtime.ts';
 
 /**
  * A configuration that meets the lab's requirements: at most ten heartbeats per second, longer
@@ -86,7 +86,7 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
   constructor(
     peer: Peer<S, M>,
     { isReply, bytesOf }: RpcDescription<M>,
-    insider: Observer<M> | undefined,
+    internalObserver: Observer<M> | undefined,
     options: ClusterOptions<M>,
   ) {
     const { servers } = options;
@@ -109,7 +109,7 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
       service: this,
       observer: observers([
         this.meter,
-        insider,
+        internalObserver,
         options.observer && upgradeObserver(options.observer),
       ]),
       invariants: options.invariants,
@@ -260,8 +260,8 @@ export function labConfig(peers: number, raft: RaftConfig): SimulationConfig {
     ...CALM_CONFIG,
     peers,
     raft,
-    durationUs: LONGEST_US,
-    healAtUs: LONGEST_US,
+    durationUs: MAX_RUN_US,
+    healAtUs: MAX_RUN_US,
     disk: { writeMinUs: 0, writeMaxUs: 0, onCrash: 'keep' },
     service: { applyMinUs: 0, applyMaxUs: 0, snapshotEvery: 0 },
     clients: { ...CALM_CONFIG.clients, count: 0 },

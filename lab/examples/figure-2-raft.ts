@@ -20,7 +20,7 @@ import type {
 const HEARTBEAT_MS = 100;
 const ELECTION_MIN_MS = 250;
 const ELECTION_RANGE_MS = 250;
-const NOBODY = -1;
+const NO_VOTE = -1;
 
 interface Entry {
   readonly term: number;
@@ -63,7 +63,7 @@ export class Figure2Raft implements LabRaft {
   private killed = false;
   private role: 'follower' | 'candidate' | 'leader' = 'follower';
   private term = 0;
-  private votedFor = NOBODY;
+  private votedFor = NO_VOTE;
   /** Position 0 holds a dummy entry, so that the first real entry has index 1. */
   private readonly log: Entry[] = [{ term: 0, command: 0 }];
   private commitIndex = 0;
@@ -80,8 +80,8 @@ export class Figure2Raft implements LabRaft {
     this.me = me;
     this.applyCh = applyCh;
     this.env = env;
-    this.postponeElection();
-    env.go(() => this.holdElections());
+    this.resetElectionTimer();
+    env.go(() => this.electionLoop());
   }
 
   start(command: LabCommand): StartResult {
@@ -115,11 +115,11 @@ export class Figure2Raft implements LabRaft {
     // Compare the last terms first, and the log lengths only if those are equal (§5.4.1).
     const upToDate =
       lastLogTerm > ownTerm || (lastLogTerm === ownTerm && lastLogIndex >= this.lastIndex());
-    const free = this.votedFor === NOBODY || this.votedFor === candidateId;
+    const free = this.votedFor === NO_VOTE || this.votedFor === candidateId;
     const voteGranted = term === this.term && free && upToDate;
     if (voteGranted) {
       this.votedFor = candidateId;
-      this.postponeElection();
+      this.resetElectionTimer();
     }
     return { term: this.term, voteGranted };
   }
@@ -133,10 +133,11 @@ export class Figure2Raft implements LabRaft {
   }: AppendArgs): AppendReply {
     if (term < this.term) return { term: this.term, success: false, conflictIndex: 0 };
     this.becomeFollower(term);
-    this.postponeElection();
+    this.resetElectionTimer();
     const here = this.log[prevLogIndex]?.term;
     if (here !== prevLogTerm) {
-      const conflictIndex = here === undefined ? this.log.length : this.beginOfTerm(prevLogIndex);
+      const conflictIndex =
+        here === undefined ? this.log.length : this.firstIndexOfTerm(prevLogIndex);
       return { term: this.term, success: false, conflictIndex };
     }
     // Truncate only at a conflict. This may be a delayed request, and newer entries must stay.
@@ -152,14 +153,14 @@ export class Figure2Raft implements LabRaft {
 
   // Elections (§5.2).
 
-  private async holdElections(): Promise<void> {
+  private async electionLoop(): Promise<void> {
     while (!this.killed) {
       const leftMs = this.electionDueMs - this.env.nowMs();
       if (leftMs > 0) {
         await this.env.sleep(leftMs);
       } else {
         if (this.role !== 'leader') this.campaign();
-        this.postponeElection();
+        this.resetElectionTimer();
       }
     }
   }
@@ -172,24 +173,24 @@ export class Figure2Raft implements LabRaft {
     const lastLogIndex = this.lastIndex();
     const lastLogTerm = this.log[lastLogIndex]!.term;
     const args: VoteArgs = { term: this.term, candidateId: this.me, lastLogIndex, lastLogTerm };
-    this.everyOther((peer) => this.askForVote(peer, args));
+    this.forEachOther((peer) => this.sendRequestVote(peer, args));
   }
 
-  private async askForVote(peer: number, args: VoteArgs): Promise<void> {
+  private async sendRequestVote(peer: number, args: VoteArgs): Promise<void> {
     const reply = await this.peers[peer]!.call<VoteReply>('requestVote', args);
-    if (reply === null || !this.stillIn(args.term, reply.term)) return;
+    if (reply === null || !this.isStillInTerm(args.term, reply.term)) return;
     if (!reply.voteGranted || this.role !== 'candidate') return;
     this.votes++;
     if (this.votes * 2 <= this.peers.length) return;
     this.role = 'leader';
     this.nextIndex = this.peers.map(() => this.log.length);
     this.matchIndex = this.peers.map(() => 0);
-    this.env.go(() => this.keepLeading(this.term));
+    this.env.go(() => this.heartbeatLoop(this.term));
   }
 
-  private async keepLeading(term: number): Promise<void> {
+  private async heartbeatLoop(term: number): Promise<void> {
     while (!this.killed && this.role === 'leader' && this.term === term) {
-      this.everyOther((peer) => this.replicate(peer));
+      this.forEachOther((peer) => this.replicate(peer));
       await this.env.sleep(HEARTBEAT_MS);
     }
   }
@@ -201,7 +202,7 @@ export class Figure2Raft implements LabRaft {
     this.flushing = true;
     await this.env.sleep(0);
     this.flushing = false;
-    if (this.role === 'leader') this.everyOther((peer) => this.replicate(peer));
+    if (this.role === 'leader') this.forEachOther((peer) => this.replicate(peer));
   }
 
   /** Sends the entries that `peer` lacks, backing up until the logs match. */
@@ -218,7 +219,7 @@ export class Figure2Raft implements LabRaft {
         entries,
         leaderCommit: this.commitIndex,
       } satisfies AppendArgs);
-      if (reply === null || !this.stillIn(term, reply.term)) return;
+      if (reply === null || !this.isStillInTerm(term, reply.term)) return;
       if (reply.success) {
         this.acknowledged(peer, prevLogIndex + entries.length);
         return;
@@ -263,7 +264,7 @@ export class Figure2Raft implements LabRaft {
    * Returns whether the reply to a request of `term` is still relevant. Steps down if the reply has
    * a newer term.
    */
-  private stillIn(term: number, replied: number): boolean {
+  private isStillInTerm(term: number, replied: number): boolean {
     if (replied > this.term) this.becomeFollower(replied);
     return this.term === term && !this.killed;
   }
@@ -271,16 +272,16 @@ export class Figure2Raft implements LabRaft {
   private becomeFollower(term: number): void {
     if (term > this.term) {
       this.term = term;
-      this.votedFor = NOBODY;
+      this.votedFor = NO_VOTE;
     }
     this.role = 'follower';
   }
 
-  private postponeElection(): void {
+  private resetElectionTimer(): void {
     this.electionDueMs = this.env.nowMs() + ELECTION_MIN_MS + this.env.int(ELECTION_RANGE_MS);
   }
 
-  private everyOther(task: (peer: number) => Promise<void>): void {
+  private forEachOther(task: (peer: number) => Promise<void>): void {
     for (let peer = 0; peer < this.peers.length; peer++) {
       if (peer !== this.me) this.env.go(() => task(peer));
     }
@@ -290,7 +291,7 @@ export class Figure2Raft implements LabRaft {
     return this.log.length - 1;
   }
 
-  private beginOfTerm(index: number): number {
+  private firstIndexOfTerm(index: number): number {
     let begin = index;
     while (begin > 1 && this.log[begin - 1]!.term === this.log[index]!.term) begin--;
     return begin;

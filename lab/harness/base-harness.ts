@@ -4,7 +4,7 @@
  */
 import type { LabCommand, StartResult, StateResult } from '../api/api.ts';
 import type { LabCluster, LabRandom } from '../api/cluster.ts';
-import type { AboveRaft } from './services.ts';
+import type { ServiceLayer } from './services.ts';
 
 const LEADER_ROUNDS = 10;
 
@@ -12,7 +12,7 @@ const LEADER_ROUNDS = 10;
  * Controls the servers and their links. The connected servers always form one clique. A
  * disconnected server keeps running in isolation.
  */
-export class LabServers<T extends AboveRaft = AboveRaft> {
+export class LabServers<T extends ServiceLayer = ServiceLayer> {
   readonly servers: number;
   protected readonly cluster: LabCluster;
   protected readonly services: T;
@@ -81,17 +81,17 @@ export class LabServers<T extends AboveRaft = AboveRaft> {
   connect(i: number): void {
     this.connected[i] = true;
     for (let j = 0; j < this.servers; j++) {
-      if (this.connected[j]) this.cable(i, j, true);
+      if (this.connected[j]) this.setLink(i, j, true);
     }
   }
 
   /** Isolates `i`. It keeps running, but its calls fail. */
   disconnect(i: number): void {
     this.connected[i] = false;
-    for (let j = 0; j < this.servers; j++) this.cable(i, j, false);
+    for (let j = 0; j < this.servers; j++) this.setLink(i, j, false);
   }
 
-  private cable(i: number, j: number, enabled: boolean): void {
+  private setLink(i: number, j: number, enabled: boolean): void {
     this.cluster.enable(i, j, enabled);
     if (j !== i) this.cluster.enable(j, i, enabled);
   }
@@ -195,7 +195,7 @@ export interface LabFigures {
 }
 
 /** Adds a test's life cycle, time limit and statistics to {@link LabServers}. */
-export class LabFrame<T extends AboveRaft = AboveRaft> extends LabServers<T> {
+export class BaseHarness<T extends ServiceLayer = ServiceLayer> extends LabServers<T> {
   /** Anomalies that do not fail the test. */
   readonly warnings: string[] = [];
   private readonly madeMs: number;

@@ -6,8 +6,8 @@
 import { argumentsOf } from '../../lib/arguments.ts';
 import type { LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
-import { LabFrame } from './base-harness.ts';
-import { show, Services } from './services.ts';
+import { BaseHarness } from './base-harness.ts';
+import { formatLabCommand, Services } from './services.ts';
 
 const BUDGET_MS = 10_000;
 /** How long to wait for an accepted command to commit before proposing it again. */
@@ -29,7 +29,7 @@ export interface Committed {
  * Waits for agreement. An entry counts as committed when a service has applied it, whether or not
  * its server is connected. The peers' commit indexes are never read.
  */
-export class Agreement extends LabFrame<Services> {
+export class Agreement extends BaseHarness<Services> {
   /** Returns how many servers have ever applied `index`, and the command. Fails if they differ. */
   nCommitted(index: number): Committed {
     this.checkServices();
@@ -40,7 +40,7 @@ export class Agreement extends LabFrame<Services> {
       if (own === undefined) continue;
       if (command !== undefined && own !== command) {
         this.fail(
-          `expected one command at index ${index}, found ${show(command)} and ${show(own)}`,
+          `expected one command at index ${index}, found ${formatLabCommand(command)} and ${formatLabCommand(own)}`,
         );
       }
       command = own;
@@ -60,7 +60,7 @@ export class Agreement extends LabFrame<Services> {
       if (this.nCommitted(index).count >= expected) break;
       await this.sleep(pause);
       if (pause < WAIT_LONG_PAUSE_MS) pause *= 2;
-      if (startTerm >= 0 && this.beyond(startTerm)) return null;
+      if (startTerm >= 0 && this.hasTermAbove(startTerm)) return null;
     }
     const { count, command } = this.nCommitted(index);
     if (command === undefined || count < expected) {
@@ -70,7 +70,7 @@ export class Agreement extends LabFrame<Services> {
   }
 
   /** Whether any running server has a term above `term`. */
-  private beyond(term: number): boolean {
+  private hasTermAbove(term: number): boolean {
     for (let i = 0; i < this.servers; i++) {
       if (this.isUp(i) && this.getState(i).term > term) return true;
     }
@@ -102,12 +102,12 @@ export class Agreement extends LabFrame<Services> {
       if (!retry) {
         const { count, command: applied } = this.nCommitted(index);
         this.fail(
-          `expected ${expected} servers to apply ${show(command)} at index ${index}, found ${show(applied)} on ${count}`,
+          `expected ${expected} servers to apply ${formatLabCommand(command)} at index ${index}, found ${formatLabCommand(applied)} on ${count}`,
         );
       }
     }
     return this.fail(
-      `expected ${expected} servers to agree on ${show(command)}, found no agreement in ${BUDGET_MS / 1000} s`,
+      `expected ${expected} servers to agree on ${formatLabCommand(command)}, found no agreement in ${BUDGET_MS / 1000} s`,
     );
   }
 

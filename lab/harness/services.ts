@@ -6,7 +6,7 @@ import type { LabCluster } from '../api/cluster.ts';
  * The base class of services. Errors arise inside simulator events, so they are stored until the
  * test's next check instead of being thrown.
  */
-export abstract class AboveRaft {
+export abstract class ServiceLayer {
   /** The highest index that any server applied. */
   maxIndex = 0;
   /** The first error and its virtual time. */
@@ -52,7 +52,7 @@ interface SnapshotContent {
  * The services of the Raft tests. They record what each server applies and compare it with the
  * other servers. In the snapshot tests they also take a snapshot at every tenth index.
  */
-export class Services extends AboveRaft {
+export class Services extends ServiceLayer {
   /** What each server applied, by index. Kept across crashes: a replay must give the same. */
   readonly applied: readonly Map<number, LabCommand>[];
   private readonly snapshots: boolean;
@@ -99,7 +99,7 @@ export class Services extends AboveRaft {
       const known = records.get(index);
       if (known === undefined || known === command) continue;
       this.fail(
-        `expected ${show(known)} at index ${index} as on server ${other}, found that server ${i} applies ${show(command)}`,
+        `expected ${formatLabCommand(known)} at index ${index} as on server ${other}, found that server ${i} applies ${formatLabCommand(command)}`,
       );
     }
     const own = this.applied[i]!;
@@ -141,7 +141,7 @@ export class Services extends AboveRaft {
 }
 
 /** Formats a command for a message, truncating long ones. */
-export function show(command: LabCommand | undefined): string {
+export function formatLabCommand(command: LabCommand | undefined): string {
   if (command === undefined) return 'nothing';
   const text = JSON.stringify(command);
   return text.length <= 24 ? text : `${text.slice(0, 20)}..."`;

@@ -10,7 +10,7 @@ import type { Reply, Request } from './servers.ts';
 const PAUSE_MS = 50;
 
 /** The test fails if an operation gets no reply for this long. */
-const PATIENCE_MS = 30_000;
+const OPERATION_TIMEOUT_MS = 30_000;
 
 /** What a clerk needs of the test. */
 export interface ClerkWorld {
@@ -26,13 +26,15 @@ export interface ClerkWorld {
 }
 
 /** Fails the test if client `number`, which has been waiting since `sinceMs`, has timed out. */
-export function checkPatience(
+export function checkOperationTimeout(
   world: Pick<ClerkWorld, 'nowMs' | 'fail'>,
   number: number,
   sinceMs: number,
 ): void {
-  if (world.nowMs() - sinceMs <= PATIENCE_MS) return;
-  world.fail(`expected an answer to client ${number}, found none in ${PATIENCE_MS / 1000} s`);
+  if (world.nowMs() - sinceMs <= OPERATION_TIMEOUT_MS) return;
+  world.fail(
+    `expected an answer to client ${number}, found none in ${OPERATION_TIMEOUT_MS / 1000} s`,
+  );
 }
 
 /** The built-in clerk (Go: `kvraft.Clerk`). It tries the servers in turn until one replies. */
@@ -85,7 +87,7 @@ export class Clerk implements LabClerk {
         this.world.isTold(request, reply.output);
         return reply.output;
       }
-      checkPatience(this.world, this.number, sinceMs);
+      checkOperationTimeout(this.world, this.number, sinceMs);
       this.leader = (this.leader + 1) % this.order.length;
       if (asked % this.order.length === 0) await this.world.sleep(PAUSE_MS);
     }
@@ -101,14 +103,14 @@ function shuffled(servers: number, random: LabRandom): readonly number[] {
   return order;
 }
 
-type OwnClerkWorld = Omit<ClerkWorld, 'call' | 'sleep'>;
+type UserClerkWorld = Omit<ClerkWorld, 'call' | 'sleep'>;
 
 /** Wraps a user-written clerk and records its operations and results in the history. */
-export class OwnClerk implements LabClerk {
+export class UserClerk implements LabClerk {
   readonly number: number;
   /** The servers that this clerk can reach. */
   to: readonly number[];
-  private readonly world: OwnClerkWorld;
+  private readonly world: UserClerkWorld;
   private readonly clerk: LabClerk;
   private sequence = 0;
   private sinceMs = 0;
@@ -117,8 +119,8 @@ export class OwnClerk implements LabClerk {
   constructor(
     number: number,
     to: readonly number[],
-    world: OwnClerkWorld,
-    make: (clerk: OwnClerk) => LabClerk,
+    world: UserClerkWorld,
+    make: (clerk: UserClerk) => LabClerk,
   ) {
     this.number = number;
     this.to = to;
@@ -141,8 +143,8 @@ export class OwnClerk implements LabClerk {
   }
 
   /** Fails the test if the current operation has timed out. Called before each RPC. */
-  checkPatience(): void {
-    checkPatience(this.world, this.number, this.sinceMs);
+  checkTimeout(): void {
+    checkOperationTimeout(this.world, this.number, this.sinceMs);
   }
 
   private async do(input: RegisterInput, ask: () => Promise<unknown>): Promise<unknown> {

@@ -2,11 +2,11 @@
 import { drawLanes } from '../../linearizability/lanes.ts';
 import type { LabCluster, OwnKeyValue } from '../api/cluster.ts';
 import type { LabClerk } from '../api/api.ts';
-import { LabFrame } from '../harness/base-harness.ts';
-import { Clerk, OwnClerk, type ClerkWorld } from './clerks.ts';
+import { BaseHarness } from '../harness/base-harness.ts';
+import { Clerk, UserClerk, type ClerkWorld } from './clerks.ts';
 import {
   KeyValueServers,
-  OwnServers,
+  UserServers,
   type Reply,
   type KeyValueService,
   type Request,
@@ -35,7 +35,7 @@ type Serving =
   | { readonly own: OwnKeyValue; readonly services: KeyValueService }
   | { readonly own: null; readonly services: KeyValueServers };
 
-export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkWorld {
+export class KeyValueHarness extends BaseHarness<KeyValueService> implements ClerkWorld {
   readonly maxRaftState: number;
   private readonly reliable: boolean;
   private readonly serving: Serving;
@@ -50,7 +50,7 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     const serving: Serving =
       own === null
         ? { own, services: new KeyValueServers(cluster, maxRaftState) }
-        : { own, services: new OwnServers(cluster) };
+        : { own, services: new UserServers(cluster) };
     super(cluster, serving.services);
     this.serving = serving;
     this.reliable = reliable;
@@ -68,10 +68,10 @@ export class KeyValueHarness extends LabFrame<KeyValueService> implements ClerkW
     if (own === null) {
       return new Clerk(number, to, this.servers, this, this.stream(`clerk ${number}`));
     }
-    return new OwnClerk(number, to, this, (clerk) => {
+    return new UserClerk(number, to, this, (clerk) => {
       const ends = this.all.map((i) => ({
         call: async <T>(method: string, args: unknown): Promise<T | null> => {
-          clerk.checkPatience();
+          clerk.checkTimeout();
           const reply = await this.reach(clerk, i, () => own.call(i, method, args));
           // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the caller knows the type
           return (reply ?? null) as T | null;

@@ -32,11 +32,11 @@ export async function playRounds(h: KeyValueHarness, rounds: Rounds): Promise<vo
     const clerks = new Tasks();
     for (let client = 0; client < clients; client++) {
       clerks.start(async () => {
-        written[client] = await beClient(h, client, sharedKeys ? clients : 0, isDone);
+        written[client] = await runClient(h, client, sharedKeys ? clients : 0, isDone);
       });
     }
     const network = new Tasks();
-    if (partitions) network.start(() => split(h, isDone));
+    if (partitions) network.start(() => repartition(h, isDone));
     await h.sleep(ROUND_MS);
     isOver = true;
     if (partitions) {
@@ -63,7 +63,7 @@ export async function playRounds(h: KeyValueHarness, rounds: Rounds): Promise<vo
 }
 
 /** Returns the expected final value of the client's key. `shared` is the number of shared keys. */
-async function beClient(
+async function runClient(
   h: KeyValueHarness,
   client: number,
   shared: number,
@@ -92,7 +92,7 @@ async function beClient(
 }
 
 /** Repeatedly partitions the servers into two random groups. */
-async function split(h: KeyValueHarness, isDone: () => boolean): Promise<void> {
+async function repartition(h: KeyValueHarness, isDone: () => boolean): Promise<void> {
   await h.sleep(SPLIT_MS);
   while (!isDone()) {
     const isFirst = h.all.map(() => h.int(2) === 0);

@@ -11,7 +11,7 @@ import { commandOf } from '../../sim/node/clients.ts';
 import { hashName, mix32 } from '../../sim/random/mix.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
-import { AboveRaft, show } from '../harness/services.ts';
+import { ServiceLayer, formatLabCommand } from '../harness/services.ts';
 
 export type Request = ClientRequest<RegisterInput>;
 
@@ -19,7 +19,7 @@ export type Request = ClientRequest<RegisterInput>;
 type Values = readonly (readonly [key: unknown, value: unknown])[];
 
 /** The sequential model: strings by key, initially empty. */
-export const keyValue: Service = {
+export const keyValueModel: Service = {
   ...register,
   name: 'key/value store',
   initial: [],
@@ -36,29 +36,29 @@ export const keyValue: Service = {
   request: () => null,
 };
 
-export abstract class KeyValueService extends AboveRaft {
+export abstract class KeyValueService extends ServiceLayer {
   private readonly inputs = new Map<unknown, RegisterInput>();
   /** The clients' operations and their results. */
-  readonly history = new History(keyValue, (asked) => this.inputs.get(asked));
+  readonly history = new History(keyValueModel, (asked) => this.inputs.get(asked));
 
   /** Records the invocation of an operation. */
   begin(request: Request): void {
-    this.inputs.set(nameOf(request), request.input);
-    this.history.begin(nameOf(request));
+    this.inputs.set(requestId(request), request.input);
+    this.history.begin(requestId(request));
   }
 
   /** Records the result of an operation. */
   end(request: Request, output: unknown): void {
-    this.history.answer(nameOf(request), output);
+    this.history.answer(requestId(request), output);
   }
 }
 
-export function nameOf({ client, sequence }: Request): number {
+export function requestId({ client, sequence }: Request): number {
   return commandOf(client, sequence);
 }
 
 /** Stands in for user-written servers, whose state is hidden. */
-export class OwnServers extends KeyValueService {
+export class UserServers extends KeyValueService {
   override starting(): void {}
 
   override apply(_i: number, { commandIndex = 0 }: ApplyMsg): void {
@@ -73,10 +73,10 @@ export type Reply = { readonly output: unknown } | null;
 const POLL_MS = 15;
 
 /** A handler gives up after this long, because its server may be isolated forever. */
-const PATIENCE_MS = 10_000;
+const HANDLER_TIMEOUT_MS = 10_000;
 
 /** A clerk has one request in flight, so each session remembers one result. */
-const replica = withSessions(keyValue, { remembered: 1 });
+const replica = withSessions(keyValueModel, { remembered: 1 });
 
 /**
  * Snapshots are taken at multiples of this index. With many clients the log is always over the
@@ -85,10 +85,10 @@ const replica = withSessions(keyValue, { remembered: 1 });
 const SNAPSHOT_INTERVAL = 32;
 
 /** How many encoded snapshots are cached for lagging servers. */
-const KEPT = 8;
+const CACHED_SNAPSHOTS = 8;
 
 /** How many command results are cached, so that only the first server has to compute each. */
-const SHARED = 256;
+const CACHED_RESULTS = 256;
 
 /** The result of a command, given that the earlier commands have the digest `before`. */
 interface Applied {
@@ -150,9 +150,11 @@ export class KeyValueServers extends KeyValueService {
       this.fail(`expected server ${i} to apply index ${server.applied + 1}, found ${index}`);
       return;
     }
-    const applied = this.outcomeOf(server, index, command);
+    const applied = this.execute(server, index, command);
     if (applied === null) {
-      this.fail(`expected server ${i} to apply what a client asked for, found ${show(command)}`);
+      this.fail(
+        `expected server ${i} to apply what a client asked for, found ${formatLabCommand(command)}`,
+      );
       return;
     }
     server.state = applied.state;
@@ -166,18 +168,18 @@ export class KeyValueServers extends KeyValueService {
   }
 
   /** Returns null if no client issued the command. */
-  private outcomeOf(server: Server, index: number, command: unknown): Applied | null {
+  private execute(server: Server, index: number, command: unknown): Applied | null {
     const before = server.digest;
-    const known = this.shared[index % SHARED];
+    const known = this.shared[index % CACHED_RESULTS];
     if (known?.index === index && known.before === before && known.reply.command === command)
       return known;
     const request = this.requests.get(command);
     if (request === undefined) return null;
-    this.history.apply(index, nameOf(request));
+    this.history.apply(index, requestId(request));
     const [state, output] = replica.apply(server.state, request);
     const digest = mix32(before, hashName(String(command)));
     const applied = { index, before, digest, state, reply: { command, output } };
-    this.shared[index % SHARED] = applied;
+    this.shared[index % CACHED_RESULTS] = applied;
     return applied;
   }
 
@@ -187,7 +189,8 @@ export class KeyValueServers extends KeyValueService {
     if (data === undefined) {
       data = new TextEncoder().encode(JSON.stringify({ index, digest, state }));
       this.written.set(name, data);
-      if (this.written.size > KEPT) this.written.delete(this.written.keys().next().value!);
+      if (this.written.size > CACHED_SNAPSHOTS)
+        this.written.delete(this.written.keys().next().value!);
     }
     return data;
   }
@@ -213,7 +216,7 @@ export class KeyValueServers extends KeyValueService {
     if (!isLeader) return null;
     const server = this.servers[i]!;
     const sinceMs = cluster.nowMs();
-    while (cluster.nowMs() - sinceMs < PATIENCE_MS) {
+    while (cluster.nowMs() - sinceMs < HANDLER_TIMEOUT_MS) {
       const reply = server.replies.get(index);
       // Another leader may have put a different command at this index.
       if (reply !== undefined) return reply.command === command ? reply : null;

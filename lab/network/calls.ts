@@ -13,7 +13,7 @@ import { below, draw, streamKey, type Seed, type StreamKey } from '../../sim/ran
 const UNREACHABLE_MS = 100;
 const UNREACHABLE_LONG_MS = 7_000;
 const REQUEST_DELAY_MS = 27;
-const LOOK_EVERY_MS = 100;
+const CHECK_INTERVAL_MS = 100;
 
 interface Call {
   readonly number: number;
@@ -82,7 +82,7 @@ export class Calls {
   }
 
   /** Returns the calls whose handlers are running on live servers, with their start times. */
-  underWork(): readonly { readonly number: number; readonly sinceMs: number }[] {
+  running(): readonly { readonly number: number; readonly sinceMs: number }[] {
     return [...this.open.values()].flatMap(({ number, servedSinceMs: sinceMs, handlerIsGone }) =>
       sinceMs === null || handlerIsGone?.() === true ? [] : [{ number, sinceMs }],
     );
@@ -95,8 +95,8 @@ export class Calls {
   }
 
   /** Called after a kill or disconnection. Schedules the failure of the calls that it affects. */
-  lookAround(): void {
-    for (const call of this.open.values()) if (this.isLost(call)) void this.lookLater(call);
+  failDisconnected(): void {
+    for (const call of this.open.values()) if (this.isLost(call)) void this.failAtNextCheck(call);
   }
 
   /** Whether the call's handler is running but could not reply now. */
@@ -105,9 +105,9 @@ export class Calls {
   }
 
   /** Waits for the next 100 ms check. A link that is restored before then causes no failure. */
-  private async lookLater(call: Call): Promise<void> {
+  private async failAtNextCheck(call: Call): Promise<void> {
     const workedMs = this.world.nowMs() - (call.servedSinceMs ?? 0);
-    await this.world.sleep(LOOK_EVERY_MS - (workedMs % LOOK_EVERY_MS));
+    await this.world.sleep(CHECK_INTERVAL_MS - (workedMs % CHECK_INTERVAL_MS));
     if (this.open.has(call.number) && this.isLost(call)) this.settle(call.number, null);
   }
 

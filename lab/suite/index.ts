@@ -3,13 +3,18 @@ import type { KeyValueTest, LabTest, RaftTest } from './lab-test.ts';
 import { elections } from './elections.ts';
 import { keyValue } from './key-value.ts';
 import { keyValueSnapshots } from './key-value-snapshots.ts';
-import { log } from './replication.ts';
+import { replication } from './replication.ts';
 import { persistence } from './persistence.ts';
 import { snapshots } from './snapshots.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** The Raft tests, parts 2A to 2D. */
-export const LAB_TESTS: readonly RaftTest[] = [...elections, ...log, ...persistence, ...snapshots];
+export const LAB_TESTS: readonly RaftTest[] = [
+  ...elections,
+  ...replication,
+  ...persistence,
+  ...snapshots,
+];
 
 /** The key/value tests, parts 3A and 3B. */
 export const KEY_VALUE_TESTS: readonly KeyValueTest[] = [...keyValue, ...keyValueSnapshots];

@@ -4,8 +4,8 @@ import type { KeyValueTest } from './lab-test.ts';
 import type { KeyValueHarness } from '../key-value/harness.ts';
 import { expectValue, inRounds, measureSpeed } from './key-value.ts';
 
-const MOST_LOG = 1_000;
-const MOST_SNAPSHOT = 500;
+const MAX_RAFT_STATE = 1_000;
+const MAX_SNAPSHOT_BYTES = 500;
 
 /**
  * Two servers make progress without the third, which must then form a majority with one of them.
@@ -56,12 +56,12 @@ async function measureSnapshot(h: KeyValueHarness): Promise<void> {
   }
   h.checkLog();
   const size = h.snapshotSize();
-  if (size > MOST_SNAPSHOT) {
-    h.fail(`expected a snapshot of at most ${MOST_SNAPSHOT} bytes, found ${size}`);
+  if (size > MAX_SNAPSHOT_BYTES) {
+    h.fail(`expected a snapshot of at most ${MAX_SNAPSHOT_BYTES} bytes, found ${size}`);
   }
 }
 
-const BASE = { part: '3B', servers: 5, reliable: true, maxRaftState: MOST_LOG } as const;
+const BASE = { part: '3B', servers: 5, reliable: true, maxRaftState: MAX_RAFT_STATE } as const;
 
 /** The tests of part 3B, in the lab's order. */
 export const keyValueSnapshots: readonly KeyValueTest[] = [

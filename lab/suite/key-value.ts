@@ -6,7 +6,7 @@ import type { KeyValueHarness } from '../key-value/harness.ts';
 import { playRounds, type Rounds } from '../key-value/rounds.ts';
 
 /** The tests require three operations per heartbeat interval of 100 ms. */
-const SLOWEST_MS = 100 / 3;
+const MAX_OPERATION_MS = 100 / 3;
 const APPENDS = 1_000;
 
 /** Checks that sequential operations do not each wait for the next heartbeat. */
@@ -24,8 +24,10 @@ export async function measureSpeed(h: KeyValueHarness): Promise<void> {
   if ((await clerk.get('x')) !== expected) {
     h.fail('expected all that was appended, once and in order, found another value');
   }
-  if (eachMs > SLOWEST_MS) {
-    h.fail(`expected at most ${SLOWEST_MS.toFixed(1)} ms an operation, found ${eachMs.toFixed(1)}`);
+  if (eachMs > MAX_OPERATION_MS) {
+    h.fail(
+      `expected at most ${MAX_OPERATION_MS.toFixed(1)} ms an operation, found ${eachMs.toFixed(1)}`,
+    );
   }
 }
 
@@ -66,19 +68,19 @@ async function cutOffLeader(h: KeyValueHarness): Promise<void> {
   await among.put('1', '14');
   await expectValue(h, among.get('1'), '14');
 
-  let told = 0;
+  let completed = 0;
   const cutOff = new Tasks();
   const [writer, reader] = [h.clerk(minority), h.clerk(minority)];
   cutOff.start(async () => {
     await writer.put('1', '15');
-    told++;
+    completed++;
   });
   cutOff.start(async () => {
     await reader.get('1');
-    told++;
+    completed++;
   });
   await h.sleep(1_000);
-  if (told > 0) h.fail('expected no answer from a minority, found one');
+  if (completed > 0) h.fail('expected no answer from a minority, found one');
   await expectValue(h, among.get('1'), '14');
   await among.put('1', '16');
   await expectValue(h, among.get('1'), '16');

@@ -41,26 +41,26 @@ async function persist2(h: Harness): Promise<void> {
   for (let round = 0; round < 5; round++) {
     await h.one(command++, h.servers, true);
     const first = await h.checkOneLeader();
-    const behind = (k: number): number => (first + k) % h.servers;
+    const afterLeader = (k: number): number => (first + k) % h.servers;
 
-    h.disconnect(behind(1));
-    h.disconnect(behind(2));
+    h.disconnect(afterLeader(1));
+    h.disconnect(afterLeader(2));
     await h.one(command++, h.servers - 2, true);
 
     // Disconnect the rest. Then bring back the two stale servers, and later an up-to-date one.
-    h.disconnect(behind(0));
-    h.disconnect(behind(3));
-    h.disconnect(behind(4));
-    h.start1(behind(1));
-    h.start1(behind(2));
-    h.connect(behind(1));
-    h.connect(behind(2));
+    h.disconnect(afterLeader(0));
+    h.disconnect(afterLeader(3));
+    h.disconnect(afterLeader(4));
+    h.start1(afterLeader(1));
+    h.start1(afterLeader(2));
+    h.connect(afterLeader(1));
+    h.connect(afterLeader(2));
     await h.sleep(ELECTION_TIMEOUT_MS);
-    revive(h, behind(3));
+    revive(h, afterLeader(3));
     await h.one(command++, h.servers - 2, true);
 
-    h.connect(behind(4));
-    h.connect(behind(0));
+    h.connect(afterLeader(4));
+    h.connect(afterLeader(0));
   }
   await h.one(1000, h.servers, true);
 }
@@ -180,7 +180,7 @@ export const persistence: readonly RaftTest[] = [
 
 const FIGURE_8_ROUNDS = 1000;
 /** The number of servers that the test tries to keep available: a majority of five. */
-const ENOUGH = 3;
+const MAJORITY = 3;
 const REORDERING_FROM_ROUND = 200;
 
 /**
@@ -200,7 +200,7 @@ export async function figure8(h: Harness): Promise<void> {
       h.crash1(leader);
       up--;
     }
-    if (up < ENOUGH) {
+    if (up < MAJORITY) {
       const i = h.int(h.servers);
       if (!h.isUp(i)) {
         h.start1(i);
@@ -238,7 +238,7 @@ export async function figure8Unreliable(h: Harness): Promise<void> {
       h.disconnect(leader);
       connected--;
     }
-    if (connected < ENOUGH) {
+    if (connected < MAJORITY) {
       const i = h.int(h.servers);
       if (!h.isConnected(i)) {
         h.connect(i);
@@ -261,7 +261,7 @@ async function pause(h: Harness): Promise<void> {
 const CLIENTS = 3;
 const CHURN_ROUNDS = 20;
 /** A client checks for the commit before each of these pauses, and then gives up. */
-const LOOKS_MS = [10, 20, 50, 100, 200];
+const COMMIT_POLLS_MS = [10, 20, 50, 100, 200];
 
 /** What the clients share with the test. */
 interface Clients {
@@ -278,7 +278,7 @@ export async function churn(h: Harness): Promise<void> {
   const tasks = new Tasks();
   for (let id = 0; id < CLIENTS; id++) tasks.start(() => client(h, id, clients));
   try {
-    await comeAndGo(h);
+    await injectChurn(h);
     await h.sleep(ELECTION_TIMEOUT_MS);
     h.setUnreliable(false);
     for (let i = 0; i < h.servers; i++) startAndConnect(h, i);
@@ -299,7 +299,7 @@ export async function churn(h: Harness): Promise<void> {
 }
 
 /** Injects faults at a rate at which the cluster often, but not always, keeps up. */
-async function comeAndGo(h: Harness): Promise<void> {
+async function injectChurn(h: Harness): Promise<void> {
   for (let round = 0; round < CHURN_ROUNDS; round++) {
     if (h.chance(200)) h.disconnect(h.int(h.servers));
     if (h.chance(500)) startAndConnect(h, h.int(h.servers));
@@ -328,19 +328,19 @@ async function client(h: Harness, id: number, clients: Clients): Promise<void> {
       if (offer.isLeader) index = offer.index;
     }
     if (index === -1) await h.sleep(79 + 17 * id);
-    else if (await sees(h, index, value)) clients.committed.push(value);
+    else if (await seesCommit(h, index, value)) clients.committed.push(value);
   }
 }
 
 /** Whether `value` commits at `index` before another value does or the client gives up. */
-async function sees(h: Harness, index: number, value: number): Promise<boolean> {
-  for (const [look, ms] of LOOKS_MS.entries()) {
+async function seesCommit(h: Harness, index: number, value: number): Promise<boolean> {
+  for (const [poll, ms] of COMMIT_POLLS_MS.entries()) {
     const { count, command } = h.nCommitted(index);
     if (count > 0) {
       // A stale leader returned an index that is already committed. Computation takes no virtual
       // time, so without this pause the client would retry in the same instant until that leader's
       // log is longer than the others'.
-      if (look === 0) await h.sleep(ms);
+      if (poll === 0) await h.sleep(ms);
       return command === value;
     }
     await h.sleep(ms);

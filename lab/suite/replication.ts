@@ -43,7 +43,7 @@ async function expectIndex(h: Harness, index: number, command: number | string):
 const PART = { part: '2B', reliable: true, snapshots: false } as const;
 
 /** The tests of part 2B, in the lab's order. */
-export const log: readonly RaftTest[] = [
+export const replication: readonly RaftTest[] = [
   {
     ...PART,
     name: 'TestBasicAgree2B',

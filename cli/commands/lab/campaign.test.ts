@@ -32,6 +32,13 @@ test.each([80, 139, Infinity])('the table of tests fits into %d columns', (width
   expect(table.at(-1)!.includes('3,000,000')).toBe(width > 80);
 });
 
+test('a long name gets its own line in a narrow table', () => {
+  const long = { ...totals, test: 'TestSnapshotUnreliableRecoverConcurrentPartition3B' };
+  const [first, name, second] = lines(80, [totals, long]).slice(-3);
+  expect(name!.trim()).toBe(long.test);
+  expect(second!.indexOf('20,000')).toBe(first!.indexOf('20,000'));
+});
+
 test('the columns line up after the longest name', () => {
   const long = { ...totals, test: 'TestSnapshotUnreliableRecoverConcurrentPartition3B' };
   const [first, second] = lines(Infinity, [totals, long]).slice(-2);

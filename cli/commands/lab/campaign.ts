@@ -38,12 +38,12 @@ import type { Reporters } from '../../reporters/reporters.ts';
 import { commandLine, ruleOptions } from '../../terminal/commands.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { formatDuration, grouped, plural, rateWords, label } from '../../terminal/format.ts';
-import { columnsOf, type Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../terminal/terminal.ts';
 import { underWatch, type Display } from '../../terminal/watch.ts';
 import { printLabDetails, printWarnings, replayCommand } from './failure.ts';
-import { labReport, type LabEnd } from './lab-report.ts';
+import { toCampaignReport, type LabResults } from './lab-report.ts';
 
-export interface LabManyOptions {
+export interface SeedRangeOptions {
   readonly subject: LabSubject;
   readonly spec: LabSpec;
   readonly jobs: number;
@@ -55,9 +55,9 @@ export interface LabManyOptions {
 }
 
 /** Returns the exit code. */
-export async function labMany(
+export async function runSeedRange(
   terminal: Terminal,
-  options: LabManyOptions,
+  options: SeedRangeOptions,
   reporters: Reporters,
 ): Promise<ExitCode> {
   const { spec, subject, maxFailures, failures, results } = options;
@@ -95,29 +95,29 @@ export async function concludeLab(
   work: string,
   missing: string | null,
 ): Promise<ExitCode> {
-  const exitCode = printLabSummary(reporters.console, outcome, { work, missing });
-  return reporters.conclude(labReport(endOf(outcome, exitCode, missing)), exitCode);
+  const exitCode = printLabSummary(wrapping(reporters.console), outcome, { work, missing });
+  return reporters.conclude(toCampaignReport(toLabResults(outcome, exitCode, missing)), exitCode);
 }
 
 /** Returns the first and last seed, or null if nothing ran or shards are missing. */
-function seedsOf({ spec, runs }: LabOutcome, missing: string | null): LabEnd['seeds'] {
+function seedRange({ spec, runs }: LabOutcome, missing: string | null): LabResults['seeds'] {
   if (runs === 0 || missing !== null) return null;
   const { first } = labPartOf(spec);
   const last = labRunAt(spec, first + BigInt(runs) - 1n);
   return { first: labRunAt(spec, first).seed, last: last.seed };
 }
 
-function endOf(outcome: LabOutcome, exitCode: ExitCode, missing: string | null): LabEnd {
+function toLabResults(outcome: LabOutcome, exitCode: ExitCode, missing: string | null): LabResults {
   const { tests, runs, failed, limited, repeats, events, hash, failures } = outcome;
   return {
     title: headline(outcome),
-    seeds: seedsOf(outcome, missing),
+    seeds: seedRange(outcome, missing),
     verdict: exitCode === ExitCode.Untested ? 'untested' : verdictOf(outcome, outcome),
     exitCode,
     hash,
     counts: { runs, violations: failed, limits: limited, repeats, events },
     tests,
-    catalogue: labChecksOf(outcome),
+    catalogue: labCheckResults(outcome),
     failures,
     furtherFailures: outcome.furtherFailures,
     problems: [...problemWords(outcome), ...missingProblems(missing)],
@@ -134,12 +134,13 @@ function describe(progress: Progress, elapsedMs: number): string {
 }
 
 const NAME_WIDTH = 36;
-/** The width of the full table. */
-const WIDE = 139;
+/** The width of the full table's columns after the name. */
+const WIDE_COLUMNS = 103;
 
-const INCOMPLETE = 'INCOMPLETE: every run passed, but not all are there';
+const INCOMPLETE = 'INCOMPLETE: every run passed, but shards are missing';
 
-export function printLabFailure(terminal: Terminal, report: LabFailureReport): void {
+export function printLabFailure(output: Terminal, report: LabFailureReport): void {
+  const terminal = wrapping(output);
   const { test, seed, run } = report;
   terminal.out('');
   terminal.out(
@@ -177,7 +178,7 @@ export function printLabSummary(
   }
   printProblems(terminal, outcome, 'failures', (run) => [replayCommand(run, outcome.spec.without)]);
   if (runs > 0) {
-    printCheckSummary(terminal, labChecksOf(outcome));
+    printCheckSummary(terminal, labCheckResults(outcome));
     out(`${label('Repeated')}${repeatWords(outcome.repeats, outcome)}`);
     out(`${label('Hash')}${hashWords(outcome.hash, outcome)}`);
     printTable(terminal, outcome.tests);
@@ -189,7 +190,7 @@ export function printLabSummary(
 }
 
 /** Empty if some runs are from a version that did not count checks. */
-export function labChecksOf({ spec, sums }: LabOutcome): readonly CheckResult[] {
+export function labCheckResults({ spec, sums }: LabOutcome): readonly CheckResult[] {
   if (sums.isUncounted === true) return [];
   return subjectUnderTest().without(spec.without).checkResults(sums);
 }
@@ -198,7 +199,7 @@ export function headline({ spec, runs, endedBy }: LabOutcome): string {
   const peerFile = nameUnderTest();
   const { tests, firstSeed, lastSeed, shard } = spec;
   const to = lastSeed === MAX_SEED ? '' : lastSeed;
-  const part = shard === undefined ? '' : ` (part ${shard.index} of ${shard.count})`;
+  const part = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
   const peer = peerFile === null ? '' : ` with peer ${printable(peerFile)}`;
   return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${firstSeed}..${to}${part}: ${plural(runs, 'run')}${ENDINGS[endedBy]}`;
 }
@@ -218,14 +219,15 @@ interface Row {
 export function printTable(
   terminal: Terminal,
   tests: readonly LabTestTotals[],
-  width = columnsOf(process.stdout),
+  width = terminal.columns ?? Infinity,
 ): void {
   const longest = Math.max(...tests.map(({ test }) => test.length));
-  const nameWidth = Math.max(NAME_WIDTH, longest + 5);
+  const fullNameWidth = Math.max(NAME_WIDTH, longest + 5);
+  const isNarrow = width < fullNameWidth + WIDE_COLUMNS;
+  const nameWidth = isNarrow ? NAME_WIDTH : fullNameWidth;
   const out = (row: Row): void => terminal.out(formatRow(row, nameWidth));
   const heads = ['min', 'median', 'max'];
   const counts = ['runs', 'failed'];
-  const isNarrow = width < WIDE;
   terminal.out('');
   if (isNarrow) {
     out({
@@ -249,9 +251,14 @@ export function printTable(
     isNarrow ? cells.slice(1, 2) : cells;
   for (const { test, runs, failed, seconds, rpcs, bytes } of tests) {
     if (runs === 0) continue;
+    const print = (line: string): void =>
+      terminal.out(failed > 0 ? terminal.style('red', line) : line);
+    const name = `    ${test}`;
+    // A long name gets its own line, which keeps the columns aligned.
+    if (name.length > nameWidth) print(name);
     const line = formatRow(
       {
-        name: `    ${test}`,
+        name: name.length > nameWidth ? '' : name,
         counts: [grouped(runs), grouped(failed)],
         seconds: shown(spread(seconds, (value) => value.toFixed(1))),
         rpcs: shown(spread(rpcs, grouped)),
@@ -259,7 +266,7 @@ export function printTable(
       },
       nameWidth,
     );
-    terminal.out(failed > 0 ? terminal.style('red', line) : line);
+    print(line);
   }
 }
 
@@ -294,5 +301,5 @@ function printNext(terminal: Terminal, { spec, runs, endedBy }: LabOutcome): voi
   const names = isDefault ? '' : ` ${tests.join(' ')}`;
   const to = lastSeed === MAX_SEED ? '' : lastSeed;
   const again = commandLine(`lab${names}${ruleOptions({ without })} --seeds ${next}..${to}`);
-  terminal.out(`${label('Next')}${again} continues where this ended`);
+  terminal.out(`${label('Continue')}${again}`);
 }

@@ -14,8 +14,8 @@ import { label, shellQuote } from '../../terminal/format.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** The legends of the trace lines, for pure peers and for lab-style servers. */
-const EVENTS = 'position/term for log entries; pauses that end are left out';
-const ACTS = 'pauses that end are left out';
+const PURE_LEGEND = 'log entries are index/term; the ends of sleeps are omitted';
+const LAB_STYLE_LEGEND = 'the ends of sleeps are omitted';
 
 /** A handler that has been running for this long is probably stuck. */
 const STUCK_MS = 100;
@@ -31,29 +31,30 @@ export function printLabDetails(terminal: Terminal, report: LabFailureReport): v
   const out = (text: string): void => terminal.out(text);
   if (run.violation !== null) {
     const { statement, source } = run.violation;
-    out(`${label('Property')}${printable(statement)} [${printable(source)}]`);
+    out(`${label('Invariant')}${printable(statement)} [${printable(source)}]`);
   }
   out(`${label('Catches')}${test.catches}`);
   if (lines.length > 0) {
-    const told = subjectUnderTest().peer === null ? ACTS : EVENTS;
-    out(`${label('Events')}the last ones up to then; the lab's server 0 is n1; ${told}:`);
+    const legend = subjectUnderTest().peer === null ? LAB_STYLE_LEGEND : PURE_LEGEND;
+    out(`${label('Events')}the last before the failure (server 0 is n1; ${legend}):`);
     for (const line of lines) out(`    ${line}`);
   }
-  for (const each of longestOpen(run.openCalls)) out(`${label('Stuck')}${printable(each)}`);
+  for (const each of describeStuckHandlers(run.openCalls))
+    out(`${label('Stuck')}${printable(each)}`);
   printUnwatched(terminal, run.unwatched);
   printCommands(terminal, report);
   if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
 }
 
 /** Refers to an earlier test that failed in the same way, instead of repeating the details. */
-export function printLabAgain(
+export function printRepeatedFailure(
   terminal: Terminal,
   { test, seed, without = [] }: LabFailureReport,
   first: string,
 ): void {
-  terminal.out(
-    `${label('Like')}${first}, above; alone: ${commandLine(`lab ${test.name} --seeds ${seed}${ruleOptions({ without })}`)}`,
-  );
+  const alone = commandLine(`lab ${test.name} --seeds ${seed}${ruleOptions({ without })}`);
+  terminal.out(`${label('Same as')}${first} above; for details, run this test alone:`);
+  terminal.out(`${label('')}${alone}`);
 }
 
 function printCommands(
@@ -70,7 +71,7 @@ function printCommands(
   }
   const target = shellQuote(artefact);
   replay(commandLine(`replay ${target}`));
-  terminal.out(`${label('')}add --trace to see every event; without the file: ${bySeed}`);
+  terminal.out(`${label('Trace')}${bySeed}`);
   terminal.out(`${label('Step')}${commandLine(`step ${target} --at-cause`)}`);
   terminal.out(`${label('Explore')}${commandLine(`explore ${target}`)}`);
 }
@@ -91,7 +92,7 @@ function printSchedule(terminal: Terminal, path: string, { violation }: LabRun):
 }
 
 /** Describes the longest-running stuck handler for each server and method. */
-function longestOpen(calls: readonly OpenCall[]): readonly string[] {
+function describeStuckHandlers(calls: readonly OpenCall[]): readonly string[] {
   const groups = new Map<string, OpenCall[]>();
   for (const call of calls) {
     if (call.forMs < STUCK_MS) continue;
@@ -100,7 +101,7 @@ function longestOpen(calls: readonly OpenCall[]): readonly string[] {
   }
   return [...groups.values()].map((group) => {
     const [longest] = group.toSorted((a, b) => b.forMs - a.forMs);
-    const others = group.length === 1 ? '' : `; later calls that wait there: ${group.length - 1}`;
+    const others = group.length === 1 ? '' : `; later calls also waiting: ${group.length - 1}`;
     return `${openCallWords(longest!)}${others}`;
   });
 }

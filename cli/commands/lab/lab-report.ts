@@ -14,7 +14,7 @@ import { replayCommand } from './failure.ts';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 
 /** The results that single-seed runs and campaigns have in common. */
-export interface LabEnd extends Pick<
+export interface LabResults extends Pick<
   CampaignReport,
   'title' | 'verdict' | 'exitCode' | 'hash' | 'furtherFailures' | 'problems' | 'elapsedMs'
 > {
@@ -26,7 +26,7 @@ export interface LabEnd extends Pick<
   readonly failures: readonly LabFailureReport[];
 }
 
-export function labReport({ seeds, tests, failures, ...end }: LabEnd): CampaignReport {
+export function toCampaignReport({ seeds, tests, failures, ...end }: LabResults): CampaignReport {
   return {
     format: REPORT_FORMAT,
     formatVersion: REPORT_VERSION,
@@ -39,11 +39,17 @@ export function labReport({ seeds, tests, failures, ...end }: LabEnd): CampaignR
     excused: null,
     gaps: [],
     ...end,
-    failures: failures.map((failure) => reported(failure)),
+    failures: failures.map((failure) => toReportedFailure(failure)),
   };
 }
 
-function reported({ test, seed, run, artefact, without = [] }: LabFailureReport): ReportedFailure {
+function toReportedFailure({
+  test,
+  seed,
+  run,
+  artefact,
+  without = [],
+}: LabFailureReport): ReportedFailure {
   const { report, events, hash, violation } = run;
   const { name, catches, servers } = test;
   const file = commandLine(`lab ${name} --seeds ${seed}${ruleOptions({ without })}`);

@@ -22,6 +22,11 @@ function timeless(report: string): string {
   return withoutSpeed(report).replaceAll(/ +[0-9]+ ms$/gm, '');
 }
 
+/** Undoes the wrapping at 80 columns. */
+function unwrapped(report: string): string {
+  return report.replaceAll(/\s+/g, ' ');
+}
+
 function write(name: string, peer: string): void {
   const text = `import { createRaftPeer, raft } from 'raft-sim/raft';\nexport default ${peer};\n`;
   writeFileSync(join(directory, name), text);
@@ -40,7 +45,7 @@ beforeAll(() => {
 });
 
 describe('many seeds', () => {
-  test('pass with a table, and a peer from a file comes to the same (exit code 0)', async () => {
+  test('pass with a table, and a peer from a file gives the same report (exit code 0)', async () => {
     const args = ['2A', 'TestBasicAgree2B', '--seeds', '1..3'];
     const [own, loaded] = await Promise.all([
       run(...args, '--jobs', '2'),
@@ -49,12 +54,12 @@ describe('many seeds', () => {
     expect(own.out).toContain('Lab, 4 tests, seeds 1..3: 12 runs\n');
     expect(own.out).toContain('PASS: every run passed');
     expect(own.out).toMatch(/Repeated +[0-9]+ runs run twice, with the same hash/);
-    expect(own.out).toMatch(/TestManyElections2A +3 +0 +5\.[0-9] +5\.[0-9] +[56]\.[0-9] /);
+    expect(own.out).toMatch(/TestManyElections2A +3 +0 +5\.[0-9] +[0-9,]+ +[0-9,]+$/m);
     expect(loaded.out).toContain('Lab with peer good.ts, 4 tests');
-    const same = timeless(loaded.out)
+    const same = unwrapped(timeless(loaded.out))
       .replace(' with peer good.ts', '')
       .replace('the same on any machine, if the peer is pure', PROMISE);
-    expect(same).toBe(timeless(own.out));
+    expect(same).toBe(unwrapped(timeless(own.out)));
     expect([own.code, loaded.code]).toEqual([0, 0]);
   });
 
@@ -66,15 +71,15 @@ describe('many seeds', () => {
     ]);
     expect(one.out).toContain('FAILED TestReElection2A with seed ');
     expect(one.out).toContain('Vote Once: ');
-    expect(one.out).toContain('; ended by its failures');
+    expect(unwrapped(one.out)).toContain('; ended by its failures');
     expect(timeless(two.out)).toBe(timeless(one.out));
     expect([one.code, two.code]).toEqual([1, 1]);
     expect(readdirSync(join(directory, 'traces'))).toHaveLength(1);
-    const lines = one.out.split('\n').filter((line) => line.startsWith('    #'));
+    const lastEvent = one.out.match(/^ {4}#.*(?:\n {5,}\S.*)*/gm)!.at(-1)!;
     const command =
       / raft-sim lab (TestReElection2A --seeds [0-9]+ --trace --peer double-vote\.ts)$/m;
     const again = await run(...command.exec(one.out)![1]!.split(' '));
-    expect(again.out).toContain(`\n${lines.at(-1)!.trim()}\n`);
+    expect(unwrapped(again.out)).toContain(`${unwrapped(lastEvent)} `);
     expect(again.out).toContain('... Failed --');
     expect(again.code).toBe(1);
   });
@@ -85,20 +90,22 @@ describe('many seeds', () => {
         run('2A', '--seeds', '1..2', '--peer', peer),
       ),
     );
-    expect(sloppy!.out).toContain(
-      'Peer Contract: n1 returned something misshapen (init) at view, log: ',
+    expect(unwrapped(sloppy!.out)).toContain(
+      'Peer Contract: n1 returned a malformed value (init) at view, log: ',
     );
-    expect(forgetful!.out).toMatch(/Peer Contract: n[1-3] returned something misshapen /);
-    expect(unreadable!.out).toMatch(/n1 threw Error: torn \(init\), at .*unreadable\.js:2:/);
+    expect(unwrapped(forgetful!.out)).toMatch(/Peer Contract: n[1-3] returned a malformed value /);
+    expect(unwrapped(unreadable!.out)).toMatch(
+      /n1 threw Error: torn \(init\), at .*unreadable\.js:2:/,
+    );
     expect([sloppy!.code, forgetful!.code, unreadable!.code]).toEqual([1, 1, 1]);
   });
 });
 
-test('one seed tells a failure at length once, and names it where it comes again', async () => {
+test('one seed explains a failure once, and refers to it when it recurs', async () => {
   const { out } = await run('2A', '--peer', 'mute.ts');
   expect(out.match(/^ {2}Catches /gm)).toHaveLength(1);
   expect(out).toMatch(
-    /^ {2}Like +TestInitialElection2A, above; alone: .* lab TestManyElections2A --seeds 1 --peer mute\.ts$/m,
+    /^ {2}Same as +TestInitialElection2A above; .*\n +\S.* lab TestManyElections2A --seeds 1 --peer mute\.ts$/m,
   );
 });
 

@@ -2,16 +2,27 @@
 import { Option, type Command } from 'commander';
 import { jobsOption } from '../../options/common.ts';
 import { outputDirectory } from '../../options/output.ts';
-import { subjectUnderTest } from '../../../project/config/under-test.ts';
+import { loadModule } from '../../../project/config/load-peer.ts';
+import {
+  configUnderTest,
+  currentSetup,
+  subjectUnderTest,
+} from '../../../project/config/under-test.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, LAB_TESTS, labTestNamed } from '../../../lab/suite/index.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import type { ExitCode } from '../../terminal/exit-codes.ts';
 import { invocation } from '../../terminal/format.ts';
-import { labMany } from './campaign.ts';
-import { labOnce, labTrace } from './single-seed.ts';
-import { parseInteger, parseSeedRange, usage, type SeedRange } from '../../options/parse.ts';
+import { runSeedRange } from './campaign.ts';
+import { runSingleSeed, runTrace } from './single-seed.ts';
+import {
+  parseInteger,
+  parseSeedRange,
+  usage,
+  usageError,
+  type SeedRange,
+} from '../../options/parse.ts';
 import { reporterOption, Reporters, type ReporterChoice } from '../../reporters/reporters.ts';
 import {
   givenFailures,
@@ -27,22 +38,27 @@ import { withoutOption } from '../../options/rules.ts';
 import { filled } from '../../options/filled.ts';
 
 const LAB_HELP = filled(`
-With one seed the tests run one after the other and print what the lab prints: virtual seconds, servers, RPCs, bytes,
-commands, and the real time that the run took. With a range of seeds every test runs with every seed, on all cores, and a
-table shows the results of each test. One seed in twenty is run twice and must give the same run.
+The tests follow the 2022 edition of the course: parts 2A to 2D test Raft, and 3A and 3B test a
+key/value service on top of it. Newer editions call the Raft parts 3A to 3D. Their full Raft test
+names (TestInitialElection3A) are accepted, and so are 3C and 3D. The parts 3A and 3B always mean
+the key/value tests.
 
-All invariants are checked as well, and a violation fails the test. A failing run is repeated, explained, and printed with
-the command that shows it event by event. It is also written to a file that replay, step, explore, export and shrink open;
-of servers in the lab's own style --failures writes the trace. Apart from times, the report depends only on the seeds, not
-on --jobs.
+With one seed, the tests run in sequence. Each prints its virtual seconds, servers, RPCs, bytes,
+commands and real time. With a range of seeds, every test runs with every seed on all cores, and a
+table summarises each test. One seed in twenty is run twice to check determinism. Apart from times,
+the report depends only on the seeds, not on --jobs.
 
---peer tests your own code: a JavaScript or TypeScript file that exports a Peer (see contract/peer.ts), or a function or class
-that makes servers in the lab's own style (see lab/api/api.ts). FILE takes the default export, FILE#NAME another.
+Invariants are checked too, and a violation fails the test. A failing run is repeated, explained,
+and saved to a file for replay, step, explore and export. The file of a pure peer can also be shrunk.
+
+--peer tests your own code: a JavaScript or TypeScript file that exports a Peer, or a function or
+class that creates lab-style servers (see docs/lab.md). FILE uses the default export, and FILE#NAME
+a named one.
 
 Examples
-  ${invocation()} lab 2A                                 a part of the lab
-  ${invocation()} lab TestBackup2B --seeds 17 --trace    watch one run, event by event
-  ${invocation()} lab --seeds 1..1000                    the whole lab, a thousand times
+  ${invocation()} lab 2A                one part
+  ${invocation()} lab --seeds 1..1000   all Raft tests, 1000 seeds
+  ${invocation()} lab TestBackup2B --seeds 17 --trace
   ${invocation()} lab 2A 2B --peer my-raft.ts --seeds 1..100`);
 
 const PARTS: readonly string[] = [
@@ -53,6 +69,9 @@ const PARTS: readonly string[] = [
   '3A',
   '3B',
 ] satisfies readonly LabTest['part'][];
+
+/** The Raft parts of newer editions whose names the 2022 edition does not use for something else. */
+const NEWER_PARTS: readonly string[] = ['3C', '3D'];
 
 interface LabFlags extends ShardFlags {
   readonly seeds: SeedRange;
@@ -71,13 +90,10 @@ export function addLabCommand(
 ): void {
   program
     .command('lab')
-    .description("run the tests of MIT's 6.824 lab in virtual time: Raft, and a service on it")
-    .argument(
-      '[tests...]',
-      'parts or names of tests (default: all of Raft, which are 2A to 2D; 3A and 3B are for a key/value service on it)',
-    )
+    .description("run the Raft and key/value tests of MIT's 6.824 in virtual time")
+    .argument('[tests...]', 'parts or test names (default: the Raft parts, 2A to 2D)')
     .addOption(
-      new Option('--seeds <A..B>', 'the seeds to run with, both ends included; A.. has no end')
+      new Option('--seeds <A..B>', 'the seeds to run, both ends included; A.. has no end')
         .argParser(parseSeedRange)
         .default(parseSeedRange('1'), '1'),
     )
@@ -85,7 +101,7 @@ export function addLabCommand(
     .option('--trace', 'print every event of one test with one seed')
     .option(
       '--failures <directory>',
-      'directory for the files of failures (default: failures)',
+      'directory for failure files (default: failures)',
       outputDirectory('--failures'),
     )
     .option(
@@ -103,7 +119,9 @@ export function addLabCommand(
       const results = resultsOf(flags, givenFailures(command));
       const given = mostFailures(flags, command.getOptionValueSource('maxFailures') === 'cli');
       const asked = { ...flags, maxFailures: given };
-      finish(await runLabCommand(terminal, parseLabTests(words), asked, results));
+      const tests = parseLabTests(words);
+      for (const note of await editionNotes(words)) terminal.err(note);
+      finish(await runLabCommand(terminal, tests, asked, results));
     });
 }
 
@@ -115,20 +133,20 @@ async function runLabCommand(
 ): Promise<ExitCode> {
   const { first, last } = flags.seeds;
   const isOne = last === first;
-  if (results !== null) checkShared(flags);
+  if (results !== null) checkFiniteRange(flags);
   if (flags.trace === true) checkTrace(tests, isOne);
   if (flags.trace === true && flags.failures !== undefined) {
-    throw usage(
-      '--failures',
-      flags.failures,
-      'no --trace beside it, which prints what would be written',
-    );
+    throw usageError('--failures cannot be used with --trace, which writes no files.', {
+      source: '--failures',
+      found: flags.failures,
+      expected: 'no --trace',
+    });
   }
   const subject = subjectUnderTest().without(flags.without);
   const common = { subject, failures: results ?? flags.failures ?? 'failures' };
-  if (flags.trace === true) return labTrace(terminal, { ...common, test: tests[0]!, seed: first });
+  if (flags.trace === true) return runTrace(terminal, { ...common, test: tests[0]!, seed: first });
   const reporters = new Reporters(terminal, flags.reporter);
-  if (isOne) return labOnce({ ...common, tests, seed: first }, reporters);
+  if (isOne) return runSingleSeed({ ...common, tests, seed: first }, reporters);
   const spec = {
     tests: tests.map(({ name }) => name),
     firstSeed: first,
@@ -137,11 +155,11 @@ async function runLabCommand(
     ...(subject.disabled.length > 0 && { without: subject.disabled }),
   };
   const { jobs, maxFailures } = flags;
-  return labMany(terminal, { ...common, spec, jobs, maxFailures, results }, reporters);
+  return runSeedRange(terminal, { ...common, spec, jobs, maxFailures, results }, reporters);
 }
 
 /** Only a finite campaign writes a result file. Throws RaftSimError E_USAGE otherwise. */
-function checkShared({ seeds: { first, last }, shard }: LabFlags): void {
+function checkFiniteRange({ seeds: { first, last }, shard }: LabFlags): void {
   if (last !== undefined && last !== first) return;
   const found = last === undefined ? `--seeds ${first}..` : `--seeds ${first}`;
   const option = shard === undefined ? '--results' : '--shard';
@@ -154,14 +172,43 @@ function checkTrace(tests: readonly LabTest[], isOne: boolean): void {
   if (!isOne) throw usage('--trace', 'a range of seeds', 'one seed', hint);
 }
 
-/** The tests that are meant by parts and names, each once and in the lab's order. Throws RaftSimError E_USAGE. */
+/**
+ * Returns the tests that the parts and names select, each once and in the course's order. Throws
+ * RaftSimError E_USAGE for an unknown name.
+ */
 export function parseLabTests(words: readonly string[]): readonly LabTest[] {
-  for (const word of words) {
-    if (PARTS.includes(word) || labTestNamed(word) !== undefined) continue;
-    const names = [...PARTS, ...ALL_LAB_TESTS.map(({ name }) => name)];
-    const hint = didYouMean(word, names, `See ${invocation()} list.`);
-    throw usage('lab', word, `a part of the lab (${PARTS.join(', ')}) or the name of a test`, hint);
-  }
   if (words.length === 0) return LAB_TESTS;
-  return ALL_LAB_TESTS.filter(({ name, part }) => words.includes(name) || words.includes(part));
+  const selected = words.map((word) => resolveName(word));
+  return ALL_LAB_TESTS.filter(
+    ({ name, part }) => selected.includes(name) || selected.includes(part),
+  );
+}
+
+/** Returns the 2022 name of a part or test. A name that is valid in 2022 keeps its meaning. */
+function resolveName(word: string): string {
+  if (PARTS.includes(word) || labTestNamed(word) !== undefined) return word;
+  const older = word.replace(/3([A-D])$/, '2$1');
+  if (NEWER_PARTS.includes(word) || labTestNamed(older) !== undefined) return older;
+  const names = [...PARTS, ...ALL_LAB_TESTS.map(({ name }) => name)];
+  const hint = didYouMean(word, names, `List the tests with: ${invocation()} list tests`);
+  throw usage('lab', word, `a part of the lab (${PARTS.join(', ')}) or the name of a test`, hint);
+}
+
+/** Returns one-line notes about parts whose names differ between editions of the course. */
+export async function editionNotes(words: readonly string[]): Promise<readonly string[]> {
+  const notes = NEWER_PARTS.filter((part) => words.includes(part)).map(
+    (part) =>
+      `Note: ${part} is part ${resolveName(part)} in the 2022 edition, which these tests follow.`,
+  );
+  if ((words.includes('3A') || words.includes('3B')) && !(await hasKeyValueService())) {
+    notes.push('Note: 3A and 3B are key/value tests (2022 edition). For Raft, run 2A and 2B.');
+  }
+  return notes;
+}
+
+/** Whether the code under test provides a key/value service, as opposed to only a Raft. */
+async function hasKeyValueService(): Promise<boolean> {
+  const { peer } = currentSetup();
+  const value = peer === null ? configUnderTest().peer : (await loadModule(peer.module))[peer.name];
+  return typeof value === 'function' && Reflect.get(value, 'keyValue') !== undefined;
 }

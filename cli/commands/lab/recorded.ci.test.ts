@@ -33,7 +33,7 @@ test('replay reproduces it', async () => {
   const { code, out } = await run(['replay', file]);
   expect([code, out]).toEqual([1, expect.stringContaining('reproduced')]);
   const traced = await run(['replay', file, '--from', '80', '--to', '90']);
-  expect(traced.out).toMatch(/^#8\d .* n2 +is killed/m);
+  expect(traced.out).toMatch(/^#8\d .* n2 +CRASHES/m);
 });
 
 test('step opens it at the violation', async () => {

@@ -11,22 +11,32 @@ import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import { toSeed } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
-import { formatLabHeading, formatLabReport } from '../../../lab/report.ts';
+import { formatLabHeading } from '../../../lab/report.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { ExitCode } from '../../terminal/exit-codes.ts';
 import { printable } from '../../../lib/errors.ts';
 import { formatDuration, label, plural } from '../../terminal/format.ts';
-import { printLabAgain, printLabDetails, printWarnings } from './failure.ts';
+import { printRepeatedFailure, printLabDetails, printWarnings } from './failure.ts';
 import type { Reporters } from '../../reporters/reporters.ts';
-import { labReport, type LabEnd } from './lab-report.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { toCampaignReport, type LabResults } from './lab-report.ts';
+import { wrapping, type Terminal } from '../../terminal/terminal.ts';
 import { addCheckCounts, NO_CHECK_COUNTS } from '../../../sim/check/invariants/catalogue.ts';
 import { summariseChecks } from '../../../record/format/checks.ts';
 
-/** The column at which the real time follows the course's columns. */
-const TIME_COLUMN = 48;
+/** The name and width of each column of a result line. */
+const RESULT_COLUMNS = [
+  ['seconds', 8],
+  ['servers', 9],
+  ['RPCs', 8],
+  ['bytes', 11],
+  ['commands', 10],
+  ['real time', 11],
+] as const;
 
-export interface LabOnceOptions {
+/** The width of `  ... Passed --`. */
+const VERDICT_WIDTH = 15;
+
+export interface SingleSeedOptions {
   readonly subject: LabSubject;
   readonly tests: readonly LabTest[];
   readonly seed: bigint;
@@ -35,13 +45,17 @@ export interface LabOnceOptions {
 }
 
 /** Returns the exit code. Throws RaftSimError if a failure does not reproduce. */
-export async function labOnce(options: LabOnceOptions, reporters: Reporters): Promise<ExitCode> {
+export async function runSingleSeed(
+  options: SingleSeedOptions,
+  reporters: Reporters,
+): Promise<ExitCode> {
   const { subject, tests, seed, failures } = options;
-  const terminal = reporters.console;
+  const terminal = wrapping(reporters.console);
   const totals = new Totals();
   const reports: LabFailureReport[] = [];
   /** The first test that reported each kind of failure. */
-  const told = new Map<string, string>();
+  const firstReported = new Map<string, string>();
+  printColumnNames(terminal);
   for (const test of tests) {
     terminal.out(formatLabHeading(test));
     const startMs = performance.now();
@@ -52,11 +66,11 @@ export async function labOnce(options: LabOnceOptions, reporters: Reporters): Pr
     if (verdictOf(run) === 'failed') {
       const report = await investigateLab(subject, { test: test.name, seed, run }, failures);
       reports.push(report);
-      const kind = kindOf(run);
-      const first = told.get(kind);
+      const kind = failureKind(run);
+      const first = firstReported.get(kind);
       if (first === undefined) printLabDetails(terminal, report);
-      else printLabAgain(terminal, report, first);
-      told.set(kind, first ?? test.name);
+      else printRepeatedFailure(terminal, report, first);
+      firstReported.set(kind, first ?? test.name);
     }
   }
   const catalogue = subject.checkResults(totals.checks);
@@ -66,21 +80,21 @@ export async function labOnce(options: LabOnceOptions, reporters: Reporters): Pr
   const ran = tests.map(({ name: test }) => ({ test, runs: 1 }));
   const seeds = { first: seed, last: seed };
   const end = { ...totals.facts(), title, seeds, tests: ran, catalogue, failures: reports };
-  return reporters.conclude(labReport(end), totals.exitCode());
+  return reporters.conclude(toCampaignReport(end), totals.exitCode());
 }
 
 /**
  * The failure without its numbers and strings. It groups tests that fail for one reason, such as a
  * server that cannot start.
  */
-function kindOf({ report }: LabRun): string {
+function failureKind({ report }: LabRun): string {
   return (report.failure ?? '').replaceAll(/"[^"]*"|\d+/g, '');
 }
 
 /** Runs a test with a trace and again without. Throws RaftSimError if the runs differ. */
-export async function labTrace(
+export async function runTrace(
   terminal: Terminal,
-  options: Omit<LabOnceOptions, 'tests'> & { readonly test: LabTest },
+  options: Omit<SingleSeedOptions, 'tests'> & { readonly test: LabTest },
 ): Promise<ExitCode> {
   const { subject, test, seed } = options;
   terminal.out(formatLabHeading(test));
@@ -91,10 +105,11 @@ export async function labTrace(
   const second = await subject.run(test, { seed: toSeed(seed) });
   const elapsedMs = performance.now() - startMs;
   const run = await sameRun(subject, { test: test.name, seed }, second, traced);
-  printReport(terminal, run, elapsedMs);
+  printColumnNames(terminal);
+  printReport(wrapping(terminal), run, elapsedMs);
   if (verdictOf(run) === 'failed') {
     const report = { ...NOT_WRITTEN, test, seed, run, without: subject.disabled, lines: [] };
-    printLabDetails(terminal, report);
+    printLabDetails(wrapping(terminal), report);
   }
   terminal.out(`${label('Hash')}${run.hash}, in two runs of ${run.events} events`);
   const totals = new Totals();
@@ -102,17 +117,22 @@ export async function labTrace(
   return totals.exitCode();
 }
 
-/** Prints the course's result line with the real time, followed by any failure and warnings. */
-function printReport(terminal: Terminal, run: LabRun, elapsedMs: number): void {
-  const [line = '', ...more] = formatLabReport(run.report).split('\n');
-  const time = terminal.style('dim', `${elapsedMs.toFixed(0).padStart(6)} ms`);
-  const word = run.report.passed ? 'Passed' : 'Failed';
-  const coloured = line
-    .padEnd(TIME_COLUMN)
-    .replace(word, terminal.style(run.report.passed ? 'green' : 'red', word));
-  terminal.out(`${coloured}${time}`);
-  for (const text of more) terminal.out(terminal.style('bold', printable(text)));
-  printWarnings(terminal, run.report.warnings);
+function printColumnNames(terminal: Terminal): void {
+  const names = RESULT_COLUMNS.map(([name, width]) => name.padStart(width));
+  terminal.out(terminal.style('dim', ' '.repeat(VERDICT_WIDTH) + names.join('')));
+}
+
+/** Prints the course's result line in named columns, followed by any failure and warnings. */
+function printReport(terminal: Terminal, { report }: LabRun, elapsedMs: number): void {
+  const { passed, failure, seconds, peers, rpcs, bytes, commands } = report;
+  const verdict = passed ? terminal.style('green', 'Passed') : terminal.style('red', 'Failed');
+  const values = [seconds.toFixed(1), peers, rpcs, bytes, commands, `${elapsedMs.toFixed(0)} ms`];
+  const cells = RESULT_COLUMNS.map(([, width], i) => ` ${values[i]}`.padStart(width));
+  terminal.out(`  ... ${verdict} --${cells.join('')}`);
+  for (const line of failure?.split('\n') ?? []) {
+    terminal.out(`      ${terminal.style('bold', printable(line))}`);
+  }
+  printWarnings(terminal, report.warnings);
 }
 
 class Totals {
@@ -137,7 +157,7 @@ class Totals {
     const virtual = `${this.seconds.toFixed(1)} virtual seconds in ${formatDuration(this.elapsedMs)}`;
     const factor = Math.round((this.seconds * 1_000) / Math.max(this.elapsedMs, 1));
     const words = `${passed} of ${all} passed`;
-    const unknown = limit === 0 ? '' : `, ${limit} reached a limit, so nothing is known about them`;
+    const unknown = limit === 0 ? '' : `, ${limit} reached a limit and are inconclusive`;
     terminal.out(
       `${terminal.style(passed === all ? 'green' : 'red', words)}${unknown}: ${virtual}, ${factor} times faster`,
     );
@@ -148,7 +168,7 @@ class Totals {
     return this.digest.copy().digest('hex').slice(0, 16);
   }
 
-  facts(): Omit<LabEnd, 'title' | 'seeds' | 'tests' | 'catalogue' | 'failures'> {
+  facts(): Omit<LabResults, 'title' | 'seeds' | 'tests' | 'catalogue' | 'failures'> {
     const { passed, failed, limit } = this.counts;
     const verdict = failed > 0 ? 'failed' : limit > 0 ? 'limited' : 'passed';
     return {

@@ -12,7 +12,7 @@ export class Applier {
   lastApplied = 0;
   /** A snapshot from the leader that has not been sent to the service yet. */
   snapshot: Uint8Array | null = null;
-  private isAtWork = false;
+  private isRunning = false;
   private readonly log: Log;
   private readonly applyCh: ApplyCh;
   private readonly env: LabEnv;
@@ -44,15 +44,15 @@ export class Applier {
   }
 
   wake(): void {
-    if (!this.isAtWork) this.env.go(() => this.work());
+    if (!this.isRunning) this.env.go(() => this.run());
   }
 
-  async work(): Promise<void> {
-    this.isAtWork = true;
+  async run(): Promise<void> {
+    this.isRunning = true;
     for (let message = this.next(); message !== null; message = this.next()) {
       await this.applyCh.send(message);
     }
-    this.isAtWork = false;
+    this.isRunning = false;
   }
 
   /**

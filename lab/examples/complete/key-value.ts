@@ -141,25 +141,25 @@ export class KeyValueClerk implements LabClerk {
   }
 
   get(key: string): Promise<string> {
-    return this.ask('get', key, '');
+    return this.send('get', key, '');
   }
 
   async put(key: string, value: string): Promise<void> {
-    await this.ask('put', key, value);
+    await this.send('put', key, value);
   }
 
   async append(key: string, value: string): Promise<void> {
-    await this.ask('append', key, value);
+    await this.send('append', key, value);
   }
 
-  private async ask(what: Request['do'], key: string, value: string): Promise<string> {
+  private async send(what: Request['do'], key: string, value: string): Promise<string> {
     const { client, servers } = this;
     const request: Request = { do: what, key, value, client, sequence: ++this.sequence };
-    for (let asked = 1; ; asked++) {
+    for (let attempts = 1; ; attempts++) {
       const reply = await servers[this.leader]!.call<Reply>('request', request);
       if (reply?.isDone === true) return reply.value;
       this.leader = (this.leader + 1) % servers.length;
-      if (asked % servers.length === 0) await this.env.sleep(PAUSE_MS);
+      if (attempts % servers.length === 0) await this.env.sleep(PAUSE_MS);
     }
   }
 }

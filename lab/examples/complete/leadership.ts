@@ -35,12 +35,12 @@ export class Leadership {
   /**
    * Whether this server is still the leader. Check after every await: the term may have changed.
    */
-  lasts(): boolean {
+  isCurrent(): boolean {
     return this.raft.leadership === this && !this.raft.isKilled;
   }
 
   async sendHeartbeats(): Promise<void> {
-    while (this.lasts()) {
+    while (this.isCurrent()) {
       this.replicateToAll();
       await this.raft.env.sleep(HEARTBEAT_MS);
     }
@@ -55,7 +55,7 @@ export class Leadership {
     this.isFlushing = true;
     await this.raft.env.sleep(0);
     this.isFlushing = false;
-    if (this.lasts()) this.replicateToAll();
+    if (this.isCurrent()) this.replicateToAll();
   }
 
   replicateToAll(): void {
@@ -64,12 +64,12 @@ export class Leadership {
 
   /** Sends the entries that `peer` lacks, backing up until the logs match. */
   async replicate(peer: number): Promise<void> {
-    while (this.lasts()) {
-      const goesOn =
+    while (this.isCurrent()) {
+      const hasMore =
         this.nextIndex[peer]! <= this.raft.log.lastIncludedIndex
           ? await this.sendSnapshot(peer)
           : await this.sendEntries(peer);
-      if (!goesOn) return;
+      if (!hasMore) return;
     }
   }
 
@@ -88,8 +88,8 @@ export class Leadership {
     };
     const reply = await raft.peers[peer]!.call<AppendEntriesReply>('appendEntries', args);
     if (reply === null) return false;
-    raft.noticeTerm(reply.term);
-    if (!this.lasts()) return false;
+    raft.observeTerm(reply.term);
+    if (!this.isCurrent()) return false;
     if (reply.success) {
       // Use what was sent. The log may have grown during the call.
       this.acknowledge(peer, prevLogIndex + entries.length);
@@ -97,12 +97,12 @@ export class Leadership {
     }
     // Replies can be reordered. Ignore a rejection if nextIndex has changed since the request.
     if (this.nextIndex[peer] !== prevLogIndex + 1) return false;
-    this.nextIndex[peer] = this.nextAfter(reply, prevLogIndex);
+    this.nextIndex[peer] = this.nextIndexAfterRejection(reply, prevLogIndex);
     return true;
   }
 
   /** Returns nextIndex after a rejection. It moves back by at least one entry, but not below 1. */
-  nextAfter({ conflictIndex }: AppendEntriesReply, prevLogIndex: number): number {
+  nextIndexAfterRejection({ conflictIndex }: AppendEntriesReply, prevLogIndex: number): number {
     return Math.max(1, Math.min(conflictIndex, prevLogIndex));
   }
 
@@ -119,8 +119,8 @@ export class Leadership {
     };
     const reply = await raft.peers[peer]!.call<InstallSnapshotReply>('installSnapshot', args);
     if (reply === null) return false;
-    raft.noticeTerm(reply.term);
-    if (!this.lasts()) return false;
+    raft.observeTerm(reply.term);
+    if (!this.isCurrent()) return false;
     this.acknowledge(peer, lastIncludedIndex);
     return true;
   }

@@ -33,7 +33,7 @@ export class Log {
 
   /** Returns undefined if the entry does not exist or has been compacted. */
   entryAt(index: number): Entry | undefined {
-    return this.entries[this.placeOf(index)];
+    return this.entries[this.toPosition(index)];
   }
 
   /** Also works for the snapshot's last entry, whose term the consistency check still needs. */
@@ -43,7 +43,7 @@ export class Log {
 
   /** Returns all entries after `index`. */
   after(index: number): readonly Entry[] {
-    return this.entries.slice(this.placeOf(index + 1));
+    return this.entries.slice(this.toPosition(index + 1));
   }
 
   /** The consistency check (§5.3). Entries in the snapshot are committed, so they always match. */
@@ -52,7 +52,7 @@ export class Log {
   }
 
   /** Returns the first index in the log that has the same term as the entry at `index`. */
-  beginOfTerm(index: number): number {
+  firstIndexOfTerm(index: number): number {
     let begin = index;
     while (this.entryAt(begin - 1)?.term === this.termAt(index)) begin--;
     return begin;
@@ -72,7 +72,7 @@ export class Log {
   merge(prevLogIndex: number, entries: readonly Entry[]): boolean {
     const first = entries.findIndex(({ term }, i) => !this.matches(prevLogIndex + 1 + i, term));
     if (first < 0) return false;
-    this.entries.length = this.placeOf(prevLogIndex + 1 + first);
+    this.entries.length = this.toPosition(prevLogIndex + 1 + first);
     this.entries.push(...entries.slice(first));
     return true;
   }
@@ -101,7 +101,7 @@ export class Log {
   /**
    * Converts an index to an array position. Code that skips this fails after the first snapshot.
    */
-  placeOf(index: number): number {
+  toPosition(index: number): number {
     return index - this.lastIncludedIndex - 1;
   }
 }

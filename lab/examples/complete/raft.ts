@@ -36,7 +36,7 @@ import type {
  */
 const ELECTION_MIN_MS = 250;
 const ELECTION_RANGE_MS = 250;
-const NOBODY = -1;
+const NO_VOTE = -1;
 
 /** Persistent state on all servers (figure 2). */
 interface Stored {
@@ -47,7 +47,7 @@ interface Stored {
 
 export class Raft implements LabRaft {
   currentTerm = 0;
-  votedFor = NOBODY;
+  votedFor = NO_VOTE;
   readonly log = new Log();
   /** Holds commitIndex and lastApplied. */
   readonly applier: Applier;
@@ -69,8 +69,8 @@ export class Raft implements LabRaft {
     this.env = env;
     this.applier = new Applier(this.log, applyCh, env);
     this.readPersist(persister.readRaftState());
-    this.postponeElection();
-    env.go(() => this.holdElections());
+    this.resetElectionTimer();
+    env.go(() => this.electionLoop());
   }
 
   // Methods that the service calls.
@@ -129,27 +129,29 @@ export class Raft implements LabRaft {
 
   requestVote(args: RequestVoteArgs): RequestVoteReply {
     const { term, candidateId, lastLogIndex, lastLogTerm } = args;
-    this.noticeTerm(term);
-    const isFree = this.votedFor === NOBODY || this.votedFor === candidateId;
+    this.observeTerm(term);
+    const canVote = this.votedFor === NO_VOTE || this.votedFor === candidateId;
     // Compare the last terms first, and the log lengths only if those are equal (§5.4.1).
     const isUpToDate =
       lastLogTerm > this.log.lastTerm() ||
       (lastLogTerm === this.log.lastTerm() && lastLogIndex >= this.log.lastIndex());
-    const voteGranted = term === this.currentTerm && isFree && isUpToDate;
+    const voteGranted = term === this.currentTerm && canVote && isUpToDate;
     if (voteGranted) {
       this.votedFor = candidateId;
       this.persist();
-      this.postponeElection();
+      this.resetElectionTimer();
     }
     return { term: this.currentTerm, voteGranted };
   }
 
   appendEntries(args: AppendEntriesArgs): AppendEntriesReply {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = args;
-    if (!this.follows(term)) return { term: this.currentTerm, success: false, conflictIndex: 0 };
+    if (!this.acceptLeader(term))
+      return { term: this.currentTerm, success: false, conflictIndex: 0 };
     if (!this.log.matches(prevLogIndex, prevLogTerm)) {
       const last = this.log.lastIndex();
-      const conflictIndex = prevLogIndex > last ? last + 1 : this.log.beginOfTerm(prevLogIndex);
+      const conflictIndex =
+        prevLogIndex > last ? last + 1 : this.log.firstIndexOfTerm(prevLogIndex);
       return { term, success: false, conflictIndex };
     }
     if (this.log.merge(prevLogIndex, entries)) this.persist();
@@ -161,7 +163,7 @@ export class Raft implements LabRaft {
   installSnapshot(args: InstallSnapshotArgs): InstallSnapshotReply {
     const { term, lastIncludedIndex, lastIncludedTerm, data } = args;
     // Ignore a stale snapshot, which would roll the service back.
-    if (this.follows(term) && lastIncludedIndex > this.applier.commitIndex) {
+    if (this.acceptLeader(term) && lastIncludedIndex > this.applier.commitIndex) {
       this.log.compact(lastIncludedIndex, lastIncludedTerm);
       this.persist(data);
       this.applier.install(data);
@@ -171,19 +173,19 @@ export class Raft implements LabRaft {
 
   // Elections (§5.2).
 
-  async holdElections(): Promise<void> {
+  async electionLoop(): Promise<void> {
     while (!this.isKilled) {
       const leftMs = this.electionDueMs - this.env.nowMs();
       if (leftMs > 0) {
         await this.env.sleep(leftMs);
       } else {
-        if (this.leadership === null) this.stand();
-        this.postponeElection();
+        if (this.leadership === null) this.startElection();
+        this.resetElectionTimer();
       }
     }
   }
 
-  stand(): void {
+  startElection(): void {
     this.currentTerm++;
     this.votedFor = this.me;
     this.persist();
@@ -195,14 +197,14 @@ export class Raft implements LabRaft {
       lastLogIndex: this.log.lastIndex(),
       lastLogTerm: this.log.lastTerm(),
     };
-    this.forEachOther((peer) => this.askForVote(peer, args));
+    this.forEachOther((peer) => this.sendRequestVote(peer, args));
   }
 
-  async askForVote(peer: number, args: RequestVoteArgs): Promise<void> {
+  async sendRequestVote(peer: number, args: RequestVoteArgs): Promise<void> {
     const reply = await this.peers[peer]!.call<RequestVoteReply>('requestVote', args);
     if (reply === null || this.isKilled) return;
-    this.noticeTerm(reply.term);
-    if (reply.voteGranted && this.isCandidateIn(args.term)) this.count(peer);
+    this.observeTerm(reply.term);
+    if (reply.voteGranted && this.isCandidateIn(args.term)) this.countVote(peer);
   }
 
   /** A vote counts only in the term in which it was requested. */
@@ -210,7 +212,7 @@ export class Raft implements LabRaft {
     return this.currentTerm === term && this.votedFor === this.me && this.leadership === null;
   }
 
-  count(voter: number): void {
+  countVote(voter: number): void {
     this.votes.add(voter);
     if (this.votes.size * 2 <= this.peers.length) return;
     const leadership = new Leadership(this);
@@ -218,26 +220,26 @@ export class Raft implements LabRaft {
     this.env.go(() => leadership.sendHeartbeats());
   }
 
-  postponeElection(): void {
+  resetElectionTimer(): void {
     this.electionDueMs = this.env.nowMs() + ELECTION_MIN_MS + this.env.int(ELECTION_RANGE_MS);
   }
 
   // Terms (§5.1).
 
   /** On seeing a newer term, adopts it, becomes a follower and clears the vote. */
-  noticeTerm(term: number): void {
+  observeTerm(term: number): void {
     if (term <= this.currentTerm) return;
     this.currentTerm = term;
-    this.votedFor = NOBODY;
+    this.votedFor = NO_VOTE;
     this.leadership = null;
     this.persist();
   }
 
   /** Returns whether a leader of `term` is current. If so, resets the election timer. */
-  follows(term: number): boolean {
-    this.noticeTerm(term);
+  acceptLeader(term: number): boolean {
+    this.observeTerm(term);
     if (term < this.currentTerm) return false;
-    this.postponeElection();
+    this.resetElectionTimer();
     return true;
   }
 

@@ -10,12 +10,12 @@ import {
 
 type ServerArgs = Parameters<LabKeyValue['startServer']>;
 
-function served(Kind: new (...args: ServerArgs) => KeyValueServer): LabKeyValue {
+function withServer(Kind: new (...args: ServerArgs) => KeyValueServer): LabKeyValue {
   return { ...keyValue, startServer: (...args) => new Kind(...args) };
 }
 
 /** A retried request takes effect again. */
-export const repeatedRequest = served(
+export const repeatedRequest = withServer(
   class extends KeyValueServer {
     override execute(request: Request): void {
       delete this.answered[request.client];
@@ -25,7 +25,7 @@ export const repeatedRequest = served(
 );
 
 /** Snapshots omit the duplicate table, so a retry after a restore takes effect again. */
-export const requestsNotCaptured = served(
+export const requestsNotCaptured = withServer(
   class extends KeyValueServer {
     override capture(): Uint8Array {
       return new TextEncoder().encode(JSON.stringify({ values: this.values, answered: {} }));
@@ -37,7 +37,7 @@ export const requestsNotCaptured = served(
  * Duplicates are filtered on arrival, but both copies may be in the log before either is applied
  * (atomix/copycat#80).
  */
-export const filteredAtTheDoor = served(
+export const filteredOnArrival = withServer(
   class extends KeyValueServer {
     override request(request: Request): Promise<Reply> {
       const answer = this.answered[request.client];
@@ -56,7 +56,7 @@ export const filteredAtTheDoor = served(
  * A request succeeds once its index is applied, whichever command is there (Students' Guide to
  * Raft).
  */
-export const answeredByIndex = served(
+export const answeredByIndex = withServer(
   class extends KeyValueServer {
     applied = 0;
 
@@ -75,7 +75,7 @@ export const answeredByIndex = served(
 );
 
 /** Each server expires sessions by its local clock (atomix/atomix#982). */
-export const expiredByClock = served(
+export const expiredByClock = withServer(
   class extends KeyValueServer {
     constructor(...args: ServerArgs) {
       super(...args);
@@ -93,7 +93,7 @@ export const expiredByClock = served(
 );
 
 /** The leader serves reads without confirming its leadership. */
-export const readAtOnce = served(
+export const readAtOnce = withServer(
   class extends KeyValueServer {
     override request(request: Request): Promise<Reply> {
       if (request.do !== 'get' || !this.raft.getState().isLeader) return super.request(request);

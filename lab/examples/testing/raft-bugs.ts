@@ -17,7 +17,7 @@ import type {
 
 type MakeArgs = Parameters<MakeRaft>;
 
-const madeOf =
+const fromClass =
   (Kind: new (...args: MakeArgs) => Raft): MakeRaft =>
   (...args) =>
     new Kind(...args);
@@ -29,7 +29,7 @@ const withEnv =
     new Raft(peers, me, persister, applyCh, { ...env, ...change(env) });
 
 /** InstallSnapshot persists the state but not the snapshot. */
-export const installWithoutStoring = madeOf(
+export const installWithoutStoring = fromClass(
   class extends Raft {
     private isInstalling = false;
 
@@ -47,7 +47,7 @@ export const installWithoutStoring = madeOf(
 );
 
 /** A follower clears its vote when it accepts AppendEntries, although the term is unchanged. */
-export const voteResetByAppendEntries = madeOf(
+export const voteResetByAppendEntries = fromClass(
   class extends Raft {
     override appendEntries(args: AppendEntriesArgs): AppendEntriesReply {
       const reply = super.appendEntries(args);
@@ -65,7 +65,7 @@ export const lockHeldWhileApplying: MakeRaft = (...args) => {
   const raft = new Raft(...args);
   const { applier } = raft;
   const lock = new Mutex();
-  applier.work = () => lock.during(() => Applier.prototype.work.call(applier));
+  applier.run = () => lock.during(() => Applier.prototype.run.call(applier));
   return Object.assign(raft, {
     snapshot: (index: number, snapshot: Uint8Array) =>
       lock.during(() => Raft.prototype.snapshot.call(raft, index, snapshot)),
@@ -79,14 +79,15 @@ export const lockTakenTwice: MakeRaft = (...args) => {
   return Object.assign(raft, {
     requestVote: (request: RequestVoteArgs) =>
       lock.during(async () => {
-        if (request.term > raft.currentTerm) await lock.during(() => raft.noticeTerm(request.term));
+        if (request.term > raft.currentTerm)
+          await lock.during(() => raft.observeTerm(request.term));
         return Raft.prototype.requestVote.call(raft, request);
       }),
   });
 };
 
 /** A candidate counts votes that were granted in an earlier term. */
-export const repliesOfOldTerms = madeOf(
+export const repliesOfOldTerms = fromClass(
   class extends Raft {
     override isCandidateIn(): boolean {
       return super.isCandidateIn(this.currentTerm);
@@ -109,17 +110,18 @@ export const indexWithoutOffset: MakeRaft = (...args) => {
 };
 
 /** nextIndex backs up by one entry, as in figure 2, without the optimisation of §5.3. */
-export const backByOne = madeOf(
+export const backByOne = fromClass(
   class extends Raft {
-    override count(voter: number): void {
-      super.count(voter);
-      if (this.leadership !== null) this.leadership.nextAfter = (_reply, prev) => Math.max(1, prev);
+    override countVote(voter: number): void {
+      super.countVote(voter);
+      if (this.leadership !== null)
+        this.leadership.nextIndexAfterRejection = (_reply, prev) => Math.max(1, prev);
     }
   },
 );
 
 /** `persist()` is called before the state changes instead of after. */
-export const storedTooEarly = madeOf(
+export const storedTooEarly = fromClass(
   class extends Raft {
     private isStarting = false;
 
@@ -155,7 +157,7 @@ export const makeThrows: MakeRaft = (...args) => {
 };
 
 /** Decoding is broken, which goes unnoticed until the first restart. */
-export const makeThrowsAfterRestart = madeOf(
+export const makeThrowsAfterRestart = fromClass(
   class extends Raft {
     override readPersist(state: Uint8Array): void {
       if (state.length > 0) JSON.parse('{"currentTerm": 1');
