@@ -1,6 +1,7 @@
 /** The 28 tests of the lab on this project's Raft. */
 import { describe, expect, test } from '@jest/globals';
 import { createRaftPeer, raft } from '../raft/index.ts';
+import { completePeer } from '../sim/peer/complete-peer.ts';
 import type { LabTest } from './suite/lab-test.ts';
 import { formatLabHeading, formatLabReport } from './report.ts';
 import { runLab, type LabRun } from './run.ts';
@@ -34,7 +35,7 @@ describe.each(['2A', '2B', '2C', '2D'] as const)('%s', (part) => {
 });
 
 describe('a run', () => {
-  test('is the same for the same seed, and another for another', async () => {
+  test('is the same for the same seed, and differs for another', async () => {
     const hashes = new Set<string>();
     for (const name of ['TestManyElections2A', 'TestUnreliableAgree2C', 'TestSnapshotBasic2D']) {
       const labTest = labTestNamed(name)!;
@@ -46,7 +47,7 @@ describe('a run', () => {
     expect(hashes.size).toBe(6);
   });
 
-  test('fails over a property that the test itself would not have noticed', async () => {
+  test('fails on a violation that the test itself would not have noticed', async () => {
     const forgetful = createRaftPeer({ mustSaveHardState: () => false });
     const { report, violation } = await run(labTestNamed('TestInitialElection2A')!, 1, forgetful);
     expect(violation).not.toBeNull();
@@ -55,7 +56,7 @@ describe('a run', () => {
     expect(report.failedAtMs).toBeGreaterThan(0);
   });
 
-  test('fails over what the test expects, and says when', async () => {
+  test('fails on an unmet expectation, and reports the time', async () => {
     const mute = createRaftPeer({ addVote: () => 0 });
     const { report, violation } = await run(labTestNamed('TestInitialElection2A')!, 1, mute);
     expect(violation).toBeNull();
@@ -66,7 +67,20 @@ describe('a run', () => {
   });
 });
 
-test('reports read as those of the lab', async () => {
+test('replies are recognised by their declared meaning, whatever their names', async () => {
+  const complete = completePeer(raft);
+  const renamed: typeof raft = {
+    ...raft,
+    kinds: Object.fromEntries(complete.meanings.map((meaning, i) => [`kind${i}`, meaning])),
+    kind: (message) => `kind${complete.messageKind(message)}`,
+  };
+  const labTest = labTestNamed('TestInitialElection2A')!;
+  const { rpcs } = (await run(labTest, 1)).report;
+  // Counting the replies as calls would double the number.
+  expect((await run(labTest, 1, renamed)).report).toMatchObject({ passed: true, rpcs });
+});
+
+test('reports have the format of the course', async () => {
   const labTest = labTestNamed('TestBasicAgree2B')!;
   const { report } = await run(labTest, 1);
   expect(formatLabHeading(labTest)).toBe('Test (2B): basic agreement ...');

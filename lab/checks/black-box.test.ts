@@ -4,9 +4,9 @@ import type { Act, Call } from '../acts/act.ts';
 import { plainIn } from '../acts/brief.ts';
 import { BlackBoxChecker, outsideResults } from './black-box.ts';
 
-/** Three servers in term 5 whose acts are made up. */
+/** Three servers in term 5 whose events are scripted. */
 function watched(decode: (state: Uint8Array) => unknown = plainIn): {
-  readonly hear: (...acts: readonly Act[]) => string | null;
+  readonly feed: (...events: readonly Act[]) => string | null;
   readonly rules: BlackBoxChecker;
 } {
   const rules = new BlackBoxChecker({
@@ -17,9 +17,9 @@ function watched(decode: (state: Uint8Array) => unknown = plainIn): {
   });
   return {
     rules,
-    hear(...acts): string | null {
-      for (const act of acts) {
-        const violation = rules.onEvent(act);
+    feed(...events): string | null {
+      for (const event of events) {
+        const violation = rules.onEvent(event);
         if (violation !== null) return `${violation.property}: ${violation.message}`;
       }
       return null;
@@ -84,8 +84,8 @@ const stores = (server: number, state: unknown): Act => ({
 
 describe('votes', () => {
   test('a second one in a term is found, also after a restart', () => {
-    const { hear } = watched();
-    const again = hear(
+    const { feed } = watched();
+    const again = feed(
       grants(requestVote(1, 3, 4)),
       grants(requestVote(1, 3, 4)),
       { kind: 'start', server: 3 },
@@ -95,21 +95,21 @@ describe('votes', () => {
   });
 
   test('a candidate has voted for itself', () => {
-    const { hear } = watched();
-    const found = hear(leaves(requestVote(1, 2, 4)), grants(requestVote(2, 1, 4)));
+    const { feed } = watched();
+    const found = feed(leaves(requestVote(1, 2, 4)), grants(requestVote(2, 1, 4)));
     expect(found).toBe('Vote Once: n1 voted for n2 in term 4 after it had voted for n1.');
   });
 
-  test('pre-votes bind nobody', () => {
-    const { hear } = watched();
+  test('pre-votes are not binding', () => {
+    const { feed } = watched();
     expect(
-      hear(grants(requestVote(1, 3, 4, { preVote: true })), grants(requestVote(2, 3, 4))),
+      feed(grants(requestVote(1, 3, 4, { preVote: true })), grants(requestVote(2, 3, 4))),
     ).toBeNull();
   });
 
   test('a server that forgot its term is found when it campaigns', () => {
-    const { hear } = watched();
-    const found = hear(
+    const { feed } = watched();
+    const found = feed(
       leaves(requestVote(1, 2, 4)),
       { kind: 'start', server: 1 },
       leaves(requestVote(1, 2, 1)),
@@ -119,39 +119,39 @@ describe('votes', () => {
 
   test('are compared with what is stored, if that can be read', () => {
     const vote = grants(requestVote(1, 3, 4));
-    const late = watched().hear(stores(3, { currentTerm: 3, votedFor: -1 }), vote);
+    const late = watched().feed(stores(3, { currentTerm: 3, votedFor: -1 }), vote);
     expect(late).toMatch(/^Effect Ordering: .* its disk is in term 3\.$/);
-    const none = watched().hear(stores(3, { currentTerm: 4, votedFor: -1 }), vote);
+    const none = watched().feed(stores(3, { currentTerm: 4, votedFor: -1 }), vote);
     expect(none).toMatch(/^Effect Ordering: .* its disk holds no vote\.$/);
-    expect(watched().hear(stores(3, { currentTerm: 4, votedFor: 0 }), vote)).toBeNull();
-    expect(watched().hear(stores(3, [3, -1]), vote)).toBeNull();
+    expect(watched().feed(stores(3, { currentTerm: 4, votedFor: 0 }), vote)).toBeNull();
+    expect(watched().feed(stores(3, [3, -1]), vote)).toBeNull();
     const decoded = watched((state) => {
       const [term, votedFor] = plainIn(state) as number[];
       return { term, votedFor };
     });
-    expect(decoded.hear(stores(3, [3, -1]), vote)).toContain('its disk is in term 3');
+    expect(decoded.feed(stores(3, [3, -1]), vote)).toContain('its disk is in term 3');
   });
 });
 
 describe('what is applied', () => {
   test('again, or with a gap', () => {
-    expect(watched().hear(applies(1, 1, 7), applies(1, 2, 8), applies(1, 2, 8))).toBe(
+    expect(watched().feed(applies(1, 1, 7), applies(1, 2, 8), applies(1, 2, 8))).toBe(
       'Apply Order: n1 gave index 2 to its service again, after index 2.',
     );
-    expect(watched().hear({ kind: 'install', server: 1, index: 9 }, applies(1, 11, 8))).toBe(
+    expect(watched().feed({ kind: 'install', server: 1, index: 9 }, applies(1, 11, 8))).toBe(
       'Apply Order: n1 gave index 11 to its service right after index 9.',
     );
   });
 
   test('from the beginning after a restart', () => {
     const start: Act = { kind: 'start', server: 1 };
-    expect(watched().hear(applies(1, 1, 7), applies(1, 2, 8), start, applies(1, 1, 7))).toBeNull();
+    expect(watched().feed(applies(1, 1, 7), applies(1, 2, 8), start, applies(1, 1, 7))).toBeNull();
   });
 
   test('differs from what another server applied', () => {
-    const { hear } = watched();
+    const { feed } = watched();
     const sent = leaves(appendEntries(1, 1, [0, 0], [1]));
-    expect(hear(sent, applies(1, 1, 1), applies(2, 1, 9))).toBe(
+    expect(feed(sent, applies(1, 1, 1), applies(2, 1, 9))).toBe(
       'State Machine Safety: n2 applied 1/0 9, but 1/1 1 was committed there by n1 in term 5.',
     );
   });
@@ -159,8 +159,8 @@ describe('what is applied', () => {
 
 describe('the logs of leaders', () => {
   test('two entries of one term and index', () => {
-    const { hear } = watched();
-    const found = hear(
+    const { feed } = watched();
+    const found = feed(
       leaves(appendEntries(1, 2, [0, 0], [1, 2])),
       leaves(appendEntries(2, 3, [1, 2], [2])),
     );
@@ -168,8 +168,8 @@ describe('the logs of leaders', () => {
   });
 
   test('a leader that lacks what was committed before its term', () => {
-    const { hear } = watched();
-    const found = hear(
+    const { feed } = watched();
+    const found = feed(
       sends(1, 5, [77]),
       applies(1, 1, 77),
       leaves(appendEntries(2, 6, [0, 0], [6])),
@@ -178,9 +178,9 @@ describe('the logs of leaders', () => {
   });
 
   test('are not compared with applied indexes if the peer hides its no-ops', () => {
-    const { hear, rules } = watched();
+    const { feed, rules } = watched();
     expect(
-      hear(sends(1, 5, [undefined, 77]), applies(1, 1, 77), sends(2, 6, [undefined, 77])),
+      feed(sends(1, 5, [undefined, 77]), applies(1, 1, 77), sends(2, 6, [undefined, 77])),
     ).toBeNull();
     expect(outsideResults(rules.counts(), [])).toContainEqual(
       expect.objectContaining({ name: 'Leader Completeness', status: 'not applicable' }),
@@ -188,10 +188,10 @@ describe('the logs of leaders', () => {
   });
 
   test('nor if a deposed leader happened to send the command at its applied index', () => {
-    const { hear } = watched();
+    const { feed } = watched();
     const log = [undefined, 77];
     expect(
-      hear(sends(3, 4, [77], 4), sends(1, 5, log), applies(1, 1, 77), sends(2, 6, log)),
+      feed(sends(3, 4, [77], 4), sends(1, 5, log), applies(1, 1, 77), sends(2, 6, log)),
     ).toBeNull();
   });
 });
@@ -201,7 +201,7 @@ describe('a leader that counts replicas of an older entry (figure 8)', () => {
 
   test('is found when it announces the commit', () => {
     expect(
-      watched().hear(leaves(old), succeeds(old), leaves(appendEntries(1, 4, [1, 2], [], 1))),
+      watched().feed(leaves(old), succeeds(old), leaves(appendEntries(1, 4, [1, 2], [], 1))),
     ).toBe(
       'Commit Own Term: n1, leader of term 4, committed index 1, an entry of term 2, before any server had acknowledged an entry of term 4.',
     );
@@ -211,27 +211,27 @@ describe('a leader that counts replicas of an older entry (figure 8)', () => {
     const own = appendEntries(1, 4, [1, 2], [4]);
     const announces = leaves(appendEntries(1, 4, [1, 2], [], 1));
     expect(
-      watched().hear(leaves(old), succeeds(old), leaves(own), succeeds(own), announces),
+      watched().feed(leaves(old), succeeds(old), leaves(own), succeeds(own), announces),
     ).toBeNull();
   });
 
   test('is not suspected if it knew of the commit before', () => {
     const told = appendEntries(2, 3, [1, 2], [], 1);
     const announces = leaves(appendEntries(1, 4, [1, 2], [], 1));
-    const hears: Act = { kind: 'handle', server: 1, ...told };
-    expect(watched().hear(hears, leaves(old), succeeds(old), announces)).toBeNull();
+    const feeds: Act = { kind: 'handle', server: 1, ...told };
+    expect(watched().feed(feeds, leaves(old), succeeds(old), announces)).toBeNull();
   });
 
-  test('is not suspected if it committed the entry as leader of its term, and told nobody', () => {
+  test('is not suspected if it committed the entry as leader of its term, and never announced it', () => {
     const first = appendEntries(1, 2, [0, 0], [2]);
     const announces = leaves(appendEntries(1, 4, [1, 2], [], 1));
-    expect(watched().hear(leaves(first), succeeds(first), announces)).toBeNull();
+    expect(watched().feed(leaves(first), succeeds(first), announces)).toBeNull();
   });
 });
 
-test('rules that found nothing to judge are named, with those that never can', () => {
-  const { hear, rules } = watched();
-  expect(hear(applies(1, 1, 7), applies(1, 2, 7))).toBeNull();
+test('checks that were never evaluated are listed, with those that cannot be', () => {
+  const { feed, rules } = watched();
+  expect(feed(applies(1, 1, 7), applies(1, 2, 7))).toBeNull();
   const why = new Map(rules.unwatched().map((each) => [each.name, each.why]));
   expect(why.get('Vote Once')).toBe('nothing-to-judge');
   expect(why.get('Commit Own Term')).toBe('nothing-to-judge');

@@ -1,4 +1,4 @@
-/** Correct servers in the lab's own style that differ from the paper's figures. */
+/** Correct lab-style servers that differ from the paper's figures. */
 import { expect, test } from '@jest/globals';
 import { labTestNamed, type MakeRaft, runLabClass } from '../index.ts';
 

@@ -1,4 +1,4 @@
-/** What code of servers in the lab's own style may await, and what becomes of a run in which it awaits something else. */
+/** What lab-style servers may await, and how a run fails if they await anything else. */
 import { randomInt } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -27,7 +27,7 @@ test.each([
   ['setTimeout', 'env.sleep', () => void setTimeout(() => {}, 1)],
   ['setTimeout', 'env.sleep', () => void pause(1)],
   ['crypto.randomInt', 'env.int', () => void randomInt(7)],
-])('%s in a task, long after its start, is a finding', async (name, instead, call) => {
+])('%s in a task, long after its start, is a violation', async (name, instead, call) => {
   const make = withTask(async (env) => {
     await env.sleep(300);
     await Promise.resolve();
@@ -38,7 +38,7 @@ test.each([
   );
 });
 
-test('a task that goes on after a look at a file is a finding', async () => {
+test('a task that resumes after file I/O is a violation', async () => {
   const make = withTask(async (env) => {
     await stat('.');
     await env.sleep(10);
@@ -65,7 +65,7 @@ test('a service waits for the snapshot that it has asked for', async () => {
   expect(openCalls.map(({ method, from }) => [method, from])).toContainEqual(['snapshot', 0]);
 });
 
-test('others in the same thread may use the clock while a run begins', async () => {
+test('other code in the same thread may use the clock while a run begins', async () => {
   const beside = async (): Promise<void> => {
     for (let turn = 0; turn < 100; turn++) {
       await Promise.resolve();

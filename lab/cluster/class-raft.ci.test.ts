@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 
-test('a task of a peer in the lab’s style that nobody awaits is a finding', () => {
+test('an unhandled rejection in a lab-style server is a violation', () => {
   const url = (path: string): string =>
     JSON.stringify(pathToFileURL(join(__dirname, '..', path)).href);
   const script = `

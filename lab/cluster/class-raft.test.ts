@@ -19,7 +19,7 @@ function run(labTest: LabTest, seed: string, make: MakeRaft = makeFigure2Raft): 
 const election = labTestNamed('TestInitialElection2A')!;
 const agreement = labTestNamed('TestBasicAgree2B')!;
 
-describe('a peer in the lab’s own style', () => {
+describe('a lab-style peer', () => {
   const elections = LAB_TESTS.filter(({ part }) => part === '2A' || part === '2B');
 
   test.each(
@@ -46,7 +46,7 @@ describe('a peer in the lab’s own style', () => {
     }
   });
 
-  test('runs beside another one without a trace of it', async () => {
+  test('is unaffected by a concurrent run', async () => {
     const alone = await run(agreement, '7');
     const [one, two] = await Promise.all([run(agreement, '7'), run(agreement, '8')]);
     expect(one).toEqual(alone);
@@ -63,7 +63,7 @@ function broken(change: (raft: Figure2Raft) => void): MakeRaft {
   };
 }
 
-describe('what such a peer is given', () => {
+describe('the environment of a lab-style peer', () => {
   /** Runs `task` on the only server of a cluster. */
   async function within(
     task: (env: LabEnv, applyCh: ApplyCh) => Promise<void>,
@@ -83,7 +83,7 @@ describe('what such a peer is given', () => {
     return applied;
   }
 
-  test('a pause that is over already takes no time', async () => {
+  test('a negative sleep takes no time', async () => {
     let before = -1;
     let after = -1;
     await within(async (env) => {
@@ -117,10 +117,10 @@ describe('what such a peer is given', () => {
   });
 });
 
-describe('a mistake in such a peer is a finding, never an error of the simulator', () => {
+describe('a bug in a lab-style peer is a violation, never an error of the simulator', () => {
   ciTest.each([
     ['a second vote', true, 'Vote Once'],
-    // Not what the paper calls a vote, so only what comes of it is seen.
+    // The vote check does not recognise this reply, so only its consequence is detected.
     ['two leaders of one term', 1, 'Election Safety'],
   ])('%s', async (_name, yes, property) => {
     const credulous = broken((raft) => {
@@ -170,13 +170,13 @@ describe('a mistake in such a peer is a finding, never an error of the simulator
     expect(report.failure).toMatch(/threw RangeError: no votes tomorrow/);
   });
 
-  test('a method that is not there', async () => {
+  test('a missing method', async () => {
     const lacking = broken((raft) => Object.assign(raft, { requestVote: undefined }));
     const { report } = await run(election, '1', lacking);
     expect(report.failure).toMatch(/n\d has no method 'requestVote', which n\d called/);
   });
 
-  test('an error in what the harness asks for', async () => {
+  test('an error in a method that the harness calls', async () => {
     const thrower = broken((raft) => {
       raft.start = () => {
         throw new Error('start failed');
@@ -214,7 +214,7 @@ describe('a mistake in such a peer is a finding, never an error of the simulator
     expect(report.failure).toMatch(failure);
   });
 
-  test('a pause of no length that can be told', async () => {
+  test('a sleep with an invalid duration', async () => {
     const restless: MakeRaft = (peers, me, persister, applyCh, env) => {
       env.go(() => env.sleep(Number.NaN));
       return makeFigure2Raft(peers, me, persister, applyCh, env);
@@ -224,7 +224,7 @@ describe('a mistake in such a peer is a finding, never an error of the simulator
     expect(report.failure).toMatch(/, at .*class-raft\.test\.ts:\d+:\d+$/);
   });
 
-  test('a look at the clock of the host', async () => {
+  test('reading the host clock', async () => {
     const impatient = broken((raft) => {
       const { requestVote } = raft;
       raft.requestVote = (args) => {
@@ -236,7 +236,7 @@ describe('a mistake in such a peer is a finding, never an error of the simulator
     expect(report.failure).toMatch(/called Date\.now; use env\.nowMs instead/);
   });
 
-  ciTest('time that stands still', async () => {
+  ciTest('virtual time that never advances', async () => {
     const restless: MakeRaft = (peers, me, persister, applyCh, env) => {
       env.go(async () => {
         for (;;) await env.sleep(0);

@@ -1,4 +1,4 @@
-/** The lab's third part with a service in its own style: the complete one passes, and each mistake is told. */
+/** User-written key/value services: the complete one passes, and each planted bug is reported. */
 import { expect, test } from '@jest/globals';
 import { leading, sized } from '../../test/tier.ts';
 import type { LabKeyValue } from '../api/api.ts';
@@ -6,10 +6,10 @@ import { runLabClass } from '../run.ts';
 import { KEY_VALUE_TESTS, labTestNamed } from '../suite/index.ts';
 import makeComplete from './complete/key-value.ts';
 import { make } from './complete/raft.ts';
-import * as mistakes from './testing/key-value-bugs.ts';
+import * as bugs from './testing/key-value-bugs.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-const PLANTED: Readonly<Record<string, LabKeyValue>> = { ...mistakes };
+const PLANTED: Readonly<Record<string, LabKeyValue>> = { ...bugs };
 
 const QUICK = [
   'TestUnreliableOneKey3A',
@@ -27,7 +27,7 @@ async function failureOf(keyValue: LabKeyValue, name: string, low: number): Prom
   return report.failure;
 }
 
-/** Its Raft writes its whole log with each command, so all of them take minutes. */
+/** Only a few: the example persists its whole log for each command, so all would take minutes. */
 const TESTS = leading(names, 3, 3);
 
 ciTest.each(TESTS)('the complete service passes %s', async (name) => {
@@ -40,7 +40,7 @@ ciTest.each(TESTS)('the complete service passes %s', async (name) => {
 const FOUND: readonly (readonly [string, string, string])[] = [
   ['repeatedRequest', 'TestUnreliableOneKey3A', 'once and in order'],
   ['requestsNotCaptured', 'TestSnapshotUnreliableRecover3B', 'once and in order'],
-  ['filteredAtTheDoor', 'TestPersistPartitionUnreliable3A', 'to read what it has appended'],
+  ['filteredOnArrival', 'TestPersistPartitionUnreliable3A', 'to read what it has appended'],
   ['answeredByIndex', 'TestOnePartition3A', 'expected the value 15, found 16'],
   ['expiredByClock', 'TestUnreliableOneKey3A', 'once and in order'],
   ['readAtOnce', 'TestOnePartition3A', 'expected no answer from a minority, found one'],
@@ -54,14 +54,14 @@ const FOUND: readonly (readonly [string, string, string])[] = [
   ],
 ];
 
-test('each mistake is listed', () => {
+test('each bug is listed', () => {
   expect(FOUND.map(([name]) => name).toSorted()).toEqual(Object.keys(PLANTED).toSorted());
 });
 
-ciTest.each(FOUND)('%s fails %s: %s', async (mistake, name, found) => {
+ciTest.each(FOUND)('%s fails %s: %s', async (bug, name, found) => {
   const failures: (string | null)[] = [];
   for (let low = 1; low <= sized({ check: 3, nightly: 20 }); low++) {
-    failures.push(await failureOf(PLANTED[mistake]!, name, low));
+    failures.push(await failureOf(PLANTED[bug]!, name, low));
     if (failures.at(-1)?.includes(found)) return;
   }
   expect(failures).toContain(found);

@@ -1,6 +1,6 @@
 /**
- * What the lab says of mistakes that students make: the table in docs/lab.md, "What a failure usually means", rests on this.
- * Loops that never pause would hold up the tests as well; cli/misbehaving.ci.test.ts runs those in a process of their own.
+ * How the lab reports typical student bugs. The table of common failures in docs/lab.md relies on
+ * this. Infinite loops would block Jest, so cli/misbehaving.ci.test.ts runs those separately.
  */
 import { expect, test } from '@jest/globals';
 import { openCallWords } from '../acts/act-words.ts';
@@ -9,11 +9,11 @@ import { runLabClass } from '../run.ts';
 import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { make } from './complete/raft.ts';
-import * as mistakes from './testing/raft-bugs.ts';
+import * as bugs from './testing/raft-bugs.ts';
 
-/** A mistake, a test that it fails, the seed, and words of the report. The cheap ones come first. */
+/** A bug, a test that it fails, the seed, and text from the report. Fast cases come first. */
 const FOUND: readonly (readonly [
-  mistake: keyof typeof mistakes,
+  bug: keyof typeof bugs,
   labTest: string,
   low: number,
   words: RegExp,
@@ -28,19 +28,19 @@ const FOUND: readonly (readonly [
     'hostTimer',
     'TestInitialElection2A',
     1,
-    /n1 threw .* called setTimeout; use env\.sleep instead.*, at .*mistakes\.ts:\d+/,
+    /n1 threw .* called setTimeout; use env\.sleep instead.*, at .*raft-bugs\.ts:\d+/,
   ],
   [
     'mathRandom',
     'TestInitialElection2A',
     1,
-    /n1 threw .* called Math\.random; use env\.int instead.*, at .*mistakes\.ts:\d+/,
+    /n1 threw .* called Math\.random; use env\.int instead.*, at .*raft-bugs\.ts:\d+/,
   ],
   [
     'makeThrows',
     'TestInitialElection2A',
     1,
-    /n2 threw RangeError: no entry behind 0 \(init\), at .*mistakes\.ts:\d+/,
+    /n2 threw RangeError: no entry behind 0 \(init\), at .*raft-bugs\.ts:\d+/,
   ],
   [
     'lockHeldWhileApplying',
@@ -52,7 +52,7 @@ const FOUND: readonly (readonly [
     'makeThrowsAfterRestart',
     'TestPersist12C',
     1,
-    /n\d threw SyntaxError: .* \(init\), at .*mistakes\.ts:\d+/,
+    /n\d threw SyntaxError: .* \(init\), at .*raft-bugs\.ts:\d+/,
   ],
   [
     'storedTooEarly',
@@ -105,7 +105,7 @@ const FOUND: readonly (readonly [
   ],
 ];
 
-const PLANTED: Readonly<Record<string, MakeRaft>> = { ...mistakes };
+const PLANTED: Readonly<Record<string, MakeRaft>> = { ...bugs };
 
 async function failureOf(planted: MakeRaft, name: string, low: number): Promise<string> {
   const seed = { high: 0, low };
@@ -116,12 +116,12 @@ async function failureOf(planted: MakeRaft, name: string, low: number): Promise<
   return `${[failure, ...warnings].join('; ')}${isStuck ? `; ${openCallWords(longest)}` : ''}`;
 }
 
-test.each(leading(FOUND, 4, 8))('%s fails %s with seed %d', async (mistake, name, low, words) => {
-  expect(await failureOf(PLANTED[mistake]!, name, low)).toMatch(words);
+test.each(leading(FOUND, 4, 8))('%s fails %s with seed %d', async (bug, name, low, words) => {
+  expect(await failureOf(PLANTED[bug]!, name, low)).toMatch(words);
 });
 
-test('every mistake is in the table', () => {
-  expect(new Set(FOUND.map(([mistake]) => mistake))).toEqual(new Set(Object.keys(PLANTED)));
+test('every bug is in the table', () => {
+  expect(new Set(FOUND.map(([bug]) => bug))).toEqual(new Set(Object.keys(PLANTED)));
 });
 
 const SEEDS = sized({ check: 1, nightly: 10 });
@@ -129,7 +129,7 @@ const SEEDS = sized({ check: 1, nightly: 10 });
 const TESTS = leading(LAB_TESTS, 3, 12);
 
 test.each(TESTS.map((each) => [each.name, each] as const))(
-  'without a mistake it passes %s',
+  'without a bug it passes %s',
   async (_name, each) => {
     for (let low = 1; low <= SEEDS; low++) {
       const { report } = await runLabClass(each, { make, seed: { high: 0, low } });

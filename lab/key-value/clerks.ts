@@ -26,7 +26,7 @@ export interface ClerkWorld {
 }
 
 /** Fails the test if client `number`, which has been waiting since `sinceMs`, has timed out. */
-export function checkOperationTimeout(
+function checkOperationTimeout(
   world: Pick<ClerkWorld, 'nowMs' | 'fail'>,
   number: number,
   sinceMs: number,

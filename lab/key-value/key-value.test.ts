@@ -1,4 +1,4 @@
-/** Part 3 of the lab: a key/value service above our Raft and above one in the lab's own style, and what it finds. */
+/** The key/value tests on the built-in Raft and on a lab-style one, and the bugs that they find. */
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { LAB_BUGS } from '../../scenarios/bugs/index.ts';
@@ -31,7 +31,7 @@ test('there are 14 and 9 tests, as in the lab', () => {
   expect(new Set(KEY_VALUE_TESTS.map(({ name }) => name)).size).toBe(23);
 });
 
-describe('a right Raft passes', () => {
+describe('a correct Raft passes', () => {
   test.each(leading(TESTS, 1))('%s', async (_name, each) => {
     for (let low = 1; low <= SEEDS; low++) {
       const { report } = await runLab(each, { peer: raft, seed: { high: 0, low } });
@@ -52,7 +52,7 @@ describe('a right Raft passes', () => {
   );
 });
 
-/** A planted bug that each test finds by itself; left out: indexes that count from zero. */
+/** A planted bug that each test finds by itself; zero-based indexes are omitted. */
 const FOUND: Readonly<Record<string, string>> = {
   TestBasic3A: 'stale-vote-reply',
   TestSpeed3A: 'commit-by-counting',

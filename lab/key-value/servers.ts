@@ -19,7 +19,7 @@ export type Request = ClientRequest<RegisterInput>;
 type Values = readonly (readonly [key: unknown, value: unknown])[];
 
 /** The sequential model: strings by key, initially empty. */
-export const keyValueModel: Service = {
+const keyValueModel: Service = {
   ...register,
   name: 'key/value store',
   initial: [],

@@ -227,7 +227,7 @@ describe('labrpc', () => {
     });
   });
 
-  test('a handler that is at work when its end is disabled answers nobody, though it goes on', async () => {
+  test('a running handler continues when its end is disabled, but its reply is lost', async () => {
     await onNetwork(2, async ({ call, cluster }) => {
       let reply: unknown = 'none yet';
       void call('handler3', 0).then((value) => (reply = value));
@@ -290,7 +290,7 @@ describe('labrpc', () => {
     },
   );
 
-  test('an end that is enabled again before the network looks is not noticed', async () => {
+  test('an end that is enabled again before the next check is not noticed', async () => {
     await onNetwork(2, async ({ call, cluster }) => {
       const slow = call('handler5', 150);
       await cluster.sleep(10);

@@ -90,7 +90,7 @@ function entryBytes({ term, command }: LogEntry): number {
 }
 
 /** Bytes of a value without the description of its type. */
-export function valueBytes(value: unknown): number {
+function valueBytes(value: unknown): number {
   if (typeof value === 'number') return numberBytes(value);
   if (typeof value === 'string') return numberBytes(value.length) + value.length;
   if (value instanceof Uint8Array) return numberBytes(value.length) + value.length;

@@ -187,7 +187,7 @@ const REORDERING_FROM_ROUND = 200;
  * TestFigure82C: a thousand rounds of the paper's figure 8. Leaders crash soon after accepting a
  * command, sometimes before they have replicated it.
  */
-export async function figure8(h: Harness): Promise<void> {
+async function figure8(h: Harness): Promise<void> {
   await h.one(h.command(), 1, true);
   let up = h.servers;
   for (let round = 0; round < FIGURE_8_ROUNDS; round++) {
@@ -222,7 +222,7 @@ export async function figure8(h: Harness): Promise<void> {
  * TestFigure8Unreliable2C: the same with disconnections instead of crashes. The network loses,
  * delays and reorders messages until the end, and all five servers must still agree.
  */
-export async function figure8Unreliable(h: Harness): Promise<void> {
+async function figure8Unreliable(h: Harness): Promise<void> {
   const command = (): number => h.int(10_000);
   await h.one(command(), 1, true);
   let connected = h.servers;
@@ -273,7 +273,7 @@ interface Clients {
  * TestReliableChurn2C and TestUnreliableChurn2C: servers crash and disconnect while three clients
  * propose commands. The final log must contain every value that a client saw committed.
  */
-export async function churn(h: Harness): Promise<void> {
+async function churn(h: Harness): Promise<void> {
   const clients: Clients = { stopped: false, committed: [] };
   const tasks = new Tasks();
   for (let id = 0; id < CLIENTS; id++) tasks.start(() => client(h, id, clients));

@@ -128,7 +128,7 @@ export const replication: readonly RaftTest[] = [
 ];
 
 /** TestFollowerFailure2B: one follower is disconnected, then the other. */
-export async function followerFailure(h: Harness): Promise<void> {
+async function followerFailure(h: Harness): Promise<void> {
   await h.one(101, h.servers, false);
   const first = await h.checkOneLeader();
   h.disconnect((first + 1) % h.servers);
@@ -150,7 +150,7 @@ export async function followerFailure(h: Harness): Promise<void> {
 }
 
 /** TestLeaderFailure2B: the leader is disconnected, then its successor. */
-export async function leaderFailure(h: Harness): Promise<void> {
+async function leaderFailure(h: Harness): Promise<void> {
   await h.one(101, h.servers, false);
   h.disconnect(await h.checkOneLeader());
   await h.one(102, h.servers - 1, false);
@@ -172,7 +172,7 @@ function expectUncommitted(h: Harness, index: number): void {
 }
 
 /** TestFailAgree2B: a follower misses some commands. */
-export async function failAgree(h: Harness): Promise<void> {
+async function failAgree(h: Harness): Promise<void> {
   await h.one(101, h.servers, false);
   const leader = await h.checkOneLeader();
   const follower = (leader + 1) % h.servers;
@@ -191,7 +191,7 @@ export async function failAgree(h: Harness): Promise<void> {
 }
 
 /** TestFailNoAgree2B: a minority cannot commit. */
-export async function failNoAgree(h: Harness): Promise<void> {
+async function failNoAgree(h: Harness): Promise<void> {
   await h.one(10, h.servers, false);
 
   // Disconnect three of five.
@@ -215,7 +215,7 @@ export async function failNoAgree(h: Harness): Promise<void> {
 }
 
 /** TestRejoin2B: an old leader reconnects with uncommitted entries. */
-export async function rejoin(h: Harness): Promise<void> {
+async function rejoin(h: Harness): Promise<void> {
   await h.one(101, h.servers, true);
 
   // An isolated leader appends entries that no other server receives.
@@ -234,7 +234,7 @@ export async function rejoin(h: Harness): Promise<void> {
 }
 
 /** TestBackup2B: logs that differ in many entries must converge. */
-export async function backup(h: Harness): Promise<void> {
+async function backup(h: Harness): Promise<void> {
   const startMany = (leader: number): void => {
     for (let i = 0; i < 50; i++) h.start(leader, h.command());
   };
@@ -279,7 +279,7 @@ const COMMANDS = [100, 101, 102, 103, 104];
  * TestConcurrentStarts2B: five clients each propose a command in the same instant. The test starts
  * over if the term changes, which is not a bug.
  */
-export async function concurrentStarts(h: Harness): Promise<void> {
+async function concurrentStarts(h: Harness): Promise<void> {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     if (attempt > 0) await h.sleep(3 * ELECTION_TIMEOUT_MS);
     const committed = await tryOnce(h);
@@ -331,7 +331,7 @@ const BURST_LIMIT = (BURST + 1 + 3) * 3;
 const IDLE_LIMIT = 3 * 20;
 
 /** TestCount2B: limits the requests for an election, a burst of commands and an idle second. */
-export async function rpcCounts(h: Harness): Promise<void> {
+async function rpcCounts(h: Harness): Promise<void> {
   await h.checkOneLeader();
   const election = requests(h);
   if (election < 1 || election > ELECTION_LIMIT) {

@@ -153,7 +153,7 @@ export function printLabFailure(output: Terminal, report: LabFailureReport): voi
 }
 
 /** Returns the exit code. */
-export function printLabSummary(
+function printLabSummary(
   terminal: Terminal,
   outcome: LabOutcome,
   { work, missing }: { readonly work: string; readonly missing: string | null },
@@ -190,7 +190,7 @@ export function printLabSummary(
 }
 
 /** Empty if some runs are from a version that did not count checks. */
-export function labCheckResults({ spec, sums }: LabOutcome): readonly CheckResult[] {
+function labCheckResults({ spec, sums }: LabOutcome): readonly CheckResult[] {
   if (sums.isUncounted === true) return [];
   return subjectUnderTest().without(spec.without).checkResults(sums);
 }

@@ -14,7 +14,7 @@ function run(...args: string[]): Promise<Ended> {
   return runProgramAlone(['lab', ...args], { cwd: directory });
 }
 
-/** What a report says of the hash of our own Raft, which is known to be pure. */
+/** The report's claim about the hash of the built-in Raft, which is known to be pure. */
 const PROMISE = 'the same seeds give the same hash on any machine';
 
 /** The report without the parts that differ from run to run. */

@@ -70,7 +70,7 @@ const PARTS: readonly string[] = [
   '3B',
 ] satisfies readonly LabTest['part'][];
 
-/** The Raft parts of newer editions whose names the 2022 edition does not use for something else. */
+/** The Raft parts of newer editions whose names are unused in the 2022 edition. */
 const NEWER_PARTS: readonly string[] = ['3C', '3D'];
 
 interface LabFlags extends ShardFlags {

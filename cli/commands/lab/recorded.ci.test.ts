@@ -48,7 +48,7 @@ test('explore and export write it', async () => {
   expect([diagram.code, diagram.out]).toEqual([0, expect.stringContaining('sequenceDiagram')]);
 });
 
-test.each([['shrink'], ['save', '--as', 'mine']])('%s refuses it', async (...command) => {
+test.each([['shrink'], ['save', '--as', 'mine']])('%s rejects it', async (...command) => {
   const { code, err } = await run([...command, file]);
   expect([code, err]).toEqual([2, expect.stringContaining('a run of the lab')]);
 });
