@@ -1,6 +1,6 @@
 /** The command `raft-sim lab` as a user runs it: with worker threads, and with peers from files. */
 import { readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { runProgramAlone, type Ended } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
@@ -116,4 +116,13 @@ test('one seed shows what a test expected, and the last events before (exit code
   expect(out).toContain('lab TestInitialElection2A --seeds 3 --trace --peer mute.ts');
   expect(out).toContain('0 of 1 passed: ');
   expect(code).toBe(1);
+});
+
+test('3A gets a note about the edition, unless the peer has a key/value service', async () => {
+  // --trace rejects the part after the notes are printed, so no test has to run.
+  const withPeer = (name: string): Promise<Ended> =>
+    run('3A', '--trace', '--peer', resolve(`lab/examples/complete/${name}.ts`));
+  const [raft, keyValue] = await Promise.all([withPeer('raft'), withPeer('key-value')]);
+  expect(raft.err).toMatch(/^Note: 3A and 3B .*\n.*--trace: found "14 tests"/);
+  expect(keyValue.err).toMatch(/^.*--trace: found "14 tests"/);
 });

@@ -2,7 +2,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ALL_LAB_TESTS, LAB_TESTS } from '../../../lab/suite/index.ts';
 import { run } from '../../../test/command-line.ts';
-import { ciTest } from '../../../test/tiered-test.ts';
 import { editionNotes, parseLabTests } from './lab.ts';
 
 describe('names from newer editions', () => {
@@ -36,18 +35,12 @@ describe('names from newer editions', () => {
   });
 });
 
-ciTest('3A gets no note if the peer has a key/value service', async () => {
-  // --trace rejects the part after the notes are printed, so no test has to run.
-  const withPeer = (name: string) =>
-    run('lab', '3A', '--trace', '--peer', `lab/examples/complete/${name}.ts`);
-  expect((await withPeer('raft')).err).toContain('Note: 3A and 3B');
-  expect((await withPeer('key-value')).err).not.toContain('Note:');
-});
-
 test('each result is aligned with the name of its column', async () => {
   const { out } = await run('lab', 'TestBasicAgree3B');
   const [names, heading, result] = out.split('\n');
   expect(names).toBe('                seconds  servers    RPCs      bytes  commands  real time');
   expect(heading).toBe('Test (2B): basic agreement ...');
-  expect(result).toMatch(/^ {2}\.\.\. Passed -- {5}0\.\d {8}3 [ \d]{7} [ \d]{10} {9}3 [ \d]{7} ms$/);
+  expect(result).toMatch(
+    /^ {2}\.\.\. Passed -- {5}0\.\d {8}3 [ \d]{7} [ \d]{10} {9}3 [ \d]{7} ms$/,
+  );
 });
