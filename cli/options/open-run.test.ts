@@ -24,23 +24,22 @@ describe('a file that diverges although the code is unchanged', () => {
     writeFileSync(path, printScheduleFile({ ...file, expect: altered }));
   });
 
-  test.each([
-    ['replay'],
-    ['replay', '--lenient'],
-    ['step'],
-    ['blame'],
-    ['diff', FILE],
-    ['export', 'trace'],
-    ['shrink', '-o', inFolder('never.json')],
-    ['explore', '-o', inFolder('never.html')],
-  ])('%s %s exits with 4', async (...command) => {
+  test.each([[['replay']], [['replay', '--lenient']]])('%j exits with 4', async (command) => {
     const { code, err } = await run(...command, path);
     expect([code, err]).toEqual([4, expect.stringContaining('E_DIVERGED')]);
   });
 
-  test('opens with a note if the client is lenient', async () => {
-    await expect(openNamedRun('open', { run: path })).rejects.toMatchObject({ code: 'E_DIVERGED' });
-    const { notes } = await openNamedRun('open', { run: path, lenient: true });
+  test.each([
+    [['blame', '--futures', '1']],
+    [['export', 'trace', '--to', '1']],
+    [['shrink', '--runs', '1', '-o', inFolder('stale.json')]],
+  ])('%j opens it with a note', async (command) => {
+    const { code, printed } = await run(...command, path);
+    expect([code, printed]).toEqual([0, expect.stringContaining('NOT reproduced')]);
+  });
+
+  test('a debugger opens it with a note', async () => {
+    const { notes } = await openNamedRun('open', { run: path });
     expect(notes.join('\n')).toMatch(/not the run that the file recorded.*0123456789abcdef/s);
   });
 });

@@ -3,13 +3,13 @@
  * file or a trace. {@link resolveRun} reads the target, {@link checkRun} compares a run with what
  * its file recorded, and {@link openRun} does both and records the run for a debugger.
  *
- * A file is stale if its run no longer matches the recorded one. All commands apply one policy:
+ * A file is stale if its run no longer matches the recorded one. Every command opens it with the
+ * same note, because stored files must stay usable while the code changes. Only a command whose job
+ * is to verify the file fails, and only if no change of the peer's code explains the difference:
  *
- * - If the peer's code has changed, a difference is expected. The file opens with a note.
- * - Otherwise a decision that does not apply is E_INAPPLICABLE, and a timed schedule or a trace
- *   that takes other steps is E_DIVERGED. `--lenient` turns both into a note.
- * - If every decision applies but the result differs, or another engine version wrote the file,
- *   it opens with a note.
+ * - `replay` throws E_INAPPLICABLE for a decision that does not apply, unless `--lenient` is given,
+ *   and E_DIVERGED for a timed schedule or a trace that takes other steps.
+ * - `export` throws E_DIVERGED for a trace, which it would otherwise replace by a different run.
  */
 import type { Option } from 'commander';
 import { z } from 'zod';
@@ -114,8 +114,8 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
     const args = seedTarget(seed, scenario.name, schedule.config);
     return { kind: 'seed', seed, scenario, schedule, source, args, options };
   }
-  const flags = `${ruleOptions(choiceOf(options))}${lenient ? ' --lenient' : ''}`;
-  const common = { source: target, args: fileTarget(target) + flags, options };
+  const args = fileTarget(target) + ruleOptions(choiceOf(options));
+  const common = { source: target, args, options };
   const text = readTextFile(target, 'a schedule file');
   if (text.startsWith(`{"format":"${TRACE_FORMAT}"`)) {
     return { ...common, kind: 'trace', trace: parseTrace(text, target) };
@@ -179,7 +179,7 @@ export function openRun(target: string, options: RunOptions): Promise<OpenedRun>
 }
 
 /**
- * Records a resolved run. Throws RaftSimError: E_INAPPLICABLE or E_DIVERGED for a stale file,
+ * Records a resolved run. Throws RaftSimError: E_DIVERGED as {@link acceptStatus} does,
  * E_TOO_LARGE for more than `maxEvents` events, and E_NONDETERMINISM if two runs differ.
  */
 export async function recordResolved(
@@ -219,18 +219,17 @@ function requireAtMost(maxEvents: number, events: number, source: string): void 
   });
 }
 
-/** Returns the notes to print. Throws the divergence, unless the options are lenient. */
-export function acceptStatus({ options }: ResolvedRun, status: FileStatus): readonly string[] {
+/** Returns the notes to print. Throws E_DIVERGED if `export` is given a trace that diverges. */
+export function acceptStatus(resolved: ResolvedRun, status: FileStatus): readonly string[] {
   const { divergence, isStale, rows } = status;
-  if (divergence === null || options.lenient) return isStale ? rows : [];
-  const { source, path, found, expected, message } = divergence;
-  const hint = `${divergence.hint} --lenient opens the run as it is now.`;
-  throw new RaftSimError('E_DIVERGED', { source, path, found, expected, message, hint });
+  const mustMatch = resolved.kind === 'trace' && resolved.options.command === 'export';
+  if (divergence !== null && mustMatch) throw divergence;
+  return isStale ? rows : [];
 }
 
 /**
  * Compares a run of a resolved schedule with its file. A trace needs a recording, which is made
- * unless one is passed. Throws RaftSimError E_INAPPLICABLE. A divergence is returned instead of
+ * unless one is passed. For `replay` it may throw E_INAPPLICABLE. A divergence is returned instead of
  * thrown, so that `replay` can print the run first.
  */
 export function checkRun(
@@ -251,7 +250,8 @@ export function checkRun(
   }
   // A run that matches its file exactly skipped the same decisions when it was recorded.
   const isSame = comparison.kind === 'same';
-  if (!isSame && !options.lenient && !hasCodeChanged(file)) requireApplicable(result, source);
+  const isStrict = options.command === 'replay' && !options.lenient;
+  if (isStrict && !isSame && !hasCodeChanged(file)) requireApplicable(result, source);
   const { name } = resolved.scenario;
   const scenario = name === defaultScenario().name ? '' : ` --scenario ${shellQuote(name)}`;
   const lines = hasOtherRules ? [OTHER_RULES] : describeComparison(comparison, file, result);
@@ -441,7 +441,6 @@ export const NamedRun = z.object({
   endToEnd: z.boolean().optional().describe('check only the end-to-end invariants'),
   without: z.array(z.string()).optional().describe('invariants to disable'),
   with: z.array(z.string()).optional().describe('opt-in invariants to enable'),
-  lenient: z.boolean().optional().describe('open a file even if its run no longer matches it'),
 });
 
 /** Like {@link openRun}. Each field is validated like the command-line option of its name. */
@@ -455,7 +454,6 @@ export function openNamedRun(command: string, named: z.infer<typeof NamedRun>): 
     without: parseField(withoutOption(), named.without) ?? config.without,
     with: parseField(withOption(), named.with) ?? config.with,
     ...(named.endToEnd && { endToEnd: true }),
-    ...(named.lenient && { lenient: true }),
   } as RunOptions);
 }
 

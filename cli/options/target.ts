@@ -43,8 +43,7 @@ export function withTarget(command: Command): Command {
     .addOption(peersOfSeed())
     .addOption(endToEndOption())
     .addOption(withoutOption())
-    .addOption(withOption())
-    .option('--lenient', 'open a file even if its run no longer matches it');
+    .addOption(withOption());
 }
 
 /** The schedule of a seed or schedule file. Throws E_USAGE, and the errors of `readSchedule`. */

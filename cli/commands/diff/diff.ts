@@ -53,7 +53,6 @@ async function openBoth(
   flags: DiffFlags,
 ): Promise<[Recording, Recording]> {
   const { against, scenario: _scenario, strategy: _strategy, peers: _peers, ...fileFlags } = flags;
-  const { lenient: _lenient, ...seedFlags } = flags;
   if ((other === undefined) === (against === undefined)) {
     const expected = 'either a second run or --against FILE';
     throw usageError(`diff needs ${expected}`, {
@@ -65,7 +64,7 @@ async function openBoth(
   // When a seed is compared with a file, each takes only the options that apply to it.
   const isMixed = other !== undefined && isSeed(target) !== isSeed(other);
   const open = async (name: string): Promise<Recording> => {
-    const own = isMixed ? (isSeed(name) ? seedFlags : fileFlags) : flags;
+    const own = isMixed ? (isSeed(name) ? flags : fileFlags) : flags;
     const { recording, notes } = await openRun(name, { ...own, command: 'diff' });
     if (notes.length > 0) for (const line of [printable(name), ...notes]) terminal.err(line);
     return recording;

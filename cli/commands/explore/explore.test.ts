@@ -111,7 +111,7 @@ describe('raft-sim explore', () => {
     expect(data.commands[0]!.text).toContain(`step ${join(failures, 'x.json')} --at {at}`);
   });
 
-  ciTest('a file that is not what it recorded is refused, as replay does', async () => {
+  ciTest('a file with a decision that does not apply opens with a note', async () => {
     const path = join(directory, 'changed.json');
     await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', path);
     const text = readFileSync(path, 'utf8');
@@ -119,10 +119,8 @@ describe('raft-sim explore', () => {
     expect(broken).not.toBe(text);
     writeFileSync(path, broken);
     const output = join(directory, 'changed.html');
-    const { code, err } = await run('explore', path, '-o', output);
-    expect(code).toBe(4);
-    expect(err).toContain('E_INAPPLICABLE');
-    expect(readdirSync(directory)).not.toContain('changed.html');
+    const { code, out } = await run('explore', path, '-o', output);
+    expect([code, out]).toEqual([0, expect.stringMatching(/Skipped +\d+ of \d+ decisions/)]);
     const lenient = await run('explore', path, '--lenient', '-o', output);
     expect(lenient.out).toMatch(/Skipped +\d+ of \d+ decisions, which no longer applied/);
     expect(readdirSync(directory)).toContain('changed.html');

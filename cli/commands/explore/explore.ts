@@ -31,7 +31,7 @@ causality (happens-before). It needs no server or network, so it can be kept as 
 or WebAssembly peer and of the configuration file, so it can verify the run and explore branches. With --no-code it holds the recording only.
 
 By default it is written to the current directory, as explore-PROPERTY-HASH.html if the run violates an invariant, otherwise
-as run-SEED.html. A file is compared with its recorded result, as in 'replay'. The exit code is 0 if the page was
+as run-SEED.html. A file that no longer gives its recorded result opens with a note. The exit code is 0 if the page was
 written, whatever the verdict.
 
 Examples
@@ -52,6 +52,7 @@ export function addExploreCommand(
   finish: (code: ExitCode) => void,
 ): void {
   withTarget(program.command('explore'))
+    .option('--lenient', 'add --lenient to the replay commands on the page')
     .description('write a run as one HTML page')
     .option(
       '-o, --output <file>',
@@ -81,7 +82,7 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
   const { recording, notes } = opened;
   requireViolation(opened, flags);
   // A lab run cannot be replayed under the inspector.
-  const commands = commandsOfRun(resolved.args).filter(
+  const commands = commandsOfRun(resolved.args, resolved.options.lenient).filter(
     (command) => resolved.kind !== 'lab' || command.label !== 'Inspect',
   );
   const code = flags.code ? codeUnderTest() : undefined;

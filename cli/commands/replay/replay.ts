@@ -59,6 +59,7 @@ export function addReplayCommand(
   finish: (code: ExitCode) => void,
 ): void {
   withTarget(program.command('replay'))
+    .option('--lenient', 'skip the decisions of a file that no longer apply, instead of failing')
     .description('repeat the run of a seed or a file')
     .option('--trace', 'print every event')
     .option('--from <K>', 'print events from this one on', (text) =>
