@@ -91,6 +91,8 @@ function trendsJson({ trends, unread }: Trends): string {
     formatVersion: TRENDS_VERSION,
     trends: trends.map(({ asked, ...rest }) => ({
       ...rest,
+      // Format 1 has no count of excused violations.
+      versions: rest.versions.map(({ excused: _excused, ...version }) => version),
       asked: { ...asked, rules: JSON.parse(asked.rules) as unknown },
     })),
     unread: unread.map(({ code, message }) => ({ code, message })),
