@@ -239,7 +239,7 @@ describe('campaigns with older engine semantics', () => {
   test('--since starts again, and trends does not call their failure fixed', async () => {
     const folder = copyOf('cb26ade/interrupted');
     const { err } = await cli(`fuzz ${CANARY} --max-failures 1 --since`, folder, ...NO_CORPUS);
-    expect(err).toContain('from seed 1 on, as the results are of other code');
+    expect(err).toContain('from seed 1 (the code has changed)');
     cpSync(stored('0489697/interrupted'), folder, { recursive: true });
     const path = join(folder, 'trends.json');
     await cli('trends --json', path, folder);
@@ -291,7 +291,7 @@ describe('campaigns of f7a05a6', () => {
     const old = json(stored('f7a05a6/trends.json'));
     expect(JSON.parse(read(path).replaceAll(folder, 'history'))).toMatchObject(old);
     const { err } = await cli(`fuzz ${CANARY} --max-failures 1 --since`, folder, ...NO_CORPUS);
-    expect(err).toContain('from seed 5 on, behind those that the same code has done');
+    expect(err).toContain('from seed 5 (earlier seeds were tested with the same code)');
   });
 });
 

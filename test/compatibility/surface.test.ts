@@ -47,7 +47,8 @@ test.each(readdirSync(RELEASED))('everything in released/%s still exists', (file
   const released = JSON.parse(readFileSync(`${RELEASED}/${file}`, 'utf8')) as Surface;
   const removed = Object.entries(released).flatMap(([group, names]) =>
     names
-      .filter((name) => surface[group]?.includes(name) !== true)
+      // A flag may gain a short form.
+      .filter((name) => !surface[group]?.some((now) => [now, now.replace(/^-\w, /, '')].includes(name)))
       .map((name) => `${group}: ${name}`),
   );
   expect(removed).toEqual([]);

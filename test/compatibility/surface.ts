@@ -1,11 +1,13 @@
 /** Lists the names that programs and scripts can depend on: exports, flags and registered names. */
 export type Surface = Record<string, readonly string[]>;
 
-/** The left column of one section of a help text. */
-function terms(help: string, heading: string): string[] {
-  const section = help.split(`\n${heading}:\n`)[1]?.split('\n\n')[0] ?? '';
-  return [...section.matchAll(/^ {2}(\S+(?: \S+)*)/gm)].map((match) => match[1]!);
+/** The left column of a help text's sections, which have headings such as `Options:`. */
+function terms(help: string): string[] {
+  const sections = [...help.matchAll(/^[A-Z][\w ]*:\n((?: .*\n?)+)/gm)].map((match) => match[1]!);
+  return [...sections.join('').matchAll(/^ {2}(\S+(?: \S+)*)/gm)].map((match) => match[1]!);
 }
+
+const isOption = (term: string): boolean => term.startsWith('-');
 
 /** Drops the name of a placeholder, which no script depends on, and keeps its arity. */
 function anonymous(term: string): string {
@@ -17,8 +19,8 @@ export async function commandSurface(
   help: (...command: string[]) => Promise<string>,
 ): Promise<Surface> {
   const main = await help();
-  const surface: Surface = { 'command raft-sim': terms(main, 'Options') };
-  for (const term of terms(main, 'Commands')) {
+  const surface: Surface = { 'command raft-sim': terms(main).filter(isOption) };
+  for (const term of terms(main).filter((each) => !isOption(each))) {
     const name = term.split(' ')[0]!;
     if (name === 'help') continue;
     // oxlint-disable-next-line no-await-in-loop -- commands share the state of the process
@@ -28,7 +30,7 @@ export async function commandSurface(
       ...usage
         .filter((word) => word !== '[options]')
         .map((word, i) => `argument ${i + 1} ${anonymous(word)}`),
-      ...terms(text, 'Options').map(anonymous).toSorted(),
+      ...terms(text).filter(isOption).map(anonymous).toSorted(),
     ];
   }
   return surface;
