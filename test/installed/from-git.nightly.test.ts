@@ -4,11 +4,13 @@ import { pathToFileURL } from 'node:url';
 import { expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { User } from './installed.ts';
+import { expectTutorialToWork } from './tutorial.ts';
 
 jest.setTimeout(600_000);
 
-test('npm installs it from git', () => {
+test('npm installs it from git, and the tutorial works', () => {
   const user = new User(temporaryFolder());
   user.succeed(`npm install --prefer-offline git+${pathToFileURL(resolve('.')).href}`);
-  expect(user.succeed('npx --no raft-sim list')).toContain('TestFigure82C');
+  expect(user.succeed('npx --no raft-sim list tests')).toContain('TestFigure82C');
+  expectTutorialToWork(user);
 });

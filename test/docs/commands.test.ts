@@ -1,0 +1,109 @@
+// @isolated: it waits for processes, which would hold up a batch.
+/** Runs the `sh` blocks of the manual. test/installed/tutorial.ts runs those of the tutorial. */
+import { availableParallelism } from 'node:os';
+import { join, resolve } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { AT_MILESTONE, runKilled } from '../kill.ts';
+import { runProgramAlone, type Ended } from '../program.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { tierOf } from '../tier.ts';
+import { ciTest } from '../tiered-test.ts';
+import { commandsIn, PAGES, read } from './pages.ts';
+
+const PREFIX = /^(?:npm ci && )?(?:npm run -s raft-sim --|raft-sim) /;
+
+/** Commands that another file runs as they are written. */
+const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
+  [/^npm ci && npm run check$/, '.ci/run'],
+  // A shorter campaign cannot pass --strict.
+  [/ --peers 3\.\.5 --strict$/, '.ci/run'],
+  [/ --scenario chaos .* --strict$/, '.ci/nightly'],
+  // These wait for a debugger.
+  [/ --(inspect-at|break-at-\w+|break-on)\b/, 'cli/commands/replay/inspect.ci.test.ts'],
+];
+
+/** Campaigns that would take a minute or more get a second. */
+const TIME_LIMITED = /^fuzz(?:$| --resume$| --since )/;
+
+/** Commands that are meant to fail, with their exit codes. */
+const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
+  [/^fuzz --scenario (canary|bug-)/, 1],
+  [/^lab TestPersist12C --peer .*figure-2/, 1],
+  [/^check-history .*stale-read/, 1],
+  [/^diff /, 4],
+];
+
+const commandsOn = (page: string) => commandsIn(read(page));
+const runElsewhere = (command: string) => RUN_ELSEWHERE.find(([each]) => each.test(command))?.[1];
+
+function argumentsOf(command: string): string[] {
+  const line = command.replace(PREFIX, '');
+  const words = line.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ''));
+  const args = words.map((word) => (/^(lab|docs|examples)\//.test(word) ? resolve(word) : word));
+  return TIME_LIMITED.test(line) ? [...args, '--time', '1s'] : args;
+}
+
+/** Runs a page's commands in order, in a new folder. */
+async function follow(page: string): Promise<(Ended | null)[]> {
+  const cwd = temporaryFolder();
+  const outcomes: (Ended | null)[] = [];
+  for (const { command } of commandsOn(page)) {
+    if (command.endsWith(' --resume')) {
+      const [args, files] = [['fuzz', '--time', '10m'], join(cwd, 'failures')];
+      await runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: /\.journal$/ });
+    }
+    const isRunHere = runElsewhere(command) === undefined;
+    outcomes.push(isRunHere ? await runProgramAlone(argumentsOf(command), { cwd }) : null);
+  }
+  return outcomes;
+}
+
+const pages = PAGES.filter((page) => page !== 'docs/tutorial.md');
+
+test('the manual has commands, and shows the output of some', () => {
+  const all = pages.flatMap(commandsOn);
+  expect(all.length).toBeGreaterThan(40);
+  expect(all.filter(({ shown }) => shown !== null).length).toBeGreaterThan(5);
+});
+
+test('commands that are not run here occur in the file that runs them', () => {
+  const absent = pages.flatMap(commandsOn).filter(({ command }) => {
+    const file = runElsewhere(command);
+    const text = command.replace(PREFIX, '').replace('npm ci && ', '');
+    return file !== undefined && !read(file).includes(text);
+  });
+  expect(absent).toEqual([]);
+});
+
+describe('commands', () => {
+  const followed = { check: [], ci: ['README.md', 'docs/debugging.md'], nightly: pages }[tierOf()];
+  const outcomes = new Map<string, (Ended | null)[]>();
+
+  // Pages run concurrently, because they often wait for files or for threads to start.
+  beforeAll(async () => {
+    const waiting = [...followed];
+    const next = async () => {
+      for (let page = waiting.shift(); page !== undefined; page = waiting.shift()) {
+        outcomes.set(page, await follow(page));
+      }
+    };
+    await Promise.all(Array.from({ length: availableParallelism() }, next));
+  }, 900_000);
+
+  const documented = (followed.length > 0 ? followed : ['README.md']).flatMap((page) =>
+    commandsOn(page)
+      .map(({ command, shown }, i) => [page, command, shown, i] as const)
+      .filter(([, command]) => runElsewhere(command) === undefined),
+  );
+
+  ciTest.each(documented)('%s: %s', (page, command, shown, i) => {
+    expect(command).toMatch(PREFIX);
+    const { code, out, err } = outcomes.get(page)![i]!;
+    const expected = FAILING.find(([each]) => each.test(command.replace(PREFIX, '')))?.[1] ?? 0;
+    expect({ code, output: code === expected ? '' : out + err }).toEqual({
+      code: expected,
+      output: '',
+    });
+    if (shown !== null) expect(out + err).toContain(shown);
+  });
+});

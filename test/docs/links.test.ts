@@ -1,0 +1,54 @@
+/** The manual must work in the installed package, which has only the files that package.json lists. */
+import { existsSync, readdirSync } from 'node:fs';
+import { posix } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { PAGES, read } from './pages.ts';
+
+const files: string[] = JSON.parse(read('package.json')).files;
+const isShipped = (path: string) =>
+  ['README.md', 'LICENSE', ...files].some((entry) => `${path}/`.startsWith(`${entry}/`));
+
+const pagesUnder = (folder: string) =>
+  readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? [`${folder}/${name}`] : []));
+const ALL = [...PAGES, ...['docs/bugs', 'docs/mutants', 'examples/rafts'].flatMap(pagesUnder)];
+
+const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');
+
+function anchorsIn(page: string) {
+  return [...prose(page).matchAll(/^#+ (.*)/gm)].map(([, heading]) =>
+    heading!
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+test('every relative link leads to a file of the package, and to one of its headings', () => {
+  const links = ALL.flatMap((page) =>
+    [
+      ...prose(page)
+        .replaceAll(/`[^`\n]*`/g, '')
+        .matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)/g),
+    ].map(([, file, anchor]) => {
+      const path = file === '' ? page : posix.join(posix.dirname(page), file!);
+      return { page, path, anchor };
+    }),
+  );
+  expect(links.length).toBeGreaterThan(100);
+  const dead = links.filter(
+    ({ path, anchor }) =>
+      !isShipped(path) ||
+      !existsSync(path) ||
+      (anchor !== undefined && !anchorsIn(path).includes(anchor)),
+  );
+  expect(dead).toEqual([]);
+});
+
+test('the source paths that pages name exist', () => {
+  const folders = readdirSync('.').filter((name) => !/^(?:dist|failures|node_modules)$/.test(name));
+  const paths = PAGES.flatMap((page) =>
+    [...prose(page).matchAll(/`([a-z]+\/[\w./-]*)`/g)].map(([, path]) => path!),
+  ).filter((path) => folders.includes(path.split('/')[0]!));
+  expect(paths.length).toBeGreaterThan(30);
+  expect(paths.filter((path) => !existsSync(path))).toEqual([]);
+});

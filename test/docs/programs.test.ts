@@ -1,0 +1,78 @@
+/** Runs the manual's programs, each in a separate process, and compares what they print. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import { transform } from 'esbuild';
+import { PACKAGE, runProgramAlone } from '../program.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { PAGES, read } from './pages.ts';
+import { ciTest } from '../tiered-test.ts';
+
+interface Manifest {
+  readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
+}
+
+const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest;
+
+/** The sources behind each entry of the package, by the name that users import. */
+const entries = Object.entries(exports).flatMap(([name, target]) => {
+  if (typeof target === 'string') return [];
+  const source = target.default.replace('./dist/', '').replace(/\.js$/, '.ts');
+  return [[`raft-sim${name.slice(1)}`, resolve(source)] as const];
+});
+
+const programs = PAGES.flatMap((page) =>
+  [...read(page).matchAll(/```ts\n((?:(?!```)[\s\S])*)```\n\n```text\n([\s\S]*?)```/g)].map(
+    ([, code, shown], i) => ({ code: code!, shown: shown!, name: `${basename(page, '.md')}-${i}` }),
+  ),
+);
+
+const directory = temporaryFolder();
+
+beforeAll(async () => {
+  symlinkSync(resolve('scenarios'), join(directory, 'scenarios'));
+  for (const { code, name } of programs) {
+    const { code: program } = await transform(code, { loader: 'ts' });
+    writeFileSync(join(PACKAGE, `${name}.js`), program);
+  }
+});
+
+ciTest.each(programs)('$name', ({ name, shown }) => {
+  const path = join(PACKAGE, `${name}.js`);
+  const env = { PATH: process.env['PATH'], NO_COLOR: '1' };
+  expect(execFileSync(process.execPath, [path], { cwd: directory, env, encoding: 'utf8' })).toBe(
+    shown,
+  );
+});
+
+test('the reference covers every entry', () => {
+  const { entryPoints } = JSON.parse(readFileSync('typedoc.json', 'utf8')) as {
+    readonly entryPoints: readonly string[];
+  };
+  const sources = entries.map(([, path]) => path);
+  expect(entryPoints.map((path) => resolve(path)).toSorted()).toEqual(sources.toSorted());
+});
+
+/** These need other files or a test runner; the tests of host/ and of the examples cover them. */
+const ELSEWHERE = ['raft-sim/host', 'raft-sim/property/jest', 'raft-sim/jest-preset'];
+
+test('every entry has a program', () => {
+  const imported = programs.map(({ code }) => code).join('');
+  const named = entries.filter(([name]) => !imported.includes(`from '${name}'`));
+  expect(named.map(([name]) => name)).toEqual(ELSEWHERE);
+});
+
+ciTest('the custom invariant of the reference can fail a campaign', async () => {
+  const [, config] = /```ts\n(\/\/ raft-sim.config.ts\n[^]*?)```/.exec(
+    read('docs/reference/invariants.md'),
+  )!;
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, 'raft-sim.config.ts'), config!);
+  expect(await runProgramAlone(['fuzz', '--seeds', '1..20', '--no-shrink'], { cwd })).toMatchObject(
+    {
+      code: 1,
+      out: expect.stringMatching(/Few Elections.*was elected in term/s),
+    },
+  );
+});

@@ -1,0 +1,17 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { newUser } from './installed.ts';
+import { expectTutorialToWork } from './tutorial.ts';
+
+jest.setTimeout(600_000);
+
+test('the tutorial and the shipped examples work from the tarball', async () => {
+  const user = await newUser();
+  expectTutorialToWork(user);
+  expect(existsSync(join(user.folder, 'scenarios/regressions/two-votes.test.ts'))).toBe(true);
+
+  const [cli, shipped] = ['npx --no -- raft-sim', 'node_modules/raft-sim'];
+  user.succeed(`${cli} lab TestPersist12C --peer ${shipped}/lab/examples/complete/raft.ts`);
+  user.succeed(`${cli} replay 1 --peer ${shipped}/examples/wasm/peer.ts`);
+});

@@ -1,0 +1,7 @@
+/** Rewrites the generated sections of docs/reference. Run it with `npm run docs:reference`. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { generatedSections, withSection } from './reference.ts';
+
+for (const [path, section] of await generatedSections()) {
+  writeFileSync(path, withSection(readFileSync(path, 'utf8'), section));
+}
