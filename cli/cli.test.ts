@@ -31,18 +31,24 @@ describe('raft-sim fuzz', () => {
     const args = ['--seeds', '1..2', '--scenario', 'calm', '--strict'];
     const { code, out } = await fuzz(...args, '--verbose');
     expect(out).toContain('Scenario calm, 5 servers, seeds 1..2: 2 runs');
-    expect(out).toContain('PASS: no property was violated');
+    expect(out).toContain('PASS: no invariant was violated');
     expect(out).toMatch(/Simulated +1 min 0 s of cluster time/);
     expect(out).toMatch(/Recovery +checked in 2 runs, of which 2 recovered/);
     expect(out).toMatch(/Election Safety +[0-9]+/);
     expect(code).toBe(0);
   });
 
+  test('does not report on recovery if that check is disabled', async () => {
+    const args = ['--seeds', '1..1', '--scenario', 'calm', '--peers', '1'];
+    const { code, out } = await fuzz(...args, '--without', 'Liveness After Heal');
+    expect([code, out]).toEqual([0, expect.not.stringContaining('Recovery')]);
+  });
+
   ciTest('fits a passing run on a screen, with the verdict at its end', async () => {
     const { out } = await fuzz('--seeds', '1..10', '--without', 'Match Truth');
     const lines = out.split('\n');
     expect(lines.length).toBeLessThanOrEqual(15);
-    expect(lines.at(-1)).toBe('  Verdict    PASS: no property was violated');
+    expect(lines.at(-1)).toBe('  Verdict    PASS: no invariant was violated');
     expect(out).toMatch(/Not tested [0-9]+ (fault|situation).*--verbose names them/);
     expect(lines.filter((line) => line.length > 80 && !line.includes('raft-sim'))).toEqual([]);
   });

@@ -38,7 +38,7 @@ export async function runProcess(args: readonly string[]): Promise<void> {
       verdict = exitCodeFor(stray);
       process.exit(verdict);
     }
-    // The default exit code would be 1, which says that a property was violated.
+    // The default exit code would be 1, which says that an invariant was violated.
     process.stderr.write(
       `raft-sim: internal error. This is a bug in raft-sim.\n${printableLines(error.stack ?? String(error))}\n`,
     );

@@ -62,7 +62,7 @@ describe('a usage error is reported (exit code 2)', () => {
     [['replay', '007'], 'without leading zeros'],
     [['replay', '99999999999999999999'], 'replay: found "99999999999999999999"'],
     [['replay', '1', '--from', '9', '--to', '3'], 'expected a range'],
-    [['replay', 'x.json', '--peers', '3'], 'A schedule file names its own scenario.'],
+    [['replay', 'x.json', '--peers', '3'], 'a file names its own scenario'],
     [['list', '--all'], "unknown option '--all'"],
     [['lab', 'TestBackupB'], "Did you mean 'TestBackup2B'?"],
     [['lab', '2A', '4A'], 'lab: found "4A", expected a part of the lab (2A, 2B, 2C, 2D, 3A, 3B)'],

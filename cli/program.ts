@@ -28,7 +28,7 @@ Raft. See docs/tutorial.md.
 
 Exit codes
   0  everything passed
-  1  a property was violated, or a test failed
+  1  an invariant was violated, or a test failed
   2  the command line or the environment is wrong
   3  a file is missing or malformed
   4  a run did not repeat, or a decision of a file no longer applies; 'diff': the runs differ

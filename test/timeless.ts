@@ -1,4 +1,4 @@
-/** A command's report without the row that says how long it took, in however many lines that is told. */
+/** Removes the row on speed, which may span several lines, from a report. */
 export function withoutSpeed(report: string): string {
   return report.replace(/^ +Speed .*\n?(?: {13}\S.*\n)*/m, '');
 }

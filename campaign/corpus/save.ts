@@ -154,7 +154,7 @@ function toDecisionSchedule(
 function notFailing(source: string, { verdict }: RunResult): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source,
-    found: verdict === 'limit' ? 'a run that reaches a limit' : 'a run that breaks no property',
+    found: verdict === 'limit' ? 'a run that reaches a limit' : 'a run that violates no invariant',
     expected: 'one that does',
     hint: 'The corpus holds schedules that once failed.',
   });

@@ -91,7 +91,7 @@ function headerComment({ name, property, message, decisions }: RegressionTest): 
     .map((each) => `  ${describeDecision(each)}`);
   const more = decisions.length - listed.length;
   const lines = [
-    `Saved by raft-sim: a run that broke ${property}.`,
+    `Saved by raft-sim: a run that violated ${property}.`,
     ...(message === null ? [] : [message]),
     '',
     `What happens in it, step by step (${name}.json):`,

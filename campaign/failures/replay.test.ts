@@ -349,6 +349,6 @@ describe('files of failures', () => {
 
   test('must be files', () => {
     expect(errorOf(() => readSchedule(directory)).message).toContain('it is a directory');
-    expect(errorOf(() => readSchedule('/dev/zero')).message).toContain('found a device');
+    expect(errorOf(() => readSchedule('/dev/zero')).message).toContain('it is a device');
   });
 });

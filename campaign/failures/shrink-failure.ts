@@ -125,7 +125,7 @@ function resumed({ scenario, schedule, output, source }: ShrinkRequest): Schedul
   if (after !== null && signatureOf(after) === signatureOf(before)) return file.schedule;
   throw notResumable(
     output,
-    after === null ? 'a run that breaks no property' : `a violation of ${after.property}`,
+    after === null ? 'a run that violates no invariant' : `a violation of ${after.property}`,
     `the result of an earlier shrink of ${source}: a violation of ${before.property} with the same signature`,
   );
 }
@@ -186,7 +186,7 @@ function write({ scenario, output }: ShrinkRequest, run: RecordedRun, schedule: 
 function notFailing(source: string): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source,
-    found: 'a run that breaks no property',
+    found: 'a run that violates no invariant',
     expected: 'one that does',
     hint: 'There is nothing to shrink.',
   });

@@ -106,7 +106,7 @@ export function usageError(
 export function jobsOption(description = 'number of worker threads'): Option {
   return new Option('--jobs <N>', description)
     .argParser((text) => parseInteger('--jobs', text, 1, 256))
-    .default(availableParallelism());
+    .default(availableParallelism(), 'one per core');
 }
 
 /** `--seeds A..B` for commands that need a last seed. The default is the first thousand. */

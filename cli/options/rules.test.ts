@@ -19,7 +19,7 @@ describe('a rule that is left out', () => {
   test('is left out of a file as well, whose outcome then means nothing', async () => {
     const { code, printed } = await run('replay', DECIDED, '--without', 'Vote Once');
     expect(code).toBe(0);
-    expect(printed).toContain('not compared with what it recorded, as other rules watched then');
+    expect(printed).toContain('not compared: it was recorded with other invariants enabled');
   });
 
   ciTest(

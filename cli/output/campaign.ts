@@ -17,7 +17,7 @@ import type { Style, Terminal } from './terminal.ts';
 export const ENDINGS: Readonly<Record<Ending, string>> = {
   done: '',
   time: '',
-  failures: '; ended by its failures',
+  failures: '; stopped at --max-failures',
   divergence: '; ended by a run that could not be repeated',
   error: '; ended by an error',
   interrupt: '; interrupted',

@@ -133,16 +133,16 @@ export const MOVING: readonly StepperCommand[] = [
       go(
         stepping,
         () => conflict !== null && session.seek(conflict.cause),
-        'no property is violated',
+        'no invariant is violated',
       );
     },
   },
   {
     names: ['v', 'violation'],
     usage: '',
-    help: 'go to just before the event that violates the property',
+    help: 'go to just before the event that violates the invariant',
     run: (stepping) =>
-      go(stepping, () => stepping.session.toViolation(), 'no property is violated'),
+      go(stepping, () => stepping.session.toViolation(), 'no invariant is violated'),
   },
   {
     names: ['u', 'until'],

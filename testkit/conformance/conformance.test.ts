@@ -207,7 +207,7 @@ describe('the outcome', () => {
   });
 
   test('may deviate as the docs say', () => {
-    const page = readFileSync('docs/write-your-own-peer.md', 'utf8');
+    const page = readFileSync('docs/testing.md', 'utf8');
     const [, fact, reason] = /deviations = \{\s*'([^']+)':\s*'([^']+)'/.exec(page)!;
     const cases = conformanceCases(raft, { deviations: { [fact!]: reason! } });
     expect(cases.filter(({ why }) => why === reason)).toHaveLength(1);

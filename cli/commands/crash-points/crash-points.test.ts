@@ -1,10 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { leading, sized } from '../../../test/tier.ts';
+import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
@@ -62,15 +62,9 @@ describe('raft-sim crash-points', () => {
     expect((await crash(join(directory, 'missing.json'))).code).toBe(3);
   });
 
-  ciTest('prints what its page shows', async () => {
-    const page = readFileSync(new URL('../../../docs/crash-points.md', import.meta.url), 'utf8');
-    const shown = [...page.matchAll(/```sh\n.*-- crash-points (.*)\n```[^`]*```text\n([^`]*)```/g)];
-    expect(shown).toHaveLength(2);
-    for (const [, line, sample] of leading(shown, 1, 1)) {
-      const { out } = await crash(line!);
-      const told = withoutSpeed(out.replaceAll(`${directory}/`, 'failures/'));
-      expect(told.trim()).toBe(sample!.trim());
-    }
+  ciTest('counts the points and runs of a correct peer', async () => {
+    const { out } = await crash('1 --scenario chaos --peers 3 --decisions 200');
+    expect(out).toMatch(/202 ways to crash, 139 .*961 with 136,266 events.*Failures +none/s);
   });
 
   ciTest('gives the same result with several workers', async () => {

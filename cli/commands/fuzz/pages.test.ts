@@ -77,7 +77,7 @@ describe('raft-sim fuzz --report', () => {
     expect(out).toContain('PASS');
     expect(readdirSync(report)).toEqual(['index.html']);
     const index = readFileSync(join(report, 'index.html'), 'utf8');
-    expect(index).toContain('<p class="verdict good">PASS: no property was violated</p>');
+    expect(index).toContain('<p class="verdict good">PASS: no invariant was violated</p>');
   });
 
   test('refuses a file for a directory before it begins', async () => {

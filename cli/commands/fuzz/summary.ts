@@ -46,6 +46,8 @@ import {
   shellQuote,
 } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { livenessAfterHeal } from '../../../sim/check/liveness/liveness.ts';
+import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 
 export interface SummaryOptions {
   readonly scenario: Scenario;
@@ -78,7 +80,7 @@ export function printSummary(
   printExcused(terminal, outcome, scenario);
   printRegressions(terminal, regressions, scenario);
   if (totals.runs > 0) {
-    printNumbers(terminal, outcome, options);
+    printNumbers(terminal, outcome, checks, options);
     if (verbose) {
       printTables(terminal, totals);
       printCheckTable(terminal, checks);
@@ -132,7 +134,7 @@ function countRuns({ totals }: FuzzOutcome, regressions: RegressionTotals): Coun
   };
 }
 
-const UNTESTED = 'INCOMPLETE: no property was violated, but something was not tested';
+const UNTESTED = 'INCOMPLETE: no invariant was violated, but something was not tested';
 
 /** Returns the colour and the text of the verdict. */
 export function fuzzVerdict(
@@ -165,6 +167,7 @@ export function fuzzExitCode(
 function printNumbers(
   terminal: Terminal,
   outcome: FuzzOutcome,
+  checks: readonly CheckResult[],
   { scenario, work }: Pick<SummaryOptions, 'scenario' | 'work'>,
 ): void {
   const { totals, hash } = outcome;
@@ -180,7 +183,10 @@ function printNumbers(
     'Committed',
     `${grouped(totals.committed)} log entries; ${grouped(totals.answered)} commands answered to clients`,
   );
-  if (totals.judged > 0) line('Recovery', describeRecovery(totals));
+  const checksRecovery = checks.some(
+    ({ name, status }) => name === livenessAfterHeal.name && status !== 'disabled',
+  );
+  if (totals.judged > 0 && checksRecovery) line('Recovery', describeRecovery(totals));
   line('Repeated', repeatWords(totals.repeats, outcome));
   line('Reached', coverageWords(totals, scenario));
   line('Hash', hashWords(hash, outcome));
@@ -401,8 +407,8 @@ function verdictTexts(regressions: number, runs: number): VerdictTexts {
   ];
   return {
     same: 'schedule',
-    failed: `VIOLATED: ${violated.join(' and ')} violated a property`,
-    passed: 'no property was violated',
+    failed: `VIOLATED: ${violated.join(' and ')} violated an invariant`,
+    passed: 'no invariant was violated',
   };
 }
 

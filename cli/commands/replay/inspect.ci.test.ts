@@ -205,7 +205,7 @@ describe('--break-on', () => {
   });
 });
 
-describe('the commands of docs/inspector.md stop where they say', () => {
+describe('the commands of docs/debugging.md stop where they say', () => {
   test.each([
     ['npm run -s raft-sim -- replay 2 --scenario canary --inspect-at 114', [114]],
     ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-cause', [184]],

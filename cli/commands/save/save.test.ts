@@ -156,7 +156,7 @@ describe('raft-sim save', () => {
     const passing = await save(write('calm.json', drawn('calm', 1)), 'x');
     expect([passing.code, passing.err]).toEqual([
       2,
-      expect.stringContaining('a run that breaks no property'),
+      expect.stringContaining('a run that violates no invariant'),
     ]);
     const file = drawn('canary', 11);
     const changed = { ...file, expect: { ...file.expect!, hash: '0'.repeat(16) } };

@@ -74,7 +74,7 @@ describe('raft-sim shrink', () => {
     const file = join(directory, 'none.json');
     expect(await run('shrink', '1', '--output', file)).toMatchObject({
       code: 2,
-      err: expect.stringContaining('a run that breaks no property'),
+      err: expect.stringContaining('a run that violates no invariant'),
     });
     expect(existsSync(file)).toBe(false);
     expect((await run('shrink', '007')).code).toBe(2);

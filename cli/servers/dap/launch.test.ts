@@ -11,13 +11,10 @@ test('the extension for VS Code describes the options that the adapter takes', (
   });
 });
 
-test.each(['docs/editors.md', 'docs/debugging.md'])(
-  '%s has a launch.json that the adapter takes',
-  (page) => {
-    const [, text] = /```json\n([^`]*)```/.exec(readFileSync(page, 'utf8'))!;
-    const { configurations } = JSON.parse(text!) as { configurations: Record<string, unknown>[] };
-    for (const { type, request, name: _name, ...options } of configurations) {
-      expect([type, request, Launch.parse(options)]).toEqual(['raft-sim', 'launch', options]);
-    }
-  },
-);
+test('the manual has a launch.json that the adapter accepts', () => {
+  const [, text] = /```json\n([^`]*)```/.exec(readFileSync('docs/debugging.md', 'utf8'))!;
+  const { configurations } = JSON.parse(text!) as { configurations: Record<string, unknown>[] };
+  for (const { type, request, name: _name, ...options } of configurations) {
+    expect([type, request, Launch.parse(options)]).toEqual(['raft-sim', 'launch', options]);
+  }
+});

@@ -72,7 +72,10 @@ test.each(BUGS)(
       OTHER_HANDLERS[name] ?? handlerFor(name),
     ]);
     expect(sourceAt(place!)).toContain(handler);
-    expect(answers[2]).toMatch(new RegExp(`scenarios/bugs/\\w+/${name}\\.ts:\\d+`));
+    const sections = [...answers[2]!.matchAll(/(scenarios\/bugs\/\w+\.ts):(\d+)/g)].map(([, file, line]) =>
+      readFileSync(file!, 'utf8').split('\n').slice(0, Number(line)).findLast((each) => each.startsWith('// --- ')),
+    );
+    expect(sections).toContain(`// --- ${name} ---`);
     expect(Buffer.byteLength(answers.join(''))).toBeLessThan(20_000);
   },
 );
