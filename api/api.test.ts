@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { run as commandLine } from '../test/command-line.ts';
 import { fuzz, modernRaft, raft, RaftSimError, run, runSchedule, type Peer } from '../index.ts';
-import { doubleVote } from '../scenarios/bugs/votes/double-vote.ts';
+import { doubleVote } from '../scenarios/bugs/votes.ts';
 import { registerScenario, scenarioNamed } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
 import { runProgramAlone } from '../test/program.ts';

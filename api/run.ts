@@ -8,8 +8,7 @@ import { peerUnderTest, testPeer } from '../scenarios/subject.ts';
 import { checkPeer } from '../sim/peer/check-peer.ts';
 import { seedOf, type Seed, type SeedLike } from '../sim/random/choose.ts';
 import { runSchedule, type RunResult } from '../sim/run.ts';
-import type { RuleChoice } from '../sim/schedule/config.ts';
-import { withRules } from '../sim/schedule/rule-choice.ts';
+import { withRules, type RuleChoice } from '../sim/schedule/config.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 
 /** What to simulate. `without`, `with` and `checks` select checks, as the flags do. */

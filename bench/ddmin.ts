@@ -3,10 +3,10 @@
  * subsets and their complements, down to single decisions, and uses the same named decisions as the
  * shrinker.
  */
-import { decisionsOf } from '../sim/scheduler/decisions/decision-order.ts';
+import { decisionsOf } from '../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../raft/index.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../sim/write-down.ts';
+import { withDecisions, writeDown } from '../sim/to-decisions.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { signatureOf } from '../sim/check/signature.ts';
 import { simulate } from '../sim/simulate.ts';

@@ -4,7 +4,7 @@ import type { OptionValues, Peer } from '../contract/index.ts';
 import { EXTENSIONS, modernRaft, raft } from '../raft/index.ts';
 import { withClients } from '../scenarios/subject.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
-import { suited } from '../sim/faults/suited.ts';
+import { suited } from '../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Seed } from '../sim/random/choose.ts';

@@ -5,7 +5,7 @@
  *
  * It counts events, not time, so the figures are the same on every machine.
  */
-import { hunt } from '../campaign/kinds/hunt/hunt.ts';
+import { hunt } from '../campaign/kinds/bugs/trial.ts';
 import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { wrapped, WRAPPERS } from '../test/metamorphic/wrappers.ts';

@@ -17,7 +17,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
   Start: {
     init: async () => (await import('./commands/init/init.ts')).addInitCommand,
     fuzz: async () => (await import('./commands/fuzz/command.ts')).addFuzzCommand,
-    replay: async () => (await import('./commands/replay/command.ts')).addReplayCommand,
+    replay: async () => (await import('./commands/replay/replay.ts')).addReplayCommand,
     step: async () => (await import('./commands/step/step.ts')).addStepCommand,
   },
   Find: {
@@ -30,7 +30,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
       (await import('./commands/check-history/check-history.ts')).addCheckHistoryCommand,
   },
   Debug: {
-    shrink: async () => (await import('./commands/shrink/command.ts')).addShrinkCommand,
+    shrink: async () => (await import('./commands/shrink/shrink.ts')).addShrinkCommand,
     explore: async () => (await import('./commands/explore/explore.ts')).addExploreCommand,
     blame: async () => (await import('./commands/blame/blame.ts')).addBlameCommand,
     diff: async () => (await import('./commands/diff/diff.ts')).addDiffCommand,

@@ -4,8 +4,8 @@ import { readStepTimeoutMs } from './options/setup.ts';
 import { runProgram } from './program.ts';
 import { ExitCode, exitCodeFor } from './output/exit-codes.ts';
 import { createTerminal, outputLost } from './output/terminal.ts';
-import { watchForHangs } from './terminal/watchdog.ts';
-import { strayError } from '../campaign/engine/stray-errors.ts';
+import { watchForHangs } from './output/watchdog.ts';
+import { strayError } from '../campaign/engine/errors.ts';
 import { printable, printableLines } from '../lib/errors.ts';
 
 /** Exit codes with which raft-sim itself ends the process before there is a verdict. */

@@ -4,17 +4,16 @@
  * decisions that still apply. The parent is never modified.
  */
 import { keyOf, type Arrival } from '../sim/scheduler/choice.ts';
-import { decisionsOf } from '../sim/scheduler/decisions/decision-order.ts';
+import { decisionsOf } from '../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Command, PeerId, PeerMessage, PeerRequest } from '../contract/peer.ts';
 import { describeRequest } from '../sim/node/clients.ts';
-import type { Decision } from '../sim/schedule/decision.ts';
-import type { Inapplicable } from '../sim/world/reason.ts';
-import { takingTime, withDecisions } from '../sim/write-down.ts';
-import type { Survival } from '../sim/schedule/survival.ts';
+import type { Decision, Survival } from '../sim/schedule/decision.ts';
+import type { Inapplicable } from '../sim/world/scheduler.ts';
+import { takingTime, withDecisions } from '../sim/to-decisions.ts';
 import { runToEnd } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import type { Recording } from '../record/recording.ts';
-import { countBelow } from '../lib/ascending.ts';
+import { countBelow } from '../lib/arrays.ts';
 import type { RunMessage } from '../record/recorder/run-event.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
 import { argumentsOf } from '../lib/arguments.ts';

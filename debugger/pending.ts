@@ -4,7 +4,7 @@
  * crashes and faults that occur later in this run.
  */
 import type { PeerId, PeerMessage, Us } from '../contract/peer.ts';
-import { countBelow } from '../lib/ascending.ts';
+import { countBelow } from '../lib/arrays.ts';
 import type { Recording } from '../record/recording.ts';
 import type { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 import { describeNote } from '../record/format/notes.ts';
@@ -12,7 +12,7 @@ import { ANY_INCARNATION, endsOf } from '../sim/node/events.ts';
 import type { Node } from '../sim/node/node.ts';
 import { keyOf, type LocalDecision } from '../sim/scheduler/choice.ts';
 import { disconnects, enabledAt } from '../sim/scheduler/enabled.ts';
-import { refusal } from '../sim/scheduler/refusal.ts';
+import { refusal } from '../sim/scheduler/preconditions.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
 import { describeDecision, describeReceipt } from '../record/format/events.ts';
 import { arrival, type WhatIf } from './branch.ts';

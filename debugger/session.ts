@@ -8,7 +8,7 @@
 import type { Peer, PeerId, PeerMessage } from '../contract/peer.ts';
 import { type SingleChoice, upgradeTurn } from '../deprecated/debugger/turn.ts';
 import { argumentsOf } from '../lib/arguments.ts';
-import { countBelow } from '../lib/ascending.ts';
+import { countBelow } from '../lib/arrays.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import { Causality } from '../record/causality.ts';
 import type { TextDifference } from '../record/diff.ts';
@@ -19,7 +19,7 @@ import type { RunEvent } from '../record/recorder/run-event.ts';
 import { Recording } from '../record/recording.ts';
 import { changesIn } from '../record/server.ts';
 import type { ScheduleLike } from '../sim/schedule/schedule.ts';
-import type { Inapplicable } from '../sim/world/reason.ts';
+import type { Inapplicable } from '../sim/world/scheduler.ts';
 import { branchOff, describeWhatIf, happensAtOnce, type WhatIf } from './branch.ts';
 import { factsOf } from './event-facts.ts';
 import { pendingAt, type Pending } from './pending.ts';

@@ -5,7 +5,7 @@
 import type { PeerId, PeerMessage } from '../contract/peer.ts';
 import { causeOf } from '../record/causality.ts';
 import type { Recording } from '../record/recording.ts';
-import { countBelow } from '../lib/ascending.ts';
+import { countBelow } from '../lib/arrays.ts';
 import { SURROUNDINGS, type Path } from '../record/paths.ts';
 import { placeAt } from '../record/server.ts';
 import { textOf } from '../sim/node/values.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { Recording } from '../record/recording.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
-import { writeDown } from '../sim/write-down.ts';
+import { writeDown } from '../sim/to-decisions.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { findDecisionEvents, counterexampleLines } from './counterexample.ts';
 import { recordScenario } from './testing.ts';

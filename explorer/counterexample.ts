@@ -6,10 +6,9 @@ import {
   lostWriteReason,
   neededLosses,
   summaryOf,
-} from '../record/counterexample/story-words.ts';
-import { tellStory, type Story, type StoryState } from '../record/counterexample/story.ts';
-import type { RunEvent } from '../record/recorder/run-event.ts';
-import type { RunMessage } from '../record/recorder/run-message.ts';
+} from '../record/counterexample/summary.ts';
+import { tellStory, type Story, type StoryState } from '../record/counterexample/counterexample.ts';
+import type { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 import type { Recording } from '../record/recording.ts';
 import { endsOf } from '../sim/node/events.ts';
 import type { Decision } from '../sim/schedule/decision.ts';

@@ -4,7 +4,7 @@
  */
 import { happeningWords, sentWords, whoOf, withReason } from '../record/format/events.ts';
 import type { EventName } from '../record/recorder/run-event.ts';
-import { Clocks } from '../record/happens-before.ts';
+import { Clocks } from '../record/causality.ts';
 import { EventColumns, MessageColumns, PackedMessage } from './columns/run-columns.ts';
 import {
   PAYLOAD_VERSION,

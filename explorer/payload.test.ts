@@ -1,10 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { Causality } from '../record/causality.ts';
-import { reasonOf, subjectOf, wordsOf } from '../record/format/events.ts';
+import { reasonOf, subjectOf, wordsOf, labelWords } from '../record/format/events.ts';
 import { changesOf } from '../record/changes.ts';
 import { answersIn } from '../record/replies.ts';
-import { labelWords } from '../record/format/changes.ts';
-import { downtimesOf, faultsOf } from '../record/faults-in-time.ts';
+import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';
 import { changesIn } from '../record/server.ts';

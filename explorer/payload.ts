@@ -3,12 +3,11 @@
  * It must not use Node, because the page's engine encodes branches with it.
  */
 import { conflictOf } from '../record/cause/conflict.ts';
-import { joinEvents } from '../record/lines/joined.ts';
-import { cameOf, reasonOf, subjectOf } from '../record/format/events.ts';
+import { joinEvents } from '../record/format/grouping.ts';
+import { cameOf, reasonOf, subjectOf, labelWords } from '../record/format/events.ts';
 import { changesOf, type Change } from '../record/changes.ts';
 import { answersIn, isReply } from '../record/replies.ts';
-import { labelWords } from '../record/format/changes.ts';
-import { downtimesOf, faultsOf } from '../record/faults-in-time.ts';
+import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { describeStretch } from '../record/format/notes.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';

@@ -1,7 +1,7 @@
 /** Renders a run as one HTML file that contains its script, style and data and works offline. */
 import type { PeerMessage } from '../contract/peer.ts';
 import { argumentsOf } from '../lib/arguments.ts';
-import type { Story } from '../record/counterexample/story.ts';
+import type { Story } from '../record/counterexample/counterexample.ts';
 import type { Recording } from '../record/recording.ts';
 import { formatSeed } from '../sim/random/choose.ts';
 import { loadApp, type App } from './bundle.ts';

@@ -7,7 +7,7 @@ import { resolve, isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { RaftSimError } from '../lib/errors.ts';
-import { tellOrigins } from '../lib/origins.ts';
+import { tellOrigins } from '../lib/source-locations.ts';
 import type { GuestScript } from './realm/realm.ts';
 
 const RUNS_SOURCES = import.meta.url.endsWith('.ts');

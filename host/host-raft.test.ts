@@ -10,7 +10,7 @@ import { strategyNamed } from '../search/strategies/index.ts';
 import { runSchedule, type RunResult } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
-import { writeDown } from '../sim/write-down.ts';
+import { writeDown } from '../sim/to-decisions.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { hostRaft } from './index.ts';

@@ -7,7 +7,7 @@ import { runSchedule } from '../sim/run.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
-import { writeDown } from '../sim/write-down.ts';
+import { writeDown } from '../sim/to-decisions.ts';
 import { errorOf } from '../test/error-of.ts';
 import { hasPython } from '../test/python.ts';
 import { leading, sized } from '../test/tier.ts';

@@ -6,10 +6,8 @@
  * actions are recorded as the effects of a pure peer: blob writes, applies and messages.
  */
 import { NONE, type Effect, type LogEntry, type PeerId, type PeerView } from '../contract/peer.ts';
-import { Keeper } from '../record/recorder/keeper.ts';
-import type { Aside, Touch } from '../record/recorder/run-event.ts';
-import type { Speaker } from '../record/recorder/run-message.ts';
-import type { RecordedWorld } from '../record/recorder/run-recorder.ts';
+import { Keeper, type RecordedWorld } from '../record/recorder/run-recorder.ts';
+import type { Aside, Touch, Speaker } from '../record/recorder/run-event.ts';
 import type { Fate } from '../sim/network/network.ts';
 import type { Envelope } from '../sim/node/envelope.ts';
 import type { SimEvent } from '../sim/node/events.ts';

@@ -4,7 +4,7 @@
  */
 import { NONE, type Peer, type PeerMessage } from '../contract/peer.ts';
 import { Recording } from '../record/recording.ts';
-import { Keeper } from '../record/recorder/keeper.ts';
+import { Keeper } from '../record/recorder/run-recorder.ts';
 import { completePeer } from '../sim/peer/complete-peer.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import { summarise, type RunResult } from '../sim/run.ts';

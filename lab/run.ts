@@ -1,9 +1,9 @@
 /** Runs one lab test with a peer and a seed, and returns the report and the trace hash. */
 import type { PeerMessage, Us } from '../contract/peer.ts';
-import type { Unwatched } from '../sim/check/unwatched.ts';
+import type { Unwatched } from '../sim/check/disabled.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import type { LimitReached } from '../sim/engine/run-limits.ts';
-import type { TraceSource } from '../record/lines/trace-lines.ts';
+import type { TraceSource } from '../record/format/trace-lines.ts';
 import type { OpenCall } from './acts/act.ts';
 import { ClassCluster, type ClassClusterOptions } from './cluster/class-cluster.ts';
 import type { LabTest } from './suite/lab-test.ts';

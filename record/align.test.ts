@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { raft } from '../raft/index.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import { withDecisions } from '../sim/write-down.ts';
+import { withDecisions } from '../sim/to-decisions.ts';
 import { MARKS, recordingOfBug } from '../test/marked-bugs.ts';
 import { decidedRecordingOf, recordingOf } from '../test/recordings.ts';
 import { Recording } from './recording.ts';

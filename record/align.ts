@@ -10,7 +10,7 @@
 import { NONE } from '../contract/peer.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { isWrite } from '../sim/node/disk.ts';
-import { takingTime, withDecisions } from '../sim/write-down.ts';
+import { takingTime, withDecisions } from '../sim/to-decisions.ts';
 import { diff, type Difference } from './diff.ts';
 import type { RunEvent } from './recorder/run-event.ts';
 import { Recording } from './recording.ts';

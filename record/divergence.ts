@@ -6,7 +6,7 @@
 import type { Effect, PeerId, PeerMessage, PeerView, Us } from '../contract/peer.ts';
 import type { Envelope } from '../sim/node/envelope.ts';
 import type { Step } from '../sim/node/step.ts';
-import { Memento } from '../sim/peer/mutable/remembered-peer.ts';
+import { Memento } from '../sim/peer/mutable/replaying-peer.ts';
 import type { Observer } from '../sim/world/observer.ts';
 import { diff, type Difference } from './diff.ts';
 import { textOf } from '../sim/node/values.ts';

@@ -3,13 +3,13 @@
  * and event k comes next. Positions range from 0 to `length`.
  */
 import type { Peer, PeerId, PeerMessage, PeerView } from '../contract/peer.ts';
-import { countBelow } from '../lib/ascending.ts';
+import { countBelow } from '../lib/arrays.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import type { Simulation } from '../sim/engine/simulation.ts';
 import type { Described } from '../sim/node/envelope.ts';
 import { completePeer, type CompletePeer } from '../sim/peer/complete-peer.ts';
-import { Memento } from '../sim/peer/mutable/remembered-peer.ts';
+import { Memento } from '../sim/peer/mutable/replaying-peer.ts';
 import { summarise, type RunResult } from '../sim/run.ts';
 import { scheduleOf } from '../sim/schedule/arguments.ts';
 import type { Decision } from '../sim/schedule/decision.ts';

@@ -5,9 +5,8 @@
  */
 import type { PeerMessage } from '../contract/peer.ts';
 import type { CompletePeer } from '../sim/peer/complete-peer.ts';
-import { CapturedLog } from '../sim/peer/mutable/captured-log.ts';
-import type { Moment } from '../sim/peer/mutable/moment.ts';
-import { RememberedPeer, type Memento } from '../sim/peer/mutable/remembered-peer.ts';
+import { CapturedLog } from '../sim/peer/mutable/captured-view.ts';
+import { RememberedPeer, type Moment, type Memento } from '../sim/peer/mutable/replaying-peer.ts';
 import { isEntry, isLog } from '../sim/node/values.ts';
 
 /**

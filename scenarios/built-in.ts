@@ -1,7 +1,7 @@
 /** The built-in scenarios. */
 import type { Peer } from '../contract/peer.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
-import { suited } from '../sim/faults/suited.ts';
+import { suited } from '../sim/faults/adapt-to-peer.ts';
 import { EVERYTHING, drawSwarm, type SwarmOptions } from '../sim/faults/swarm.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { doubleVote } from './bugs/votes.ts';

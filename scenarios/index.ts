@@ -1,5 +1,5 @@
 /** The registry that maps names to scenarios. */
-import { suited } from '../sim/faults/suited.ts';
+import { suited } from '../sim/faults/adapt-to-peer.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
 import type { Strategy } from '../search/strategies/strategy.ts';
 import { faultsOnConnections, onConnections } from './recipes/connections.ts';

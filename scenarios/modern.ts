@@ -3,7 +3,7 @@ import type { Peer } from '../contract/peer.ts';
 import { guardedRaft, modernRaft, raft } from '../raft/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { Sequence, type Seed } from '../sim/random/choose.ts';
-import { suited } from '../sim/faults/suited.ts';
+import { suited } from '../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { mixedVersions } from '../sim/peer/mixed-versions.ts';
 import type { Drawn } from '../sim/schedule/schedule.ts';

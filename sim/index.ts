@@ -1,6 +1,6 @@
 /** The simulator's public API: build a schedule, run it and observe it. */
-export { ADVERSARIES } from './schedule/adversary.ts';
-export type { AdversaryConfig, AdversaryName } from './schedule/adversary.ts';
+export { ADVERSARIES } from './schedule/config.ts';
+export type { AdversaryConfig, AdversaryName } from './schedule/config.ts';
 export { formatSeed, parseSeed, Sequence } from './random/choose.ts';
 export type { Seed, SeedLike } from './random/choose.ts';
 export { withExpiringSessions } from './clients/sessions.ts';
@@ -38,7 +38,7 @@ export { allChecks } from './check/invariants/catalogue.ts';
 export type { Check, CheckResult } from './check/invariants/catalogue.ts';
 export { allRules, rulesFor } from './check/invariants/rules.ts';
 export type { RuleSet } from './check/invariants/rules.ts';
-export type { Unwatched } from './check/unwatched.ts';
+export type { Unwatched } from './check/disabled.ts';
 export { breach } from './check/finding.ts';
 export type { Breach, Breaches, Facts, Finding, Reference } from './check/finding.ts';
 export { invariant } from './check/invariant.ts';
@@ -64,7 +64,7 @@ export { runSchedule } from './run.ts';
 export type { RunOptions, RunResult } from './run.ts';
 export type { Decision } from './schedule/decision.ts';
 export type { Drawn as GeneratedSchedule, Schedule, ScheduleLike } from './schedule/schedule.ts';
-export type { WalkerPlan, WalkPlan } from './schedule/walk-plan.ts';
+export type { WalkerPlan, WalkPlan } from './schedule/schedule.ts';
 export { signatureOf } from './check/signature.ts';
 export { simulate } from './simulate.ts';
 export type { SimulateOptions } from './simulate.ts';

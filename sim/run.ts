@@ -2,7 +2,7 @@
 import type { Peer, PeerMessage, StateMachine, Us } from '../contract/index.ts';
 import type { Inapplicable } from './world/scheduler.ts';
 import type { Violation } from './check/violation.ts';
-import type { Unwatched } from './check/unwatched.ts';
+import type { Unwatched } from './check/disabled.ts';
 import { unwatchedBy } from './check/invariants/rules.ts';
 import type { Invariant } from './check/invariant.ts';
 import type { Observer } from './world/observer.ts';
@@ -16,7 +16,7 @@ import type { TallyReport } from './coverage/tally.ts';
 import { type CheckCounts, type CheckResult, checkResults } from './check/invariants/catalogue.ts';
 import { effectConsistency, peerContract } from './check/contract.ts';
 import { AUDIT_CHECKS } from './check/external-checks.ts';
-import { livenessAfterHeal } from './check/liveness/breaches.ts';
+import { livenessAfterHeal } from './check/liveness/liveness.ts';
 import { economyAfterHeal } from './check/liveness/economy.ts';
 
 export interface RunOptions<M extends PeerMessage> {

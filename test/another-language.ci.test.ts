@@ -26,7 +26,7 @@ import { shrink } from '../search/shrink/shrink.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
 import { peerContract } from '../sim/check/contract.ts';
 import { allInvariants } from '../sim/check/invariants/index.ts';
-import { livenessAfterHeal } from '../sim/check/liveness/breaches.ts';
+import { livenessAfterHeal } from '../sim/check/liveness/liveness.ts';
 import { signatureOf } from '../sim/check/signature.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';

@@ -1,7 +1,7 @@
 /** Sample recordings of each kind of run, for tests of the export formats. */
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
-import { writeDown } from '../sim/write-down.ts';
+import { writeDown } from '../sim/to-decisions.ts';
 import { Recording } from '../record/recording.ts';
 import type { AnyRecording } from '../record/exports/format/options.ts';
 import { leading } from './tier.ts';

@@ -5,7 +5,7 @@ import { onConnections } from '../scenarios/recipes/connections.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../sim/write-down.ts';
+import { withDecisions, writeDown } from '../sim/to-decisions.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import {

@@ -1,8 +1,8 @@
 /** Runs the stepper in this process, with commands as if from a pipe. */
 import { Readable } from 'node:stream';
 import { step, type StepOptions } from '../cli/commands/step/step.ts';
-import type { ExitCode } from '../cli/terminal/exit-codes.ts';
-import type { Terminal } from '../cli/terminal/terminal.ts';
+import type { ExitCode } from '../cli/output/exit-codes.ts';
+import type { Terminal } from '../cli/output/terminal.ts';
 import { drawn } from '../record/testing.ts';
 import type { RuleChoice } from '../sim/schedule/config.ts';
 

@@ -5,8 +5,7 @@
  */
 import { modernRaft } from '../raft/index.ts';
 import { GRAPHS, type Graph } from '../scenarios/partial/graphs.ts';
-import { tallyPartially } from '../scenarios/partial/tally.ts';
-import type { PartialOutcome } from '../scenarios/partial/trial.ts';
+import { tallyPartially, type PartialOutcome } from '../scenarios/partial/trial.ts';
 
 const REASONS: Readonly<Record<Exclude<PartialOutcome['how'], 'commits'>, string>> = {
   'nobody-can-win': 'no server can win',

@@ -5,13 +5,11 @@
 import { existsSync } from 'node:fs';
 import type { Peer } from '../../contract/peer.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import type { RuleChoice } from '../../sim/schedule/config.ts';
+import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { withRules } from '../../sim/schedule/rule-choice.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { scheduleFilesIn } from '../../project/files/list-schedules.ts';
-import { readSchedule } from '../../project/files/read-schedule.ts';
+import { scheduleFilesIn, readSchedule } from '../../project/files/read-schedule.ts';
 import type { RecordedRun } from '../../project/files/recorded-run.ts';
 import { replay } from '../failures/replay.ts';
 

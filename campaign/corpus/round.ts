@@ -8,7 +8,7 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/write-down.ts';
+import { writeDown } from '../../sim/to-decisions.ts';
 import { FailureLog } from '../engine/failure-log.ts';
 import { reportFailure, type FailureReport } from '../failures/failure.ts';
 import { runRegression, type Regression } from './regressions.ts';

@@ -2,7 +2,7 @@
  * The interfaces between the engine and a campaign kind: `JobKind` executes jobs in a worker, and
  * `Plan` generates them and aggregates their results in the main thread.
  */
-import type { Parting } from '../../record/parting.ts';
+import type { Parting } from '../../record/divergence.ts';
 
 /**
  * The worker side of a campaign kind. `S` is the campaign's specification, `J` a job and `R` its

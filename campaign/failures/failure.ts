@@ -5,20 +5,23 @@
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
-import { decidedRun } from '../../project/files/decided-run.ts';
-import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
+import {
+  decidedRun,
+  fileOfRun,
+  recordRun,
+  type RecordedRun,
+} from '../../project/files/recorded-run.ts';
 import { conflictOf, type Conflict } from '../../record/cause/conflict.ts';
-import { TraceLines } from '../../record/lines/trace-lines.ts';
+import { TraceLines } from '../../record/format/trace-lines.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
 import type { RunResult } from '../../sim/run.ts';
-import type { SimulationConfig } from '../../sim/schedule/config.ts';
+import { withRules, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { withRules } from '../../sim/schedule/rule-choice.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toSeed } from '../engine/seeds.ts';
 import { partingIn, unrepeated } from './nondeterminism.ts';

@@ -1,7 +1,7 @@
 /** Finds where two runs of the same schedule diverge, and reports it. */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { AnswerLog, partingOf, type Parting } from '../../record/parting.ts';
+import { AnswerLog, partingOf, type Parting } from '../../record/divergence.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 

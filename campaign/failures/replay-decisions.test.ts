@@ -1,11 +1,11 @@
 /** Replays schedules of decisions after the peer's code has changed. */
 import { describe, expect, test } from '@jest/globals';
-import { exitCodeFor } from '../../cli/terminal/exit-codes.ts';
+import { exitCodeFor } from '../../cli/output/exit-codes.ts';
 import type { Effect, Peer } from '../../contract/peer.ts';
 import { createRaftPeer, raft, type RaftMessage } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../../sim/write-down.ts';
+import { withDecisions, writeDown } from '../../sim/to-decisions.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';

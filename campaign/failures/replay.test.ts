@@ -1,12 +1,16 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { exitCodeFor } from '../../cli/terminal/exit-codes.ts';
+import { exitCodeFor } from '../../cli/output/exit-codes.ts';
 import fc from 'fast-check';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { ADVERSARIES, type AdversaryName } from '../../sim/schedule/adversary.ts';
-import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
+import {
+  ADVERSARIES,
+  CALM_CONFIG,
+  type AdversaryName,
+  type SimulationConfig,
+} from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import {

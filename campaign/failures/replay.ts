@@ -2,9 +2,9 @@
  * Runs one schedule twice, compares the two runs, and compares them with what its file recorded.
  */
 import { completePeer } from '../../sim/peer/complete-peer.ts';
-import { describeReason } from '../../record/format/reasons.ts';
+import { describeReason } from '../../record/format/notes.ts';
 import { NONE, type Peer } from '../../contract/peer.ts';
-import { describeDecision } from '../../record/format/decisions.ts';
+import { describeDecision } from '../../record/format/events.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -13,7 +13,7 @@ import {
   type Expectation,
   type ScheduleFile,
 } from '../../sim/schedule/file/schedule-file.ts';
-import { TraceLines } from '../../record/lines/trace-lines.ts';
+import { TraceLines } from '../../record/format/trace-lines.ts';
 import { originOf } from '../../project/config/under-test.ts';
 import {
   expectationOf,

@@ -17,7 +17,7 @@ import {
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
 import { findNecessity } from '../../record/counterexample/necessity.ts';
-import { tellStory, type Story } from '../../record/counterexample/story.ts';
+import { tellStory, type Story } from '../../record/counterexample/counterexample.ts';
 import { isReplaceable, writeArtefactTo } from '../../project/files/artefact.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';

@@ -5,7 +5,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
-import { thisEngine } from '../../project/files/version.ts';
+import { thisEngine } from '../../project/files/recorded-run.ts';
 import { verifyFuzzJournal, fuzzPart } from '../kinds/fuzz/definition.ts';
 import { isCompatibleVersion } from '../journal/compatibility.ts';
 import { parseJournal } from '../journal/file.ts';

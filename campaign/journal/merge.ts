@@ -5,8 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describeValue, RaftSimError } from '../../lib/errors.ts';
-import { describeSystemError } from '../../lib/system-error.ts';
+import { describeValue, RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { fieldOf, isRecord } from '../../sim/schedule/file/errors.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { originOf } from '../../project/config/under-test.ts';

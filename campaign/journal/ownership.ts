@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { systemErrorCode } from '../../lib/system-error.ts';
+import { systemErrorCode } from '../../lib/errors.ts';
 
 /** The file in a claim that identifies its creator. */
 const CREATOR_FILE = 'maker.json';

@@ -9,7 +9,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { currentSetup, originOf } from '../../project/config/under-test.ts';
 import { discardTemporaries, writeArtefact } from '../../project/files/artefact.ts';
 import { commitUnderTest } from '../../project/files/commit.ts';
-import { thisEngine } from '../../project/files/version.ts';
+import { thisEngine } from '../../project/files/recorded-run.ts';
 import type { Ending, Outcome } from '../engine/campaign.ts';
 import type { JournalFile, CampaignKind } from './campaign-kind.ts';
 import { campaignVersion } from './compatibility.ts';

@@ -7,10 +7,10 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { isLabRunFile } from '../../campaign/kinds/lab/open.ts';
-import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/vigil.ts';
+import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/watchdog.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { exportNamed } from '../../project/config/load-peer.ts';
-import { translate } from '../../project/config/translate.ts';
+import { translate } from '../../project/config/transpile.ts';
 import {
   configUnderTest,
   currentSetup,

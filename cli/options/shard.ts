@@ -4,7 +4,7 @@
  */
 import { Option, type Command } from 'commander';
 import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
-import { MOST_FAILURES } from '../../campaign/journal/fuzz-part.ts';
+import { MOST_FAILURES } from '../../campaign/kinds/fuzz/definition.ts';
 import { filled } from '../output/help.ts';
 import { outputDirectory } from './output.ts';
 import { usage, usageError } from './parse.ts';

@@ -1,7 +1,7 @@
 /** `--since`: continues after the seeds that the results in a directory have tested. */
 import { resolve } from 'node:path';
 import { continuationOf, type Continuation } from '../../campaign/history/continuation.ts';
-import { readHistory } from '../../campaign/history/past.ts';
+import { readHistory } from '../../campaign/history/history.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../lib/errors.ts';

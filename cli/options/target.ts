@@ -2,11 +2,9 @@
 import type { Command } from 'commander';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import { readSchedule, type LoadedSchedule } from '../../project/files/read-schedule.ts';
-import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { watchedBy } from '../../scenarios/recipes/watched.ts';
+import { watchedBy, type Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
-import type { RuleChoice } from '../../sim/schedule/config.ts';
-import { choosesNothing, withRules } from '../../sim/schedule/rule-choice.ts';
+import { choosesNothing, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { usageError, parseSeedNumber, usage } from './parse.ts';
 import { choiceOf, endToEndOption, withOption, withoutOption, type RuleFlags } from './rules.ts';

@@ -7,7 +7,7 @@ import { printable, type RaftSimError } from '../../lib/errors.ts';
 import { COLUMNS, wrapBelow, wrapRow } from '../../lib/wrap.ts';
 import { exportUnderTest } from '../../project/config/under-test.ts';
 import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
-import type { Parting } from '../../record/parting.ts';
+import type { Parting } from '../../record/divergence.ts';
 import { CHECK_STATUSES, type CheckResult } from '../../sim/check/invariants/catalogue.ts';
 import { ExitCode, exitCodeFor } from './exit-codes.ts';
 import { formatDuration, label, perSecond, plural, grouped } from './format.ts';

@@ -8,7 +8,7 @@ import {
   type CampaignReport,
   type ReportedFailure,
 } from '../../project/config/reporter.ts';
-import { systemErrorCode } from '../../lib/system-error.ts';
+import { systemErrorCode } from '../../lib/errors.ts';
 import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 

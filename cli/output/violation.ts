@@ -1,10 +1,9 @@
 /** Rows that the reports of violations share: the conflict, its cause and the disabled checks. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import { describeCause, printSides } from '../../record/cause/card.ts';
-import type { Conflict } from '../../record/cause/conflict.ts';
-import { describeUnwatched } from '../../record/format/rules.ts';
-import type { Unwatched } from '../../sim/check/unwatched.ts';
+import { describeCause, printSides, type Conflict } from '../../record/cause/conflict.ts';
+import { describeUnwatched } from '../../record/format/checks.ts';
+import type { Unwatched } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
 

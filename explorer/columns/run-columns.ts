@@ -1,5 +1,5 @@
 /** Reads the event and message columns that payload.ts writes. */
-import type { RunMessage } from '../../record/recorder/run-message.ts';
+import type { RunMessage } from '../../record/recorder/run-event.ts';
 import type { LabelData, MessageData } from '../data/run-data.ts';
 import { listAt, toOffsets, type TextColumn, type Unpacker } from './unpack.ts';
 

@@ -2,7 +2,7 @@
  * Reads what pack.ts and zip.ts write. It runs in the page and its worker, so it must not use Node
  * or the DOM.
  */
-import { countBelow } from '../../lib/ascending.ts';
+import { countBelow } from '../../lib/arrays.ts';
 import { ColumnKind } from './pack.ts';
 
 /** The placeholder for a number in a template. */

@@ -3,7 +3,7 @@
  */
 import type { WhatIf } from '../../debugger/branch.ts';
 import type { Pending } from '../../debugger/pending.ts';
-import type { Alignment } from '../../record/compare/align.ts';
+import type { Alignment } from '../../record/align.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { RunData } from './run-data.ts';
 

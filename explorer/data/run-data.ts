@@ -3,7 +3,7 @@
  * and needs the peer's code only for branches. At position k, events 0 to k - 1 have been executed.
  */
 import type { Conflict } from '../../record/cause/conflict.ts';
-import type { Unwatched } from '../../record/format/rules.ts';
+import type { Unwatched } from '../../record/format/checks.ts';
 
 /** One event. Times are in virtual microseconds. */
 export interface EventData {

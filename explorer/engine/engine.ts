@@ -2,8 +2,7 @@
 import type { Peer } from '../../contract/peer.ts';
 import { Session } from '../../debugger/session.ts';
 import { expectationOf, recordRun } from '../../project/files/checkpointed-run.ts';
-import { align, type Alignment } from '../../record/compare/align.ts';
-import { twinOf } from '../../record/compare/twin.ts';
+import { align, twinOf, type Alignment } from '../../record/align.ts';
 import { cameOf } from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';

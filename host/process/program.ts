@@ -4,7 +4,7 @@ import { closeSync, readSync, writeSync, mkdtempSync, openSync, rmSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
-import { PlacedError } from '../../lib/placed-error.ts';
+import { PlacedError } from '../../lib/source-locations.ts';
 import { getSupervisor, type ExitStatus } from './supervisor.ts';
 
 export interface Command {

@@ -9,7 +9,7 @@ import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { writeDown } from '../../sim/write-down.ts';
+import { writeDown } from '../../sim/to-decisions.ts';
 import { sized } from '../../test/tier.ts';
 import { KIND_NAMES } from './abi.ts';
 import { wasmPeer } from './wasm-peer.ts';

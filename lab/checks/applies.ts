@@ -3,8 +3,7 @@
  * index after a restart is unconstrained, because it depends on the persisted snapshot.
  */
 import type { LogEntry, PeerId } from '../../contract/peer.ts';
-import { applyOrder } from '../../sim/check/invariants/end-to-end/apply-order.ts';
-import { stateMachineSafety } from '../../sim/check/invariants/end-to-end/state-machine-safety.ts';
+import { applyOrder, stateMachineSafety } from '../../sim/check/invariants/state-machine.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';

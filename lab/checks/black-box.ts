@@ -4,10 +4,10 @@
  * subset of the simulator's invariants, plus Commit Own Term.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Unwatched } from '../../sim/check/unwatched.ts';
-import { electionSafety } from '../../sim/check/invariants/end-to-end/election-safety.ts';
+import type { Unwatched } from '../../sim/check/disabled.ts';
+import { electionSafety, voteOnce } from '../../sim/check/invariants/election.ts';
 import { allInvariants } from '../../sim/check/invariants/index.ts';
-import { monotoneTerm } from '../../sim/check/invariants/local/monotone.ts';
+import { monotoneTerm } from '../../sim/check/invariants/monotone.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { violationOf, type Violation, type Property } from '../../sim/check/violation.ts';
 import type { Act } from '../acts/act.ts';
@@ -16,13 +16,10 @@ import { LogMonitor } from './logs.ts';
 import { OwnTermMonitor, commitOwnTerm } from './own-term.ts';
 import { VoteMonitor, type DecodeState } from './votes.ts';
 import type { Monitor } from './monitor.ts';
-import { applyOrder } from '../../sim/check/invariants/end-to-end/apply-order.ts';
-import { stateMachineSafety } from '../../sim/check/invariants/end-to-end/state-machine-safety.ts';
-import { logMatching } from '../../sim/check/invariants/end-to-end/log-matching.ts';
-import { leaderCompleteness } from '../../sim/check/invariants/end-to-end/leader-completeness.ts';
-import { voteOnce } from '../../sim/check/invariants/local/vote-once.ts';
-import { restartTruth } from '../../sim/check/invariants/local/restart-truth.ts';
-import { effectOrdering } from '../../sim/check/invariants/local/effect-ordering.ts';
+import { applyOrder, stateMachineSafety } from '../../sim/check/invariants/state-machine.ts';
+import { logMatching } from '../../sim/check/invariants/log.ts';
+import { leaderCompleteness } from '../../sim/check/invariants/commit.ts';
+import { restartTruth, effectOrdering } from '../../sim/check/invariants/durability.ts';
 import {
   type CheckCounts,
   type CheckResult,

@@ -5,8 +5,8 @@
  */
 import type { LogEntry, PeerId } from '../../contract/peer.ts';
 import type { EntryFact } from '../../sim/check/explain.ts';
-import { leaderCompleteness } from '../../sim/check/invariants/end-to-end/leader-completeness.ts';
-import { logMatching } from '../../sim/check/invariants/end-to-end/log-matching.ts';
+import { leaderCompleteness } from '../../sim/check/invariants/commit.ts';
+import { logMatching } from '../../sim/check/invariants/log.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { Act } from '../acts/act.ts';

@@ -5,9 +5,8 @@
  * a revealed vote must already be persisted.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import { effectOrdering } from '../../sim/check/invariants/local/effect-ordering.ts';
-import { restartTruth } from '../../sim/check/invariants/local/restart-truth.ts';
-import { voteOnce } from '../../sim/check/invariants/local/vote-once.ts';
+import { effectOrdering, restartTruth } from '../../sim/check/invariants/durability.ts';
+import { voteOnce } from '../../sim/check/invariants/election.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import type { Act } from '../acts/act.ts';
 import {

@@ -5,7 +5,7 @@
  */
 import { NONE, type PeerId, type PeerView, type Snapshot } from '../../contract/peer.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
-import type { Unwatched } from '../../sim/check/unwatched.ts';
+import type { Unwatched } from '../../sim/check/disabled.ts';
 import type { Act, ActListener, OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, LabRaft, MakeRaft, StateResult, LabKeyValue } from '../api/api.ts';
 import type { OwnKeyValue } from '../api/cluster.ts';

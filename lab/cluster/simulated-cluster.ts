@@ -8,7 +8,7 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import type { CheckCounts } from '../../sim/check/invariants/catalogue.ts';
 import { unwatchedBy } from '../../sim/check/invariants/rules.ts';
-import type { Unwatched } from '../../sim/check/unwatched.ts';
+import type { Unwatched } from '../../sim/check/disabled.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import { RpcNetwork } from '../../sim/network/rpc-network.ts';
 import { requestOf } from '../../sim/node/clients.ts';
@@ -26,10 +26,10 @@ import { checkCountsOf } from '../../sim/run.ts';
 import {
   CALM_CONFIG,
   DEFAULT_LIMITS,
+  withRules,
   type RaftConfig,
   type SimulationConfig,
 } from '../../sim/schedule/config.ts';
-import { withRules } from '../../sim/schedule/rule-choice.ts';
 import { observers, type Observer } from '../../sim/world/observer.ts';
 import type { ServiceListener } from '../../sim/world/world.ts';
 import type { OpenCall } from '../acts/act.ts';

@@ -3,7 +3,7 @@
  * this. Infinite loops would block Jest, so cli/misbehaving.ci.test.ts runs those separately.
  */
 import { expect, test } from '@jest/globals';
-import { openCallWords } from '../acts/act-words.ts';
+import { openCallWords } from '../acts/act-trace.ts';
 import type { MakeRaft } from '../api/api.ts';
 import { runLabClass } from '../run.ts';
 import { LAB_TESTS, labTestNamed } from '../suite/index.ts';

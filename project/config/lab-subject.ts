@@ -1,7 +1,7 @@
 /** One interface to the two kinds of peer that the lab can test: pure peers and lab classes. */
 import type { MakeRaft } from '../../lab/api/api.ts';
 import type { ActListener } from '../../lab/acts/act.ts';
-import type { LabTest } from '../../lab/report/lab-test.ts';
+import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { describeRpc, rpcKinds, type RpcMessage } from '../../lab/network/rpc-message.ts';
 import { recordLab, recordLabClass, type RecordedLab } from '../../lab/record.ts';
 import { runLab, runLabClass, type LabRun, type Watched } from '../../lab/run.ts';
@@ -15,7 +15,7 @@ import {
   checkResults,
 } from '../../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../../sim/check/invariants/rules.ts';
-import { outsideResults } from '../../lab/rules/outside.ts';
+import { outsideResults } from '../../lab/checks/black-box.ts';
 import { withClients } from '../../scenarios/subject.ts';
 
 export interface LabRunRequest extends Watched {

@@ -5,7 +5,7 @@ import type { Peer } from '../../contract/peer.ts';
 import { checkPeer } from '../../sim/peer/check-peer.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import type { LabClass } from './config.ts';
-import type { LabTest } from '../../lab/report/lab-test.ts';
+import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { classSubject, pureSubject, type LabSubject } from './lab-subject.ts';
 import { translate, type UserModule } from './transpile.ts';
 

@@ -21,8 +21,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
-import { RaftSimError } from '../../lib/errors.ts';
-import { describeSystemError } from '../../lib/system-error.ts';
+import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
 
 /** A transpiled module. It is plain data, so workers can receive it. */

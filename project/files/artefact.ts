@@ -25,8 +25,12 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import { RaftSimError, printableLines } from '../../lib/errors.ts';
-import { describeSystemError, systemErrorCode } from '../../lib/system-error.ts';
+import {
+  RaftSimError,
+  printableLines,
+  describeSystemError,
+  systemErrorCode,
+} from '../../lib/errors.ts';
 
 /**
  * Writes `text` to `directory/name`, creating the directory if needed, and returns the path. `name`

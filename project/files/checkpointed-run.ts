@@ -8,7 +8,7 @@ import { summarise, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Expectation, HashCheckpoint } from '../../sim/schedule/file/schedule-file.ts';
 import { simulate } from '../../sim/simulate.ts';
-import type { TraceLines } from '../../record/lines/trace-lines.ts';
+import type { TraceLines } from '../../record/format/trace-lines.ts';
 
 const CHECKPOINT_EVERY = 1_000;
 

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { formatSeed, parseSeed, type Seed } from '../../sim/random/choose.ts';
 import { describeValue, didYouMean, jsonText, RaftSimError } from '../../lib/errors.ts';
-import type { LabTest } from '../../lab/report/lab-test.ts';
+import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { checkOutcome } from '../../sim/schedule/file/checks.ts';
 import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';

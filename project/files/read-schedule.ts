@@ -1,8 +1,7 @@
 /** Reads a schedule file from disk and finds the scenario that it names. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
-import { describeSystemError } from '../../lib/system-error.ts';
+import { describeValue, didYouMean, RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed, scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';

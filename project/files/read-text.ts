@@ -1,8 +1,7 @@
 /** Reads untrusted text files. */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
-import { RaftSimError } from '../../lib/errors.ts';
-import { describeSystemError } from '../../lib/system-error.ts';
+import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
 
 /**
  * Reads a UTF-8 file of at most `maxBytes`. `expected` describes it in errors, for example `a

@@ -10,7 +10,7 @@ import {
   type ScheduleFile,
 } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/write-down.ts';
+import { writeDown } from '../../sim/to-decisions.ts';
 import { originOf } from '../config/under-test.ts';
 import { writeArtefactTo } from './artefact.ts';
 import { expectationOf, type RecordedRun, recordRun } from './checkpointed-run.ts';

@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 import { findNecessity } from './necessity.ts';
 import { printStory } from './print.ts';
 import { tellStory, type Story } from './counterexample.ts';

@@ -9,7 +9,7 @@
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { signatureOf } from '../../sim/check/signature.ts';

@@ -13,7 +13,7 @@ import { isWrite } from '../../sim/node/disk.ts';
 import type { Node } from '../../sim/node/node.ts';
 import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
 import { placeOfDecision } from '../../sim/schedule/decision.ts';
-import { STEP_US } from '../../sim/world/order.ts';
+import { STEP_US } from '../../sim/world/scheduler.ts';
 import { compactLog } from '../format/format.ts';
 import type { RunEvent, RunMessage } from '../recorder/run-event.ts';
 import { Recording } from '../recording.ts';

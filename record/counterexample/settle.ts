@@ -2,10 +2,10 @@
  * Normalises a schedule to a list of decisions that all apply. These decisions are the steps of its
  * counterexample.
  */
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../../sim/write-down.ts';
+import { withDecisions, writeDown } from '../../sim/to-decisions.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Observer } from '../../sim/world/observer.ts';

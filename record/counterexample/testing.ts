@@ -2,7 +2,7 @@
 import type { Peer } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 
 export { deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';

@@ -5,7 +5,7 @@
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 import { conflictOf, type Conflict, type Side } from '../cause/conflict.ts';
 import { resolveReference } from '../cause/references.ts';
 import { clocksOf, type Cone } from '../causality.ts';

@@ -4,7 +4,7 @@ import {
   type CheckResult,
   DISABLED_BY_NAME,
 } from '../../sim/check/invariants/catalogue.ts';
-import type { Unwatched } from '../../sim/check/unwatched.ts';
+import type { Unwatched } from '../../sim/check/disabled.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { plural } from './format.ts';
 

@@ -10,8 +10,7 @@
 import { NONE, type DiskError, type PeerId, type PeerMessage } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeConfiguration, describeCommand, describeRequest } from '../../sim/node/clients.ts';
-import type { Decision } from '../../sim/schedule/decision.ts';
-import type { Survival } from '../../sim/schedule/survival.ts';
+import type { Decision, Survival } from '../../sim/schedule/decision.ts';
 import { changesOf, type Change } from '../changes.ts';
 import {
   waitingIn,

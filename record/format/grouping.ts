@@ -4,7 +4,7 @@
  */
 import { EventKind } from '../../sim/node/events.ts';
 import type { Link } from '../../sim/schedule/fault.ts';
-import type { Note } from '../../sim/world/note.ts';
+import type { Note } from '../../sim/world/observer.ts';
 import type { RunEvent } from '../recorder/run-event.ts';
 import { describeLinks } from './notes.ts';
 

@@ -7,8 +7,8 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import { describeCommand, describeConfiguration, describeRequest } from '../../sim/node/clients.ts';
 import type { Fault, Link } from '../../sim/schedule/fault.ts';
 import type { Intervention } from '../../sim/world/interventions.ts';
-import type { Note } from '../../sim/world/note.ts';
-import type { Reason } from '../../sim/world/reason.ts';
+import type { Note } from '../../sim/world/observer.ts';
+import type { Reason } from '../../sim/world/scheduler.ts';
 import { plural } from './format.ts';
 import type { Stretch } from '../fault-intervals.ts';
 

@@ -13,7 +13,7 @@ import {
 import { sizeOf } from '../../sim/node/blobs.ts';
 import { describeCommand, describeEntry, describeRequest } from '../../sim/node/clients.ts';
 import type { Decision, MessageName } from '../../sim/schedule/decision.ts';
-import type { Discarded } from '../../sim/world/note.ts';
+import type { Discarded } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, type Change } from '../changes.ts';
 import { describeServerChange, describeReceipt, describeStart, happeningWords } from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';

@@ -12,7 +12,7 @@ import { NONE, type PeerId, type PeerMessage, type PeerView } from '../../contra
 import { printable } from '../../lib/errors.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
-import type { Note } from '../../sim/world/note.ts';
+import type { Note } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, dropRedundant, type ServerStatus } from '../changes.ts';
 import { waitingIn, type RunEvent, type Speaker } from '../recorder/run-event.ts';
 import { RunRecorder, type RecordedWorld } from '../recorder/run-recorder.ts';

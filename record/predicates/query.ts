@@ -7,7 +7,7 @@
  * Each clause counts from the event of the previous clause without `no`, or from the start.
  */
 import type { Us } from '../../contract/peer.ts';
-import { countBelow } from '../../lib/ascending.ts';
+import { countBelow } from '../../lib/arrays.ts';
 import type { Predicate, Vocabulary } from './facts.ts';
 import { parsePredicate } from './predicate.ts';
 import { syntaxError, describeToken, tokenise, type PredicateSource } from './tokens.ts';

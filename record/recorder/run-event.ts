@@ -19,9 +19,8 @@ import { hex } from '../../sim/engine/trace-hash.ts';
 import type { Fate } from '../../sim/network/network.ts';
 import type { Described, Envelope } from '../../sim/node/envelope.ts';
 import { EventKind, type SimEvent } from '../../sim/node/events.ts';
-import type { MessageName } from '../../sim/schedule/decision.ts';
-import type { Survival } from '../../sim/schedule/survival.ts';
-import type { Discarded, Note } from '../../sim/world/note.ts';
+import type { MessageName, Survival } from '../../sim/schedule/decision.ts';
+import type { Discarded, Note } from '../../sim/world/observer.ts';
 
 /** The kind of an event, as users see it. */
 export type EventName =

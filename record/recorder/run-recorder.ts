@@ -18,10 +18,9 @@ import { describeCommand, describeRequest } from '../../sim/node/clients.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
 import { EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Step } from '../../sim/node/step.ts';
-import type { Survival } from '../../sim/schedule/survival.ts';
+import type { Survival } from '../../sim/schedule/decision.ts';
 import type { RecorderSource } from '../../sim/scheduler/decisions/decision-recorder.ts';
-import type { Note } from '../../sim/world/note.ts';
-import type { Happening, Observer } from '../../sim/world/observer.ts';
+import type { Note, Happening, Observer } from '../../sim/world/observer.ts';
 import {
   NOTHING,
   RunEvent,

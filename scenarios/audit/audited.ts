@@ -19,7 +19,7 @@ import { requests } from './requests.ts';
 import { AuditedStep, type AuditRule } from './step.ts';
 import { timers } from './timers.ts';
 import { writeEconomy } from './write-economy.ts';
-import type { Audited, AuditedConfig } from '../../sim/peer/traits.ts';
+import type { Audited, AuditedConfig } from '../../sim/peer/complete-peer.ts';
 
 export const AUDIT_RULES: readonly AuditRule[] = [
   voting,

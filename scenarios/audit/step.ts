@@ -15,12 +15,11 @@ import {
 import type { Extensions } from '../../raft/core/extensions.ts';
 import type { RaftMessage } from '../../raft/messages/messages.ts';
 import type { RaftPeer } from '../../raft/peer.ts';
-import { BrokenRule } from '../../sim/check/broken-rule.ts';
+import { BrokenRule, violationOf, type Property } from '../../sim/check/violation.ts';
 import { peerName } from '../../sim/check/explain.ts';
 import { AUDIT_CHECKS } from '../../sim/check/external-checks.ts';
 import { breach } from '../../sim/check/finding.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
-import { violationOf, type Property } from '../../sim/check/violation.ts';
 
 type Of<U, T> = Extract<U, { readonly type: T }>;
 type RaftEffect = Effect<RaftMessage>;

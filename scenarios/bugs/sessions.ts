@@ -1,8 +1,13 @@
 /** Planted bugs in client sessions (dissertation §6.3). The underlying Raft log is correct. */
 import type { Peer } from '../../contract/index.ts';
 import { raft, type RaftPeer, type RaftState, type RaftMessage } from '../../raft/index.ts';
-import { withExpiringSessions, type WithExpiry } from '../../sim/clients/expiring-sessions.ts';
-import { withSessions, type SessionRules, type WithSessions } from '../../sim/clients/sessions.ts';
+import {
+  withExpiringSessions,
+  withSessions,
+  type WithExpiry,
+  type SessionRules,
+  type WithSessions,
+} from '../../sim/clients/sessions.ts';
 import { ownerOf, sequenceOf } from '../../sim/node/clients.ts';
 import { COMPACTION } from '../recipes/recipes.ts';
 import { keyValue } from '../services/key-value.ts';

@@ -1,7 +1,7 @@
 /** Computes the faults that a large campaign of a scenario must have applied. */
 import { FAULT_NAMES, type FaultName } from '../../sim/coverage/tally.ts';
 import type { SwarmOptions } from '../../sim/faults/swarm.ts';
-import { ADVERSARIES } from '../../sim/schedule/adversary.ts';
+import { ADVERSARIES } from '../../sim/schedule/config.ts';
 
 /** Faults that need a peer with membership changes or leadership transfer. */
 export const OPERATIONS: readonly FaultName[] = [

@@ -3,8 +3,7 @@ import type { OptionalInput } from '../../contract/index.ts';
 import type { Peer } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { Seed } from '../../sim/random/choose.ts';
-import type { RuleChoice } from '../../sim/schedule/config.ts';
-import { choosesNothing, withRules } from '../../sim/schedule/rule-choice.ts';
+import { choosesNothing, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 
 /** An optional input, or log compaction. */

@@ -1,7 +1,7 @@
 /** The store in whole runs. */
 import { expect, test } from '@jest/globals';
 import { modernRaft } from '../../raft/index.ts';
-import { withExpiringSessions } from '../../sim/clients/expiring-sessions.ts';
+import { withExpiringSessions } from '../../sim/clients/sessions.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { sized } from '../../test/tier.ts';
 import { modernChaos } from '../modern.ts';

@@ -1,7 +1,6 @@
 /** The default service: a key/value store with a workload for its clients. */
 import type { Service } from '../../contract/index.ts';
-import type { RegisterInput } from '../../linearizability/model/register.ts';
-import { store, type Store } from '../../linearizability/model/store.ts';
+import { store, type RegisterInput, type Store } from '../../linearizability/model/register.ts';
 
 /** Half of all requests use the first key, to increase contention. */
 const KEYS = ['x', 'x', 'y', 'z'];

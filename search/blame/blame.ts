@@ -8,17 +8,17 @@
  */
 import type { PeerMessage } from '../../contract/peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
-import { countBelow } from '../../lib/ascending.ts';
+import { countBelow } from '../../lib/arrays.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { Recording } from '../../record/recording.ts';
 import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { sequenceOf } from '../../sim/node/clients.ts';
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
-import type { Takeover } from '../../sim/scheduler/walk/takeover.ts';
-import { WalkOrder } from '../../sim/scheduler/walk/walk-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
+import type { Takeover } from '../../sim/scheduler/walk/moves.ts';
+import { WalkOrder } from '../../sim/scheduler/walk/walk-scheduler.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { takingTime, withDecisions } from '../../sim/write-down.ts';
+import { takingTime, withDecisions } from '../../sim/to-decisions.ts';
 import { BASE_PLAN } from '../strategies/uniform.ts';
 
 export interface BlameOptions {

@@ -1,9 +1,9 @@
 /** Builds the run into which crashes are inserted: a list of decisions, then a heal phase. */
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage, Us } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import { DecisionRecorder } from '../../sim/scheduler/decisions/decision-recorder.ts';
-import { takingTime, withDecisions } from '../../sim/write-down.ts';
+import { takingTime, withDecisions } from '../../sim/to-decisions.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';

@@ -1,8 +1,8 @@
 /** Drives a simulation one decision at a time, skipping decisions that are not applicable. */
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { refusal } from '../../sim/scheduler/refusal.ts';
+import { refusal } from '../../sim/scheduler/preconditions.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
 /** The maximum number of message rounds in a takeover. One normally takes about five. */

@@ -4,7 +4,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
 import { deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { crashBase } from './base.ts';

@@ -11,12 +11,11 @@
  * interval between two decisions.
  */
 import type { PeerId, Durable, Peer, PeerMessage, PeerView } from '../../contract/peer.ts';
-import { describeDecision } from '../../record/format/decisions.ts';
+import { describeDecision } from '../../record/format/events.ts';
 import type { Disk } from '../../sim/node/disk.ts';
 import type { HeldSend, Node } from '../../sim/node/node.ts';
-import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
+import { placeOfDecision, type Decision, type Survival } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import type { Survival } from '../../sim/schedule/survival.ts';
 import { outcomesOf, sameDurable } from '../../sim/scheduler/survivals.ts';
 import { simulate } from '../../sim/simulate.ts';
 

@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { AT_ONCE, deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { signatureOf } from '../../sim/check/signature.ts';

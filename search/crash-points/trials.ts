@@ -2,11 +2,11 @@
  * Crashes a server at given points of a run and checks the outcome. Each pair of a point and a
  * continuation is a separate run that starts from a checkpoint before the crash.
  */
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
 import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { judgeLiveness, progressOf } from '../../sim/check/liveness/liveness.ts';
 import { withTripwires } from '../../sim/peer/purity-guard.ts';

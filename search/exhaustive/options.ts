@@ -1,6 +1,5 @@
 /** The bounds and options of an exhaustive search. */
-import { MAX_TIME_US } from '../../sim/schedule/time.ts';
-import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
+import { MAX_TIME_US, CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 
 export interface SearchOptions {

@@ -21,7 +21,7 @@ import type { Disk } from '../../sim/node/disk.ts';
 import { ANY_INCARNATION } from '../../sim/node/events.ts';
 import type { LogImage } from '../../sim/node/log-image.ts';
 import type { Node } from '../../sim/node/node.ts';
-import { savedState } from '../../sim/peer/mutable/states.ts';
+import { savedState } from '../../sim/peer/mutable/replaying-peer.ts';
 import type { Timers } from '../../sim/node/timers.ts';
 import { canonical, canonicalState } from './canonical.ts';
 

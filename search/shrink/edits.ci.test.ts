@@ -3,7 +3,7 @@
  * same way, and all its decisions apply.
  */
 import { expect, test } from '@jest/globals';
-import { describeReason } from '../../record/format/reasons.ts';
+import { describeReason } from '../../record/format/notes.ts';
 import type { Effect, Peer, PeerMessage } from '../../contract/peer.ts';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';

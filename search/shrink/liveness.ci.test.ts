@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
-import { withRules } from '../../sim/schedule/rule-choice.ts';
+import { withRules } from '../../sim/schedule/config.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { shrink } from './shrink.ts';

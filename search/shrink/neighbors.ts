@@ -7,7 +7,7 @@
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
-import type { Origin } from '../../sim/scheduler/decisions/lineage.ts';
+import type { Origin } from '../../sim/scheduler/decisions/message-pool.ts';
 import { renameOne, withoutServers } from './rename.ts';
 import type { Offers, Failing, Candidate } from './trial.ts';
 

@@ -2,7 +2,7 @@
 import type { PeerId, PeerRequest } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import type { Origin } from '../../sim/scheduler/decisions/lineage.ts';
+import type { Origin } from '../../sim/scheduler/decisions/message-pool.ts';
 import { firstVoters, withBootstrap } from '../../sim/schedule/bootstrap.ts';
 import { mostLost, withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Candidate, Failing } from './trial.ts';

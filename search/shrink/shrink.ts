@@ -7,7 +7,7 @@
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Seed } from '../../sim/random/choose.ts';
-import { writeDown } from '../../sim/write-down.ts';
+import { writeDown } from '../../sim/to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';

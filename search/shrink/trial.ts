@@ -5,10 +5,10 @@ import type { Violation } from '../../sim/check/violation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { decisionsOf } from '../../sim/scheduler/decisions/decision-order.ts';
-import type { Lineage } from '../../sim/scheduler/decisions/lineage.ts';
+import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
+import type { Lineage } from '../../sim/scheduler/decisions/message-pool.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { withDecisions } from '../../sim/write-down.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
 
 /** A schedule of decisions that fails. */
 export interface Failing {

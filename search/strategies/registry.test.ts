@@ -24,7 +24,7 @@ import {
   type Walker,
   type WalkerPlan,
 } from '../../simulator.ts';
-import { tellStory } from '../../record/counterexample/story.ts';
+import { tellStory } from '../../record/counterexample/counterexample.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { raft } from '../../raft/index.ts';

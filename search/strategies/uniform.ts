@@ -7,9 +7,8 @@ import { threshold } from '../../sim/random/choose.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
 import type { Dice } from '../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../sim/scheduler/walk/moves.ts';
-import type { Walker } from '../../sim/scheduler/walk/walker.ts';
-import { registerWalker } from '../../sim/scheduler/walk/walkers.ts';
-import type { WalkerPlan } from '../../sim/schedule/walk-plan.ts';
+import { registerWalker, type Walker } from '../../sim/scheduler/walk/walker.ts';
+import type { WalkerPlan } from '../../sim/schedule/schedule.ts';
 import type { Strategy } from './strategy.ts';
 import { drawWorld, walkOf } from './world.ts';
 

@@ -7,9 +7,8 @@ import { Sequence, seedOf, type SeedLike } from '../../sim/random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import { drawLost } from '../../sim/faults/swarm.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
-import type { Drawn } from '../../sim/schedule/schedule.ts';
-import { STEP_US } from '../../sim/world/order.ts';
-import type { WalkerPlan, WalkPlan } from '../../sim/schedule/walk-plan.ts';
+import type { Drawn, WalkerPlan, WalkPlan } from '../../sim/schedule/schedule.ts';
+import { STEP_US } from '../../sim/world/scheduler.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** The events that a walker chooses in one run; fewer if a heal phase follows. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { rewriting, type RaftEffect } from '../../scenarios/bugs/planting/planting.ts';
+import { rewriting, type RaftEffect } from '../../scenarios/bugs/planting.ts';
 import { raft } from '../../raft/index.ts';
 import { runSchedule } from '../run.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';

@@ -17,8 +17,7 @@ import {
   type PeerId,
 } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
-import type { Read } from '../node/requests.ts';
+import type { NodeFacts, Read } from '../node/node.ts';
 import type { Handed } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
 import type { Unwatched } from './disabled.ts';

@@ -1,7 +1,7 @@
 /** Helpers that invariants share to look up log entries and to describe them in findings. */
 import type { LogEntry, PeerId } from '../../contract/peer.ts';
 import { describeEntry } from '../node/clients.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
+import type { NodeFacts } from '../node/node.ts';
 
 /**
  * Returns the entry that `node` holds in memory at `index`: null if a snapshot covers it, undefined

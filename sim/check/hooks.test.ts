@@ -1,6 +1,6 @@
 /** Invariants of a user's that fail: neither the peer nor the simulator is to blame. */
 import { describe, expect, test } from '@jest/globals';
-import { exitCodeFor } from '../../cli/terminal/exit-codes.ts';
+import { exitCodeFor } from '../../cli/output/exit-codes.ts';
 import { raft } from '../../raft/index.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { runSchedule } from '../run.ts';

@@ -4,8 +4,8 @@ import type { Peer } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
 import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { Cluster } from '../../testkit/cluster/index.ts';
-import { requestAfter } from '../faults/last-requests.ts';
-import { describeFields } from '../peer/describe-fields.ts';
+import { requestAfter } from '../faults/recovery.ts';
+import { describeFields } from '../peer/complete-peer.ts';
 
 const off = { default: false };
 const plain = { ...modernRaft, options: { ...modernRaft.options, preVote: off, checkQuorum: off } };

@@ -4,7 +4,7 @@
  * that a server has written, never from its view.
  */
 import type { Configuration, PeerId } from '../../contract/log.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
+import type { NodeFacts } from '../node/node.ts';
 
 /**
  * Whether the servers that satisfy `has` are a majority of the voters and, in a joint

@@ -23,7 +23,7 @@ import { commitProgress, logAsWritten } from './invariants/bookkeeping.ts';
 import { allInvariants } from './invariants/index.ts';
 import { linearizability } from './invariants/clients.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
+import type { NodeFacts } from '../node/node.ts';
 
 /** A message with arbitrary claims. */
 export type FakeMessage = PeerMessage & Claims;

@@ -1,7 +1,7 @@
 /** The history that coverage points depend on: message order on links, elections and restarts. */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
+import type { NodeFacts } from '../node/node.ts';
 import type { Tally } from './tally.ts';
 import { situation } from './situation-names.ts';
 

@@ -1,7 +1,7 @@
 /** Counts events in the cells of the coverage matrix: one increment per event, no allocation. */
 import type { OptionalInput, PeerId, PeerView, Role, TimerMeaning } from '../../contract/index.ts';
 import type { LogImage } from '../node/log-image.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
+import type { NodeFacts } from '../node/node.ts';
 import { OTHER_EVENTS, LOG_RELATIONS, type LogRelation } from './catalogue.ts';
 import type { Tally } from './tally.ts';
 

@@ -4,7 +4,7 @@ import { modernRaft, raft } from '../../raft/index.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { EventKind } from '../node/events.ts';
-import { suited } from '../faults/suited.ts';
+import { suited } from '../faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { LogImage } from '../node/log-image.ts';
 import type { Observer } from '../world/observer.ts';

@@ -6,7 +6,7 @@ import { NONE, type PeerId, type Snapshot } from '../../contract/peer.ts';
 import type { Ledger } from '../check/ledger.ts';
 import { hasVote, isQuorum } from '../check/quorum.ts';
 import { sameEntry } from '../node/commands.ts';
-import type { NodeFacts } from '../node/node-facts.ts';
+import type { NodeFacts } from '../node/node.ts';
 import type { Step } from '../node/step.ts';
 import type { Arrivals } from './arrivals.ts';
 import { countOther, CRASH } from './count.ts';

@@ -3,7 +3,7 @@ import type { PeerMessage, Us } from '../../contract/peer.ts';
 import type { Adversaries } from '../faults/adversaries.ts';
 import type { Order } from '../world/scheduler.ts';
 import type { InjectorImage } from '../faults/injector.ts';
-import type { FindingsImage } from '../check/findings.ts';
+import type { FindingsImage } from '../check/checker.ts';
 import type { Ledger } from '../check/ledger.ts';
 import type { Network } from '../network/network.ts';
 import type { Node } from '../node/node.ts';

@@ -3,7 +3,7 @@ import type { Effect, LogEntry, PeerMessage, Snapshot, WriteToken } from '../../
 import { describeValue } from '../../lib/errors.ts';
 import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
 import type { ServiceRunner } from '../clients/service-runner.ts';
-import { cut, snapshotStored } from '../coverage/step-situations.ts';
+import { cut, snapshotStored } from '../coverage/situations.ts';
 import { situation } from '../coverage/tally.ts';
 import { areEntries, checkConfiguration, checkEffect, isCount } from '../peer/shapes.ts';
 import type { Blame, ContractFinding } from '../check/contract.ts';

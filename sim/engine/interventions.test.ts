@@ -9,7 +9,7 @@ import type { Network } from '../network/network.ts';
 import { RpcNetwork } from '../network/rpc-network.ts';
 import { simulate } from '../simulate.ts';
 import type { Simulation } from './simulation.ts';
-import { TraceLines } from '../../record/lines/trace-lines.ts';
+import { TraceLines } from '../../record/format/trace-lines.ts';
 import type { ServiceListener } from '../world/world.ts';
 
 /** The peer without its types. */

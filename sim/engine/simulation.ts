@@ -12,8 +12,8 @@ import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/
 import { upgradeInvariants } from '../../deprecated/invariants/invariants.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { asHookError } from '../check/accountable.ts';
-import { violationIn } from '../check/broken-rule.ts';
+import { asHookError } from '../check/hooks.ts';
+import { violationIn, type Violation } from '../check/violation.ts';
 import { Checker } from '../check/checker.ts';
 import { contractViolation } from '../check/contract.ts';
 import { History } from '../check/history.ts';
@@ -21,7 +21,6 @@ import type { Invariant } from '../check/invariant.ts';
 import { rulesFor } from '../check/invariants/rules.ts';
 import { Ledger } from '../check/ledger.ts';
 import type { LivenessReport } from '../check/liveness/liveness.ts';
-import type { Violation } from '../check/violation.ts';
 import { serviceInput, Replicated, guardService } from '../clients/replicated.ts';
 import { Workload } from '../clients/workload.ts';
 import { Arrivals } from '../coverage/arrivals.ts';
@@ -76,8 +75,7 @@ import {
 import { checkSimulationConfig } from '../schedule/arguments.ts';
 import { bootstrapOf } from '../schedule/bootstrap.ts';
 import { clocksStray, driftPpmOf } from '../schedule/clocks.ts';
-import { peerConfigOf, uniformConfig } from '../schedule/config-shape.ts';
-import type { SimulationConfig } from '../schedule/config.ts';
+import { peerConfigOf, uniformConfig, type SimulationConfig } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { EventQueue } from '../scheduler/event-queue.ts';
 import { perform, interventionNode, type Intervention } from '../world/interventions.ts';

@@ -6,7 +6,7 @@ import type { PeerMessage, Us } from '../../contract/peer.ts';
 import { between } from '../random/choose.ts';
 import { timerFired, timerSet } from '../scheduler/leases.ts';
 import { clocksStray, driftPpmOf } from '../schedule/clocks.ts';
-import { MAX_TIME_US } from '../schedule/time.ts';
+import { MAX_TIME_US } from '../schedule/config.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';

@@ -5,8 +5,7 @@
  */
 import type { OptionalInput, OptionSpecs, OptionValues } from '../../contract/index.ts';
 import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
-import type { AdversaryConfig } from '../schedule/adversary.ts';
-import type { Bootstrap, SimulationConfig } from '../schedule/config.ts';
+import type { AdversaryConfig, Bootstrap, SimulationConfig } from '../schedule/config.ts';
 import type { FaultKind } from '../schedule/fault.ts';
 import { lostProblem, withLost } from '../schedule/lost-for-good.ts';
 import type { Drawn } from '../schedule/schedule.ts';

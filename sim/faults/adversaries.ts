@@ -15,7 +15,7 @@ import {
 import type { SimEvent } from '../node/events.ts';
 import type { Step } from '../node/step.ts';
 import type { Fault } from '../schedule/fault.ts';
-import type { AdversaryConfig, AdversaryName } from '../schedule/adversary.ts';
+import type { AdversaryConfig, AdversaryName } from '../schedule/config.ts';
 import { linksOfServer } from './partition-shapes.ts';
 
 /** At most this many messages are held back at once. */

@@ -1,10 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
-import type { AdversaryConfig, ADVERSARIES } from '../schedule/adversary.ts';
+import {
+  CALM_CONFIG,
+  MAX_TIME_US,
+  type AdversaryConfig,
+  type ADVERSARIES,
+  type SimulationConfig,
+} from '../schedule/config.ts';
 import { Sequence } from '../random/choose.ts';
-import { CALM_CONFIG, type SimulationConfig } from '../schedule/config.ts';
-import { MAX_TIME_US } from '../schedule/time.ts';
 import { runSchedule } from '../run.ts';
 import { simulate } from '../simulate.ts';
 import type { Simulation } from '../engine/simulation.ts';

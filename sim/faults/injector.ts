@@ -11,7 +11,7 @@ import { EventKind, rescheduled, worldEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { draw, streamKey } from '../random/choose.ts';
 import type { Fault } from '../schedule/fault.ts';
-import type { Survival } from '../schedule/survival.ts';
+import type { Survival } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 
 const WRITE_LOST = faultNamed('write-lost');

@@ -11,17 +11,18 @@
 import { NONE, type PeerRequest } from '../../contract/index.ts';
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { contractViolation } from '../check/contract.ts';
-import { livenessAfterHeal, type Missing } from '../check/liveness/breaches.ts';
-import { economyAfterHeal, Meter } from '../check/liveness/economy.ts';
 import {
+  livenessAfterHeal,
   judgeLiveness,
   leaderOf,
   longestRoundUs,
   progressOf,
   whatStandsInTheWay,
+  type Missing,
   type LivenessReport,
   type Progress,
 } from '../check/liveness/liveness.ts';
+import { economyAfterHeal, Meter } from '../check/liveness/economy.ts';
 import { electorateOf } from '../check/quorum.ts';
 import { violationOf, type Violation } from '../check/violation.ts';
 import { commandOf, requestOf } from '../node/clients.ts';

@@ -6,9 +6,13 @@
  * of them to be absent, so each run turns each feature off or on at one of two strengths.
  */
 import { DISK_ERRORS, type PeerId, type Us } from '../../contract/peer.ts';
-import type { AdversaryConfig } from '../schedule/adversary.ts';
+import {
+  CALM_CONFIG,
+  type AdversaryConfig,
+  type Bootstrap,
+  type SimulationConfig,
+} from '../schedule/config.ts';
 import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
-import { CALM_CONFIG, type Bootstrap, type SimulationConfig } from '../schedule/config.ts';
 import { mostLost, withLost } from '../schedule/lost-for-good.ts';
 import type { Fault, FaultKind } from '../schedule/fault.ts';
 import { drawPartition } from './partition-shapes.ts';

@@ -3,7 +3,7 @@ import { onConnections } from '../../scenarios/recipes/connections.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { told } from '../../test/peers/told.ts';
 import { sized } from '../../test/tier.ts';
-import { describeReason } from '../../record/format/reasons.ts';
+import { describeReason } from '../../record/format/notes.ts';
 import type { Envelope } from '../node/envelope.ts';
 import { EventKind } from '../node/events.ts';
 import { decisionsOf } from '../scheduler/decisions/decision-scheduler.ts';

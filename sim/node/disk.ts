@@ -18,7 +18,7 @@ import {
 } from '../../contract/peer.ts';
 import { another, below } from '../random/choose.ts';
 import type { CrashMode } from '../schedule/config.ts';
-import type { Survival, Tear } from '../schedule/survival.ts';
+import type { Survival, Tear } from '../schedule/decision.ts';
 import { canConcatenate, NO_BLOBS, applyBlobWrite, type Blobs, type SaveBlob } from './blobs.ts';
 import { LogImage } from './log-image.ts';
 

@@ -7,7 +7,7 @@
  * mutable storage internally.
  */
 import type { Durable, Input, PeerConfig, PeerMessage, StepResult } from '../../contract/peer.ts';
-import { PlacedError } from '../../lib/placed-error.ts';
+import { PlacedError } from '../../lib/source-locations.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
 import { describeThrown, thrownAt } from './thrown.ts';
 

@@ -5,7 +5,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
-import { TraceLines } from '../../record/lines/trace-lines.ts';
+import { TraceLines } from '../../record/format/trace-lines.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import { completePeer } from './complete-peer.ts';
 import { effects, revoked, scheduleOf, shows, showsLog, type Raft } from './testing.ts';

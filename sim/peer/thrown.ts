@@ -3,8 +3,7 @@
  * again, for example through a getter or a revoked proxy.
  */
 
-import { originOf } from '../../lib/origins.ts';
-import { PlacedError } from '../../lib/placed-error.ts';
+import { originOf, PlacedError } from '../../lib/source-locations.ts';
 
 /** Longer messages are truncated, because a peer may put its whole state into one. */
 const MAX_CHARACTERS = 1_000;

@@ -3,7 +3,7 @@ import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed } from '../random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from './config.ts';
-import { writeDown } from '../write-down.ts';
+import { writeDown } from '../to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Fault } from './fault.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';

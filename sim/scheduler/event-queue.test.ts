@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { EventQueue } from './event-queue.ts';
-import { MAX_TIME_US } from '../schedule/time.ts';
+import { MAX_TIME_US } from '../schedule/config.ts';
 import { EventKind, worldEvent, type SimEvent } from '../node/events.ts';
 import { sized } from '../../test/tier.ts';
 

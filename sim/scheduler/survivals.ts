@@ -1,7 +1,7 @@
 /** Enumerates the disk states that a crash can produce from the pending writes. */
 import type { Durable } from '../../contract/peer.ts';
 import { sameCommand, sameEntry } from '../node/commands.ts';
-import type { Survival, Tear } from '../schedule/survival.ts';
+import type { Survival, Tear } from '../schedule/decision.ts';
 import type { Disk } from '../node/disk.ts';
 
 /** Bounds on the parts and entries tried for a torn write. No step of a Raft peer writes more. */

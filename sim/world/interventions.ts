@@ -10,7 +10,7 @@ import {
   type PeerMessage,
   type PeerRequest,
 } from '../../contract/peer.ts';
-import type { Survival } from '../schedule/survival.ts';
+import type { Survival } from '../schedule/decision.ts';
 import { faultNamed } from '../coverage/tally.ts';
 import type { ProposalOutcome } from '../node/step.ts';
 import type { World } from './world.ts';

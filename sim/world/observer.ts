@@ -17,7 +17,7 @@ import type { Envelope } from '../node/envelope.ts';
 import type { SimEvent } from '../node/events.ts';
 import type { Step } from '../node/step.ts';
 import type { Fault } from '../schedule/fault.ts';
-import type { Survival } from '../schedule/survival.ts';
+import type { Survival } from '../schedule/decision.ts';
 import type { Intervention } from './interventions.ts';
 
 /** One executed event: number k means that it turned position k into position k + 1. */

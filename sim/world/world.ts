@@ -24,7 +24,7 @@ import type { Client } from '../node/clients.ts';
 import type { Node } from '../node/node.ts';
 import type { ProposalOutcome } from '../node/step.ts';
 import type { SimulationConfig } from '../schedule/config.ts';
-import type { Survival } from '../schedule/survival.ts';
+import type { Survival } from '../schedule/decision.ts';
 import type { Observer } from './observer.ts';
 import type { Order } from './scheduler.ts';
 

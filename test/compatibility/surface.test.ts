@@ -48,7 +48,9 @@ test.each(readdirSync(RELEASED))('everything in released/%s still exists', (file
   const removed = Object.entries(released).flatMap(([group, names]) =>
     names
       // A flag may gain a short form.
-      .filter((name) => !surface[group]?.some((now) => [now, now.replace(/^-\w, /, '')].includes(name)))
+      .filter(
+        (name) => !surface[group]?.some((now) => [now, now.replace(/^-\w, /, '')].includes(name)),
+      )
       .map((name) => `${group}: ${name}`),
   );
   expect(removed).toEqual([]);

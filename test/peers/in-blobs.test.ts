@@ -5,7 +5,7 @@ import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { Recording } from '../../record/recording.ts';
 import { serverAt } from '../../record/server.ts';
 import { cameOf } from '../../record/format/events.ts';
-import { describeUnwatched } from '../../record/format/rules.ts';
+import { describeUnwatched } from '../../record/format/checks.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import { Cluster } from '../../testkit/cluster/cluster.ts';

@@ -1,10 +1,9 @@
 /** Under every scheduler, an expired lease ends before its server handles any other event. */
 import { describe, expect, test } from '@jest/globals';
 import type { PeerId } from '../../contract/index.ts';
-import { describeExpected } from '../../record/format/expected.ts';
+import { describeExpected } from '../../record/format/checks.ts';
 import { crashBase } from '../../search/crash-points/base.ts';
-import { findCrashPoints } from '../../search/crash-points/find.ts';
-import { sampleEvenly } from '../../search/crash-points/sample.ts';
+import { findCrashPoints, sampleEvenly } from '../../search/crash-points/find.ts';
 import { CrashTrials } from '../../search/crash-points/trials.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
 import { searchExhaustively } from '../../search/exhaustive/search.ts';

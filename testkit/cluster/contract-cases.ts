@@ -5,7 +5,7 @@
  */
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { SafetyViolation } from '../property/failure.ts';
-import { suited } from '../../sim/faults/suited.ts';
+import { suited } from '../../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';

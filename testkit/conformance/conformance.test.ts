@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { wasmPeer } from '../../host/index.ts';
 import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
-import { sendingWithHeartbeats } from '../../scenarios/bugs/planting/planting.ts';
+import { sendingWithHeartbeats } from '../../scenarios/bugs/planting.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { dicing } from '../../test/peers/dicing.ts';
 import { inBlobs } from '../../test/peers/in-blobs.ts';

@@ -9,7 +9,7 @@ import {
   type RaftState,
 } from '../../raft/index.ts';
 import { timeoutNow } from '../../raft/messages/messages.ts';
-import { configured, rewriting } from '../../scenarios/bugs/planting/planting.ts';
+import { configured, rewriting } from '../../scenarios/bugs/planting.ts';
 import { hasty } from '../../test/peers/operated.ts';
 import { preVoting } from '../../test/peers/pre-vote.ts';
 import { ignoring } from '../../test/peers/refused-writes.ts';

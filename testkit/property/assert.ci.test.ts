@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
+import { doubleVote } from '../../scenarios/bugs/votes.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { emptySchedule } from './schedules/empty.ts';
 import { expectSafe } from './expect-safe.ts';

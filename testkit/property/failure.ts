@@ -5,12 +5,12 @@
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { printStory } from '../../record/counterexample/print/text.ts';
-import { tellStory } from '../../record/counterexample/story.ts';
+import { printStory } from '../../record/counterexample/print.ts';
+import { tellStory } from '../../record/counterexample/counterexample.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
-import { describeUnwatched } from '../../record/format/rules.ts';
-import { TraceLines } from '../../record/lines/trace-lines.ts';
+import { describeUnwatched } from '../../record/format/checks.ts';
+import { TraceLines } from '../../record/format/trace-lines.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';

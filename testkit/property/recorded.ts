@@ -1,7 +1,7 @@
 /** Writes schedules to files, and reads them back as examples for a property. */
 import { statSync } from 'node:fs';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
-import { scheduleFilesIn } from '../../project/files/list-schedules.ts';
+import { scheduleFilesIn } from '../../project/files/read-schedule.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { fileOfRun, recordRun } from '../../project/files/recorded-run.ts';
 import type { Peer } from '../../contract/peer.ts';

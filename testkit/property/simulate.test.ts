@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { schedulesFrom } from './recorded.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { createRaftPeer, raft } from '../../raft/index.ts';
-import { doubleVote } from '../../scenarios/bugs/votes/double-vote.ts';
+import { doubleVote } from '../../scenarios/bugs/votes.ts';
 import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';

@@ -11,11 +11,10 @@ import { withClients } from '../../scenarios/subject.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
-import type { RuleChoice } from '../../sim/schedule/config.ts';
+import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { withRules } from '../../sim/schedule/rule-choice.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/write-down.ts';
+import { writeDown } from '../../sim/to-decisions.ts';
 import {
   paragraph,
   runForTest,

@@ -4,7 +4,7 @@ import type { Vocabulary } from '../../../record/predicates/facts.ts';
 import { firstMatch, parseQuery } from '../../../record/predicates/query.ts';
 import { Recording } from '../../../record/recording.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
-import { watchedBy } from '../../../scenarios/recipes/watched.ts';
+import { watchedBy } from '../../../scenarios/recipes/scenario.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { JobKind } from '../../engine/kind.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';

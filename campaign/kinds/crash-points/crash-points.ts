@@ -4,9 +4,11 @@
  */
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { crashBase, type CrashBase } from '../../../search/crash-points/base.ts';
-import type { CrashPoint } from '../../../search/crash-points/crash-point.ts';
-import { findCrashPoints } from '../../../search/crash-points/find.ts';
-import { sampleEvenly } from '../../../search/crash-points/sample.ts';
+import {
+  findCrashPoints,
+  sampleEvenly,
+  type CrashPoint,
+} from '../../../search/crash-points/find.ts';
 import type { CrashFinding } from '../../../search/crash-points/trials.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';

@@ -1,8 +1,7 @@
 /** The `crash-points` campaign kind: its stored form, and how its shards merge. */
 import { z } from 'zod';
 import { jsonText } from '../../../lib/errors.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { watchedBy } from '../../../scenarios/recipes/watched.ts';
+import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { CrashTrials } from '../../../search/crash-points/trials.ts';
 import { int, MAX_PEERS, text } from '../../../sim/schedule/file/fields.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';

@@ -1,5 +1,5 @@
 /** The worker side of `crash-points`: tries a batch of crash points. */
-import type { CrashPoint } from '../../../search/crash-points/crash-point.ts';
+import type { CrashPoint } from '../../../search/crash-points/find.ts';
 import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';

@@ -1,5 +1,5 @@
 /** A fuzz campaign: runs the schedules that a scenario generates from a range of seeds. */
-import type { Parting } from '../../../record/parting.ts';
+import type { Parting } from '../../../record/divergence.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import {

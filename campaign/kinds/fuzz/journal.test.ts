@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { exitCodeFor } from '../../../cli/terminal/exit-codes.ts';
+import { exitCodeFor } from '../../../cli/output/exit-codes.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import {
   campaign,

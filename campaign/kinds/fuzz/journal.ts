@@ -1,8 +1,7 @@
 /** Keeps the journal of a `fuzz` or `coverage` campaign, and resumes the campaign from it. */
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { printable, RaftSimError } from '../../../lib/errors.ts';
-import { describeSystemError } from '../../../lib/system-error.ts';
+import { printable, RaftSimError, describeSystemError } from '../../../lib/errors.ts';
 import { discardTemporaries, writeArtefact } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';

@@ -1,7 +1,6 @@
 /** The worker side of a fuzz campaign: generates and executes its runs. */
 import { scenarioNamed } from '../../../scenarios/index.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { watchedBy } from '../../../scenarios/recipes/watched.ts';
+import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';

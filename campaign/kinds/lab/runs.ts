@@ -1,5 +1,5 @@
 /** The worker side of a lab campaign: enumerates and executes its runs. */
-import type { LabTest } from '../../../lab/report/lab-test.ts';
+import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import { labTestNamed } from '../../../lab/suite/index.ts';
 import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.ts';

@@ -5,11 +5,11 @@
  */
 import type { PeerMessage } from '../../../contract/peer.ts';
 import { ActTrace } from '../../../lab/acts/act-trace.ts';
-import type { LabTest } from '../../../lab/report/lab-test.ts';
+import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
-import { TraceLines } from '../../../record/lines/trace-lines.ts';
-import { AnswerLog, partingOf, type Parting } from '../../../record/parting.ts';
+import { TraceLines } from '../../../record/format/trace-lines.ts';
+import { AnswerLog, partingOf, type Parting } from '../../../record/divergence.ts';
 import type { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
 import { observers } from '../../../sim/world/observer.ts';
 import { toSeed } from '../../engine/seeds.ts';

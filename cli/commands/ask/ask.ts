@@ -8,9 +8,8 @@ import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predic
 import { sentenceOf } from '../../../record/format/events.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { boundedSeedsOption, jobsOption } from '../../options/common.ts';
-import { filled } from '../../options/filled.ts';
-import type { PeerRange } from '../../options/parse.ts';
+import { boundedSeedsOption, jobsOption, type PeerRange } from '../../options/parse.ts';
+import { filled } from '../../output/help.ts';
 import {
   choiceOf,
   endToEndOption,
@@ -19,9 +18,9 @@ import {
   type RuleFlags,
 } from '../../options/rules.ts';
 import { peersOfRuns, scenarioOfRuns } from '../../options/scenario.ts';
-import { commandLine, seedTarget } from '../../terminal/commands.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, label, plural, rateWords } from '../../terminal/format.ts';
+import { commandLine, seedTarget } from '../../output/command-lines.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { grouped, label, plural, rateWords } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { underWatch, type Display } from '../../output/watch.ts';
 

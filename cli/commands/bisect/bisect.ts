@@ -6,15 +6,15 @@ import { readForAnyPeer } from '../../../project/files/read-schedule.ts';
 import { completePeer, type CompletePeer } from '../../../sim/peer/complete-peer.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { Decision } from '../../../sim/schedule/decision.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 import { resolveRun, toRunnable } from '../../options/open-run.ts';
 import { usageError } from '../../options/parse.ts';
 import { isSeed } from '../../options/target.ts';
-import { commandLine, fileTarget } from '../../terminal/commands.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { invocation } from '../../terminal/format.ts';
-import { printError } from '../../terminal/print-error.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { commandLine, fileTarget } from '../../output/command-lines.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { invocation } from '../../output/format.ts';
+import { printError } from '../../output/errors.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { BISECT } from './exit-code.ts';
 
 const HELP = filled(`

@@ -1,5 +1,5 @@
 /** The exit code of `bisect` for errors that happen outside the command, such as a usage error. */
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 
 export const BISECT = 'bisect';
 

@@ -1,20 +1,20 @@
 /** `raft-sim blame`: finds the event that made a failure likely. */
 import type { Command } from 'commander';
-import { wilson } from '../../../campaign/kinds/hunt/statistics.ts';
+import { wilson } from '../../../campaign/kinds/bugs/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { withLocalRules } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { blame, type BlameOptions, type Blame } from '../../../search/blame/blame.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 import { describeRunEvent, openRun } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { commandLine } from '../../terminal/commands.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { label, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { commandLine } from '../../output/command-lines.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { label, plural } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 const HELP = filled(`
 Starts random walks from points along the run. The share of walks that violate the same invariant estimates how likely the

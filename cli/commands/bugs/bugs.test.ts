@@ -21,7 +21,7 @@ import { strategyNamed } from '../../../search/strategies/index.ts';
 import { printTables } from './page.ts';
 import { bestOf } from './format.ts';
 import { printBugs } from './report.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';

@@ -15,10 +15,15 @@ import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { allStrategies, strategyNamed } from '../../../search/strategies/index.ts';
-import { jobsOption } from '../../options/common.ts';
-import { filled } from '../../options/filled.ts';
+import {
+  jobsOption,
+  parseInteger,
+  parsePeerRange,
+  usage,
+  type PeerRange,
+} from '../../options/parse.ts';
+import { filled } from '../../output/help.ts';
 import { outputFile } from '../../options/output.ts';
-import { parseInteger, parsePeerRange, usage, type PeerRange } from '../../options/parse.ts';
 import { withOption, withoutOption, choiceOf, type RuleFlags } from '../../options/rules.ts';
 import {
   resultsOf,
@@ -27,9 +32,9 @@ import {
   withShardHelp,
   type ShardFlags,
 } from '../../options/shard.ts';
-import type { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, perSecond, plural, invocation } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { grouped, perSecond, plural, invocation } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { underWatch, type Display } from '../../output/watch.ts';
 import { checkPage } from './page.ts';
 import { reportTrials } from './report.ts';

@@ -2,7 +2,7 @@
 import { BASELINE, type Cell, type StrategySummary } from '../../../campaign/kinds/bugs/summary.ts';
 import type { TrialRequest, OracleSet } from '../../../campaign/kinds/bugs/trial.ts';
 import type { Interval } from '../../../campaign/kinds/bugs/statistics.ts';
-import { grouped, plural } from '../../terminal/format.ts';
+import { grouped, plural } from '../../output/format.ts';
 
 export const ORACLE_NAMES: Readonly<Record<OracleSet, string>> = {
   all: 'all invariants',

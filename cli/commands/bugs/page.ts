@@ -18,7 +18,7 @@ import {
   ORACLE_NAMES,
   rounded,
 } from './format.ts';
-import { grouped } from '../../terminal/format.ts';
+import { grouped } from '../../output/format.ts';
 
 /** Relative to the working directory, which must be a checkout of this project. */
 const PAGE = 'docs/bug-finding.md';

@@ -10,15 +10,14 @@ import {
 import { registeredBug, type TrialRequest } from '../../../campaign/kinds/bugs/trial.ts';
 import { printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { thisEngine } from '../../../project/files/version.ts';
+import { thisEngine } from '../../../project/files/recorded-run.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
-import type { Unwatched } from '../../../sim/check/unwatched.ts';
+import type { Unwatched } from '../../../sim/check/disabled.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import { printError } from '../../report/campaign.ts';
-import { printMissing } from '../../report/missing.ts';
-import { printUnwatched } from '../../report/unwatched.ts';
-import { ExitCode, exitCodeFor } from '../../terminal/exit-codes.ts';
-import { formatDuration, grouped, label, perSecond, plural } from '../../terminal/format.ts';
+import { printError, printMissing } from '../../output/campaign.ts';
+import { printUnwatched } from '../../output/violation.ts';
+import { ExitCode, exitCodeFor } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, label, perSecond, plural } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import {
   bestOf,

@@ -4,12 +4,12 @@ import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { printable } from '../../../lib/errors.ts';
 import { check, LIMITS, readHistory, register } from '../../../linearizability/index.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 import { outputFile } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { invocation, label } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { invocation, label } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { explainViolation, printVerdict } from './report.ts';
 import { historyPage } from './page.ts';
 

@@ -1,7 +1,7 @@
 /** Renders a linearizability violation as an HTML timeline with one lane per client. */
 import { layOutLanes, type Bar, type Lane } from '../../../linearizability/lanes.ts';
-import { htmlPage, htmlText as text, wideHtml } from '../../report/html-page.ts';
-import { capital } from '../../terminal/format.ts';
+import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
+import { capital } from '../../output/format.ts';
 import { model, describeReason, type Finding } from './report.ts';
 
 /** Sizes in pixels: character width, lane height, bar height, and the width of the client names. */

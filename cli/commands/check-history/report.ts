@@ -12,8 +12,8 @@ import {
 import { drawLanes } from '../../../linearizability/lanes.ts';
 import { describeOperation, textOf, type Model } from '../../../linearizability/model/operation.ts';
 import { findReason, type Reason } from '../../../linearizability/reason.ts';
-import { capital, grouped, label, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { capital, grouped, label, plural } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 /** How many undecided keys are listed when the limit is reached. */
 const MAX_NAMES = 5;

@@ -13,7 +13,7 @@ import { situationsOf } from '../../../sim/coverage/tally.ts';
 import { escapeHtml } from '../../../explorer/html.ts';
 import { coverageHtml } from './html.ts';
 import { markOf, short, printCoverage } from './table.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';

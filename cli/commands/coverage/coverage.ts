@@ -11,12 +11,10 @@ import {
 import { Journal, openResult } from '../../../campaign/kinds/fuzz/journal.ts';
 import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { runCount, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { watchedBy } from '../../../scenarios/recipes/watched.ts';
+import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { printResumed } from '../fuzz/fuzz.ts';
-import { boundedSeedsOption, jobsOption } from '../../options/common.ts';
+import { boundedSeedsOption, jobsOption, type PeerRange } from '../../options/parse.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
-import type { PeerRange } from '../../options/parse.ts';
 import {
   choiceOf,
   endToEndOption,
@@ -33,13 +31,13 @@ import {
   withShardHelp,
   type ShardFlags,
 } from '../../options/shard.ts';
-import { printUnwritten } from '../../report/campaign.ts';
-import type { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, perSecond, invocation } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { printUnwritten } from '../../output/campaign.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { grouped, perSecond, invocation } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { underWatch, type Display } from '../../output/watch.ts';
 import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 
 const COVERAGE_HELP = filled(`
 A cell is a combination of a server's role and an event. For a message, it also compares the message's term and the sender's

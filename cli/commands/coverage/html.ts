@@ -11,8 +11,8 @@ import { ROLES } from '../../../contract/index.ts';
 import { matrixOf } from '../../../sim/coverage/matrix.ts';
 import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
 import { LEGEND, markOf, short } from './table.ts';
-import { htmlPage, wideHtml } from '../../report/html-page.ts';
-import { grouped } from '../../terminal/format.ts';
+import { htmlPage, wideHtml } from '../../output/html-page.ts';
+import { grouped } from '../../output/format.ts';
 
 const STYLE = `
 body { max-width: 76rem; }

@@ -9,15 +9,20 @@ import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { situationsOf } from '../../../sim/coverage/tally.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { requireOther } from '../../options/output.ts';
-import { printCheckSummary } from '../../report/checks.ts';
-import { printMissing } from '../../report/missing.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, label } from '../../terminal/format.ts';
+import { printCheckSummary, printMissing } from '../../output/campaign.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { grouped, label } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { printExcused, excusedIn } from '../fuzz/excused.ts';
-import { printFuzzProblems } from '../fuzz/problems.ts';
-import { printGaps } from '../fuzz/report-gaps.ts';
-import { coverageWords, fuzzExitCode, headline, printFuzzVerdict } from '../fuzz/report.ts';
+import {
+  printExcused,
+  excusedIn,
+  printFuzzProblems,
+  printGaps,
+  coverageWords,
+  fuzzExitCode,
+  headline,
+  printFuzzVerdict,
+} from '../fuzz/summary.ts';
 import { coverageHtml } from './html.ts';
 import { printCoverage } from './table.ts';
 

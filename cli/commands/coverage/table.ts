@@ -13,7 +13,7 @@ import {
 import { matrixOf } from '../../../sim/coverage/matrix.ts';
 import { FAULT_NAMES, SITUATIONS, situationsOf } from '../../../sim/coverage/tally.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import type { Style, Terminal } from '../../terminal/terminal.ts';
+import type { Style, Terminal } from '../../output/terminal.ts';
 
 const WIDTH = 80;
 const TERM_WORDS: Readonly<Record<TermRelation, string>> = {

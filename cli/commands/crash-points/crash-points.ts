@@ -1,7 +1,7 @@
 /** `raft-sim crash-points`: crashes the servers of one run at every point where it can matter. */
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import type { Command } from 'commander';
-import { jobsOption } from '../../options/common.ts';
+import { jobsOption, parseInteger } from '../../options/parse.ts';
 import { outputDirectory } from '../../options/output.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import {
@@ -12,13 +12,12 @@ import {
 import { isOver, writeResult } from '../../../campaign/journal/writer.ts';
 import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-points.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import type { ExitCode } from '../../terminal/exit-codes.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
-import type { Unwatched } from '../../../sim/check/unwatched.ts';
+import type { Unwatched } from '../../../sim/check/disabled.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
-import { nowMs } from '../../terminal/clock.ts';
-import { grouped, rateWords, invocation } from '../../terminal/format.ts';
-import { parseInteger } from '../../options/parse.ts';
+import { nowMs } from '../../output/progress.ts';
+import { grouped, rateWords, invocation } from '../../output/format.ts';
 import { concludeCrashSearch, printCrashFailure } from './report.ts';
 import {
   choiceOf,
@@ -38,9 +37,9 @@ import {
   type ShardFlags,
 } from '../../options/shard.ts';
 import { drawnBy, readWatched, runOf, type TargetRun } from '../../options/target.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { underWatch, type Display } from '../../output/watch.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 
 const CRASH_POINTS_HELP = filled(`
 Converts the run to decisions, up to the moment when its faults stop, and finds each point where a crash can make a

@@ -4,14 +4,13 @@ import type {
   CrashSearch,
 } from '../../../campaign/kinds/crash-points/crash-points.ts';
 import { describeContinuation } from '../../../search/crash-points/continuation.ts';
-import { describeCrashPoint } from '../../../search/crash-points/crash-point.ts';
+import { describeCrashPoint } from '../../../search/crash-points/find.ts';
 import type { Ending } from '../../../campaign/engine/campaign.ts';
 import { printable } from '../../../lib/errors.ts';
-import { exitCodeOf, printUnwritten, verdictOf } from '../../report/campaign.ts';
-import { printMissing } from '../../report/missing.ts';
-import { printUnwatched } from '../../report/unwatched.ts';
-import type { Unwatched } from '../../../sim/check/unwatched.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import { exitCodeOf, printUnwritten, verdictOf, printMissing } from '../../output/campaign.ts';
+import { printUnwatched } from '../../output/violation.ts';
+import type { Unwatched } from '../../../sim/check/disabled.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 import {
   formatDuration,
   grouped,
@@ -19,9 +18,9 @@ import {
   perSecond,
   plural,
   shellQuote,
-} from '../../terminal/format.ts';
+} from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { commandLine } from '../../terminal/commands.ts';
+import { commandLine } from '../../output/command-lines.ts';
 
 export function printCrashFailure(
   output: Terminal,

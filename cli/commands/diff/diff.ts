@@ -3,16 +3,16 @@ import type { Command } from 'commander';
 import { printable } from '../../../lib/errors.ts';
 import { exportNamed } from '../../../project/config/load-peer.ts';
 import { loadComparisonPeer } from '../../../project/config/under-test.ts';
-import { align, differencesOf, type Alignment, type Row } from '../../../record/compare/align.ts';
+import { align, differencesOf, type Alignment, type Row } from '../../../record/align.ts';
 import { Recording } from '../../../record/recording.ts';
 import { textOf } from '../../../sim/node/values.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 import { describeRunEvent, openRun } from '../../options/open-run.ts';
 import { usageError } from '../../options/parse.ts';
 import { isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, label, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { grouped, label, plural } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 const HELP = filled(`
 Name a second run, or another peer for the same run. Events are matched by what caused them, so neither time nor the order of

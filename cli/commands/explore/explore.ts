@@ -9,7 +9,7 @@ import { printable } from '../../../lib/errors.ts';
 import { requireWritableDirectory, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 import {
   recordResolved,
   resolveRun,
@@ -18,12 +18,12 @@ import {
 } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { codeUnderTest } from '../../report/page-code.ts';
-import { printUnwatched } from '../../report/unwatched.ts';
-import { commandsOfRun, fileTarget } from '../../terminal/commands.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { grouped, invocation, label, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { codeUnderTest } from '../../output/page-code.ts';
+import { printUnwatched } from '../../output/violation.ts';
+import { commandsOfRun, fileTarget } from '../../output/command-lines.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { grouped, invocation, label, plural } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 const EXPLORE_HELP = filled(`
 The page holds the whole run: every event and its changes, every message and its delivery outcome, every server's state, and

@@ -7,16 +7,15 @@ import {
   MOST_FAILURES,
   fuzzPart,
   type CampaignRequest,
-} from '../../../campaign/journal/fuzz-part.ts';
+} from '../../../campaign/kinds/fuzz/definition.ts';
 import {
   findJournal,
   openJournal,
   openResult,
   type ResumableCampaign,
-} from '../../../campaign/journal/resume.ts';
-import { isStoredCampaign } from '../../../campaign/journal/stored.ts';
-import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { watchedBy } from '../../../scenarios/recipes/watched.ts';
+} from '../../../campaign/kinds/fuzz/journal.ts';
+import { isStoredCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
+import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { outputDirectory } from '../../options/output.ts';
 import {

@@ -3,9 +3,13 @@ import type { RegressionOutcome } from '../../../campaign/corpus/round.ts';
 import { gapsOf, checksOf, rulesOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import type { ShrinkHost } from '../../../campaign/failures/shrink-failure.ts';
-import { failureOf, type FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import {
+  failureOf,
+  NOTHING_DONE,
+  type FuzzOutcome,
+  type FailureNote,
+} from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { seedsOf, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
-import { NOTHING_DONE, type FailureNote } from '../../../campaign/kinds/fuzz/state.ts';
 import { printable } from '../../../lib/errors.ts';
 import {
   describeExcused,
@@ -17,7 +21,7 @@ import {
 } from '../../../project/config/reporter.ts';
 import { originOf } from '../../../project/config/under-test.ts';
 import { commitUnderTest } from '../../../project/files/commit.ts';
-import { thisEngine } from '../../../project/files/version.ts';
+import { thisEngine } from '../../../project/files/recorded-run.ts';
 import { summariseChecks } from '../../../record/format/checks.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Reporters } from '../../options/reporters.ts';

@@ -4,13 +4,13 @@
  */
 import { join } from 'node:path';
 import { failureFileName, type FailureReport } from '../../../campaign/failures/failure.ts';
-import type { FailureNote } from '../../../campaign/kinds/fuzz/state.ts';
+import type { FailureNote } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { MOST_EVENTS, runPage } from '../../../explorer/run-page.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
 import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
-import { printStory } from '../../../record/counterexample/print/text.ts';
+import { printStory } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { Recording } from '../../../record/recording.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';

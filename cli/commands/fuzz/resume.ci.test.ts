@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import type { FuzzState } from '../../../campaign/kinds/fuzz/state.ts';
+import type { FuzzState } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { cutOff, edit, halfWay } from '../../../test/journals.ts';
 import { runProgram } from '../../program.ts';
 import type { Terminal } from '../../output/terminal.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import { failureFileName } from '../../../campaign/failures/failure.ts';
-import { readStoredCampaign, type StoredCampaign } from '../../../campaign/journal/stored.ts';
+import { readStoredCampaign, type StoredCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { printable } from '../../../lib/errors.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { ExitCode } from '../../output/exit-codes.ts';

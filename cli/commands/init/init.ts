@@ -5,9 +5,9 @@ import { createInterface } from 'node:readline/promises';
 import { Argument, type Command } from 'commander';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { usage } from '../../options/parse.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { invocation, label, shellQuote } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { invocation, label, shellQuote } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { COLUMNS, wrapBelow } from '../../../lib/wrap.ts';
 import { packageVersion } from '../../../project/files/package-version.ts';
 import {
@@ -19,7 +19,7 @@ import {
   writeScaffold,
   type Template,
 } from './scaffold.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 
 const INIT_HELP = filled(`
   pure  a peer of pure functions, for every command. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.

@@ -6,8 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { describeValue, RaftSimError } from '../../../lib/errors.ts';
-import { describeSystemError } from '../../../lib/system-error.ts';
+import { describeValue, RaftSimError, describeSystemError } from '../../../lib/errors.ts';
 
 /** `pure`: a peer of pure functions. `lab`: a class in the style of MIT's 6.824 lab. */
 export const TEMPLATES = ['pure', 'lab'] as const;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { LabTestTotals } from '../../../campaign/kinds/lab/totals.ts';
+import type { LabTestTotals } from '../../../campaign/kinds/lab/lab.ts';
 import { printTable } from './campaign.ts';
 
 const spread = { min: 1_000, median: 20_000, max: 3_000_000 };

@@ -5,17 +5,21 @@
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
-import { labPart, labPartState } from '../../../campaign/journal/lab-part.ts';
-import { isOver, writeResult } from '../../../campaign/journal/result.ts';
+import { labPart, labPartState } from '../../../campaign/kinds/lab/definition.ts';
+import { isOver, writeResult } from '../../../campaign/journal/writer.ts';
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
-import { runLabCampaign, type LabOutcome } from '../../../campaign/kinds/lab/lab.ts';
+import {
+  runLabCampaign,
+  type LabOutcome,
+  type LabTestTotals,
+  type Spread,
+} from '../../../campaign/kinds/lab/lab.ts';
 import {
   labPartOf,
   labRunAt,
   labRunCount,
   type LabSpec,
 } from '../../../campaign/kinds/lab/runs.ts';
-import type { LabTestTotals, Spread } from '../../../campaign/kinds/lab/totals.ts';
 import { LAB_TESTS } from '../../../lab/suite/index.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
@@ -31,15 +35,16 @@ import {
   printVerdict,
   repeatWords,
   speedWords,
-} from '../../report/campaign.ts';
-import { printCheckSummary } from '../../report/checks.ts';
-import { missingProblems, printMissing } from '../../report/missing.ts';
-import type { Reporters } from '../../reporters/reporters.ts';
-import { commandLine, ruleOptions } from '../../terminal/commands.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { formatDuration, grouped, plural, rateWords, label } from '../../terminal/format.ts';
-import { wrapping, type Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display } from '../../terminal/watch.ts';
+  printCheckSummary,
+  missingProblems,
+  printMissing,
+} from '../../output/campaign.ts';
+import type { Reporters } from '../../options/reporters.ts';
+import { commandLine, ruleOptions } from '../../output/command-lines.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { formatDuration, grouped, plural, rateWords, label } from '../../output/format.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
+import { underWatch, type Display } from '../../output/watch.ts';
 import { printLabDetails, printWarnings, replayCommand } from './failure.ts';
 import { toCampaignReport, type LabResults } from './lab-report.ts';
 

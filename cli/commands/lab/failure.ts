@@ -1,17 +1,17 @@
 /** Prints the details of a failed lab run, for both single-seed runs and campaigns. */
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
-import { openCallWords } from '../../../lab/acts/act-words.ts';
+import { openCallWords } from '../../../lab/acts/act-trace.ts';
 import type { LabRun } from '../../../lab/run.ts';
-import { printLooking } from '../fuzz/report-failure.ts';
+import { printLooking } from '../fuzz/failure.ts';
 import type { OpenCall } from '../../../lab/acts/act.ts';
 import type { RunId } from '../../../campaign/engine/kind.ts';
 import { printable } from '../../../lib/errors.ts';
-import { printUnwatched } from '../../report/unwatched.ts';
-import { printUnwritten } from '../../report/campaign.ts';
-import { commandLine, ruleOptions } from '../../terminal/commands.ts';
-import { label, shellQuote } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { printUnwatched } from '../../output/violation.ts';
+import { printUnwritten } from '../../output/campaign.ts';
+import { commandLine, ruleOptions } from '../../output/command-lines.ts';
+import { label, shellQuote } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 /** The legends of the trace lines, for pure peers and for lab-style servers. */
 const PURE_LEGEND = 'log entries are index/term; the ends of sleeps are omitted';

@@ -1,6 +1,6 @@
 /** Converts the results of lab runs to the report that reporters receive. */
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
-import { thisEngine } from '../../../project/files/version.ts';
+import { thisEngine } from '../../../project/files/recorded-run.ts';
 import {
   REPORT_FORMAT,
   REPORT_VERSION,
@@ -9,7 +9,7 @@ import {
 } from '../../../project/config/reporter.ts';
 import { originOf, subjectUnderTest } from '../../../project/config/under-test.ts';
 import { printable } from '../../../lib/errors.ts';
-import { commandLine, ruleOptions } from '../../terminal/commands.ts';
+import { commandLine, ruleOptions } from '../../output/command-lines.ts';
 import { replayCommand } from './failure.ts';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 

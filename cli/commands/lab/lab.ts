@@ -1,6 +1,13 @@
 /** The `lab` command: its options and the selection of tests. */
 import { Option, type Command } from 'commander';
-import { jobsOption } from '../../options/common.ts';
+import {
+  jobsOption,
+  parseInteger,
+  parseSeedRange,
+  usage,
+  usageError,
+  type SeedRange,
+} from '../../options/parse.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { loadModule } from '../../../project/config/load-peer.ts';
 import {
@@ -12,18 +19,11 @@ import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, LAB_TESTS, labTestNamed } from '../../../lab/suite/index.ts';
 import { didYouMean } from '../../../lib/errors.ts';
-import type { ExitCode } from '../../terminal/exit-codes.ts';
-import { invocation } from '../../terminal/format.ts';
+import type { ExitCode } from '../../output/exit-codes.ts';
+import { invocation } from '../../output/format.ts';
 import { runSeedRange } from './campaign.ts';
 import { runSingleSeed, runTrace } from './single-seed.ts';
-import {
-  parseInteger,
-  parseSeedRange,
-  usage,
-  usageError,
-  type SeedRange,
-} from '../../options/parse.ts';
-import { reporterOption, Reporters, type ReporterChoice } from '../../reporters/reporters.ts';
+import { reporterOption, Reporters, type ReporterChoice } from '../../options/reporters.ts';
 import {
   givenFailures,
   mostFailures,
@@ -33,9 +33,9 @@ import {
   withShardHelp,
   type ShardFlags,
 } from '../../options/shard.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { withoutOption } from '../../options/rules.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 
 const LAB_HELP = filled(`
 The tests follow the 2022 edition of the course: parts 2A to 2D test Raft, and 3A and 3B test a

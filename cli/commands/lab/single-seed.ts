@@ -6,20 +6,19 @@ import {
   NOT_WRITTEN,
   type LabFailureReport,
 } from '../../../campaign/kinds/lab/failure.ts';
-import { sameRun } from '../../../campaign/kinds/lab/same-run.ts';
+import { sameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
-import { traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import { toSeed } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import { formatLabHeading } from '../../../lab/report.ts';
 import type { LabRun } from '../../../lab/run.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 import { printable } from '../../../lib/errors.ts';
-import { formatDuration, label, plural } from '../../terminal/format.ts';
+import { formatDuration, label, plural } from '../../output/format.ts';
 import { printRepeatedFailure, printLabDetails, printWarnings } from './failure.ts';
-import type { Reporters } from '../../reporters/reporters.ts';
+import type { Reporters } from '../../options/reporters.ts';
 import { toCampaignReport, type LabResults } from './lab-report.ts';
-import { wrapping, type Terminal } from '../../terminal/terminal.ts';
+import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { addCheckCounts, NO_CHECK_COUNTS } from '../../../sim/check/invariants/catalogue.ts';
 import { summariseChecks } from '../../../record/format/checks.ts';
 

@@ -7,7 +7,7 @@ import type { RecordedRun } from '../../../project/files/recorded-run.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { wordsOf } from '../../../record/format/events.ts';
 import { formatMicros } from '../../../record/format/format.ts';
-import { TraceLines } from '../../../record/lines/trace-lines.ts';
+import { TraceLines } from '../../../record/format/trace-lines.ts';
 import { parsePredicate, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { Recording } from '../../../record/recording.ts';
 import {
@@ -22,8 +22,8 @@ import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { simulate } from '../../../sim/simulate.ts';
 import { usageError, usage } from '../../options/parse.ts';
 import { breakOnCall } from '../../servers/code/own-inspector.ts';
-import { label, plural, grouped } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { label, plural, grouped } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import inspector from 'node:inspector';
 
 /** A schedule that has been replayed without stops. */

@@ -1,28 +1,27 @@
 /** `raft-sim replay`: runs a seed or a file again and reports whether the result is the same. */
 import type { Command } from 'commander';
-import { conflictOfRun } from '../../../campaign/failures/conflict.ts';
+import { conflictOfRun } from '../../../campaign/failures/failure.ts';
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
 import { openLabRun } from '../../../campaign/kinds/lab/open.ts';
-import { sameRun } from '../../../campaign/kinds/lab/same-run.ts';
-import { traceLab } from '../../../campaign/kinds/lab/trace.ts';
+import { sameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import { conflictOf, type Conflict } from '../../../record/cause/conflict.ts';
-import { describeExpected } from '../../../record/format/expected.ts';
+import { describeExpected } from '../../../record/format/checks.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { PREDICATE_HELP } from '../../../record/predicates/predicate.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 import { checkLabRun, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { usageError, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { printCheckSummary } from '../../report/checks.ts';
-import { printConflict } from '../../report/conflict.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { invocation, grouped, label, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { printCheckSummary } from '../../output/campaign.ts';
+import { printConflict } from '../../output/violation.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { invocation, grouped, label, plural } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 import { inspect, wantsInspector, type InspectOptions } from './inspect.ts';
 
 const REPLAY_HELP = filled(`

@@ -10,8 +10,7 @@ import {
 } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { thisEngine } from '../../../project/files/version.ts';
-import { expectationOf, recordRun } from '../../../project/files/recorded-run.ts';
+import { thisEngine, expectationOf, recordRun } from '../../../project/files/recorded-run.ts';
 import { replayRegression } from '../../../campaign/regression.ts';
 import { regressionTest } from '../../../campaign/corpus/test-file.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';

@@ -8,18 +8,18 @@ import {
   type SaveRequest,
 } from '../../../campaign/corpus/save.ts';
 import { testCommand } from '../../../campaign/corpus/test-file.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { printable } from '../../../lib/errors.ts';
-import { grouped, label, plural, shellQuote, invocation } from '../../terminal/format.ts';
+import { grouped, label, plural, shellQuote, invocation } from '../../output/format.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import { resolveRun, toRunnable } from '../../options/open-run.ts';
 import { isSeed } from '../../options/target.ts';
 import { outputDirectory } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
-import { commandLine } from '../../terminal/commands.ts';
-import { filled } from '../../options/filled.ts';
+import type { Terminal } from '../../output/terminal.ts';
+import { commandLine } from '../../output/command-lines.ts';
+import { filled } from '../../output/help.ts';
 
 const SAVE_HELP = filled(`
 Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test

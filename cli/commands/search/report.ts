@@ -1,6 +1,6 @@
 /** Prints the result of an exhaustive search: its extent and the shortest path to a violation. */
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { describeDecision } from '../../../record/format/decisions.ts';
+import { describeDecision } from '../../../record/format/events.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { SearchProgress, SearchResult } from '../../../search/exhaustive/search.ts';
 import {
@@ -10,11 +10,11 @@ import {
   perSecond,
   plural,
   shellQuote,
-} from '../../terminal/format.ts';
-import { printUnwatched } from '../../report/unwatched.ts';
-import type { Unwatched } from '../../../sim/check/unwatched.ts';
+} from '../../output/format.ts';
+import { printUnwatched } from '../../output/violation.ts';
+import type { Unwatched } from '../../../sim/check/disabled.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { commandLine } from '../../terminal/commands.ts';
+import { commandLine } from '../../output/command-lines.ts';
 
 /** The scenario and bounds of a search. */
 export interface SearchBounds {

@@ -6,7 +6,7 @@ import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import type { PeerMessage } from '../../../contract/peer.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 import { plainConfig } from '../../../search/exhaustive/options.ts';
 import {
   ExhaustiveSearch,
@@ -14,10 +14,10 @@ import {
   type SearchResult,
 } from '../../../search/exhaustive/search.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
-import { withRules } from '../../../sim/schedule/rule-choice.ts';
+import { withRules } from '../../../sim/schedule/config.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
-import { nowMs } from '../../terminal/clock.ts';
-import { grouped, perSecond, plural, invocation } from '../../terminal/format.ts';
+import { nowMs } from '../../output/progress.ts';
+import { grouped, perSecond, plural, invocation } from '../../output/format.ts';
 import { outputFile } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
 import {
@@ -29,9 +29,9 @@ import {
 } from '../../options/rules.ts';
 import { scenarioOfRuns } from '../../options/scenario.ts';
 import { printSearch, type SearchBounds } from './report.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display } from '../../terminal/watch.ts';
-import { filled } from '../../options/filled.ts';
+import type { Terminal } from '../../output/terminal.ts';
+import { underWatch, type Display } from '../../output/watch.ts';
+import { filled } from '../../output/help.ts';
 
 const SEARCH_HELP = filled(`
 Tries all orders of decisions, breadth first, and merges equal states. A violation that it finds has the

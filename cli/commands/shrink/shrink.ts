@@ -5,23 +5,22 @@ import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { requireWritable, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { recordRun } from '../../../project/files/recorded-run.ts';
-import { printMarkdown } from '../../../record/counterexample/print/markdown.ts';
-import { printStory } from '../../../record/counterexample/print/text.ts';
-import type { Story } from '../../../record/counterexample/story.ts';
+import { printMarkdown, printStory } from '../../../record/counterexample/print.ts';
+import type { Story } from '../../../record/counterexample/counterexample.ts';
 import type { ShrinkProgress } from '../../../search/shrink/shrink.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { printUnwatched } from '../../report/unwatched.ts';
-import { nowMs } from '../../terminal/clock.ts';
-import { commandLine } from '../../terminal/commands.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
-import { invocation, formatDuration, label, plural, shellQuote } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
-import { underWatch, type Display } from '../../terminal/watch.ts';
+import { printUnwatched } from '../../output/violation.ts';
+import { nowMs } from '../../output/progress.ts';
+import { commandLine } from '../../output/command-lines.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
+import { invocation, formatDuration, label, plural, shellQuote } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
+import { underWatch, type Display } from '../../output/watch.ts';
 
 const SHRINK_HELP = filled(`
 Converts the run to a list of decisions and removes what it can: decisions, kinds of decisions, servers, and disk and service

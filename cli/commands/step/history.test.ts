@@ -6,7 +6,7 @@ import { Session } from '../../../debugger/session.ts';
 import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { drawn } from '../../../record/testing.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 import { readCommands } from './step.ts';
 import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { leading } from '../../../test/tier.ts';

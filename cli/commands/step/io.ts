@@ -2,7 +2,7 @@
 import type { PeerMessage } from '../../../contract/peer.ts';
 import type { Session } from '../../../debugger/session.ts';
 import type { StepperIo } from '../../../debugger/stepper/command.ts';
-import { printConflict } from '../../../debugger/stepper/printing.ts';
+import { printConflict } from '../../../debugger/stepper/inspecting.ts';
 import { Stepper } from '../../../debugger/stepper/stepper.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { saveRun } from '../../../project/files/recorded-run.ts';

@@ -5,7 +5,7 @@ import { run } from '../../../test/command-line.ts';
 import { stepSession, stepThrough } from '../../../test/stepping.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
-import { ExitCode } from '../../terminal/exit-codes.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 import type { StepOptions } from './step.ts';
 
 /** Executes these stepper commands on a run and returns the output. */

@@ -7,9 +7,9 @@ import type {
   Day,
 } from '../../../campaign/history/trends.ts';
 import { escapeHtml } from '../../../explorer/html.ts';
-import { htmlPage, htmlText as text, wideHtml } from '../../report/html-page.ts';
-import { commandLine, fileTarget } from '../../terminal/commands.ts';
-import { capital, grouped, plural } from '../../terminal/format.ts';
+import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
+import { commandLine, fileTarget } from '../../output/command-lines.ts';
+import { capital, grouped, plural } from '../../output/format.ts';
 import {
   describeBound,
   describeExcused,

@@ -9,9 +9,9 @@ import type {
 } from '../../../campaign/history/trends.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrap } from '../../../lib/wrap.ts';
-import { commandLine, fileTarget } from '../../terminal/commands.ts';
-import { grouped, plural } from '../../terminal/format.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
+import { commandLine, fileTarget } from '../../output/command-lines.ts';
+import { grouped, plural } from '../../output/format.ts';
+import type { Terminal } from '../../output/terminal.ts';
 
 /** How many days and failures are listed. The page has more, and the JSON file has all. */
 const MAX_ROWS = 14;

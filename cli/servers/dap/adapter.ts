@@ -7,7 +7,7 @@ import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { refuse } from '../../../debugger/stepper/command.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { describeRunEvent } from '../../options/open-run.ts';
-import { endOfInput, errorText, keepStdoutClean } from '../../terminal/protocol.ts';
+import { endOfInput, errorText, keepStdoutClean } from '../../output/protocol.ts';
 import { NO_CODE } from '../code/trace.ts';
 import {
   atScheduleLine,

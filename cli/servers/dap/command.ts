@@ -1,6 +1,6 @@
 /** `raft-sim dap`: the debugger in an editor, by the Debug Adapter Protocol. */
 import type { Command } from 'commander';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 
 const HELP = filled(`
 An editor starts this command and talks to it on stdin and stdout. Its launch configuration names the run. docs/debugging.md

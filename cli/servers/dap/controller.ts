@@ -5,8 +5,8 @@ import type { Direction } from '../../../debugger/session.ts';
 import { refuse } from '../../../debugger/stepper/command.ts';
 import { printable } from '../../../lib/errors.ts';
 import { describeRunEvent } from '../../options/open-run.ts';
-import { nowMs } from '../../terminal/clock.ts';
-import { errorText } from '../../terminal/protocol.ts';
+import { nowMs } from '../../output/progress.ts';
+import { errorText } from '../../output/protocol.ts';
 import { type Breakpoint, Breakpoints } from './breakpoints.ts';
 import { SCHEDULE_THREAD, launch, type Debuggee } from './debuggee.ts';
 

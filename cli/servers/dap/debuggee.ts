@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { PeerId } from '../../../contract/peer.ts';
 import { Session } from '../../../debugger/session.ts';
 import { refuse } from '../../../debugger/stepper/command.ts';
-import { describeSystemError } from '../../../lib/system-error.ts';
+import { describeSystemError } from '../../../lib/errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
 import { NamedRun, openNamedRun } from '../../options/open-run.ts';

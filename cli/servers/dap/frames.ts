@@ -7,7 +7,7 @@ import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { NONE, type PeerId } from '../../../contract/peer.ts';
 import { refuse } from '../../../debugger/stepper/command.ts';
 import { eventLine } from '../../../debugger/stepper/event-line.ts';
-import { countBelow } from '../../../lib/ascending.ts';
+import { countBelow } from '../../../lib/arrays.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { happenedIn, whoOf } from '../../../record/format/events.ts';

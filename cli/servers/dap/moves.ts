@@ -1,7 +1,7 @@
 /** The editor's step buttons. They move between events, or between lines inside an event. */
 import { NONE, type PeerId } from '../../../contract/peer.ts';
 import type { Direction } from '../../../debugger/session.ts';
-import { countBelow } from '../../../lib/ascending.ts';
+import { countBelow } from '../../../lib/arrays.ts';
 import { decidedIn } from '../../../record/cause/references.ts';
 import { findHandler, callStack, traceCode, type TracedLine } from '../code/trace.ts';
 import type { Debuggee } from './debuggee.ts';

@@ -1,6 +1,6 @@
 /** `raft-sim mcp`: the debugger as tools of the Model Context Protocol. */
 import type { Command } from 'commander';
-import { filled } from '../../options/filled.ts';
+import { filled } from '../../output/help.ts';
 
 const HELP = filled(`
 An agent starts this command and talks to it on stdin and stdout. Its tools open and inspect runs. They write no files,

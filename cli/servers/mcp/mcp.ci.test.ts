@@ -7,7 +7,7 @@ import { fileOfBug, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../../test
 import { MAIN } from '../../../test/program.ts';
 import { joinBounded, MAX_BYTES } from './server.ts';
 import { sized } from '../../../test/tier.ts';
-import { capital } from '../../terminal/format.ts';
+import { capital } from '../../output/format.ts';
 
 const client = new Client({ name: 'script', version: '1' });
 beforeAll(() =>
@@ -72,8 +72,12 @@ test.each(BUGS)(
       OTHER_HANDLERS[name] ?? handlerFor(name),
     ]);
     expect(sourceAt(place!)).toContain(handler);
-    const sections = [...answers[2]!.matchAll(/(scenarios\/bugs\/\w+\.ts):(\d+)/g)].map(([, file, line]) =>
-      readFileSync(file!, 'utf8').split('\n').slice(0, Number(line)).findLast((each) => each.startsWith('// --- ')),
+    const sections = [...answers[2]!.matchAll(/(scenarios\/bugs\/\w+\.ts):(\d+)/g)].map(
+      ([, file, line]) =>
+        readFileSync(file!, 'utf8')
+          .split('\n')
+          .slice(0, Number(line))
+          .findLast((each) => each.startsWith('// --- ')),
     );
     expect(sections).toContain(`// --- ${name} ---`);
     expect(Buffer.byteLength(answers.join(''))).toBeLessThan(20_000);

@@ -3,7 +3,7 @@ import { McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { printable } from '../../../lib/errors.ts';
 import { packageVersion } from '../../../project/files/package-version.ts';
-import { endOfInput, errorText, keepStdoutClean } from '../../terminal/protocol.ts';
+import { endOfInput, errorText, keepStdoutClean } from '../../output/protocol.ts';
 import { TOOLS, type ToolState } from './tools.ts';
 
 const INSTRUCTIONS = `Debugs a run of a Raft cluster that raft-sim simulates. Start with open, which goes to the likely cause of the failure, then ask for code.

@@ -1,5 +1,5 @@
 /** Binary search in ascending lists. */
-import { countBelow } from '../../../lib/ascending.ts';
+import { countBelow } from '../../../lib/arrays.ts';
 
 export { countBelow };
 

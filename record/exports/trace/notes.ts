@@ -3,7 +3,7 @@
  * readers parse it. It therefore stays fixed when the wording shown to users changes.
  */
 import { describeCommand, describeRequest } from '../../../sim/node/clients.ts';
-import type { Note } from '../../../sim/world/note.ts';
+import type { Note } from '../../../sim/world/observer.ts';
 import { describeNote } from '../../format/notes.ts';
 
 /**

@@ -3,8 +3,8 @@
  * relations between lines.
  */
 import { z } from 'zod';
-import { UNWATCHED_WHY } from '../../../sim/check/unwatched.ts';
-import { MAX_TIME_US } from '../../../sim/schedule/time.ts';
+import { UNWATCHED_WHY } from '../../../sim/check/disabled.ts';
+import { MAX_TIME_US } from '../../../sim/schedule/config.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
 import { EFFECTS } from './trace.ts';
 

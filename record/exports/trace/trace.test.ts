@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { exitCodeFor } from '../../../cli/terminal/exit-codes.ts';
+import { exitCodeFor } from '../../../cli/output/exit-codes.ts';
 import fc from 'fast-check';
 import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';

@@ -3,7 +3,7 @@
  * docs/reference/formats.md). Reading it needs no peer code, and every other export can be derived
  * from it.
  */
-import type { Unwatched } from '../../../sim/check/unwatched.ts';
+import type { Unwatched } from '../../../sim/check/disabled.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import type { RunOutcome } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';

@@ -4,7 +4,7 @@ import { threshold } from '../../../sim/random/choose.ts';
 import { electorateOf } from '../../../sim/check/quorum.ts';
 import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
-import { takeOut } from '../../../lib/take-out.ts';
+import { takeOut } from '../../../lib/arrays.ts';
 import type { Step } from './script.ts';
 
 /** The probabilities that shape the exchanges of one walk. */

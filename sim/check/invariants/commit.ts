@@ -1,7 +1,7 @@
 /** Invariants about when an entry is committed and who must then hold it. */
 import type { LogEntry, PeerId, PeerView } from '../../../contract/peer.ts';
 import { sameEntry } from '../../node/commands.ts';
-import type { NodeFacts } from '../../node/node-facts.ts';
+import type { NodeFacts } from '../../node/node.ts';
 import { entryFact, entryName, heldEntry, peerName, type EntryFact } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { invariant } from '../invariant.ts';

@@ -2,7 +2,7 @@
 import { NONE, type PeerId, type PeerView } from '../../../contract/peer.ts';
 import { sameEntry } from '../../node/commands.ts';
 import type { Envelope } from '../../node/envelope.ts';
-import type { NodeFacts } from '../../node/node-facts.ts';
+import type { NodeFacts } from '../../node/node.ts';
 import { peerName, entryFact, entryName, type EntryFact } from '../explain.ts';
 import { breach, type Offence } from '../finding.ts';
 import { invariant } from '../invariant.ts';

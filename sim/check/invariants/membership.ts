@@ -1,7 +1,7 @@
 /** Invariants about membership changes (Ongaro's dissertation, chapter 4). */
 import type { Configuration, PeerId, PeerView } from '../../../contract/peer.ts';
 import { describeConfiguration } from '../../node/clients.ts';
-import type { NodeFacts } from '../../node/node-facts.ts';
+import type { NodeFacts } from '../../node/node.ts';
 import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { invariant } from '../invariant.ts';

@@ -8,7 +8,7 @@
  */
 import type { PeerId, Us } from '../../../contract/index.ts';
 import type { Envelope } from '../../node/envelope.ts';
-import type { NodeFacts } from '../../node/node-facts.ts';
+import type { NodeFacts } from '../../node/node.ts';
 import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { membersOf } from '../quorum.ts';

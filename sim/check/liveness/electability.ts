@@ -5,7 +5,7 @@
  */
 import type { PeerId } from '../../../contract/index.ts';
 import type { LogImage } from '../../node/log-image.ts';
-import type { NodeFacts } from '../../node/node-facts.ts';
+import type { NodeFacts } from '../../node/node.ts';
 import { peerName } from '../explain.ts';
 import { electorateOf, isQuorum } from '../quorum.ts';
 

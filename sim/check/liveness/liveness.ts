@@ -15,7 +15,7 @@ import {
   type Role,
 } from '../../../contract/peer.ts';
 import { describeConfiguration } from '../../node/clients.ts';
-import type { NodeFacts } from '../../node/node-facts.ts';
+import type { NodeFacts } from '../../node/node.ts';
 import type { SimulationConfig } from '../../schedule/config.ts';
 import { peerName } from '../explain.ts';
 import { breach, type FindingOf } from '../finding.ts';

@@ -6,7 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import { mutantOf } from '../../../test/mutate.ts';
 import { validScheduleFiles } from '../../../test/schedule-files.ts';
 import { raft } from '../../../raft/index.ts';
-import { ExitCode, exitCodeFor } from '../../../cli/terminal/exit-codes.ts';
+import { ExitCode, exitCodeFor } from '../../../cli/output/exit-codes.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../schedule.ts';

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { exitCodeFor } from '../../../cli/terminal/exit-codes.ts';
+import { exitCodeFor } from '../../../cli/output/exit-codes.ts';
 import fc from 'fast-check';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { formatSeed } from '../../random/choose.ts';
 import { CALM_CONFIG } from '../config.ts';
-import { withDecisions } from '../../write-down.ts';
+import { withDecisions } from '../../to-decisions.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { drawSwarm, EVERYTHING } from '../../faults/swarm.ts';
 import { runSchedule } from '../../run.ts';

@@ -10,11 +10,10 @@ import type {
   PeerMessage,
   PeerRequest,
 } from '../../../contract/peer.ts';
-import type { Survival } from '../../schedule/survival.ts';
+import type { Survival, Decision, MessageName } from '../../schedule/decision.ts';
 import { endsOf, EventKind } from '../../node/events.ts';
 import type { Happening, Observer, Note } from '../../world/observer.ts';
 import type { FaultName } from '../../coverage/tally.ts';
-import type { Decision, MessageName } from '../../schedule/decision.ts';
 import { messageName, type Described, type Envelope } from '../../node/envelope.ts';
 
 /** The part of the simulation that the recorder reads. */

@@ -1,4 +1,4 @@
-import { describeReason } from '../../../record/format/reasons.ts';
+import { describeReason } from '../../../record/format/notes.ts';
 import { decisionsOf } from './decision-scheduler.ts';
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../../raft/index.ts';
@@ -8,7 +8,7 @@ import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
 import type { Decision } from '../../schedule/decision.ts';
-import { describeDecision, ordinal } from '../../../record/format/decisions.ts';
+import { describeDecision, ordinal } from '../../../record/format/events.ts';
 import { AT_ONCE, deliver, drawn, timeout } from './testing.ts';
 import { withDecisions, writeDown } from '../../to-decisions.ts';
 import { leading, sized } from '../../../test/tier.ts';

@@ -14,7 +14,7 @@ import type {
   Command,
   PeerRequest,
 } from '../../../contract/peer.ts';
-import { takeOut } from '../../../lib/take-out.ts';
+import { takeOut } from '../../../lib/arrays.ts';
 import { commandOf, requestOf } from '../../node/clients.ts';
 import {
   ANY_INCARNATION,

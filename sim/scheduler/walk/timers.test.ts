@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { hunt } from '../../../campaign/kinds/hunt/hunt.ts';
+import { hunt } from '../../../campaign/kinds/bugs/trial.ts';
 import type { Peer } from '../../../contract/index.ts';
 import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';

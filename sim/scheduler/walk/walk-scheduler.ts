@@ -5,7 +5,7 @@
 import { NONE, DISK_ERRORS, type PeerMessage, type Us } from '../../../contract/peer.ts';
 import { EventKind, type SimEvent } from '../../node/events.ts';
 import { streamKey, threshold } from '../../random/choose.ts';
-import type { WalkPlan } from '../../schedule/walk-plan.ts';
+import type { WalkPlan } from '../../schedule/schedule.ts';
 import type { Intervention } from '../../world/interventions.ts';
 import type { Waiting } from '../../world/scheduler.ts';
 import type { World } from '../../world/world.ts';

@@ -11,7 +11,7 @@ import { writeDown } from '../../to-decisions.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { parseSeed } from '../../random/choose.ts';
 import { runSchedule, summarise } from '../../run.ts';
-import { withRules } from '../../schedule/rule-choice.ts';
+import { withRules } from '../../schedule/config.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { printScheduleFile } from '../../schedule/file/schedule-file.ts';
 import { simulate } from '../../simulate.ts';

@@ -6,7 +6,7 @@ import type { PeerMessage } from '../../../contract/peer.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 import { Registry } from '../../../lib/registry.ts';
 import type { SimEvent } from '../../node/events.ts';
-import type { WalkerPlan } from '../../schedule/walk-plan.ts';
+import type { WalkerPlan } from '../../schedule/schedule.ts';
 import type { Dice } from './dice.ts';
 import type { Moves } from './moves.ts';
 

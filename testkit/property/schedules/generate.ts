@@ -6,8 +6,9 @@ import fc from 'fast-check';
 import { DISK_ERRORS, type Us } from '../../../contract/peer.ts';
 import { drawPartition } from '../../../sim/faults/partition-shapes.ts';
 import { Sequence } from '../../../sim/random/choose.ts';
-import type { AdversaryConfig, AdversaryName } from '../../../sim/schedule/adversary.ts';
 import type {
+  AdversaryConfig,
+  AdversaryName,
   ClientConfig,
   RaftConfig,
   ClockConfig,

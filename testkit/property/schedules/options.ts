@@ -1,8 +1,7 @@
 /** The options of `schedules`: their defaults and their validation. */
 import type { Us } from '../../../contract/peer.ts';
-import { CALM_CONFIG, type RaftConfig } from '../../../sim/schedule/config.ts';
+import { CALM_CONFIG, MAX_TIME_US, type RaftConfig } from '../../../sim/schedule/config.ts';
 import { describeValue, didYouMean } from '../../../lib/errors.ts';
-import { MAX_TIME_US } from '../../../sim/schedule/time.ts';
 import type { FaultKind } from '../../../sim/schedule/fault.ts';
 import { EVERYTHING } from '../../../sim/faults/swarm.ts';
 import { MAX_PEERS } from '../../../sim/schedule/file/fields.ts';

@@ -3,9 +3,8 @@
  * combination of parts assembles into a valid schedule.
  */
 import type { PeerId, Us } from '../../../contract/peer.ts';
-import type { AdversaryConfig } from '../../../sim/schedule/adversary.ts';
-import type { Seed } from '../../../sim/random/choose.ts';
 import type {
+  AdversaryConfig,
   ClientConfig,
   ClockConfig,
   DiskConfig,
@@ -14,6 +13,7 @@ import type {
   RaftConfig,
   ServiceConfig,
 } from '../../../sim/schedule/config.ts';
+import type { Seed } from '../../../sim/random/choose.ts';
 import type { Fault } from '../../../sim/schedule/fault.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { cutFromLinks, cutLinks, cutShape, type Cut } from './cut.ts';

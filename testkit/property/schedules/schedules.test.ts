@@ -8,7 +8,7 @@ import {
   parseScheduleFile,
   printScheduleFile,
 } from '../../../sim/schedule/file/schedule-file.ts';
-import { ADVERSARIES } from '../../../sim/schedule/adversary.ts';
+import { ADVERSARIES } from '../../../sim/schedule/config.ts';
 import { emptySchedule } from './empty.ts';
 import type { ScheduleOptions } from './options.ts';
 import { schedules } from './schedules.ts';

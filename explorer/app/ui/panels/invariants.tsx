@@ -1,6 +1,6 @@
 /** The Invariants panel: the result of each enabled invariant, and why others were disabled. */
 import { plural } from '../../../../record/format/format.ts';
-import { describeUnwatched } from '../../../../record/format/rules.ts';
+import { describeUnwatched } from '../../../../record/format/checks.ts';
 import type { InvariantData, RunData } from '../../../data/run-data.ts';
 import { EventLink } from '../shared/components.tsx';
 

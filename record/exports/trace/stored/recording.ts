@@ -22,7 +22,7 @@ import type { RunResult } from '../../../../sim/run.ts';
 import type { Fault, Link } from '../../../../sim/schedule/fault.ts';
 import { fieldOf } from '../../../../sim/schedule/file/errors.ts';
 import { MAX_PEERS } from '../../../../sim/schedule/file/fields.ts';
-import type { Discarded, Note } from '../../../../sim/world/note.ts';
+import type { Discarded, Note } from '../../../../sim/world/observer.ts';
 import { describeFault } from '../../../format/notes.ts';
 import {
   RunEvent,

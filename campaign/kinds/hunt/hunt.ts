@@ -1,2 +1,0 @@
-// @moved
-export * from '../bugs/trial.ts';

@@ -1,2 +1,0 @@
-// @moved
-export * from './act-trace.ts';

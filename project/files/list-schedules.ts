@@ -1,2 +1,0 @@
-// @moved
-export * from './read-schedule.ts';
