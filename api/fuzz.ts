@@ -8,8 +8,8 @@ import type { Peer, PeerMessage } from '../contract/index.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 import { printable, RaftSimError } from '../lib/errors.ts';
 import { COLUMNS, wrapBelow } from '../lib/wrap.ts';
-import { printStory } from '../record/counterexample/print.ts';
-import { tellStory } from '../record/counterexample/counterexample.ts';
+import { printCounterexample } from '../record/counterexample/print.ts';
+import { buildCounterexample } from '../record/counterexample/counterexample.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { checkResults, type CheckResult } from '../sim/check/invariants/catalogue.ts';
@@ -231,7 +231,11 @@ function shrinkFailure(peer: Peer, failing: Schedule, maxRuns: number): Countere
     const result = shrink(peer, failing, maxRuns);
     if (result === null) return null;
     const { schedule, violation } = result.best;
-    return { schedule, violation, text: printStory(tellStory(peer, schedule)).join('\n') };
+    return {
+      schedule,
+      violation,
+      text: printCounterexample(buildCounterexample(peer, schedule)).join('\n'),
+    };
   } catch (error) {
     // The violation must be reported even if it cannot be shrunk.
     if (error instanceof RaftSimError) return null;

@@ -6,7 +6,7 @@
 import { decisionsOf } from '../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../raft/index.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../sim/to-decisions.ts';
+import { withDecisions, toDecisions } from '../sim/to-decisions.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { signatureOf } from '../sim/check/signature.ts';
 import { simulate } from '../sim/simulate.ts';
@@ -25,7 +25,7 @@ export function ddmin<S, M extends PeerMessage>(
   schedule: Schedule,
   maxRuns: number,
 ): DdminResult | null {
-  const recorded = writeDown(peer, schedule);
+  const recorded = toDecisions(peer, schedule);
   if (recorded.violation === null) return null;
   const signature = signatureOf(recorded.violation);
   const heals = recorded.violation.kind === 'liveness';

@@ -4,7 +4,7 @@ import type { OptionValues, Peer } from '../contract/index.ts';
 import { EXTENSIONS, modernRaft, raft } from '../raft/index.ts';
 import { withClients } from '../scenarios/subject.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
-import { suited } from '../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Seed } from '../sim/random/choose.ts';
@@ -64,7 +64,7 @@ const KINDS: readonly Kind[] = [
 
 function scheduleOf({ draw }: Kind, peer: Peer, low: number): Schedule {
   const seed = { high: 0, low };
-  return { scenario: 'bench', seed, ...suited(peer, seed, draw(seed)) };
+  return { scenario: 'bench', seed, ...adaptToPeer(peer, seed, draw(seed)) };
 }
 
 /** Compares runs whose client responses are checked to runs whose clients get no responses. */

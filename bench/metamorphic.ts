@@ -5,7 +5,7 @@
  *
  * It counts events, not time, so the figures are the same on every machine.
  */
-import { hunt } from '../campaign/kinds/bugs/trial.ts';
+import { runTrial } from '../campaign/kinds/bugs/trial.ts';
 import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { wrapped, WRAPPERS } from '../test/metamorphic/wrappers.ts';
@@ -23,7 +23,7 @@ function costsUnder(...names: readonly string[]): readonly Cost[] {
   return PLANTED_BUGS.map((bug) => {
     const wrappedBug = { ...bug, peer: wrapped(bug.peer, ...names) };
     const results = Array.from({ length: Number(trials) }, (_, repetition) =>
-      hunt(wrappedBug, portfolio, conditions, { oracles: 'all', repetition }),
+      runTrial(wrappedBug, portfolio, conditions, { oracles: 'all', repetition }),
     );
     return {
       logEvents: mean(results.map(({ events }) => Math.log(events))),

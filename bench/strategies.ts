@@ -4,7 +4,7 @@
  */
 import type { PeerMessage } from '../contract/peer.ts';
 import { raft } from '../raft/index.ts';
-import { timeoutOf } from '../sim/scheduler/named-events.ts';
+import { timeoutEvent } from '../sim/scheduler/named-events.ts';
 import { EventKind, type SimEvent } from '../sim/node/events.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
@@ -46,7 +46,7 @@ class ReplayWalker implements Walker {
     moves.made++;
     const timeUs = moves.tick();
     if (event.kind !== EventKind.Timer) return event;
-    return timeoutOf(moves.node(event.node), event.ordinal, timeUs);
+    return timeoutEvent(moves.node(event.node), event.ordinal, timeUs);
   }
 
   clone(): Walker {

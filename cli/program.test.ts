@@ -184,7 +184,7 @@ describe('the lab', () => {
       'Test (2A): multiple elections ...',
       'Test (2B): basic agreement ...',
     ]);
-    expect(lines[1]).toMatch(/^ {2}\.\.\. Passed -- +3\.[0-9] {2}3 +[0-9]+ +[0-9]+ +0 +[0-9]+ ms$/);
+    expect(lines[2]).toMatch(/^ {2}\.\.\. Passed -- +3\.[0-9] +3 +[0-9]+ +[0-9]+ +0 +[0-9]+ ms$/);
     expect(lines.at(-2)).toMatch(
       /^4 of 4 passed: 1[0-9]\.[0-9] virtual seconds in [0-9.]+ s, [0-9]+ times faster$/,
     );

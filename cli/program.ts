@@ -9,10 +9,10 @@ import { helpHeading, loadCommands, type AddCommand } from './commands.ts';
 import { checkEnvironment, addSetupOptions, loadSetupFor } from './options/setup.ts';
 import { printError } from './output/errors.ts';
 import { createTerminal, type Terminal } from './output/terminal.ts';
-import { filled } from './output/help.ts';
+import { fillHelp } from './output/help.ts';
 import { invocation } from './output/format.ts';
 
-const MAIN_HELP = filled(`
+const MAIN_HELP = fillHelp(`
 Examples
   ${invocation()} init pure                start a project with a Raft
   ${invocation()} fuzz --time 30s          look for violations

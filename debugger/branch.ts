@@ -3,13 +3,13 @@
  * schedule of decisions: the parent's up to the position, the change, and then the parent's later
  * decisions that still apply. The parent is never modified.
  */
-import { keyOf, type Arrival } from '../sim/scheduler/choice.ts';
+import { choiceKey, type Arrival } from '../sim/scheduler/choice.ts';
 import { decisionsOf } from '../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Command, PeerId, PeerMessage, PeerRequest } from '../contract/peer.ts';
 import { describeRequest } from '../sim/node/clients.ts';
 import type { Decision, Survival } from '../sim/schedule/decision.ts';
 import type { Inapplicable } from '../sim/world/scheduler.ts';
-import { takingTime, withDecisions } from '../sim/to-decisions.ts';
+import { withNonZeroLatency, withDecisions } from '../sim/to-decisions.ts';
 import { runToEnd } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import type { Recording } from '../record/recording.ts';
@@ -108,7 +108,7 @@ export function branchOff<S, M extends PeerMessage>(
   const heals = turn.kind === 'heal' || (heal >= taken && isHealed);
   const rest = decisions.slice(taken, heals ? heal : undefined);
   const changed = [...decisions.slice(0, taken), ...applyChange(recording, position, turn, rest)];
-  const config = takingTime(schedule.config);
+  const config = withNonZeroLatency(schedule.config);
   const whole = withDecisions({ ...schedule, config }, changed, heals);
   const { applied, inapplicable } = decisionsOf(runToEnd(peer, whole))!;
   return { schedule: withDecisions(whole, applied, heals), inapplicable };
@@ -199,8 +199,8 @@ function delivers(decision: Decision, { from, to, kind, nth }: RunMessage): bool
 
 /** A decision chosen to happen now must not happen again later. */
 function withoutFirst(rest: readonly Decision[], chosen: Decision): readonly Decision[] {
-  const key = keyOf(chosen);
-  const at = rest.findIndex((decision) => keyOf(decision) === key);
+  const key = choiceKey(chosen);
+  const at = rest.findIndex((decision) => choiceKey(decision) === key);
   return at < 0 ? rest : rest.toSpliced(at, 1);
 }
 

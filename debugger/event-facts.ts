@@ -85,7 +85,7 @@ interface LogSummary extends Omit<LogView, 'entryAt'> {
 }
 
 /** Server `peer` of `recording` at `position`. */
-export function lookAt<S, M extends PeerMessage>(
+export function summariseServer<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   peer: PeerId,
   position: number,

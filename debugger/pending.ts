@@ -8,11 +8,11 @@ import { countBelow } from '../lib/arrays.ts';
 import type { Recording } from '../record/recording.ts';
 import type { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 import { describeNote } from '../record/format/notes.ts';
-import { ANY_INCARNATION, endsOf } from '../sim/node/events.ts';
+import { ANY_INCARNATION, disconnectEnds } from '../sim/node/events.ts';
 import type { Node } from '../sim/node/node.ts';
-import { keyOf, type LocalDecision } from '../sim/scheduler/choice.ts';
+import { choiceKey, type LocalDecision } from '../sim/scheduler/choice.ts';
 import { disconnects, enabledAt } from '../sim/scheduler/enabled.ts';
-import { refusal } from '../sim/scheduler/preconditions.ts';
+import { blockedReason } from '../sim/scheduler/preconditions.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
 import { describeDecision, describeReceipt } from '../record/format/events.ts';
 import { arrival, type WhatIf } from './branch.ts';
@@ -54,11 +54,11 @@ export function pendingAt<S, M extends PeerMessage>(
       .filter((message) => inFlight?.isNext(message) !== false)
       .flatMap((message) => arrivalAt(recording, message, world.nodes[message.to]!, position)),
     ...disconnects(world).map((decision): Pending => {
-      const happensIn = upcoming.get(keyOf(decision)) ?? -1;
+      const happensIn = upcoming.get(choiceKey(decision)) ?? -1;
       const turn: WhatIf = { kind: 'choose', decisions: [decision] };
       return { turn, text: describeDecision(decision), message: -1, happensIn, dueUs: null };
     }),
-    ...globalEventsAt(recording, upcoming, refusal(world, { do: 'heal' }) === null),
+    ...globalEventsAt(recording, upcoming, blockedReason(world, { do: 'heal' }) === null),
   ];
   const soon = (each: Pending): number => (each.happensIn < 0 ? Infinity : each.happensIn);
   return all
@@ -140,7 +140,7 @@ function localAt<S, M extends PeerMessage>(
     happensIn,
     dueUs: decision.do === 'timeout' ? dueUsOf(node, decision.timer) : null,
   });
-  const own = enabledAt(node).map((each) => pendingOf(each, upcoming.get(keyOf(each)) ?? -1));
+  const own = enabledAt(node).map((each) => pendingOf(each, upcoming.get(choiceKey(each)) ?? -1));
   if (!node.up) return own;
   const done = (['propose', 'ask', 'crash', 'fail-write'] as const).flatMap((name) => {
     const happensIn = upcoming.get(`${name} ${node.id}`);
@@ -203,20 +203,20 @@ function upcomingFrom<S, M extends PeerMessage>(
 function decisionKey({ name, node, what, happened }: RunEvent): string | null {
   switch (name) {
     case 'disconnect': {
-      const [one, other] = endsOf(happened);
-      return keyOf({ do: 'disconnect', node: one, other });
+      const [one, other] = disconnectEnds(happened);
+      return choiceKey({ do: 'disconnect', node: one, other });
     }
     case 'timer':
-      return keyOf({ do: 'timeout', node, timer: what });
+      return choiceKey({ do: 'timeout', node, timer: what });
     case 'persisted':
-      return keyOf({ do: 'persist', node });
+      return choiceKey({ do: 'persist', node });
     case 'refused':
       return `fail-write ${node}`;
     case 'applied':
-      return keyOf({ do: 'apply', node });
+      return choiceKey({ do: 'apply', node });
     case 'snapshot':
     case 'restart':
-      return keyOf({ do: name, node } satisfies LocalDecision);
+      return choiceKey({ do: name, node } satisfies LocalDecision);
     case 'propose':
     case 'ask':
     case 'crash':

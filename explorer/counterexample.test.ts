@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { Recording } from '../record/recording.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
-import { writeDown } from '../sim/to-decisions.ts';
+import { toDecisions } from '../sim/to-decisions.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { findDecisionEvents, counterexampleLines } from './counterexample.ts';
 import { recordScenario } from './testing.ts';
@@ -34,7 +34,7 @@ describe('decisions as events', () => {
 
   test('the run on the decisions of another has them in its own events', () => {
     const drawn = recordScenario('canary', 2);
-    const { schedule } = writeDown(drawn.peer, drawn.schedule);
+    const { schedule } = toDecisions(drawn.peer, drawn.schedule);
     const decided = new Recording(drawn.peer, schedule);
     const found = findDecisionEvents(decided, schedule.decisions!);
     found.forEach((event, i) => {

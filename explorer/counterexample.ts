@@ -2,15 +2,19 @@
 import { NONE, type PeerMessage } from '../contract/peer.ts';
 import { isNecessary } from '../record/counterexample/necessity.ts';
 import {
-  healingWords,
+  describeHealing,
   lostWriteReason,
   neededLosses,
-  summaryOf,
+  closingRemarks,
 } from '../record/counterexample/summary.ts';
-import { tellStory, type Story, type StoryState } from '../record/counterexample/counterexample.ts';
+import {
+  buildCounterexample,
+  type CounterexampleTrace,
+  type CounterexampleState,
+} from '../record/counterexample/counterexample.ts';
 import type { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 import type { Recording } from '../record/recording.ts';
-import { endsOf } from '../sim/node/events.ts';
+import { disconnectEnds } from '../sim/node/events.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
 import type { StoryLine } from './data/run-data.ts';
 
@@ -23,14 +27,14 @@ const MAX_STEPS = 60;
  */
 export function counterexampleLines<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  known?: Story,
+  known?: CounterexampleTrace,
 ): StoryLine[] {
   const { violation, peer, schedule } = recording;
   // A counterexample consists of decisions, which a scripted run does not have.
   if (violation === null || !recording.canResume) return [];
   if (known === undefined && (schedule.decisions ?? recording.decisions).length > MAX_STEPS)
     return [];
-  const story = known ?? tellStory(peer, schedule);
+  const story = known ?? buildCounterexample(peer, schedule);
   const events = findDecisionEvents(
     recording,
     story.steps.map(({ decision }) => decision),
@@ -48,8 +52,8 @@ export function counterexampleLines<S, M extends PeerMessage>(
     };
   });
   const heal = recording.events.findIndex(({ name }) => name === 'heal');
-  const healing = healingWords(story).map((text) => text.replace(/^After step \d+ /, 'Then '));
-  const summary = summaryOf(story).map((text) => (text.startsWith('(->N)') ? LEGEND : text));
+  const healing = describeHealing(story).map((text) => text.replace(/^After step \d+ /, 'Then '));
+  const summary = closingRemarks(story).map((text) => (text.startsWith('(->N)') ? LEGEND : text));
   return [...steps, ...remarks(heal, healing), ...remarks(-1, summary)];
 }
 
@@ -69,7 +73,7 @@ function remarks(event: number, texts: readonly string[]): StoryLine[] {
   return texts.map((text) => ({ event, step: '', node: NONE, text, state: '' }));
 }
 
-function formatState({ role, term, vote, commit, log }: StoryState): string {
+function formatState({ role, term, vote, commit, log }: CounterexampleState): string {
   return [
     `${role} t${term}`,
     vote === NONE ? 'no vote' : `vote n${vote}`,
@@ -128,7 +132,7 @@ function isEventOf(
     case 'crash':
       return crashes.some((crash) => crash.node === decision.node);
     case 'disconnect':
-      return name === 'disconnect' && areEnds(decision, endsOf(happened));
+      return name === 'disconnect' && areEnds(decision, disconnectEnds(happened));
     case 'restart':
       return (
         touches.some((touch) => touch.node === decision.node && touch.up) && name !== 'deliver'

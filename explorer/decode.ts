@@ -2,7 +2,7 @@
  * Decodes the payload (see payload.ts) into a run. It runs in browsers, so it must not use Node.
  * Columns are read eagerly, and strings and objects are built on demand.
  */
-import { happeningWords, sentWords, whoOf, withReason } from '../record/format/events.ts';
+import { eventPhrase, describeSent, describeActor, withReason } from '../record/format/events.ts';
 import type { EventName } from '../record/recorder/run-event.ts';
 import { Clocks } from '../record/causality.ts';
 import { EventColumns, MessageColumns, PackedMessage } from './columns/run-columns.ts';
@@ -119,13 +119,13 @@ class PackedRun implements RunData {
       node,
       from,
       message,
-      who: whoOf({ name, node, from }),
-      what: withReason(happeningWords(name, subject), note),
+      who: describeActor({ name, node, from }),
+      what: withReason(eventPhrase(name, subject), note),
       subject,
       labels: events.labelsOf(number),
       outcome: [
         ...events.outcomeOf(number),
-        ...sentWords(node, this.packed.sent(firstSent, endSent)),
+        ...describeSent(node, this.packed.sent(firstSent, endSent)),
       ],
       note,
       touches: events.touchesOf(number),

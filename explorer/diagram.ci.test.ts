@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { diagramShapes } from './app/diagram/diagram-shapes.ts';
 import { overviewShapes } from './app/diagram/overview-shapes.ts';
-import { sceneOf, type Emphasis, type Scene } from './app/diagram/scene.ts';
+import { buildScene, type Emphasis, type Scene } from './app/diagram/scene.ts';
 import type { Shape } from './app/diagram/shapes.ts';
 import { unpackRun } from './decode.ts';
 import { packRun } from './payload.ts';
@@ -17,7 +17,7 @@ const EMPHASIS: Emphasis = {
 
 function sceneOfSeed(name: string, seed: number, peers: number): Scene {
   const recording = recordScenario(name, seed, { maxEvents: 2_000, peers });
-  return sceneOf(unpackRun(packRun(recording, { story: [], commands: [] })));
+  return buildScene(unpackRun(packRun(recording, { story: [], commands: [] })));
 }
 
 function expectNumbers(shapes: readonly Shape[]): void {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { Causality } from '../record/causality.ts';
-import { reasonOf, subjectOf, wordsOf, labelWords } from '../record/format/events.ts';
+import { discardReason, eventSubject, wordsOf, changeLabel } from '../record/format/events.ts';
 import { changesOf } from '../record/changes.ts';
-import { answersIn } from '../record/replies.ts';
+import { classifyReplies } from '../record/replies.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { fatesOf } from '../record/message-fate.ts';
 import type { Recording } from '../record/recording.ts';
@@ -143,10 +143,10 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
         node,
         from,
         message,
-        note: reasonOf(event),
-        subject: subjectOf(event),
+        note: discardReason(event),
+        subject: eventSubject(event),
         labels: changesOf(recording, number)
-          .map((change) => ({ node: change.node, text: labelWords(change) }))
+          .map((change) => ({ node: change.node, text: changeLabel(change) }))
           .filter(({ text }) => text !== null),
         touches: touches.map((touch) => touch.node),
         firstSent,
@@ -177,7 +177,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
       },
     );
     expect(shown).toEqual(expected);
-    expect(run.messages.map(({ answer }) => answer)).toEqual(answersIn(recording));
+    expect(run.messages.map(({ answer }) => answer)).toEqual(classifyReplies(recording));
   });
 
   ciTest('has every server anywhere', () => {

@@ -4,9 +4,14 @@
  */
 import { conflictOf } from '../record/cause/conflict.ts';
 import { joinEvents } from '../record/format/grouping.ts';
-import { cameOf, reasonOf, subjectOf, labelWords } from '../record/format/events.ts';
+import {
+  describeConsequences,
+  discardReason,
+  eventSubject,
+  changeLabel,
+} from '../record/format/events.ts';
 import { changesOf, type Change } from '../record/changes.ts';
-import { answersIn, isReply } from '../record/replies.ts';
+import { classifyReplies, isReply } from '../record/replies.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { describeStretch } from '../record/format/notes.ts';
 import { fatesOf } from '../record/message-fate.ts';
@@ -122,7 +127,7 @@ function packEvents<S, M extends PeerMessage>(packer: Packer, recording: Recordi
   packer.numbers(events.map(({ timeUs }) => timeUs));
   packer.texts(events.map(({ name }) => name));
   packer.numbers(events.map(({ node }) => node));
-  packer.texts(events.map(reasonOf));
+  packer.texts(events.map(discardReason));
   const deliveries = events.filter(({ message }) => message >= 0);
   packer.numbers(deliveries.map(({ number }) => number));
   packer.numbers(deliveries.map(({ message }) => message));
@@ -134,11 +139,13 @@ function packEvents<S, M extends PeerMessage>(packer: Packer, recording: Recordi
   packer.texts(
     // A delivery takes its description from the message.
     events.map((event) =>
-      event.message >= 0 ? null : shorten(words.get(event.number) ?? subjectOf(event), SAYS_LENGTH),
+      event.message >= 0
+        ? null
+        : shorten(words.get(event.number) ?? eventSubject(event), SAYS_LENGTH),
     ),
   );
   packer.numbers(joined);
-  const outcomes = events.map(({ number }) => cameOf(recording, number));
+  const outcomes = events.map(({ number }) => describeConsequences(recording, number));
   packer.numbers(outcomes.map(({ length }) => length));
   packer.texts(outcomes.flat().map((text) => shorten(text, SAYS_LENGTH)));
   const labels = events.map(({ number }) => changesOf(recording, number).flatMap(labelData));
@@ -150,7 +157,7 @@ function packEvents<S, M extends PeerMessage>(packer: Packer, recording: Recordi
 }
 
 function labelData(change: Change): LabelData[] {
-  const text = labelWords(change);
+  const text = changeLabel(change);
   return text === null ? [] : [{ node: change.node, text }];
 }
 
@@ -169,6 +176,6 @@ function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recor
   packer.texts(fates.map(({ outcome }) => outcome));
   packer.numbers(fates.map(({ overtaken }) => (overtaken ? 1 : 0)));
   packer.numbers(messages.map(({ kind }) => (replies.has(kind) ? 1 : 0)));
-  packer.numbers(answersIn(recording));
+  packer.numbers(classifyReplies(recording));
   packer.texts(messages.map(({ message }) => shorten(formatJson(message, 2), BODY_LENGTH)));
 }

@@ -1,7 +1,7 @@
 /** Renders a run as one HTML file that contains its script, style and data and works offline. */
 import type { PeerMessage } from '../contract/peer.ts';
 import { argumentsOf } from '../lib/arguments.ts';
-import type { Story } from '../record/counterexample/counterexample.ts';
+import type { CounterexampleTrace } from '../record/counterexample/counterexample.ts';
 import type { Recording } from '../record/recording.ts';
 import { formatSeed } from '../sim/random/choose.ts';
 import { loadApp, type App } from './bundle.ts';
@@ -13,13 +13,13 @@ import { digest, escapeHtml } from './html.ts';
 import { packRun } from './payload.ts';
 
 /** Rendering takes about 5 kB of memory per event, so longer runs would exhaust the heap. */
-export const MOST_EVENTS = 1_000_000;
+export const MAX_PAGE_EVENTS = 1_000_000;
 
 export interface PageOptions {
   /** Command lines that lead to the run, which the page offers to copy. Default: none. */
   readonly commands?: RunData['commands'];
   /** The counterexample of the same schedule, if it has already been computed. */
-  readonly story?: Story | undefined;
+  readonly story?: CounterexampleTrace | undefined;
   /** Where the page of a failing run opens. Default: at the cause. */
   readonly opensAt?: RunData['opensAt'];
   /**

@@ -7,7 +7,7 @@ import { resolve, isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { RaftSimError } from '../lib/errors.ts';
-import { tellOrigins } from '../lib/source-locations.ts';
+import { registerSourceMap } from '../lib/source-locations.ts';
 import type { GuestScript } from './realm/realm.ts';
 
 const RUNS_SOURCES = import.meta.url.endsWith('.ts');
@@ -19,12 +19,12 @@ const INSIDE = fileURLToPath(
 const IN_REALM = '.realm';
 
 /** Registers the script's source map, so that errors name the original files and lines. */
-function registerSourceMap(path: string, text: string): void {
+function registerInlineMap(path: string, text: string): void {
   const [, encoded] = /\n\/\/# sourceMappingURL=data:application\/json;base64,(\S+)\s*$/.exec(
     text,
   )!;
   let map: SourceMap | null = null;
-  tellOrigins(path, (line, column) => {
+  registerSourceMap(path, (line, column) => {
     map ??= new SourceMap(
       JSON.parse(Buffer.from(encoded!, 'base64').toString()) as SourceMapPayload,
     );
@@ -67,7 +67,7 @@ export async function bundleGuest(entry: string, stubs: Stubs): Promise<GuestScr
     });
     const text = outputFiles[0]!.text;
     const path = `${entry}${IN_REALM}`;
-    registerSourceMap(path, text);
+    registerInlineMap(path, text);
     return { path, text };
   } catch (error) {
     const errors =

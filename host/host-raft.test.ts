@@ -10,7 +10,7 @@ import { strategyNamed } from '../search/strategies/index.ts';
 import { runSchedule, type RunResult } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
-import { writeDown } from '../sim/to-decisions.ts';
+import { toDecisions } from '../sim/to-decisions.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { hostRaft } from './index.ts';
@@ -50,7 +50,7 @@ describe('a class on timers and promises', () => {
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
     expect(runSchedule(await hosted('glue'), schedule, { strict: true }).hash).toBe(hash);
-    expect(runSchedule(peer, writeDown(peer, schedule).schedule).hash).toBe(hash);
+    expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
   ciTest('goes back in time, and branches', async () => {

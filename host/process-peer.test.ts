@@ -7,7 +7,7 @@ import { runSchedule } from '../sim/run.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
-import { writeDown } from '../sim/to-decisions.ts';
+import { toDecisions } from '../sim/to-decisions.ts';
 import { errorOf } from '../test/error-of.ts';
 import { hasPython } from '../test/python.ts';
 import { leading, sized } from '../test/tier.ts';
@@ -48,7 +48,7 @@ function drawn(strategy: string, low: number): Schedule {
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
     expect(runSchedule(python(), schedule, { strict: true }).hash).toBe(hash);
-    expect(runSchedule(peer, writeDown(peer, schedule).schedule).hash).toBe(hash);
+    expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
   ciTest('goes back in time, while another run needs its processes', () => {

@@ -6,14 +6,14 @@
  * actions are recorded as the effects of a pure peer: blob writes, applies and messages.
  */
 import { NONE, type Effect, type LogEntry, type PeerId, type PeerView } from '../contract/peer.ts';
-import { Keeper, type RecordedWorld } from '../record/recorder/run-recorder.ts';
-import type { Aside, Touch, Speaker } from '../record/recorder/run-event.ts';
-import type { Fate } from '../sim/network/network.ts';
+import { FullRecorder, type RecordedWorld } from '../record/recorder/run-recorder.ts';
+import type { Aside, Touch, MessageNamer } from '../record/recorder/run-event.ts';
+import type { SendOutcome } from '../sim/network/network.ts';
 import type { Envelope } from '../sim/node/envelope.ts';
 import type { SimEvent } from '../sim/node/events.ts';
 import type { Step } from '../sim/node/step.ts';
 import type { Happening } from '../sim/world/observer.ts';
-import type { Act, Call } from './acts/act.ts';
+import type { LabEvent, Call } from './acts/act.ts';
 import { plainIn } from './acts/brief.ts';
 import type { ApplyMsg, LabCommand } from './api/api.ts';
 import { ownField } from './checks/monitor.ts';
@@ -28,7 +28,7 @@ export interface ClassWorld extends RecordedWorld<PeerView> {
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 type ObservedServer = Writable<RecordedWorld<PeerView>['nodes'][number]> & { state: ObservedState };
 
-export class ClassRecorder extends Keeper<PeerView, RpcMessage> {
+export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
   private readonly decode: Decode | undefined;
   private world!: ClassWorld;
   private servers: readonly ObservedServer[] = [];
@@ -45,7 +45,7 @@ export class ClassRecorder extends Keeper<PeerView, RpcMessage> {
   private offered: LabCommand | undefined;
   private readonly accepted = new Map<string, LabCommand>();
 
-  constructor(peer: Speaker<RpcMessage>, decode?: Decode) {
+  constructor(peer: MessageNamer<RpcMessage>, decode?: Decode) {
     super(peer);
     this.decode = decode;
   }
@@ -73,7 +73,7 @@ export class ClassRecorder extends Keeper<PeerView, RpcMessage> {
   }
 
   /** Must be called for every lab event. */
-  readonly onAct = (act: Act): void => {
+  readonly onAct = (act: LabEvent): void => {
     this.begin();
     const { server } = act;
     // A kill is an action of the test, not of the server.
@@ -89,7 +89,7 @@ export class ClassRecorder extends Keeper<PeerView, RpcMessage> {
     }
   };
 
-  override onSend(envelope: Envelope<RpcMessage>, fate: Fate): void {
+  override onSend(envelope: Envelope<RpcMessage>, fate: SendOutcome): void {
     this.begin();
     this.actor = envelope.from;
     super.onSend(envelope, fate);
@@ -203,7 +203,11 @@ export function initialState(view: PeerView): ObservedState {
 }
 
 /** Returns a server's state after one of its events, or the same object if nothing changed. */
-export function stateAfter(seen: ObservedState, act: Act, decode: Decode = plainIn): ObservedState {
+export function stateAfter(
+  seen: ObservedState,
+  act: LabEvent,
+  decode: Decode = plainIn,
+): ObservedState {
   switch (act.kind) {
     case 'start': {
       // A restarted server applies again from the end of its snapshot.

@@ -11,7 +11,12 @@ export type {
   StateResult,
 } from './api/api.ts';
 export type { ApplyChannel, LabClerk, LabKeyValue, LabServer, ServerEnv } from './api/api.ts';
-export type { Act, ActListener, Call, OpenCall } from './acts/act.ts';
+export type {
+  LabEvent as Act,
+  LabEventListener as ActListener,
+  Call,
+  OpenCall,
+} from './acts/act.ts';
 export { ClassCluster } from './cluster/class-cluster.ts';
 export type { ClassClusterOptions } from './cluster/class-cluster.ts';
 export type { LabCluster, LabRandom } from './api/cluster.ts';

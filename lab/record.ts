@@ -4,7 +4,7 @@
  */
 import { NONE, type Peer, type PeerMessage } from '../contract/peer.ts';
 import { Recording } from '../record/recording.ts';
-import { Keeper } from '../record/recorder/run-recorder.ts';
+import { FullRecorder } from '../record/recorder/run-recorder.ts';
 import { completePeer } from '../sim/peer/complete-peer.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import { summarise, type RunResult } from '../sim/run.ts';
@@ -17,7 +17,7 @@ import type { LabTest } from './suite/lab-test.ts';
 import { describeRpc, rpcKinds } from './network/rpc-message.ts';
 import { ClassRecorder } from './class-recorder.ts';
 import { runOn, type LabRun } from './run.ts';
-import { outsideResults } from './checks/black-box.ts';
+import { blackBoxResults } from './checks/black-box.ts';
 
 export interface RecordedLab {
   readonly run: LabRun;
@@ -36,7 +36,7 @@ export function recordLab<S, M extends PeerMessage>(
   test: LabTest,
   { peer, seed, without }: RecordOptions & { readonly peer: Peer<S, M> },
 ): Promise<RecordedLab> {
-  const observer = new Keeper<S, M>(completePeer(peer));
+  const observer = new FullRecorder<S, M>(completePeer(peer));
   const cluster = new PureCluster({
     peer,
     seed,
@@ -71,7 +71,7 @@ async function record<S, M extends PeerMessage>(
   test: LabTest,
   seed: Seed,
   cluster: SimulatedCluster<S, M>,
-  recorder: Keeper<S, M>,
+  recorder: FullRecorder<S, M>,
 ): Promise<RecordedLab> {
   const { simulation } = cluster;
   recorder.attach(simulation);
@@ -86,7 +86,7 @@ async function record<S, M extends PeerMessage>(
     violation,
     unwatched: run.unwatched,
     ...(cluster instanceof ClassCluster && {
-      checks: outsideResults(cluster.checkCounts(), simulation.config.without ?? []),
+      checks: blackBoxResults(cluster.checkCounts(), simulation.config.without ?? []),
     }),
   };
   const recording = new Recording(simulation.peer, schedule, {

@@ -13,7 +13,7 @@ export function countBelow(numbers: ArrayLike<number>, limit: number): number {
 }
 
 /** Removes the element at the valid index `place`. Unlike `splice`, it allocates nothing. */
-export function takeOut(list: unknown[], place: number): void {
+export function removeAt(list: unknown[], place: number): void {
   for (let i = place + 1; i < list.length; i++) list[i - 1] = list[i];
   list.pop();
 }

@@ -8,12 +8,12 @@ const scripts = new Map<string, OriginOf>();
  * Registers a source map for the script that stack traces call `path`. The function returns the
  * original location of a line and column, or null.
  */
-export function tellOrigins(path: string, map: OriginOf): void {
+export function registerSourceMap(path: string, map: OriginOf): void {
   scripts.set(path, map);
 }
 
 /** Maps `path:line:column` to its original location. Unmapped locations are returned unchanged. */
-export function originOf(place: string): string {
+export function originalLocation(place: string): string {
   const [, path = '', line, column] = /^(.*):([0-9]+):([0-9]+)$/.exec(place) ?? [];
   return scripts.get(path)?.(Number(line), Number(column)) ?? place;
 }

@@ -10,7 +10,7 @@
 import { NONE } from '../contract/peer.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { isWrite } from '../sim/node/disk.ts';
-import { takingTime, withDecisions } from '../sim/to-decisions.ts';
+import { withNonZeroLatency, withDecisions } from '../sim/to-decisions.ts';
 import { diff, type Difference } from './diff.ts';
 import type { RunEvent } from './recorder/run-event.ts';
 import { Recording } from './recording.ts';
@@ -188,7 +188,7 @@ export function twinOf(run: Recording): Recording {
   const { peer, schedule, canResume } = run;
   if (schedule.decisions !== undefined || !canResume) return run;
   if (!twins.has(run)) {
-    const config = takingTime(schedule.config);
+    const config = withNonZeroLatency(schedule.config);
     twins.set(
       run,
       new Recording(peer, withDecisions({ ...schedule, config }, run.decisions, false)),

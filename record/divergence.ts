@@ -12,7 +12,7 @@ import { diff, type Difference } from './diff.ts';
 import { textOf } from '../sim/node/values.ts';
 
 /** The first difference between two runs, as plain data. */
-export interface Parting {
+export interface RunDivergence {
   /** The event number. The servers' first start also counts as 0. */
   readonly event: number;
   readonly server: PeerId;
@@ -43,7 +43,7 @@ interface StepOutput {
  * Records the output of every step. Pass it to a simulation as its observer, then {@link attach}
  * the simulation before it runs.
  */
-export class AnswerLog<M extends PeerMessage = PeerMessage> implements Observer<M> {
+export class OutputLog<M extends PeerMessage = PeerMessage> implements Observer<M> {
   readonly answers: StepOutput[] = [];
   private world: { readonly nowUs: Us; readonly position: number } = { nowUs: 0, position: 0 };
 
@@ -79,7 +79,7 @@ export class AnswerLog<M extends PeerMessage = PeerMessage> implements Observer<
 }
 
 /** Returns the first output in which two runs differ, or null if there is none. */
-export function partingOf(first: AnswerLog, second: AnswerLog): Parting | null {
+export function compareOutputLogs(first: OutputLog, second: OutputLog): RunDivergence | null {
   for (let i = 0; ; i++) {
     const [a, b] = [first.answers[i], second.answers[i]];
     const either = a ?? b;

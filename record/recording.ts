@@ -7,7 +7,7 @@ import { countBelow } from '../lib/arrays.ts';
 import { RaftSimError } from '../lib/errors.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import type { Simulation } from '../sim/engine/simulation.ts';
-import type { Described } from '../sim/node/envelope.ts';
+import type { MessageDescriber } from '../sim/node/envelope.ts';
 import { completePeer, type CompletePeer } from '../sim/peer/complete-peer.ts';
 import { Memento } from '../sim/peer/mutable/replaying-peer.ts';
 import { summarise, type RunResult } from '../sim/run.ts';
@@ -20,7 +20,7 @@ import {
 } from '../sim/scheduler/decisions/decision-recorder.ts';
 import { simulate } from '../sim/simulate.ts';
 import type { RunEvent, Touch, RunMessage, Aside } from './recorder/run-event.ts';
-import { Keeper } from './recorder/run-recorder.ts';
+import { FullRecorder } from './recorder/run-recorder.ts';
 import { TimeTravel } from './recorder/time-travel.ts';
 import { StateCopies } from './state-copies.ts';
 
@@ -38,7 +38,7 @@ export interface RecordingOptions<S = unknown, M extends PeerMessage = PeerMessa
 
 /** The data of a finished run. */
 export interface KeptRun<S, M extends PeerMessage> {
-  readonly keeper: Keeper<S, M>;
+  readonly keeper: FullRecorder<S, M>;
   readonly result: RunResult;
   /** Reaches any position. Null if the run is read-only. */
   readonly travel: TimeTravel<S, M> | null;
@@ -52,7 +52,7 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
   readonly events: readonly RunEvent<S, M>[];
   readonly messages: readonly RunMessage<M>[];
   readonly result: RunResult;
-  private readonly keeper: Keeper<S, M>;
+  private readonly keeper: FullRecorder<S, M>;
   private readonly travel: TimeTravel<S, M> | null;
   private known: {
     histories?: readonly ServerHistory<S>[];
@@ -209,7 +209,7 @@ function executeAndRecord<S, M extends PeerMessage>(
   schedule: Schedule,
   strict: boolean,
 ): KeptRun<S, M> {
-  const keeper = new Keeper<S, M>(peer);
+  const keeper = new FullRecorder<S, M>(peer);
   const simulation = simulate<S, M>({ peer, ...schedule, strict, observer: keeper });
   keeper.attach(simulation);
   const travel = new TimeTravel(simulation);
@@ -262,7 +262,7 @@ export interface RunDecisions {
 
 /** Converts a recorded run to decisions, so that other schedules can branch off from it. */
 function convertToDecisions<S, M extends PeerMessage>(
-  peer: Described<M>,
+  peer: MessageDescriber<M>,
   events: readonly RunEvent<S, M>[],
   source: RecorderSource,
 ): RunDecisions {

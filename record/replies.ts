@@ -19,7 +19,7 @@ export function isReply(kind: string, meaning: MessageMeaning | null = null): bo
  * For each message: 1 if it is a positive reply, -1 if a negative one, otherwise 0. A positive
  * reply claims a vote or a match. A negative one claims neither, although others of its kind do.
  */
-export function answersIn<S, M extends PeerMessage>({
+export function classifyReplies<S, M extends PeerMessage>({
   messages,
   peer,
 }: Recording<S, M>): (1 | 0 | -1)[] {

@@ -6,7 +6,7 @@
 import type { PeerMessage } from '../contract/peer.ts';
 import type { CompletePeer } from '../sim/peer/complete-peer.ts';
 import { CapturedLog } from '../sim/peer/mutable/captured-view.ts';
-import { RememberedPeer, type Moment, type Memento } from '../sim/peer/mutable/replaying-peer.ts';
+import { ReplayingPeer, type Moment, type Memento } from '../sim/peer/mutable/replaying-peer.ts';
 import { isEntry, isLog } from '../sim/node/values.ts';
 
 /**
@@ -20,12 +20,12 @@ const MAX_CACHED = 512;
 const MAX_BYTES = 256;
 
 export class StateCopies<S, M extends PeerMessage> {
-  private readonly peer: RememberedPeer<S, M>;
+  private readonly peer: ReplayingPeer<S, M>;
   /** The cache, oldest first. */
   private readonly known = new Map<Moment<M>, unknown>();
 
   constructor(peer: CompletePeer<S, M>) {
-    this.peer = new RememberedPeer(peer);
+    this.peer = new ReplayingPeer(peer);
   }
 
   of({ moment, view }: Memento<S, M>): unknown {

@@ -1,7 +1,7 @@
 /** The built-in scenarios. */
 import type { Peer } from '../contract/peer.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
-import { suited } from '../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
 import { EVERYTHING, drawSwarm, type SwarmOptions } from '../sim/faults/swarm.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { doubleVote } from './bugs/votes.ts';
@@ -44,7 +44,7 @@ function swarm(name: string, description: string, options: SwarmOptions, planted
     ...(options !== EVERYTHING && options.snapshots && { features: ['snapshots'] }),
     draw: (seed, peers) => {
       const drawn = drawSwarm(seed, peers, options);
-      return options === EVERYTHING ? suited(planted ?? peerUnderTest(), seed, drawn) : drawn;
+      return options === EVERYTHING ? adaptToPeer(planted ?? peerUnderTest(), seed, drawn) : drawn;
     },
   };
 }
@@ -115,7 +115,7 @@ const everyStrategy: Scenario = {
   planted: false,
   faults: portfolio.faults,
   thorough: false,
-  draw: (seed, peers) => suited(peerUnderTest(), seed, portfolio.draw(seed, peers)),
+  draw: (seed, peers) => adaptToPeer(peerUnderTest(), seed, portfolio.draw(seed, peers)),
 };
 
 const chaos = swarm(

@@ -1,5 +1,5 @@
 /** The registry that maps names to scenarios. */
-import { suited } from '../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
 import type { Strategy } from '../search/strategies/strategy.ts';
 import { faultsOnConnections, onConnections } from './recipes/connections.ts';
@@ -82,7 +82,7 @@ export function drawnBy(scenario: Scenario, strategy: Strategy): Scenario {
     faults: isConnected ? faultsOnConnections(strategy.faults) : strategy.faults,
     thorough: false,
     draw: (seed, peers) => {
-      const drawn = suited(peer, seed, strategy.draw(seed, size ?? peers));
+      const drawn = adaptToPeer(peer, seed, strategy.draw(seed, size ?? peers));
       return isConnected ? onConnections(drawn) : drawn;
     },
   };

@@ -3,7 +3,7 @@ import type { Peer } from '../contract/peer.ts';
 import { guardedRaft, modernRaft, raft } from '../raft/index.ts';
 import { portfolio } from '../search/strategies/portfolio.ts';
 import { Sequence, type Seed } from '../sim/random/choose.ts';
-import { suited } from '../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { mixedVersions } from '../sim/peer/mixed-versions.ts';
 import type { Drawn } from '../sim/schedule/schedule.ts';
@@ -44,7 +44,7 @@ export const modernPortfolio = modern({
   features: FEATURES,
   description: 'portfolio with reads, transfers and membership changes',
   faults: portfolio.faults,
-  draw: (seed, peers) => suited(modernSubject(), seed, portfolio.draw(seed, peers)),
+  draw: (seed, peers) => adaptToPeer(modernSubject(), seed, portfolio.draw(seed, peers)),
 });
 
 export const modernChaos = modern({
@@ -52,7 +52,7 @@ export const modernChaos = modern({
   features: FEATURES,
   description: 'chaos with reads, transfers and membership changes',
   faults: [...faultNames(EVERYTHING), ...OPERATIONS, 'disconnect'],
-  draw: (seed, peers) => suited(modernSubject(), seed, drawChaos(seed, peers)),
+  draw: (seed, peers) => adaptToPeer(modernSubject(), seed, drawChaos(seed, peers)),
 });
 
 /** Generates a chaos run. A quarter of the runs use connections, which report when they break. */
@@ -80,7 +80,7 @@ export const audit: Scenario = {
   thorough: false,
   draw: (seed, peers) => {
     const isChaos = new Sequence(seed, 'audit').chance(100_000);
-    return suited(
+    return adaptToPeer(
       auditedPeer,
       seed,
       isChaos ? drawChaos(seed, peers) : portfolio.draw(seed, peers),
@@ -101,7 +101,7 @@ export const leaseGuard: Scenario = {
   draw: (seed, peers) => {
     const isChaos = new Sequence(seed, 'lease-guard').chance(500_000);
     return isChaos
-      ? suited(guardedPeer, seed, drawSwarm(seed, peers, EVERYTHING))
+      ? adaptToPeer(guardedPeer, seed, drawSwarm(seed, peers, EVERYTHING))
       : drawEarlySuccessors(seed, peers);
   },
 };
@@ -121,5 +121,5 @@ export const rollingUpgrade: Scenario = {
   planted: false,
   faults: [...faultNames(EVERYTHING), ...OPERATIONS],
   thorough: false,
-  draw: (seed, peers) => suited(upgraded, seed, drawSwarm(seed, peers, EVERYTHING)),
+  draw: (seed, peers) => adaptToPeer(upgraded, seed, drawSwarm(seed, peers, EVERYTHING)),
 };

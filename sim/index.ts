@@ -24,7 +24,7 @@ export type {
 export { EVENT_KIND_NAMES, EventKind } from './node/events.ts';
 export type { SimEvent } from './node/events.ts';
 export type { Fault, FaultKind, Link } from './schedule/fault.ts';
-export { drawOptions, suited as adaptToPeer } from './faults/adapt-to-peer.ts';
+export { drawOptions, adaptToPeer } from './faults/adapt-to-peer.ts';
 export { drawSwarm, EVERYTHING } from './faults/swarm.ts';
 export type { SwarmOptions } from './faults/swarm.ts';
 export type { Property, Violation } from './check/violation.ts';
@@ -51,9 +51,9 @@ export type { VersionedState, VersionOf } from './peer/mixed-versions.ts';
 export { AmbientNondeterminismError } from './peer/purity-guard.ts';
 export { RpcNetwork } from './network/rpc-network.ts';
 export type { RpcNetworkOptions } from './network/rpc-network.ts';
-export type { Order as Scheduler } from './world/scheduler.ts';
+export type { Scheduler } from './world/scheduler.ts';
 export { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
-export { writeDown as toDecisions } from './to-decisions.ts';
+export { toDecisions } from './to-decisions.ts';
 export type { WrittenDown } from './to-decisions.ts';
 export type { Dice } from './scheduler/walk/dice.ts';
 export type { Moves } from './scheduler/walk/moves.ts';
@@ -77,11 +77,11 @@ export type { FaultName, SituationName, TallyReport } from './coverage/tally.ts'
 
 export {
   /** @deprecated Use `adaptToPeer`. */
-  suited,
+  adaptToPeer as suited,
 } from './faults/adapt-to-peer.ts';
 export {
   /** @deprecated Use `toDecisions`. */
-  writeDown,
+  toDecisions as writeDown,
 } from './to-decisions.ts';
 export type {
   /** @deprecated Use `GeneratedSchedule`. */
@@ -89,5 +89,5 @@ export type {
 } from './schedule/schedule.ts';
 export type {
   /** @deprecated Use `Scheduler`. */
-  Order,
+  Scheduler as Order,
 } from './world/scheduler.ts';

@@ -3,10 +3,10 @@ import type { Peer, PeerMessage, StateMachine, Us } from '../contract/index.ts';
 import type { Inapplicable } from './world/scheduler.ts';
 import type { Violation } from './check/violation.ts';
 import type { Unwatched } from './check/disabled.ts';
-import { unwatchedBy } from './check/invariants/rules.ts';
+import { disabledChecks } from './check/invariants/rules.ts';
 import type { Invariant } from './check/invariant.ts';
 import type { Observer } from './world/observer.ts';
-import { layTripwires, removeTripwires } from './peer/purity-guard.ts';
+import { installTripwires, removeTripwires } from './peer/purity-guard.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import type { LimitReached } from './engine/run-limits.ts';
 import { simulate } from './simulate.ts';
@@ -89,7 +89,7 @@ export function runToEnd<S, M extends PeerMessage>(
   options: RunOptions<M> = {},
 ): Simulation<S, M> {
   // Peers also run during construction. Install the tripwires once for both phases.
-  layTripwires();
+  installTripwires();
   try {
     const simulation = simulate<S, M>({ peer, ...schedule, ...options });
     simulation.run();
@@ -102,7 +102,7 @@ export function runToEnd<S, M extends PeerMessage>(
 /** Returns the result of a simulation at its current position. */
 export function summarise<S, M extends PeerMessage>(simulation: Simulation<S, M>): RunResult {
   const { checker, config, peer, tally } = simulation;
-  const unwatched = unwatchedBy(checker, peer);
+  const unwatched = disabledChecks(checker, peer);
   return {
     ...outcomeOf(simulation),
     tally: tally.report(),

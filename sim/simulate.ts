@@ -1,8 +1,8 @@
 /** Creates the simulation of a schedule, with the scheduler that the schedule calls for. */
 import type { PeerMessage } from '../contract/peer.ts';
-import { DecisionOrder } from './scheduler/decisions/decision-scheduler.ts';
+import { DecisionScheduler } from './scheduler/decisions/decision-scheduler.ts';
 import type { Lineage } from './scheduler/decisions/message-pool.ts';
-import { WalkOrder } from './scheduler/walk/walk-scheduler.ts';
+import { WalkScheduler } from './scheduler/walk/walk-scheduler.ts';
 import type { Schedule } from './schedule/schedule.ts';
 import { Simulation, type SchedulerFactory, type SimulationOptions } from './engine/simulation.ts';
 import { argumentsOf } from '../lib/arguments.ts';
@@ -45,7 +45,7 @@ export function schedulerFor<S, M extends PeerMessage>({
   replacesLost,
 }: SimulateOptions<S, M>): SchedulerFactory<S, M> | undefined {
   if (decisions !== undefined) {
-    return (world) => new DecisionOrder(world, decisions, lineage, replacesLost);
+    return (world) => new DecisionScheduler(world, decisions, lineage, replacesLost);
   }
-  return walk === undefined ? undefined : (world) => new WalkOrder(world, walk);
+  return walk === undefined ? undefined : (world) => new WalkScheduler(world, walk);
 }

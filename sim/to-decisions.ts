@@ -3,7 +3,7 @@ import { decisionsOf } from './scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../contract/peer.ts';
 import type { SimulationConfig } from './schedule/config.ts';
 import type { Violation } from './check/violation.ts';
-import { clocksStray } from './schedule/clocks.ts';
+import { clocksExceedDrift } from './schedule/clocks.ts';
 import { withLost } from './schedule/lost-for-good.ts';
 import type { Schedule, ScheduleLike } from './schedule/schedule.ts';
 import { simulate } from './simulate.ts';
@@ -29,7 +29,7 @@ export interface WrittenDown {
  * so the result may pass. Decisions also have no pauses: a server that crashed while paused is
  * notified, in the result, of connections that broke meanwhile because their other end restarted.
  */
-export function writeDown<S, M extends PeerMessage>(
+export function toDecisions<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   givenSchedule: ScheduleLike,
 ): WrittenDown {
@@ -47,7 +47,7 @@ export function writeDown<S, M extends PeerMessage>(
     const applied = withDecisions(schedule, run.applied, heals);
     return { schedule: applied, violation, events };
   }
-  const world = { ...schedule, config: takingTime(schedule.config) };
+  const world = { ...schedule, config: withNonZeroLatency(schedule.config) };
   if (!heals) {
     return { schedule: withDecisions(world, recorder.decisions, false), violation, events };
   }
@@ -87,7 +87,7 @@ function isStuck<S, M extends PeerMessage>(peer: Peer<S, M>, schedule: Schedule)
  * Gives disks and services a latency above zero, so that decisions control when they complete. In a
  * timed run, an event without latency need not have come first.
  */
-export function takingTime(config: SimulationConfig): SimulationConfig {
+export function withNonZeroLatency(config: SimulationConfig): SimulationConfig {
   const { disk, service } = config;
   return {
     ...config,
@@ -106,7 +106,7 @@ export function withDecisions(
   heals: boolean,
 ): Schedule {
   const { scenario, seed, config, faults } = schedule;
-  const clocks = clocksStray(config, faults)
+  const clocks = clocksExceedDrift(config, faults)
     ? { ...config.clocks, unbounded: true as const }
     : config.clocks;
   return {

@@ -8,7 +8,7 @@ import { whileScrambled, scramble, scramblePeer, scrambleProperty } from './anot
 import type { Peer } from '../contract/peer.ts';
 import { diagramShapes } from '../explorer/app/diagram/diagram-shapes.ts';
 import { overviewShapes } from '../explorer/app/diagram/overview-shapes.ts';
-import { sceneOf } from '../explorer/app/diagram/scene.ts';
+import { buildScene } from '../explorer/app/diagram/scene.ts';
 import { unpackRun } from '../explorer/decode.ts';
 import { packRun } from '../explorer/payload.ts';
 import { faultsOf } from '../record/fault-intervals.ts';
@@ -17,7 +17,7 @@ import { printMermaidRun } from '../record/exports/mermaid.ts';
 import { findNecessity } from '../record/counterexample/necessity.ts';
 import { recordSteps } from '../record/counterexample/record.ts';
 import { normalise } from '../record/counterexample/settle.ts';
-import { tellStory } from '../record/counterexample/counterexample.ts';
+import { buildCounterexample } from '../record/counterexample/counterexample.ts';
 import { pastOfViolation, findWitnesses } from '../record/counterexample/witnesses.ts';
 import { describeNote } from '../record/format/notes.ts';
 import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
@@ -72,7 +72,7 @@ function findings(peer: Peer, schedule: Schedule) {
   const { violation } = runSchedule(peer, schedule);
   const record = recordSteps(peer, normalise(peer, schedule));
   const { roots } = findWitnesses(record);
-  const { steps, references, past } = tellStory(peer, schedule);
+  const { steps, references, past } = buildCounterexample(peer, schedule);
   return {
     signature: signatureOf(violation!),
     property: violation!.property,
@@ -92,7 +92,7 @@ beforeAll(() => {
 
 /** The page's drawing of a run, without the texts of its labels. */
 function drawingsOf(recording: Recording): readonly object[] {
-  const scene = sceneOf(unpackRun(packRun(recording, { story: [], commands: [] })));
+  const scene = buildScene(unpackRun(packRun(recording, { story: [], commands: [] })));
   const window = { top: 0, width: 1_000, height: scene.rows.height };
   const emphasis = { event: 40, message: 3, server: 0, causes: true };
   return [...diagramShapes(scene, window, emphasis), ...overviewShapes(scene, 1_000, null)].map(
@@ -122,7 +122,7 @@ describe('in another language', () => {
   test('sentences do differ', () => {
     const [bug, strategy, low] = FAILURES[0];
     const told = (): string[] => {
-      const { header, steps } = tellStory(peerOf(bug), scheduleOf(bug, strategy, low));
+      const { header, steps } = buildCounterexample(peerOf(bug), scheduleOf(bug, strategy, low));
       return [header.violation!.message, ...steps.map(({ what }) => what)];
     };
     const words = told();

@@ -26,7 +26,7 @@ describe('the check reports', () => {
       '../scheduler/walk/walk.ts',
       'sim/engine may not import sim/scheduler/walk',
     ],
-    ['record/parting.ts', '../scenarios/index.ts', 'record may not import scenarios'],
+    ['record/divergence.ts', '../scenarios/index.ts', 'record may not import scenarios'],
     ['explorer/app/main.tsx', '../../raft/peer.ts', 'explorer/app may not import raft'],
     ['cli/main.ts', '../bench/main.ts', 'cli may not import bench'],
     ['cli/main.ts', '../raft/testing.ts', 'cli may not import raft'],
@@ -101,7 +101,7 @@ test('maximal cycles are found', () => {
 
 test('a module covers the folders below it that have no entry in the table', () => {
   expect(moduleOf('sim/check/invariants/index.ts')).toBe('sim/check/invariants');
-  expect(moduleOf('record/counterexample/print/text.ts')).toBe('record');
+  expect(moduleOf('record/counterexample/print.ts')).toBe('record');
   expect(moduleOf('explorer/app/ui/shell.tsx')).toBe('explorer/app');
   expect(moduleOf('index.ts')).toBe('.');
 });

@@ -1,7 +1,7 @@
 /** Interrupted campaigns, for tests that resume them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { inThisThread } from '../campaign/engine/workers.ts';
-import { Journal } from '../campaign/kinds/fuzz/journal.ts';
+import { FuzzJournal } from '../campaign/kinds/fuzz/journal.ts';
 import type { CampaignRequest } from '../campaign/kinds/fuzz/definition.ts';
 import { runFuzz, type FuzzOutcome, type FuzzState } from '../campaign/kinds/fuzz/fuzz.ts';
 import { fuzzJobs } from '../campaign/kinds/fuzz/runs.ts';
@@ -53,7 +53,7 @@ export async function halfWay(): Promise<FuzzState> {
  * path.
  */
 export function cutOff(directory: string, state: FuzzState, asked = request): string {
-  const journal = new Journal({
+  const journal = new FuzzJournal({
     directory,
     scenario,
     request: asked,

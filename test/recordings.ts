@@ -1,7 +1,7 @@
 /** Sample recordings of each kind of run, for tests of the export formats. */
 import { scenarioNamed } from '../scenarios/index.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
-import { writeDown } from '../sim/to-decisions.ts';
+import { toDecisions } from '../sim/to-decisions.ts';
 import { Recording } from '../record/recording.ts';
 import type { AnyRecording } from '../record/exports/format/options.ts';
 import { leading } from './tier.ts';
@@ -67,5 +67,5 @@ export function recordingOf(sample: Sample): AnyRecording {
 /** Records a sample after converting it to decisions. */
 export function decidedRecordingOf(sample: Sample): AnyRecording {
   const { peer } = scenarioNamed(sample[0])!;
-  return new Recording(peer, writeDown(peer, shortened(scheduleOf(sample))).schedule);
+  return new Recording(peer, toDecisions(peer, shortened(scheduleOf(sample))).schedule);
 }

@@ -5,7 +5,7 @@ import { onConnections } from '../scenarios/recipes/connections.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../sim/to-decisions.ts';
+import { withDecisions, toDecisions } from '../sim/to-decisions.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import {
@@ -99,7 +99,7 @@ export function validScheduleFiles(): readonly string[] {
     fileOf(withDecisions(calm, DECISIONS, true)),
     fileOf(withDecisions(calm, DECISIONS, false), VIOLATED),
     fileOf(withDecisions({ ...calm, ...onConnections(calm) }, DECISIONS, true)),
-    fileOf(writeDown(chaos.peer, short).schedule),
+    fileOf(toDecisions(chaos.peer, short).schedule),
     fileOf({ ...calm, config: { ...config, without: ['Vote Once'], with: ['Next Beyond Match'] } }),
     ...['schedule-v1.json', 'schedule-v2.json', 'schedule-v2-decisions.json'].map((name) =>
       readFileSync(join(import.meta.dirname, 'fixtures', name), 'utf8'),

@@ -7,8 +7,11 @@ import { scenarioNamed } from '../scenarios/index.ts';
 import { formatSeed } from '../sim/random/choose.ts';
 import { findNecessity } from '../record/counterexample/necessity.ts';
 import { printMarkdown } from '../record/counterexample/print.ts';
-import { plainCounts } from '../record/counterexample/summary.ts';
-import { tellStory, type Story } from '../record/counterexample/counterexample.ts';
+import { describeSize } from '../record/counterexample/summary.ts';
+import {
+  buildCounterexample,
+  type CounterexampleTrace,
+} from '../record/counterexample/counterexample.ts';
 import { linkIssues, linkSources } from './source-links.ts';
 
 /** The budget for finding the necessary steps, the same as in `raft-sim shrink`. */
@@ -34,7 +37,7 @@ export function scheduleFileOf({ name }: PlantedBug): string {
 /** A bug with the counterexample from its schedule file. */
 export interface BugExample {
   readonly bug: PlantedBug;
-  readonly counterexample: Story;
+  readonly counterexample: CounterexampleTrace;
   /** The seed of the run before it was shrunk. */
   readonly seed: string;
   /** Whether the local invariants were enabled. */
@@ -48,7 +51,7 @@ export function loadBugExample(bug: PlantedBug): BugExample {
   const necessity = findNecessity(bug.peer, schedule, NECESSITY_RUNS);
   return {
     bug,
-    counterexample: tellStory(bug.peer, schedule, { necessity }),
+    counterexample: buildCounterexample(bug.peer, schedule, { necessity }),
     seed: formatSeed(schedule.seed),
     checksAll: schedule.config.checks === undefined,
   };
@@ -69,7 +72,7 @@ export function printBugPage({ bug, counterexample, seed, checksAll }: BugExampl
     `- **Source:** ${linkSources(source)}`,
     `- **Raft's rule:** ${rule}`,
     `- **Violation:** ${describeViolation(counterexample)}`,
-    `- **Smallest run found:** ${plainCounts(counterexample)}`,
+    `- **Smallest run found:** ${describeSize(counterexample)}`,
     '',
     '## The change',
     '',
@@ -101,7 +104,7 @@ export function printBugPage({ bug, counterexample, seed, checksAll }: BugExampl
   ].join('\n');
 }
 
-function describeViolation({ header: { violation } }: Story): string {
+function describeViolation({ header: { violation } }: CounterexampleTrace): string {
   if (violation === null) throw new Error('the schedule of a planted bug has no violation');
   const { property, statement, source, kind } = violation;
   const kinds = {
@@ -114,7 +117,10 @@ function describeViolation({ header: { violation } }: Story): string {
 }
 
 /** Names the invariant that finds the bug first, if the counterexample shows another one. */
-function localInvariantNote({ breaks, name }: PlantedBug, { header }: Story): string[] {
+function localInvariantNote(
+  { breaks, name }: PlantedBug,
+  { header }: CounterexampleTrace,
+): string[] {
   if (header.violation?.property === breaks) return [];
   return [
     `\`--end-to-end\` disables the stricter local [invariants](../reference/invariants.md). With them, ${breaks} usually fails first: \`raft-sim fuzz --scenario bug-${name}\`.`,

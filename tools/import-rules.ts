@@ -14,7 +14,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
 
   // The simulator. It knows Raft only through the peer contract.
   'sim/random': ['contract', 'lib'],
-  'sim/peer': ['contract', 'lib', 'sim/random', 'sim/node', 'deprecated/contract'],
+  'sim/peer': ['contract', 'lib', 'sim/node', 'deprecated/contract'],
   'sim/peer/mutable': ['contract', 'lib', 'sim/random', 'sim/peer', 'sim/node'],
   'sim/schedule': ['contract', 'lib', 'sim/random'],
   'sim/schedule/file': [
@@ -179,7 +179,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   'testkit/conformance': ['contract', 'lib', 'sim/*', 'testkit/property', 'testkit/cluster'],
   // Runs unmodified Rafts in separate realms or processes.
   host: ['contract', 'lib', 'sim/node'],
-  'testkit/property': ['contract', 'lib', 'sim/*', 'record', 'search', 'project'],
+  'testkit/property': ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'project'],
   cli: [
     'campaign',
     'contract',

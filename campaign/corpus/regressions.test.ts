@@ -9,7 +9,7 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { gapsOf, hasGaps } from '../coverage/gaps.ts';
+import { findGaps, hasGaps } from '../coverage/gaps.ts';
 import type { FailureReport } from '../failures/failure.ts';
 import { replayRegression } from '../regression.ts';
 import { replayRegressions, type RegressionOutcome } from './round.ts';
@@ -157,8 +157,8 @@ describe('a campaign', () => {
     const cured = await round({ ...canary, peer: raft });
     expect(cured.totals.blind).toEqual(['two-votes-in-a-term']);
     const seen = { ...NO_RUNS, violations: 1 };
-    expect(gapsOf(canary, seen, cured.totals).blindRegressions).toEqual(['two-votes-in-a-term']);
-    expect(hasGaps({ ...gapsOf(scenarioNamed('calm')!, seen), invariants: [] })).toBe(false);
+    expect(findGaps(canary, seen, cured.totals).blindRegressions).toEqual(['two-votes-in-a-term']);
+    expect(hasGaps({ ...findGaps(scenarioNamed('calm')!, seen), invariants: [] })).toBe(false);
   });
 
   test('counts limits, which say nothing', async () => {

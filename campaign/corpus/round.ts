@@ -8,7 +8,7 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { FailureLog } from '../engine/failure-log.ts';
 import { reportFailure, type FailureReport } from '../failures/failure.ts';
 import { runRegression, type Regression } from './regressions.ts';
@@ -123,7 +123,7 @@ export function investigateRegression(
   directory: string,
 ): FailureReport {
   const recorded: Schedule = { ...file.schedule, scenario: scenario.name };
-  const { schedule } = writeDown(scenario.peer, recorded);
+  const { schedule } = toDecisions(scenario.peer, recorded);
   const again = recordRun(scenario.peer, schedule).result;
   // A peer that mutates its inputs behaves differently during recording, which freezes nothing.
   const run = isSameFailure(again, result)

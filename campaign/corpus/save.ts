@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -137,7 +137,7 @@ function toDecisionSchedule(
   { violation }: RunResult,
   source: string,
 ): { readonly schedule: Schedule; readonly run: RecordedRun } {
-  const written = writeDown(scenario.peer, schedule).schedule;
+  const written = toDecisions(scenario.peer, schedule).schedule;
   const run = recordRun(scenario.peer, written);
   const again = run.result.violation;
   if (violation !== null && again !== null && signatureOf(again) === signatureOf(violation)) {

@@ -9,7 +9,7 @@ import { raft } from '../../raft/index.ts';
 import { situationsOf } from '../../sim/coverage/tally.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { cutOff, edit, halfWay } from '../../test/journals.ts';
-import { gapsOf, hasGaps, isExpected } from './gaps.ts';
+import { findGaps, hasGaps, isExpected } from './gaps.ts';
 import { COVERAGE_RATES, RATE_RUNS } from './rates.ts';
 import { openJournal } from '../kinds/fuzz/journal.ts';
 import type { FuzzState } from '../kinds/fuzz/fuzz.ts';
@@ -63,7 +63,7 @@ describe('the gate', () => {
     'gives no alarm for runs as they are',
     () => {
       totals = run(chaos, RUNS);
-      const gaps = gapsOf(chaos, totals);
+      const gaps = findGaps(chaos, totals);
       expect([gaps.cells, gaps.contradicted]).toEqual([[], []]);
       expect(cells.filter(({ name }) => isExpected(name, RUNS)).length).toBeGreaterThan(30);
     },
@@ -74,7 +74,7 @@ describe('the gate', () => {
     'nor for other sizes of cluster',
     () => {
       for (const peers of [3, 7])
-        expect(gapsOf(chaos, run(chaos, Math.ceil(RUNS / 3), peers)).cells).toEqual([]);
+        expect(findGaps(chaos, run(chaos, Math.ceil(RUNS / 3), peers)).cells).toEqual([]);
     },
     60_000,
   );
@@ -92,7 +92,7 @@ describe('the gate', () => {
         draw: (seed, peers) =>
           drawSwarm(seed, peers, { ...EVERYTHING, ...(changes as Partial<typeof EVERYTHING>) }),
       };
-      const gaps = gapsOf(holed, run(holed, 50));
+      const gaps = findGaps(holed, run(holed, 50));
       expect(gaps.cells.some((name) => missing.test(name))).toBe(true);
       expect(hasGaps(gaps)).toBe(true);
     },
@@ -102,29 +102,29 @@ describe('the gate', () => {
   test('names every cell that is missing of those that are expected, and no other', () => {
     const emptied: Totals = { ...totals, tally: { ...totals.tally, cells: {} } };
     const expected = cells.map(({ name }) => name).filter((name) => isExpected(name, totals.runs));
-    expect(gapsOf(chaos, emptied).cells).toEqual(expected);
+    expect(findGaps(chaos, emptied).cells).toEqual(expected);
     // Neither a peer with a planted bug nor a scenario with fewer faults has to reach them.
-    expect(gapsOf(scenarioNamed('canary')!, emptied).cells).toEqual([]);
-    expect(gapsOf(scenarioNamed('crashes')!, emptied).cells).toEqual([]);
+    expect(findGaps(scenarioNamed('canary')!, emptied).cells).toEqual([]);
+    expect(findGaps(scenarioNamed('crashes')!, emptied).cells).toEqual([]);
   });
 
   test('asks another Raft for none of the cells and situations of ours', () => {
     const theirs: Scenario = { ...chaos, peer: { ...chaos.peer, name: 'theirs' } };
     const emptied = { ...new RunningTotals().totals(), runs: CI_RUNS };
-    const { cells: missing, situations, faults, invariants } = gapsOf(theirs, emptied);
+    const { cells: missing, situations, faults, invariants } = findGaps(theirs, emptied);
     expect([missing, situations]).toEqual([[], []]);
     // It may have no snapshots, but it has a log.
     expect(invariants).toContain('Log Matching');
     expect(invariants).not.toContain('Snapshot Truth');
-    expect(gapsOf(chaos, emptied).invariants).toContain('Snapshot Truth');
+    expect(findGaps(chaos, emptied).invariants).toContain('Snapshot Truth');
     expect(faults.length).toBeGreaterThan(10);
-    expect(gapsOf(chaos, emptied).situations.length).toBeGreaterThan(30);
+    expect(findGaps(chaos, emptied).situations.length).toBeGreaterThan(30);
   });
 
   test('fails if a cell is reached that is declared impossible', () => {
     const wrong = 'leader Heartbeat same equal';
     const counts = { ...totals.tally.cells, [wrong]: 1 };
-    const gaps = gapsOf(chaos, { ...totals, tally: { ...totals.tally, cells: counts } });
+    const gaps = findGaps(chaos, { ...totals, tally: { ...totals.tally, cells: counts } });
     expect(gaps.contradicted).toEqual([wrong]);
     expect(hasGaps(gaps)).toBe(true);
   });

@@ -82,7 +82,7 @@ function missingFeatures(
   );
 }
 
-export function gapsOf(
+export function findGaps(
   scenario: Scenario,
   totals: Totals,
   { blind }: RegressionTotals = NO_REGRESSIONS,

@@ -2,7 +2,7 @@
  * The interfaces between the engine and a campaign kind: `JobKind` executes jobs in a worker, and
  * `Plan` generates them and aggregates their results in the main thread.
  */
-import type { Parting } from '../../record/divergence.ts';
+import type { RunDivergence } from '../../record/divergence.ts';
 
 /**
  * The worker side of a campaign kind. `S` is the campaign's specification, `J` a job and `R` its
@@ -70,7 +70,7 @@ export interface DivergentRun extends RunId {
   readonly first: string;
   readonly second: string;
   /** Where two further runs diverge. Null if they agree; absent if not investigated. */
-  readonly parting?: Parting | null;
+  readonly parting?: RunDivergence | null;
 }
 
 /** The noteworthy runs of a job. `F` is a failure that awaits triage. */
@@ -107,5 +107,5 @@ export interface Plan<J, R, F, Report> {
   /** Reruns a failure and builds its report. Rejects with RaftSimError if it does not reproduce. */
   triage(failure: F): Report | Promise<Report>;
   /** Finds the first output that differs between two runs. For kinds that repeat runs. */
-  findDivergence?(run: RunId): Parting | null | Promise<Parting | null>;
+  findDivergence?(run: RunId): RunDivergence | null | Promise<RunDivergence | null>;
 }

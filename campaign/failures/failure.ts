@@ -24,7 +24,7 @@ import type { Fault } from '../../sim/schedule/fault.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toSeed } from '../engine/seeds.ts';
-import { partingIn, unrepeated } from './nondeterminism.ts';
+import { findDivergence, nondeterminismError } from './nondeterminism.ts';
 
 const LINES_KEPT = 12;
 
@@ -99,11 +99,11 @@ export function reportFailure(
   const { violation } = result;
   if (violation === null) throw new Error('reportFailure: the run has no violation');
   if (recorded.result.hash !== result.hash) {
-    throw unrepeated({
+    throw nondeterminismError({
       source,
       first: describeOutcome(result),
       second: describeOutcome(recorded.result),
-      parting: partingIn(scenario.peer, schedule),
+      parting: findDivergence(scenario.peer, schedule),
     });
   }
   return {

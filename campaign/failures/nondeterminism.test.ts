@@ -7,7 +7,7 @@ import { Recording } from '../../record/recording.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { partingIn } from './nondeterminism.ts';
+import { findDivergence } from './nondeterminism.ts';
 import { replay } from './replay.ts';
 
 const schedule: Schedule = {
@@ -31,11 +31,11 @@ const moody: typeof raft = {
 };
 
 test('a run that repeats has no divergence', () => {
-  expect(partingIn(raft, schedule)).toBeNull();
+  expect(findDivergence(raft, schedule)).toBeNull();
 });
 
 test('the first answer that differs is named by event, server and field', () => {
-  const parting = partingIn(moody, schedule)!;
+  const parting = findDivergence(moody, schedule)!;
   expect(parting.field).toBe('setTimer.maxUs');
   expect(parting.first).not.toBe(parting.second);
   const recording = new Recording(raft, schedule);

@@ -1,7 +1,7 @@
 /** Finds where two runs of the same schedule diverge, and reports it. */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { AnswerLog, partingOf, type Parting } from '../../record/divergence.ts';
+import { OutputLog, compareOutputLogs, type RunDivergence } from '../../record/divergence.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 
@@ -9,12 +9,12 @@ const HINT =
   'The run depends on more than its schedule: a clock, randomness, or state kept between runs.';
 
 /** Runs `schedule` twice more and returns where the runs diverge; null if they agree. */
-export function partingIn(peer: Peer, schedule: Schedule): Parting | null {
-  return partingOf(recordOutputs(peer, schedule), recordOutputs(peer, schedule));
+export function findDivergence(peer: Peer, schedule: Schedule): RunDivergence | null {
+  return compareOutputLogs(recordOutputs(peer, schedule), recordOutputs(peer, schedule));
 }
 
-function recordOutputs(peer: Peer, schedule: Schedule): AnswerLog {
-  const log = new AnswerLog();
+function recordOutputs(peer: Peer, schedule: Schedule): OutputLog {
+  const log = new OutputLog();
   const simulation = simulate({ peer, ...schedule, strict: true, observer: log });
   log.attach(simulation);
   simulation.run();
@@ -27,12 +27,12 @@ export interface DifferingRuns {
   /** The outcome of each run: its hash, and optionally its number of events. */
   readonly first: string;
   readonly second: string;
-  readonly parting: Parting | null;
+  readonly parting: RunDivergence | null;
   readonly hint?: string;
 }
 
 /** Builds E_NONDETERMINISM, naming the first output that differs if it is known. */
-export function unrepeated({
+export function nondeterminismError({
   source,
   first,
   second,
@@ -42,7 +42,7 @@ export function unrepeated({
   const [was, is] = parting === null ? [first, second] : [parting.first, parting.second];
   return new RaftSimError('E_NONDETERMINISM', {
     source,
-    ...(parting === null ? {} : { path: placeOf(parting) }),
+    ...(parting === null ? {} : { path: describeDivergence(parting) }),
     found: `${is ?? 'nothing'} in a second run`,
     expected: `${was ?? 'nothing'}, as in the first run`,
     hint,
@@ -50,6 +50,6 @@ export function unrepeated({
 }
 
 /** `event 186, n3 with 'timer', setTimer.minUs`. */
-export function placeOf({ event, server, input, field }: Parting): string {
+export function describeDivergence({ event, server, input, field }: RunDivergence): string {
   return `event ${event}, n${server} with '${input}', ${field}`;
 }

@@ -5,7 +5,7 @@ import type { Effect, Peer } from '../../contract/peer.ts';
 import { createRaftPeer, raft, type RaftMessage } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../../sim/to-decisions.ts';
+import { withDecisions, toDecisions } from '../../sim/to-decisions.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { ENGINE_SEMANTICS, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';
@@ -38,7 +38,7 @@ const TWO_VOTES = decided(
 
 /** The run of the double voter, as a file. */
 function recorded(schedule: Schedule = TWO_VOTES, peer: Peer = doubleVote): ScheduleFile {
-  const written = writeDown(peer, schedule).schedule;
+  const written = toDecisions(peer, schedule).schedule;
   return {
     engine: { name: 'raft-sim', version: '0.1.0', semantics: ENGINE_SEMANTICS },
     peer: { name: 'raft' },

@@ -21,7 +21,7 @@ import {
   recordRun,
   type RecordedRun,
 } from '../../project/files/recorded-run.ts';
-import { unrepeated, partingIn } from './nondeterminism.ts';
+import { nondeterminismError, findDivergence } from './nondeterminism.ts';
 
 /** Receives the lines of each executed event. */
 export type TraceSink = (number: number, lines: readonly string[]) => void;
@@ -62,11 +62,11 @@ export function replay(
   const first = recordRun(peer, schedule, trace === undefined ? {} : { trace });
   const second = recordRun(peer, schedule);
   if (first.result.hash === second.result.hash) return first;
-  throw unrepeated({
+  throw nondeterminismError({
     source,
     first: `hash ${first.result.hash}`,
     second: `hash ${second.result.hash}`,
-    parting: partingIn(peer, schedule),
+    parting: findDivergence(peer, schedule),
   });
 }
 

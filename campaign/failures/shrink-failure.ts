@@ -17,7 +17,10 @@ import {
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
 import { findNecessity } from '../../record/counterexample/necessity.ts';
-import { tellStory, type Story } from '../../record/counterexample/counterexample.ts';
+import {
+  buildCounterexample,
+  type CounterexampleTrace,
+} from '../../record/counterexample/counterexample.ts';
 import { isReplaceable, writeArtefactTo } from '../../project/files/artefact.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
@@ -57,7 +60,7 @@ export interface ShrinkReport {
   readonly result: ShrinkResult;
   /** A recording of the shrunk run. */
   readonly recorded: RecordedRun;
-  readonly story: Story;
+  readonly story: CounterexampleTrace;
   readonly interrupted: boolean;
   /** Whether the time ran out before the budget of runs did. */
   readonly timeIsUp: boolean;
@@ -173,8 +176,10 @@ function finish(
   if (!isEarlier) write(request, recorded, schedule);
   const asked = decisions.length <= MAX_ANALYSED_STEPS && !interrupted;
   const story = asked
-    ? tellStory(peer, schedule, { necessity: findNecessity(peer, schedule, NECESSITY_RUNS) })
-    : tellStory(peer, schedule);
+    ? buildCounterexample(peer, schedule, {
+        necessity: findNecessity(peer, schedule, NECESSITY_RUNS),
+      })
+    : buildCounterexample(peer, schedule);
   return { result, recorded, story, interrupted, timeIsUp, isEarlier };
 }
 

@@ -6,7 +6,7 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { MAX_SEED } from '../engine/seeds.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { thisEngine } from '../../project/files/recorded-run.ts';
-import { verifyFuzzJournal, fuzzPart } from '../kinds/fuzz/definition.ts';
+import { verifyFuzzJournal, fuzzKind } from '../kinds/fuzz/definition.ts';
 import { isCompatibleVersion } from '../journal/compatibility.ts';
 import { parseJournal } from '../journal/file.ts';
 import { testedPeer } from '../journal/writer.ts';
@@ -17,7 +17,7 @@ import { rulesKey, type History, type PastResult } from './history.ts';
 export interface Continuation {
   readonly firstSeed: bigint;
   /** The result to continue after; null if there is none for this code. */
-  readonly behind: PastResult | null;
+  readonly previous: PastResult | null;
   /** Whether there are results with the same options but different code. */
   readonly isOtherCode: boolean;
   /** The errors of results that cannot be read. */
@@ -28,7 +28,11 @@ export interface Continuation {
  * The first seed, from `spec.firstSeed` on, after all that this code has tested. Throws
  * RaftSimError E_USAGE while another process is adding to the same history.
  */
-export function continuationOf(scenario: Scenario, spec: FuzzSpec, history: History): Continuation {
+export function findContinuation(
+  scenario: Scenario,
+  spec: FuzzSpec,
+  history: History,
+): Continuation {
   const { results } = history;
   const unread = [...history.unread];
   const alike = results
@@ -40,7 +44,7 @@ export function continuationOf(scenario: Scenario, spec: FuzzSpec, history: Hist
   const next = previous === null ? 0n : nextSeed(previous);
   return {
     firstSeed: next > spec.firstSeed ? next : spec.firstSeed,
-    behind: previous,
+    previous,
     isOtherCode:
       previous === null &&
       results.some(
@@ -85,7 +89,7 @@ function nextSeed({ request, lastSeed, totals }: PastResult): bigint {
 function isSameCode({ path }: PastResult, unread: RaftSimError[]): boolean {
   try {
     verifyFuzzJournal(
-      parseJournal(readTextFile(path, 'the result of a campaign'), path, fuzzPart),
+      parseJournal(readTextFile(path, 'the result of a campaign'), path, fuzzKind),
       path,
     );
     return true;

@@ -77,7 +77,7 @@ export interface Merged<Q, S> {
   readonly basis: Readonly<Record<string, string>>;
   readonly state: S;
   /** The number of shards in the campaign. */
-  readonly parts: number;
+  readonly shards: number;
   /** The indices of the shards whose result is absent or incomplete. */
   readonly missing: readonly number[];
 }

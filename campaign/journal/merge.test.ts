@@ -12,9 +12,9 @@ import { inThisThread } from '../engine/workers.ts';
 import { runFuzz, type FuzzOutcome, type FuzzState } from '../kinds/fuzz/fuzz.ts';
 import { fuzzJobs } from '../kinds/fuzz/runs.ts';
 import type { Shard } from '../engine/shard.ts';
-import { fuzzPart, type CampaignRequest } from '../kinds/fuzz/definition.ts';
+import { fuzzKind, type CampaignRequest } from '../kinds/fuzz/definition.ts';
 import { parseJournal } from './file.ts';
-import { Journal } from '../kinds/fuzz/journal.ts';
+import { FuzzJournal } from '../kinds/fuzz/journal.ts';
 import { findResults, mergeResults, type Merged } from './merge.ts';
 import { resultName } from './writer.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
@@ -49,9 +49,9 @@ async function run(
 ): Promise<FuzzOutcome> {
   const { spec, timeMs, maxFailures } = request;
   const options = { directory, scenario, request, corpus: '0'.repeat(16), isResult: true };
-  const journalName = resultName(fuzzPart, scenario.peer, request);
+  const journalName = resultName(fuzzKind, scenario.peer, request);
   const resumed = from === undefined ? null : { journalName, state: from };
-  const journal = new Journal({ ...options, resumed, nowMs: () => 0, onError: fail });
+  const journal = new FuzzJournal({ ...options, resumed, nowMs: () => 0, onError: fail });
   const stop = new AbortController();
   let chunks = 0;
   let latest = from;
@@ -90,7 +90,7 @@ function essence({ lastSeed, totals, hash, found, furtherFailures, limits }: Fuz
 }
 
 const merge = (paths: readonly string[]): Merged<CampaignRequest, FuzzState> =>
-  mergeResults(fuzzPart, paths);
+  mergeResults(fuzzKind, paths);
 
 function mergedEssence({ state }: Merged<CampaignRequest, FuzzState>): object {
   const hash = state.digest.slice(0, 16);
@@ -186,16 +186,16 @@ describe('results that are not those of one campaign', () => {
     copyFileSync(files[0]!, join(folder, 'one', 'a.journal'));
     copyFileSync(files[2]!, join(folder, 'c.journal'));
     edit(join(folder, 'c.journal'), ['ended'], false);
-    const { missing, parts, state } = merge(findResults([folder]));
-    expect([missing, parts, state.lastSeed]).toEqual([[2, 3], 3, null]);
+    const { missing, shards, state } = merge(findResults([folder]));
+    expect([missing, shards, state.lastSeed]).toEqual([[2, 3], 3, null]);
   });
 
   test('a shard in which a run did not repeat has no result', () => {
     const [file] = files;
-    const { state, request } = parseJournal(readFileSync(file!, 'utf8'), file!, fuzzPart);
+    const { state, request } = parseJournal(readFileSync(file!, 'utf8'), file!, fuzzKind);
     const folder = temporaryFolder();
     const options = { directory: folder, scenario, request, corpus: '0'.repeat(16), resumed: null };
-    const journal = new Journal({ ...options, isResult: true, nowMs: () => 0, onError: fail });
+    const journal = new FuzzJournal({ ...options, isResult: true, nowMs: () => 0, onError: fail });
     journal.note(state, false);
     journal.conclude('divergence');
     expect(merge(findResults([folder])).missing).toEqual([1, 2, 3]);

@@ -102,7 +102,7 @@ export function mergeResults<Q, S>(
       kind.sizeOf(kind.withShard(request, { index, count: shards })) === 0n;
     if (!ended.has(index) && !isEmpty()) missing.push(index);
   }
-  return { request, basis: first.basis, state: sum.total(kind.emptyState), parts: shards, missing };
+  return { request, basis: first.basis, state: sum.total(kind.emptyState), shards, missing };
 }
 
 /** The results that belong to one campaign. */

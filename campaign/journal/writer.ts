@@ -167,7 +167,7 @@ export function writeResult<Q, S>(
 }
 
 /** Whether a campaign completed. If not, its shard counts as missing and must be run again. */
-export function isOver({ endedBy }: Pick<Outcome<unknown>, 'endedBy'>): boolean {
+export function isCompleted({ endedBy }: Pick<Outcome<unknown>, 'endedBy'>): boolean {
   return !['interrupt', 'error', 'divergence'].includes(endedBy);
 }
 

@@ -13,7 +13,7 @@
  */
 import type { Option } from 'commander';
 import { z } from 'zod';
-import { partingIn, unrepeated } from '../../campaign/failures/nondeterminism.ts';
+import { findDivergence, nondeterminismError } from '../../campaign/failures/nondeterminism.ts';
 import { compare, requireApplicable, type Comparison } from '../../campaign/failures/replay.ts';
 import { isLabRunFile, openLabRun, type OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
 import { describeValue, didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
@@ -36,9 +36,20 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { isTimed, grouped, invocation, label, plural, shellQuote } from '../output/format.ts';
 import { commandLine, fileTarget, ruleOptions, seedTarget } from '../output/command-lines.ts';
 import { usageError } from './parse.ts';
-import { choiceOf, withOption, withoutOption } from './rules.ts';
-import { defaultScenario, peersOfSeed, scenarioOfSeed, strategyOption } from './scenario.ts';
-import { applyRuleFlags, drawnBy, readWatched, runOf, type TargetFlags } from './target.ts';
+import { toRuleChoice, withOption, withoutOption } from './rules.ts';
+import {
+  defaultScenario,
+  seedPeersOption,
+  seedScenarioOption,
+  strategyOption,
+} from './scenario.ts';
+import {
+  applyRuleFlags,
+  parseSeedTarget,
+  readWithRules,
+  resolveSchedule,
+  type TargetFlags,
+} from './target.ts';
 
 export interface RunOptions extends TargetFlags {
   /** The name of the command, for error messages. */
@@ -93,7 +104,7 @@ export interface OpenedRun {
  */
 export function resolveRun(target: string, options: RunOptions): ResolvedRun {
   const { command, lenient } = options;
-  const seed = drawnBy(command, target, options)?.seed;
+  const seed = parseSeedTarget(command, target, options)?.seed;
   if (seed === undefined && isLabRunFile(target)) {
     rejectLabOptions(target, options);
     return { kind: 'lab', source: target, args: fileTarget(target), options };
@@ -109,17 +120,17 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
         found: target,
         expected: 'a file',
       });
-    const { scenario, schedule, source } = runOf(command, target, options);
+    const { scenario, schedule, source } = resolveSchedule(command, target, options);
     const args = seedTarget(seed, scenario.name, schedule.config);
     return { kind: 'seed', seed, scenario, schedule, source, args, options };
   }
-  const args = fileTarget(target) + ruleOptions(choiceOf(options));
+  const args = fileTarget(target) + ruleOptions(toRuleChoice(options));
   const common = { source: target, args, options };
   const text = readTextFile(target, 'a schedule file');
   if (text.startsWith(`{"format":"${TRACE_FORMAT}"`)) {
     return { ...common, kind: 'trace', trace: parseTrace(text, target) };
   }
-  const { file, scenario, hasOtherRules } = readWatched(target, options);
+  const { file, scenario, hasOtherRules } = readWithRules(target, options);
   return { ...common, kind: 'schedule', file, scenario, schedule: file.schedule, hasOtherRules };
 }
 
@@ -203,7 +214,7 @@ export async function recordResolved(
   const recording = new Recording(peer, schedule);
   if (recording.result.hash !== run.result.hash) {
     const [first, second] = [`hash ${run.result.hash}`, `hash ${recording.result.hash}`];
-    throw unrepeated({ source, first, second, parting: partingIn(peer, schedule) });
+    throw nondeterminismError({ source, first, second, parting: findDivergence(peer, schedule) });
   }
   return { resolved, recording, notes: acceptStatus(resolved, checkRun(resolved, run, recording)) };
 }
@@ -447,9 +458,9 @@ export function openNamedRun(command: string, named: z.infer<typeof NamedRun>): 
   const config = configUnderTest();
   return openRun(String(named.run), {
     command,
-    scenario: parseField(scenarioOfSeed(), named.scenario),
+    scenario: parseField(seedScenarioOption(), named.scenario),
     strategy: parseField(strategyOption(), named.strategy),
-    peers: parseField(peersOfSeed(), named.peers),
+    peers: parseField(seedPeersOption(), named.peers),
     without: parseField(withoutOption(), named.without) ?? config.without,
     with: parseField(withOption(), named.with) ?? config.with,
     ...(named.endToEnd && { endToEnd: true }),

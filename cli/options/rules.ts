@@ -47,7 +47,7 @@ function parseRule(option: string, text: string): string {
 }
 
 /** Throws RaftSimError E_USAGE if a check is both enabled and disabled. */
-export function choiceOf({ endToEnd, without = [], with: asked = [] }: RuleFlags): RuleChoice {
+export function toRuleChoice({ endToEnd, without = [], with: asked = [] }: RuleFlags): RuleChoice {
   const both = asked.find((name) => without.includes(name));
   if (both !== undefined) {
     throw usageError(`--with and --without both name '${both}'`, {

@@ -11,25 +11,25 @@ import { parsePeerRange, parsePeers, usage, usageError } from './parse.ts';
 const DEFAULT_SCENARIO = 'portfolio';
 export const DEFAULT_PEERS = 5;
 
-export function scenarioOfRuns(): Option {
+export function campaignScenarioOption(): Option {
   return new Option('--scenario <name>', "the scenario to run (see 'list')")
     .argParser(parseScenario)
     .default(defaultScenario(), DEFAULT_SCENARIO);
 }
 
-export function peersOfRuns(): Option {
+export function campaignPeersOption(): Option {
   const text = 'number of servers; with a range, the seed chooses it';
   return new Option('--peers <N|A..B>', text)
     .argParser(parsePeerRange)
     .default({ min: DEFAULT_PEERS, max: DEFAULT_PEERS }, String(DEFAULT_PEERS));
 }
 
-export function scenarioOfSeed(): Option {
+export function seedScenarioOption(): Option {
   const text = `the scenario of the seed (default ${DEFAULT_SCENARIO})`;
   return new Option('--scenario <name>', text).argParser(parseScenario);
 }
 
-export function peersOfSeed(): Option {
+export function seedPeersOption(): Option {
   const text = `number of servers for the seed (default ${DEFAULT_PEERS})`;
   return new Option('--peers <N>', text).argParser(parsePeers);
 }
@@ -40,7 +40,7 @@ export function strategyOption(): Option {
 }
 
 /** Applies `--strategy`, if given. Throws RaftSimError E_USAGE if the scenario already has one. */
-export function chosen(scenario: Scenario, strategy: Strategy | undefined): Scenario {
+export function applyStrategy(scenario: Scenario, strategy: Strategy | undefined): Scenario {
   if (strategy === undefined) return scenario;
   if (scenario.name.includes('@')) {
     throw usageError(

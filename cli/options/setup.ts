@@ -9,8 +9,8 @@ import { Option, type Command } from 'commander';
 import { isLabRunFile } from '../../campaign/kinds/lab/open.ts';
 import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/watchdog.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { exportNamed } from '../../project/config/load-peer.ts';
-import { translate } from '../../project/config/transpile.ts';
+import { transpileExport } from '../../project/config/load-peer.ts';
+import { transpile } from '../../project/config/transpile.ts';
 import {
   configUnderTest,
   currentSetup,
@@ -57,9 +57,9 @@ export async function loadSetup(args: readonly string[]): Promise<void> {
   const config = named ?? nearestConfig(process.cwd());
   const peer = findOptionValue(args, PEER);
   await useSetup({
-    config: config === null ? null : await translate(config),
+    config: config === null ? null : await transpile(config),
     isConfigNamed: named !== null,
-    peer: peer === null ? null : await exportNamed(peer),
+    peer: peer === null ? null : await transpileExport(peer),
   });
 }
 

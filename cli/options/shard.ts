@@ -4,8 +4,8 @@
  */
 import { Option, type Command } from 'commander';
 import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
-import { MOST_FAILURES } from '../../campaign/kinds/fuzz/definition.ts';
-import { filled } from '../output/help.ts';
+import { MAX_FAILURES } from '../../campaign/kinds/fuzz/definition.ts';
+import { fillHelp } from '../output/help.ts';
 import { outputDirectory } from './output.ts';
 import { usage, usageError } from './parse.ts';
 
@@ -25,7 +25,7 @@ export function withShardHelp(help: string, isResumable = false): string {
   const again = isResumable
     ? 'If a shard is killed, the same command resumes it.'
     : 'If a shard is killed, it leaves no result; run the same command again.';
-  const text = filled(
+  const text = fillHelp(
     `With --shard, independent machines run one shard each, and 'merge' prints the combined report. ${again}`,
   );
   return help.replace('\nExamples\n', () => `\n${text}\n\nExamples\n`);
@@ -46,7 +46,7 @@ export function resultsOption(): Option {
  * Returns the results directory, or null if no result is kept. Throws RaftSimError E_USAGE if
  * `--failures` is given too.
  */
-export function resultsOf({ shard, results }: ShardFlags, failures?: string): string | null {
+export function resultsDirectory({ shard, results }: ShardFlags, failures?: string): string | null {
   const directory = results ?? (shard === undefined ? null : RESULTS);
   if (directory === null || failures === undefined) return directory;
   throw usageError(
@@ -62,11 +62,11 @@ export function givenFailures(command: Command): string | undefined {
 }
 
 /** A shard does not stop at a failure by default, because `merge` needs all of its seeds. */
-export function mostFailures(
+export function failureLimit(
   { shard, maxFailures }: ShardFlags & { readonly maxFailures: number },
   isGiven: boolean,
 ): number {
-  return shard === undefined || isGiven ? maxFailures : MOST_FAILURES;
+  return shard === undefined || isGiven ? maxFailures : MAX_FAILURES;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -102,17 +102,17 @@ const EXPECTED = `a shard such as 3/16 (of up to ${MAX_SHARDS}), auto, or auto/1
 export function parseShard(text: string, environment: Environment = process.env): Shard {
   const match = /^(auto|[0-9]{1,7})(?:\/([0-9]{1,7}))?$/.exec(text);
   if (match === null) throw usage('--shard', text, EXPECTED);
-  const [, part = '', parts] = match;
+  const [, index = '', shards] = match;
   const shard =
     part === 'auto'
-      ? shardFromEnvironment(environment, parts)
-      : { index: Number(part), count: Number(parts ?? NaN) };
+      ? shardFromEnvironment(environment, shards)
+      : { index: Number(index), count: Number(shards ?? NaN) };
   const { index, count } = shard;
   if (index >= 1 && index <= count && count <= MAX_SHARDS) return shard;
   throw usage('--shard', part === 'auto' ? `${text} (shard ${index} of ${count})` : text, EXPECTED);
 }
 
-function shardFromEnvironment(environment: Environment, parts: string | undefined): Shard {
+function shardFromEnvironment(environment: Environment, shards: string | undefined): Shard {
   const scheduler = SCHEDULERS.find(({ index }) => environment[index] !== undefined);
   if (scheduler === undefined) {
     const names = SCHEDULERS.map(({ index }) => index).join(', ');
@@ -124,7 +124,7 @@ function shardFromEnvironment(environment: Environment, parts: string | undefine
     });
   }
   const { index, first, count } = scheduler;
-  const total = parts ?? (count === undefined ? undefined : environment[count]);
+  const total = shards ?? (count === undefined ? undefined : environment[count]);
   if (total === undefined) {
     throw usageError(`${index} gives the shard but not the number of shards; use --shard auto/N`, {
       source: '--shard',

@@ -1,6 +1,6 @@
 /** `--since`: continues after the seeds that the results in a directory have tested. */
 import { resolve } from 'node:path';
-import { continuationOf, type Continuation } from '../../campaign/history/continuation.ts';
+import { findContinuation, type Continuation } from '../../campaign/history/continuation.ts';
 import { readHistory } from '../../campaign/history/history.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
@@ -47,12 +47,12 @@ export function continueSince(directory: string, { scenario, spec, results }: Si
     });
   }
   const history = readHistory(directory);
-  return { ...continuationOf(scenario, spec, history), directory, isKeptThere };
+  return { ...findContinuation(scenario, spec, history), directory, isKeptThere };
 }
 
 /** Prints the first seed and the reason for it. */
 export function printSince(terminal: Terminal, since: Since): void {
-  const { directory, firstSeed, behind, isOtherCode, unread } = since;
+  const { directory, firstSeed, previous: behind, isOtherCode, unread } = since;
   const why =
     behind !== null
       ? 'earlier seeds were tested with the same code'

@@ -2,18 +2,24 @@
 import type { Command } from 'commander';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import { readSchedule, type LoadedSchedule } from '../../project/files/read-schedule.ts';
-import { watchedBy, type Scenario } from '../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
-import { choosesNothing, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
+import { isDefaultChoice, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { usageError, parseSeedNumber, usage } from './parse.ts';
-import { choiceOf, endToEndOption, withOption, withoutOption, type RuleFlags } from './rules.ts';
 import {
-  chosen,
+  toRuleChoice,
+  endToEndOption,
+  withOption,
+  withoutOption,
+  type RuleFlags,
+} from './rules.ts';
+import {
+  applyStrategy,
   DEFAULT_PEERS,
   defaultScenario,
-  peersOfSeed,
-  scenarioOfSeed,
+  seedPeersOption,
+  seedScenarioOption,
   strategyOption,
 } from './scenario.ts';
 
@@ -36,19 +42,19 @@ export interface TargetRun {
 export function withTarget(command: Command): Command {
   return command
     .argument('<seed|file>', 'a decimal seed, or the path of a schedule file or trace')
-    .addOption(scenarioOfSeed())
+    .addOption(seedScenarioOption())
     .addOption(strategyOption())
-    .addOption(peersOfSeed())
+    .addOption(seedPeersOption())
     .addOption(endToEndOption())
     .addOption(withoutOption())
     .addOption(withOption());
 }
 
 /** The schedule of a seed or schedule file. Throws E_USAGE, and the errors of `readSchedule`. */
-export function runOf(command: string, target: string, flags: TargetFlags): TargetRun {
-  const drawn = drawnBy(command, target, flags);
+export function resolveSchedule(command: string, target: string, flags: TargetFlags): TargetRun {
+  const drawn = parseSeedTarget(command, target, flags);
   if (drawn === null) {
-    const { file, scenario } = readWatched(target, flags);
+    const { file, scenario } = readWithRules(target, flags);
     return { scenario, schedule: file.schedule, source: target };
   }
   const seed = toSeed(drawn.seed);
@@ -63,7 +69,7 @@ export interface FileWithRules extends LoadedSchedule {
 }
 
 /** Reads a schedule file and applies the invariant flags. Throws the errors of `readSchedule`. */
-export function readWatched(path: string, flags: RuleFlags): FileWithRules {
+export function readWithRules(path: string, flags: RuleFlags): FileWithRules {
   const { file, scenario } = readSchedule(path);
   const schedule = applyRuleFlags(file.schedule, flags);
   if (schedule === file.schedule) return { file, scenario, hasOtherRules: false };
@@ -72,8 +78,8 @@ export function readWatched(path: string, flags: RuleFlags): FileWithRules {
 
 /** Returns `schedule` itself if the flags select the invariants that it already has. */
 export function applyRuleFlags(schedule: Schedule, flags: RuleFlags): Schedule {
-  const choice = choiceOf(flags);
-  if (choosesNothing(choice)) return schedule;
+  const choice = toRuleChoice(flags);
+  if (isDefaultChoice(choice)) return schedule;
   const config = withRules(schedule.config, choice);
   // A configuration file passes the same flags on every run, including the recorded one.
   return ruleKey(config) === ruleKey(schedule.config) ? schedule : { ...schedule, config };
@@ -85,7 +91,7 @@ function ruleKey({ checks, without = [], with: enabled = [] }: RuleChoice): stri
 }
 
 /** The seed, scenario and size that `target` names, or null for a file. Throws E_USAGE. */
-export function drawnBy(
+export function parseSeedTarget(
   command: string,
   target: string,
   flags: TargetFlags,
@@ -99,7 +105,10 @@ export function drawnBy(
     }
     return {
       seed,
-      scenario: watchedBy(chosen(scenario ?? defaultScenario(), strategy), choiceOf(flags)),
+      scenario: withCheckChoice(
+        applyStrategy(scenario ?? defaultScenario(), strategy),
+        toRuleChoice(flags),
+      ),
       peers: peers ?? DEFAULT_PEERS,
     };
   }

@@ -1,13 +1,13 @@
 /** The parts that all campaign reports share: the verdict, problems, missing shards and checks. */
 import type { Ending, Outcome } from '../../campaign/engine/campaign.ts';
 import type { RunId } from '../../campaign/engine/kind.ts';
-import { placeOf } from '../../campaign/failures/nondeterminism.ts';
+import { describeDivergence } from '../../campaign/failures/nondeterminism.ts';
 import type { Merged } from '../../campaign/journal/merge.ts';
 import { printable, type RaftSimError } from '../../lib/errors.ts';
 import { COLUMNS, wrapBelow, wrapRow } from '../../lib/wrap.ts';
 import { exportUnderTest } from '../../project/config/under-test.ts';
 import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
-import type { Parting } from '../../record/divergence.ts';
+import type { RunDivergence } from '../../record/divergence.ts';
 import { CHECK_STATUSES, type CheckResult } from '../../sim/check/invariants/catalogue.ts';
 import { ExitCode, exitCodeFor } from './exit-codes.ts';
 import { formatDuration, label, perSecond, plural, grouped } from './format.ts';
@@ -42,7 +42,7 @@ export type CampaignVerdict =
 
 type Problems = Pick<Outcome<unknown>, 'divergences' | 'error' | 'limits'>;
 
-export function verdictOf(
+export function campaignVerdict(
   { runs, failed, limited }: Counts,
   { divergences, error, limits }: Problems,
 ): CampaignVerdict {
@@ -54,7 +54,10 @@ export function verdictOf(
   return runs === 0 ? 'nothing' : 'passed';
 }
 
-export function exitCodeOf(verdict: CampaignVerdict, { error }: Pick<Problems, 'error'>): ExitCode {
+export function verdictExitCode(
+  verdict: CampaignVerdict,
+  { error }: Pick<Problems, 'error'>,
+): ExitCode {
   if (verdict === 'diverged') return ExitCode.Divergence;
   if (verdict === 'failed') return ExitCode.Violation;
   if (error !== null) return exitCodeFor(error);
@@ -122,11 +125,11 @@ export function printProblems(
       out(line);
     for (const line of more(run)) out(`  ${line}`);
   }
-  if (error !== null) printError(terminal, error);
+  if (error !== null) printCampaignError(terminal, error);
 }
 
 /** Returns the divergences, limits and error as sentences, for reporters. */
-export function problemWords({ limits, divergences, error }: Problems): readonly string[] {
+export function describeProblems({ limits, divergences, error }: Problems): readonly string[] {
   return [
     ...divergences.map(
       ({ first, second, ...run }) => `${describeRunId(run)}: hash ${first}, then ${second}`,
@@ -136,11 +139,11 @@ export function problemWords({ limits, divergences, error }: Problems): readonly
   ];
 }
 
-function divergenceLines(parting: Parting): readonly string[] {
+function divergenceLines(parting: RunDivergence): readonly string[] {
   const [first, second] = [parting.first, parting.second].map((text) =>
     printable(text ?? 'nothing', 100),
   );
-  const words = `first different at ${printable(placeOf(parting))}: ${first}, then ${second}`;
+  const words = `first different at ${printable(describeDivergence(parting))}: ${first}, then ${second}`;
   return [
     ...wrapBelow(words, 2, COLUMNS - 6),
     'The run depends on more than its seed: a clock, randomness or state.',
@@ -148,7 +151,10 @@ function divergenceLines(parting: Parting): readonly string[] {
 }
 
 /** Prints an error that ended the campaign as part of its report. */
-export function printError(terminal: Terminal, { code, message, hint }: RaftSimError): void {
+export function printCampaignError(
+  terminal: Terminal,
+  { code, message, hint }: RaftSimError,
+): void {
   terminal.out(`    ${code}: ${message}`);
   if (hint !== '') terminal.out(`    ${hint}`);
 }
@@ -168,7 +174,7 @@ function describeRunId({ test, seed }: RunId): string {
 }
 
 /** `12 runs run twice, with the same hash`. */
-export function repeatWords(
+export function describeRepeats(
   repeats: number,
   { divergences }: Pick<Problems, 'divergences'>,
 ): string {
@@ -181,7 +187,7 @@ export function repeatWords(
  * Describes the campaign's hash. Only the built-in peers are tested for giving the same hash on
  * other machines, so the claim about a user's peer is conditional.
  */
-export function hashWords(hash: string, { divergences }: Pick<Problems, 'divergences'>): string {
+export function describeHash(hash: string, { divergences }: Pick<Problems, 'divergences'>): string {
   if (divergences.length > 0) return `${hash}: meaningless, because runs do not repeat`;
   return exportUnderTest() === null
     ? `${hash}: the same seeds give the same hash on any machine`
@@ -189,7 +195,7 @@ export function hashWords(hash: string, { divergences }: Pick<Problems, 'diverge
 }
 
 /** `1.5 s with 2 workers: 10 runs/s, ..., 300 times real time`. */
-export function speedWords(
+export function describeSpeed(
   { elapsedMs }: Pick<Outcome<unknown>, 'elapsedMs'>,
   work: string,
   counts: Readonly<Record<string, number>>,
@@ -210,15 +216,15 @@ const NO_RESULT = 'no finished result';
 const MAX_SHARDS_NAMED = 10;
 
 /** Names the shards without a result: `shards 3, 7 of 16`. Null if none is missing. */
-export function missingWords({
+export function describeMissingShards({
   missing,
-  parts,
-}: Pick<Merged<unknown, unknown>, 'missing' | 'parts'>): string | null {
+  shards,
+}: Pick<Merged<unknown, unknown>, 'missing' | 'shards'>): string | null {
   if (missing.length === 0) return null;
   const names = missing.slice(0, MAX_SHARDS_NAMED).join(', ');
   const rest = missing.length - MAX_SHARDS_NAMED;
   const more = rest > 0 ? ` and ${rest} more` : '';
-  return `${missing.length === 1 ? 'shard' : 'shards'} ${names}${more} of ${parts}`;
+  return `${missing.length === 1 ? 'shard' : 'shards'} ${names}${more} of ${shards}`;
 }
 
 /** Prints nothing if none are missing. */

@@ -2,7 +2,7 @@ import { run } from '../../test/command-line.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { checksOf, gapsOf } from '../../campaign/coverage/gaps.ts';
+import { checksOf, findGaps } from '../../campaign/coverage/gaps.ts';
 import { NO_RUNS } from '../../campaign/kinds/fuzz/totals.ts';
 import { createModernRaftPeer, raft } from '../../raft/index.ts';
 import { audited } from '../../scenarios/audit/audited.ts';
@@ -93,8 +93,8 @@ test('a scenario whose features the peer lacks says so, and fails --strict', asy
 test('a check that is not applicable is no gap, but an undecided history is', () => {
   const chaos = scenarioNamed('chaos')!;
   const totals = { ...NO_RUNS, lacks: ['progress' as const], undecided: 2 };
-  expect(gapsOf(chaos, NO_RUNS).invariants).toContain('Match Truth');
-  expect(gapsOf(chaos, totals)).toMatchObject({
+  expect(findGaps(chaos, NO_RUNS).invariants).toContain('Match Truth');
+  expect(findGaps(chaos, totals)).toMatchObject({
     undecided: 2,
     invariants: expect.not.arrayContaining(['Match Truth']),
   });

@@ -30,7 +30,7 @@ export function perSecond(count: number, ms: number): string {
 }
 
 /** `1,200 seeds (150/s), 9,000 events/s`. */
-export function rateWords(
+export function describeRate(
   { done, events }: { readonly done: number; readonly events: number },
   unit: string,
   ms: number,
@@ -44,7 +44,7 @@ export function plural(count: number | bigint, word: string): string {
 }
 
 /** Capitalises the first letter. */
-export function capital(words: string): string {
+export function capitalise(words: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 

@@ -5,7 +5,7 @@ import { COLUMNS, wrap, wrapRow } from '../../lib/wrap.ts';
  * Fills paragraphs to 80 columns and wraps the second column of two-column rows. Other indented
  * lines are not changed, so that commands can be copied.
  */
-export function filled(text: string): string {
+export function fillHelp(text: string): string {
   const lines: string[] = [];
   let prose: string[] = [];
   const fill = (): void => {

@@ -21,7 +21,7 @@ export interface Pages {
 }
 
 /** Reads `--report` and `--no-code`. Returns null if no pages are wanted. */
-export function pagesOf({
+export function toPages({
   report,
   code,
 }: {

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { styleText } from 'node:util';
 import { expect, test } from '@jest/globals';
 import { invocation } from './format.ts';
-import { columnsOf, createTerminal, fitLines } from './terminal.ts';
+import { streamWidth, createTerminal, fitLines } from './terminal.ts';
 
 const HOSTILE = '\u{1b}]0;owned\u{7}\u{9b}31m\u{202e}txt.exe\r\u{1b}[8m';
 
@@ -32,7 +32,7 @@ test.each([
   [true, 0, Infinity],
   [false, 80, Infinity],
 ])('a stream that is a terminal: %s, of %d columns, takes lines of %d', (isTTY, columns, width) => {
-  expect(columnsOf({ isTTY, columns })).toBe(width);
+  expect(streamWidth({ isTTY, columns })).toBe(width);
 });
 
 const EVENT =

@@ -64,17 +64,17 @@ export function createTerminal({
     err(`raft-sim: cannot write the output: ${error.message}\n`);
   });
   return {
-    out: (line) => out(`${fitLines(line, columnsOf(stdout))}\n`),
+    out: (line) => out(`${fitLines(line, streamWidth(stdout))}\n`),
     data: (text) => out(`${text}\n`),
-    err: (line) => err(`${fitLines(line, columnsOf(stderr))}\n`),
+    err: (line) => err(`${fitLines(line, streamWidth(stderr))}\n`),
     style: (style, text) => styleText(style, text, { stream: stdout }),
     styleErr: (style, text) => styleText(style, text, { stream: stderr }),
-    columns: columnsOf(stdout),
+    columns: streamWidth(stdout),
   };
 }
 
 /** The width of a stream. Infinity for files, pipes and terminals that report a width of 0. */
-export function columnsOf({
+export function streamWidth({
   isTTY,
   columns,
 }: Pick<NodeJS.WriteStream, 'isTTY' | 'columns'>): number {

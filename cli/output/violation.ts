@@ -17,7 +17,7 @@ export function printConflict(terminal: Terminal, conflict: Conflict | null): vo
 }
 
 /** Prints the disabled checks, unless there are none worth naming. */
-export function printUnwatched(terminal: Terminal, unwatched: readonly Unwatched[]): void {
+export function printDisabled(terminal: Terminal, unwatched: readonly Unwatched[]): void {
   const text = printable(describeUnwatched(unwatched));
   if (text === '') return;
   for (const line of wrapRow(label('Disabled'), text)) terminal.out(line);

@@ -18,7 +18,7 @@ export interface ProgressHost<P> {
 export type Display<P> = Pick<ProgressOptions<P>, 'share' | 'describe' | 'quietMs'>;
 
 /** Runs `work` with a progress bar. Returns its exit code, or that of a signal received. */
-export async function underWatch<P>(
+export async function withProgress<P>(
   terminal: Terminal,
   display: Display<P>,
   work: (watch: ProgressHost<P>) => Promise<ExitCode>,

@@ -13,7 +13,7 @@ import {
   truncateLine,
   parseMessage,
   parseNumber,
-  refuse,
+  rejectArgument,
   parseServer,
   type StepperCommand,
   type Stepping,
@@ -89,7 +89,8 @@ export const BRANCHING: readonly StepperCommand[] = [
     usage: '[all]',
     help: 'what could happen next, numbered for pick; #N is its event in this run',
     run: (stepping, [option]) => {
-      if (option !== undefined && option !== 'all') refuse('ls', `'${option}'`, 'all or nothing');
+      if (option !== undefined && option !== 'all')
+        rejectArgument('ls', `'${option}'`, 'all or nothing');
       listPending(stepping, option === 'all');
     },
   },
@@ -106,7 +107,7 @@ export const BRANCHING: readonly StepperCommand[] = [
         message === undefined
           ? parseNumber('pick', args, 0, expected)
           : all.findIndex((each) => each.message === Number(message));
-      if (all[place] === undefined) refuse('pick', args[0]!, expected);
+      if (all[place] === undefined) rejectArgument('pick', args[0]!, expected);
       branch(stepping, () => session.choose(place));
     },
   },
@@ -134,7 +135,7 @@ export const BRANCHING: readonly StepperCommand[] = [
     run: (stepping, args) => {
       const message = parseMessage('delay', stepping.session, args[0]);
       const by = parseNumber('delay', args, 1, 'a number of decisions, at least 1', 10);
-      if (by === 0) refuse('delay', '0', 'a number of decisions, at least 1');
+      if (by === 0) rejectArgument('delay', '0', 'a number of decisions, at least 1');
       inject(stepping, { kind: 'delay', message, by });
     },
   },
@@ -156,7 +157,8 @@ export const BRANCHING: readonly StepperCommand[] = [
       const node = parseServer('refuse', args[0], stepping.session.recording.size);
       const [, given = DISK_ERRORS[0]] = args;
       const reason = DISK_ERRORS.find((each) => each === given);
-      if (reason === undefined) return refuse('refuse', given, `one of ${DISK_ERRORS.join(', ')}`);
+      if (reason === undefined)
+        return rejectArgument('refuse', given, `one of ${DISK_ERRORS.join(', ')}`);
       inject(stepping, { kind: 'choose', decisions: [{ do: 'fail-write', node, reason }] });
     },
   },
@@ -232,7 +234,7 @@ export const BRANCHING: readonly StepperCommand[] = [
         const count = session.lines.length;
         const expected = `a branch from 0 to ${count - 1}`;
         const number = parseNumber('br', args, 0, expected);
-        if (number >= count) refuse('br', String(number), expected);
+        if (number >= count) rejectArgument('br', String(number), expected);
         session.switchTo(number);
         stepping.showMove(-1);
         return;
@@ -251,7 +253,7 @@ export const BRANCHING: readonly StepperCommand[] = [
     help: 'write this run (or branch) as a schedule file for replay, shrink and save',
     run: ({ session, io }, args) => {
       const [path] = args;
-      if (path === undefined) refuse('save', 'nothing', 'the name of a file');
+      if (path === undefined) rejectArgument('save', 'nothing', 'the name of a file');
       io.out(`written to ${io.save(session.recording, path)}`);
     },
   },
@@ -263,7 +265,7 @@ export const BRANCHING: readonly StepperCommand[] = [
       const [format, path] = args;
       if (format === undefined || !io.exportFormats.includes(format)) {
         const found = format === undefined ? 'nothing' : `'${format}'`;
-        refuse('export', found, `one of ${io.exportFormats.join(', ')}`);
+        rejectArgument('export', found, `one of ${io.exportFormats.join(', ')}`);
       }
       io.out(`written to ${io.export(session.recording, format, path)}`);
     },
@@ -285,6 +287,6 @@ function parseRequest(args: readonly string[], size: number, id: RequestId): Pee
       return { type, id, voters: listed(first ?? ''), learners };
     }
     default:
-      return refuse('ask', type ?? 'nothing', 'read, transfer or reconfigure');
+      return rejectArgument('ask', type ?? 'nothing', 'read, transfer or reconfigure');
   }
 }

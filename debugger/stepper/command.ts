@@ -44,7 +44,7 @@ export interface StepperCommand {
 }
 
 /** Throws RaftSimError E_USAGE. */
-export function refuse(command: string, found: string, expected: string, hint = ''): never {
+export function rejectArgument(command: string, found: string, expected: string, hint = ''): never {
   throw new RaftSimError('E_USAGE', { source: command, found, expected, hint });
 }
 
@@ -62,8 +62,8 @@ export function parseNumber(
   otherwise?: number,
 ): number {
   const text = args[at];
-  if (text === undefined) return otherwise ?? refuse(command, 'nothing', what);
-  if (!/^[0-9]{1,9}$/.test(text)) refuse(command, `'${text}'`, what);
+  if (text === undefined) return otherwise ?? rejectArgument(command, 'nothing', what);
+  if (!/^[0-9]{1,9}$/.test(text)) rejectArgument(command, `'${text}'`, what);
   return Number(text);
 }
 
@@ -71,11 +71,15 @@ export function parseNumber(
 export function parseServer(command: string, text: string | undefined, size: number): PeerId {
   const id = Number(/^n?([0-9]{1,2})$/.exec(text ?? '')?.[1]);
   if (id >= 1 && id <= size) return id;
-  return refuse(command, text === undefined ? 'nothing' : `'${text}'`, `a server, n1 to n${size}`);
+  return rejectArgument(
+    command,
+    text === undefined ? 'nothing' : `'${text}'`,
+    `a server, n1 to n${size}`,
+  );
 }
 
 /** Parses a field of a server (`n2.log.6`), or a whole server. */
-export function fieldIn(
+export function parseField(
   command: string,
   text: string | undefined,
   size: number,
@@ -89,7 +93,12 @@ export function fieldIn(
     place.names.length === 0
       ? `${head}, which has no parts`
       : `${head}. and one of ${place.names.join(', ')}`;
-  return refuse(command, `'${text}'`, expected, didYouMean(path[place.below.length]!, place.names));
+  return rejectArgument(
+    command,
+    `'${text}'`,
+    expected,
+    didYouMean(path[place.below.length]!, place.names),
+  );
 }
 
 /** Parses a message: `m77`, or the number of a pending event in which one arrives. */
@@ -102,17 +111,19 @@ export function parseMessage<S, M extends PeerMessage>(
   const named = /^m([0-9]{1,9})$/.exec(text ?? '')?.[1];
   if (named !== undefined) {
     if (Number(named) < session.recording.messages.length) return Number(named);
-    return refuse(
+    return rejectArgument(
       command,
       `m${named}`,
       `a message, m0 to m${session.recording.messages.length - 1}`,
     );
   }
   if (text === undefined || !/^[0-9]{1,9}$/.test(text)) {
-    return refuse(command, text === undefined ? 'nothing' : `'${text}'`, expected);
+    return rejectArgument(command, text === undefined ? 'nothing' : `'${text}'`, expected);
   }
   const message = session.enabled()[Number(text)]?.message ?? -1;
-  return message >= 0 ? message : refuse(command, `'${text}', where no message arrives`, expected);
+  return message >= 0
+    ? message
+    : rejectArgument(command, `'${text}', where no message arrives`, expected);
 }
 
 const NO_BREAKPOINTS = "Use 'until PREDICATE' to run to an event; see 'help predicates'.";
@@ -141,7 +152,7 @@ export function parseEventNumber(
 }
 
 /** Finds a command by name. Throws RaftSimError E_USAGE with a suggestion if there is none. */
-export function commandNamed(commands: readonly StepperCommand[], name: string): StepperCommand {
+export function findCommand(commands: readonly StepperCommand[], name: string): StepperCommand {
   const found = commands.find(({ names }) => names.includes(name));
   if (found !== undefined) return found;
   const names = commands.flatMap((each) => each.names);

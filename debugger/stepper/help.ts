@@ -4,7 +4,7 @@
 import { COLUMNS, wrap, wrapRow } from '../../lib/wrap.ts';
 import { PREDICATE_HELP } from '../../record/predicates/predicate.ts';
 import { BRANCHING } from './branching.ts';
-import { commandNamed, type StepperCommand } from './command.ts';
+import { findCommand, type StepperCommand } from './command.ts';
 import { MOVING } from './moving.ts';
 import { INSPECTING } from './inspecting.ts';
 
@@ -19,7 +19,7 @@ const HELP: StepperCommand = {
     const print = (lines: readonly string[]): void => lines.forEach((line) => io.out(line));
     if (topic === undefined) print(overview(width));
     else if (topic === 'predicates') print(PREDICATE_HELP.trim().split('\n'));
-    else if (topic !== 'all') print(describeCommandHelp(commandNamed(ALL_COMMANDS, topic), width));
+    else if (topic !== 'all') print(describeCommandHelp(findCommand(ALL_COMMANDS, topic), width));
     else {
       for (const [title, commands] of GROUPS) {
         io.out(title, 'bold');

@@ -14,11 +14,11 @@ import { textOf, isLog } from '../../sim/node/values.ts';
 import type { Session } from '../session.ts';
 import { originOf } from '../why.ts';
 import {
-  fieldIn,
+  parseField,
   truncateLine,
   parseNumber,
   parseEventNumber,
-  refuse,
+  rejectArgument,
   parseMessage,
   type StepperCommand,
   type Stepping,
@@ -36,7 +36,7 @@ function parseEvent<S, M extends PeerMessage>(
   const expected = `an event from #0 to #${recording.length - 1}`;
   const number = parseEventNumber(command, args, expected, position - 1);
   if (number >= 0 && number < recording.length) return number;
-  return refuse(command, number < 0 ? 'no event yet' : String(number), expected);
+  return rejectArgument(command, number < 0 ? 'no event yet' : String(number), expected);
 }
 
 function list<S, M extends PeerMessage>({ session, io }: Stepping<S, M>, around: number): void {
@@ -150,7 +150,7 @@ export const INSPECTING: readonly StepperCommand[] = [
       const { session, io, watched } = stepping;
       const [field] = args;
       if (field !== undefined) {
-        fieldIn('watch', field, session.recording.size);
+        parseField('watch', field, session.recording.size);
         stepping.watched = watched.includes(field)
           ? watched.filter((each) => each !== field)
           : [...watched, field];
@@ -226,11 +226,11 @@ function printField<S, M extends PeerMessage>(
   args: readonly string[],
 ): void {
   const { recording, position } = session;
-  const { node, path } = fieldIn('print', args[0], recording.size);
+  const { node, path } = parseField('print', args[0], recording.size);
   const value = placeAt(recording, node, position, path);
   if (value === undefined) {
     const fields = Object.keys(serverAt(recording, node, position)).join(', ');
-    refuse('print', `'${args[0]}'`, `a field: ${fields} or one below`);
+    rejectArgument('print', `'${args[0]}'`, `a field: ${fields} or one below`);
   }
   if (isLog(value)) {
     io.out(`n${node}.${path.join('.')}: ${textOf(value)}`);
@@ -277,14 +277,14 @@ function printWhy<S, M extends PeerMessage>(
   args: readonly string[],
 ): void {
   const { recording } = session;
-  const { node, path } = fieldIn('why', args[0], recording.size);
+  const { node, path } = parseField('why', args[0], recording.size);
   if (path.length === 0)
-    refuse('why', `'${args[0]}'`, 'a field of a server, such as n2.commitIndex');
+    rejectArgument('why', `'${args[0]}'`, 'a field of a server, such as n2.commitIndex');
   const { event, before, after, cause } = session.why(node, path);
   const name = `n${node}.${path.join('.')}`;
   if (event < 0) {
     if (after === null)
-      refuse('why', `'${args[0]}'`, 'a field that the server has, or had, as print shows');
+      rejectArgument('why', `'${args[0]}'`, 'a field that the server has, or had, as print shows');
     io.out(`${name} has been ${after ?? 'nothing'} since the beginning`);
     printNext(session, io, node, path);
     return;

@@ -7,7 +7,7 @@ import {
   parseMessage,
   parseNumber,
   parseEventNumber,
-  refuse,
+  rejectArgument,
   parseServer,
   type StepperCommand,
   type Stepping,
@@ -37,7 +37,8 @@ function until<S, M extends PeerMessage>(
 ): void {
   const { session } = stepping;
   const text = args.join(' ');
-  if (text === '') refuse(command, 'nothing', 'a predicate, such as deliver AppendEntries at n2');
+  if (text === '')
+    rejectArgument(command, 'nothing', 'a predicate, such as deliver AppendEntries at n2');
   const predicate = parsePredicate(text, vocabularyOf(session.recording), command);
   const where = direction === 1 ? 'later' : 'earlier';
   const move = (): boolean => {
@@ -56,7 +57,7 @@ function findStep<S, M extends PeerMessage>(
   const events = stepEvents(recording);
   const expected = `a step from 1 to ${events.length}`;
   const step = parseNumber('goto', args, 1, expected);
-  return events[step - 1] ?? refuse('goto', String(step), expected);
+  return events[step - 1] ?? rejectArgument('goto', String(step), expected);
 }
 
 export const MOVING: readonly StepperCommand[] = [
@@ -118,7 +119,7 @@ export const MOVING: readonly StepperCommand[] = [
         args[0] === 'step'
           ? findStep(session, args)
           : (named.get(args[0] ?? '') ?? parseEventNumber('goto', args, expected));
-      if (target > length) refuse('goto', String(target), expected);
+      if (target > length) rejectArgument('goto', String(target), expected);
       go(stepping, () => session.seek(target), '');
     },
   },

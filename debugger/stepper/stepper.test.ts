@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { operated } from '../../test/peers/operated.ts';
 import { uniform } from '../../search/strategies/uniform.ts';
-import { tellStory } from '../../record/counterexample/counterexample.ts';
+import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { drawn } from '../../record/testing.ts';
 import { Session } from '../session.ts';
 import { Stepper } from './stepper.ts';
@@ -68,7 +68,7 @@ test.each([
   ['chaos', 7],
 ])('goto finds each counterexample step of %s %d', (scenario, seed) => {
   const { peer, schedule, session, run } = open(scenario, seed);
-  const { steps } = tellStory(peer, schedule);
+  const { steps } = buildCounterexample(peer, schedule);
   expect(steps.length).toBeGreaterThan(2);
   const names = { deliver: 'deliver', timeout: 'timer', persist: 'persisted' };
   for (const { number, node, decision } of steps) {

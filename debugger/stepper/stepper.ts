@@ -7,7 +7,7 @@ import { SERVER_FIELDS } from '../../record/paths.ts';
 import { placeAt } from '../../record/server.ts';
 import { describePosition, type Session } from '../session.ts';
 import { textOf } from '../../sim/node/values.ts';
-import { commandNamed, fieldIn, truncateLine, type StepperIo, type Stepping } from './command.ts';
+import { findCommand, parseField, truncateLine, type StepperIo, type Stepping } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
 import { printConflict } from './inspecting.ts';
@@ -40,7 +40,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
   execute(text: string): void {
     const [name, ...args] = text.trim().split(/\s+/);
     if (name === undefined || name === '' || name.startsWith('#')) return;
-    commandNamed(ALL_COMMANDS, name).run(this, args);
+    findCommand(ALL_COMMANDS, name).run(this, args);
   }
 
   /** Returns the completions for a line, and the word that they complete. */
@@ -87,7 +87,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
     else if (from >= 0 && position < from)
       io.out(`   back to ${describePosition(recording, position)}`, 'dim');
     for (const field of this.watched) {
-      const { node, path } = fieldIn('watch', field, recording.size);
+      const { node, path } = parseField('watch', field, recording.size);
       const value = placeAt(recording, node, position, path);
       io.out(`   ${field}: ${value === undefined ? 'nothing' : textOf(value)}`, 'cyan');
     }

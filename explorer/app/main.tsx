@@ -2,7 +2,7 @@
 import { render } from 'preact';
 import { decodeRun } from '../decode.ts';
 import type { RunData } from '../data/run-data.ts';
-import { sceneOf } from './diagram/scene.ts';
+import { buildScene } from './diagram/scene.ts';
 import { App } from './ui/app.tsx';
 import { applyTheme } from './ui/shared/hooks.ts';
 import type { View } from './model/view.ts';
@@ -18,7 +18,7 @@ const root = document.querySelector<HTMLElement>('#app') ?? addRoot();
 
 try {
   const run = await decodeRun(document.querySelector('#run')?.textContent ?? '');
-  const scene = sceneOf(run);
+  const scene = buildScene(run);
   root.replaceChildren();
   render(<App trunk={scene} />, root);
 } catch (error) {

@@ -3,7 +3,7 @@ import type { Peer } from '../../contract/peer.ts';
 import { Session } from '../../debugger/session.ts';
 import { expectationOf, recordRun } from '../../project/files/checkpointed-run.ts';
 import { align, twinOf, type Alignment } from '../../record/align.ts';
-import { cameOf } from '../../record/format/events.ts';
+import { describeConsequences } from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { counterexampleLines } from '../counterexample.ts';
@@ -110,7 +110,7 @@ function rowText(recording: Recording, number: number): string {
   const { arrived, sent } = recording.events[number]!;
   return [
     arrived?.says,
-    ...cameOf(recording, number),
+    ...describeConsequences(recording, number),
     ...sent.map(({ to, says }) => `${to} ${says}`),
   ].join('\n');
 }

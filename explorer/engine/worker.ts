@@ -1,5 +1,5 @@
 /** The entry point of the worker, where the engine has no DOM access and cannot block the page. */
-import { projectOf, type Config } from '../../project/config/config.ts';
+import { toProject, type Config } from '../../project/config/config.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
@@ -22,7 +22,7 @@ export function serve(
   config: Config = {},
   peer = config.peer as Peer | undefined,
 ): void {
-  useProject(projectOf(config, peer));
+  useProject(toProject(config, peer));
   const scenario = scenarioNamed(input.schedule.scenario);
   if (scenario === undefined) throw new Error(`it lacks the scenario ${input.schedule.scenario}`);
   const engine = new Engine(scenario.peer, input);

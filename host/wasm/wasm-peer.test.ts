@@ -9,7 +9,7 @@ import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { sized } from '../../test/tier.ts';
 import { KIND_NAMES } from './abi.ts';
 import { wasmPeer } from './wasm-peer.ts';
@@ -43,7 +43,7 @@ describe('a Raft in C', () => {
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
     expect(runSchedule(await load('raft'), schedule, { strict: true }).hash).toBe(hash);
-    expect(runSchedule(peer, writeDown(peer, schedule).schedule).hash).toBe(hash);
+    expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
   ciTest('goes back in time, while others run', async () => {

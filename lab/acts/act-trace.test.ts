@@ -4,7 +4,7 @@ import type { LabRaft, MakeRaft } from '../api/api.ts';
 import { makeFigure2Raft, type Figure2Raft } from '../examples/figure-2-raft.ts';
 import { runLabClass, type LabRun } from '../run.ts';
 import { labTestNamed } from '../suite/index.ts';
-import { openCallWords, ActTrace } from './act-trace.ts';
+import { describeOpenCall, ActTrace } from './act-trace.ts';
 import { brief } from './brief.ts';
 
 interface Told {
@@ -77,7 +77,7 @@ test('a handler that never returns is known when the run ends', async () => {
   const longest = run.openCalls.toSorted((a, b) => b.forMs - a.forMs)[0]!;
   expect(longest.method).toBe('requestVote');
   expect(longest.forMs).toBeGreaterThan(4_000);
-  expect(openCallWords(longest)).toMatch(
+  expect(describeOpenCall(longest)).toMatch(
     /^n\d has not returned from requestVote for 4\.\d{3} s, called by n\d$/,
   );
 });

@@ -12,7 +12,7 @@ import { CRASHES, STARTS } from '../../record/format/notes.ts';
 import type { Step } from '../../sim/node/step.ts';
 import type { Note, Happening, Observer } from '../../sim/world/observer.ts';
 import type { LabCommand, StartResult } from '../api/api.ts';
-import type { Act, Call, OpenCall } from './act.ts';
+import type { LabEvent, Call, OpenCall } from './act.ts';
 import { brief, plainIn } from './brief.ts';
 
 /** Receives each line, with its event number and virtual time. */
@@ -44,7 +44,7 @@ export class ActTrace implements Observer {
     this.world = world;
   }
 
-  readonly onAct = (act: Act): void => {
+  readonly onAct = (act: LabEvent): void => {
     if (act.kind === 'call') this.calls.set(act.call, act);
     else if (act.kind === 'resume') this.calls.delete(act.call);
     if (act.kind === 'offer') this.offer = { command: act.command, meanwhile: [] };
@@ -76,7 +76,7 @@ export class ActTrace implements Observer {
     if (note.action.kind === 'note') this.say('world', note.action.text);
   }
 
-  private answered({ server, result }: Extract<Act, { kind: 'answer' }>): void {
+  private answered({ server, result }: Extract<LabEvent, { kind: 'answer' }>): void {
     const { offer } = this;
     this.offer = null;
     if (offer === null) return;
@@ -84,12 +84,12 @@ export class ActTrace implements Observer {
     for (const [who, what] of offer.meanwhile) this.say(who, what);
   }
 
-  private lost({ server, call, part }: Extract<Act, { kind: 'lose' }>): void {
+  private lost({ server, call, part }: Extract<LabEvent, { kind: 'lose' }>): void {
     const lost = this.calls.get(call);
     if (lost !== undefined) this.say(`n${server}`, describeLostCall(lost, part));
   }
 
-  private isNew({ server, state, snapshot }: Extract<Act, { kind: 'store' }>): boolean {
+  private isNew({ server, state, snapshot }: Extract<LabEvent, { kind: 'store' }>): boolean {
     const before = this.stored.get(server);
     this.stored.set(server, state);
     if (snapshot !== null || before?.length !== state.length) return true;
@@ -112,7 +112,7 @@ export class ActTrace implements Observer {
 }
 
 /** `n2 <- n1`, `n2 <- client` or `n2`. */
-function describePlace(act: Act): string {
+function describePlace(act: LabEvent): string {
   const self = `n${act.server}`;
   switch (act.kind) {
     case 'handle':
@@ -128,7 +128,7 @@ function describePlace(act: Act): string {
  * Describes an event: `applies 3: 102`, `stores 84 bytes: {...}`. Returns null for kinds that get
  * no line of their own.
  */
-function describeLabEvent(act: Act): string | null {
+function describeLabEvent(act: LabEvent): string | null {
   switch (act.kind) {
     case 'start':
       return STARTS;
@@ -163,21 +163,21 @@ function describeStartCall(command: unknown, { index, term }: StartResult): stri
 }
 
 /** `n2 has not returned from requestVote for 4.700 s, called by n1`. */
-export function openCallWords({ server, from, method, forMs }: OpenCall): string {
+export function describeOpenCall({ server, from, method, forMs }: OpenCall): string {
   const seconds = (forMs / 1000).toFixed(3);
   const outside = method === 'snapshot' ? 'its service' : 'a client';
   const caller = from === NONE ? outside : `n${from}`;
   return `n${server} has not returned from ${method} for ${seconds} s, called by ${caller}`;
 }
 
-function describeStore({ state, snapshot }: Extract<Act, { kind: 'store' }>): string {
+function describeStore({ state, snapshot }: Extract<LabEvent, { kind: 'store' }>): string {
   const plain = plainIn(state);
   const content = plain === undefined ? '' : `: ${brief(plain)}`;
   const more = snapshot === null ? '' : ` and a snapshot of ${snapshot.length} bytes`;
   return `stores ${state.length} bytes${more}${content}`;
 }
 
-function describeApply({ message }: Extract<Act, { kind: 'apply' }>): string {
+function describeApply({ message }: Extract<LabEvent, { kind: 'apply' }>): string {
   const { commandIndex, command, snapshotValid, snapshotIndex, snapshotTerm } = message;
   return snapshotValid
     ? `applies the snapshot up to ${snapshotIndex}/${snapshotTerm}`

@@ -4,7 +4,7 @@
  * the lab's invariants check them.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Fate } from '../../sim/network/network.ts';
+import type { SendOutcome } from '../../sim/network/network.ts';
 import type { ApplyMsg, LabCommand, StartResult } from '../api/api.ts';
 
 /** A call between two servers, which may be the same one. */
@@ -18,7 +18,7 @@ export interface Call {
   readonly args: unknown;
 }
 
-export type Act =
+export type LabEvent =
   /** `make` is about to build the server. */
   | { readonly kind: 'start'; readonly server: PeerId }
   | { readonly kind: 'kill'; readonly server: PeerId }
@@ -34,7 +34,7 @@ export type Act =
       readonly server: PeerId;
       readonly call: number;
       readonly part: 'call' | 'reply';
-      readonly fate: Fate;
+      readonly fate: SendOutcome;
     }
   /** A call reaches the other server, whose handler begins. */
   | ({ readonly kind: 'handle'; readonly server: PeerId } & Call)
@@ -69,7 +69,7 @@ export type Act =
       readonly bytes: number;
     };
 
-export type ActListener = (act: Act) => void;
+export type LabEventListener = (act: LabEvent) => void;
 
 /** A handler that has not returned when the run ends. */
 export interface OpenCall {

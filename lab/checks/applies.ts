@@ -6,7 +6,7 @@ import type { LogEntry, PeerId } from '../../contract/peer.ts';
 import { applyOrder, stateMachineSafety } from '../../sim/check/invariants/state-machine.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
-import type { Act } from '../acts/act.ts';
+import type { LabEvent } from '../acts/act.ts';
 import { toEntryFact, type Logs } from './logs.ts';
 import { Evaluations, type MonitorViolation, type Monitor } from './monitor.ts';
 
@@ -24,7 +24,7 @@ export class ApplyMonitor implements Monitor {
     this.termOf = termOf;
   }
 
-  onEvent(event: Act): MonitorViolation | null {
+  onEvent(event: LabEvent): MonitorViolation | null {
     const { server } = event;
     if (event.kind === 'start') this.lastApplied.delete(server);
     if (event.kind === 'install') this.lastApplied.set(server, event.index);

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { Ledger } from '../../sim/check/ledger.ts';
-import type { Act, Call } from '../acts/act.ts';
+import type { LabEvent, Call } from '../acts/act.ts';
 import { plainIn } from '../acts/brief.ts';
-import { BlackBoxChecker, outsideResults } from './black-box.ts';
+import { BlackBoxChecker, blackBoxResults } from './black-box.ts';
 
 /** Three servers in term 5 whose events are scripted. */
 function watched(decode: (state: Uint8Array) => unknown = plainIn): {
-  readonly feed: (...events: readonly Act[]) => string | null;
+  readonly feed: (...events: readonly LabEvent[]) => string | null;
   readonly rules: BlackBoxChecker;
 } {
   const rules = new BlackBoxChecker({
@@ -50,32 +50,32 @@ function appendEntries(
   return { call: 2, from, to: from === 1 ? 2 : 1, method: 'appendEntries', args };
 }
 
-const leaves = (call: Call): Act => ({ kind: 'call', server: call.from, ...call });
-const grants = (call: Call): Act => ({
+const leaves = (call: Call): LabEvent => ({ kind: 'call', server: call.from, ...call });
+const grants = (call: Call): LabEvent => ({
   kind: 'return',
   server: call.to,
   ...call,
   reply: { term: 0, voteGranted: true },
 });
-const succeeds = (call: Call): Act => ({
+const succeeds = (call: Call): LabEvent => ({
   kind: 'resume',
   server: call.from,
   ...call,
   reply: { success: true },
 });
-const applies = (server: number, commandIndex: number, command: number): Act => ({
+const applies = (server: number, commandIndex: number, command: number): LabEvent => ({
   kind: 'apply',
   server,
   message: { commandValid: true, commandIndex, command, snapshotValid: false },
   isOwn: false,
 });
 /** A leader sends its whole log, in which every entry is of `entryTerm`. */
-function sends(from: number, term: number, commands: readonly unknown[], entryTerm = 5): Act {
+function sends(from: number, term: number, commands: readonly unknown[], entryTerm = 5): LabEvent {
   const call = appendEntries(from, term, [0, 0], []);
   const entries = commands.map((command) => ({ term: entryTerm, command }));
   return leaves({ ...call, args: { ...(call.args as object), entries } });
 }
-const stores = (server: number, state: unknown): Act => ({
+const stores = (server: number, state: unknown): LabEvent => ({
   kind: 'store',
   server,
   state: new TextEncoder().encode(JSON.stringify(state)),
@@ -144,7 +144,7 @@ describe('what is applied', () => {
   });
 
   test('from the beginning after a restart', () => {
-    const start: Act = { kind: 'start', server: 1 };
+    const start: LabEvent = { kind: 'start', server: 1 };
     expect(watched().feed(applies(1, 1, 7), applies(1, 2, 8), start, applies(1, 1, 7))).toBeNull();
   });
 
@@ -182,7 +182,7 @@ describe('the logs of leaders', () => {
     expect(
       feed(sends(1, 5, [undefined, 77]), applies(1, 1, 77), sends(2, 6, [undefined, 77])),
     ).toBeNull();
-    expect(outsideResults(rules.counts(), [])).toContainEqual(
+    expect(blackBoxResults(rules.counts(), [])).toContainEqual(
       expect.objectContaining({ name: 'Leader Completeness', status: 'not applicable' }),
     );
   });
@@ -218,7 +218,7 @@ describe('a leader that counts replicas of an older entry (figure 8)', () => {
   test('is not suspected if it knew of the commit before', () => {
     const told = appendEntries(2, 3, [1, 2], [], 1);
     const announces = leaves(appendEntries(1, 4, [1, 2], [], 1));
-    const feeds: Act = { kind: 'handle', server: 1, ...told };
+    const feeds: LabEvent = { kind: 'handle', server: 1, ...told };
     expect(watched().feed(feeds, leaves(old), succeeds(old), announces)).toBeNull();
   });
 

@@ -10,7 +10,7 @@ import { allInvariants } from '../../sim/check/invariants/index.ts';
 import { monotoneTerm } from '../../sim/check/invariants/monotone.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { violationOf, type Violation, type Property } from '../../sim/check/violation.ts';
-import type { Act } from '../acts/act.ts';
+import type { LabEvent } from '../acts/act.ts';
 import { ApplyMonitor } from './applies.ts';
 import { LogMonitor } from './logs.ts';
 import { OwnTermMonitor, commitOwnTerm } from './own-term.ts';
@@ -25,7 +25,7 @@ import {
   type CheckResult,
   DISABLED_BY_NAME,
   lacking,
-  resultsOf,
+  buildCheckResults,
   skippedFor,
 } from '../../sim/check/invariants/catalogue.ts';
 
@@ -72,7 +72,7 @@ export class BlackBoxChecker {
   }
 
   /** Returns the first violation of an enabled invariant that the event causes, or null. */
-  onEvent(event: Act): Violation | null {
+  onEvent(event: LabEvent): Violation | null {
     for (const monitor of this.monitors) {
       const violation = monitor.onEvent(event);
       if (violation === null || this.without.includes(violation.property.name)) continue;
@@ -114,11 +114,11 @@ function isAmong(properties: readonly Property[], name: string): boolean {
 }
 
 /** Returns the result of every check for runs of lab-style servers. */
-export function outsideResults(
+export function blackBoxResults(
   counts: CheckCounts,
   without: readonly string[],
 ): readonly CheckResult[] {
-  return resultsOf(counts, ({ name, group }) => {
+  return buildCheckResults(counts, ({ name, group }) => {
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (name === leaderCompleteness.name && counts.lacks.includes('log indexes'))
       return lacking('log indexes');

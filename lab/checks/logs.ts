@@ -9,7 +9,7 @@ import { leaderCompleteness } from '../../sim/check/invariants/commit.ts';
 import { logMatching } from '../../sim/check/invariants/log.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
-import type { Act } from '../acts/act.ts';
+import type { LabEvent } from '../acts/act.ts';
 import { brief } from '../acts/brief.ts';
 import { parseAppendRequest, Evaluations, type MonitorViolation, type Monitor } from './monitor.ts';
 
@@ -58,7 +58,7 @@ export class LogMonitor implements Monitor, Logs {
     }
   }
 
-  onEvent(event: Act): MonitorViolation | null {
+  onEvent(event: LabEvent): MonitorViolation | null {
     const sent = event.kind === 'call' ? parseAppendRequest(event.args) : null;
     if (sent === null) return null;
     const leadership = `${event.server} ${sent.term}`;

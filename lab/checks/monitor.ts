@@ -6,7 +6,7 @@
 import type { PeerId, LogEntry } from '../../contract/peer.ts';
 import type { Finding } from '../../sim/check/finding.ts';
 import type { Property } from '../../sim/check/violation.ts';
-import type { Act } from '../acts/act.ts';
+import type { LabEvent } from '../acts/act.ts';
 
 /** A violation found by a monitor. */
 export interface MonitorViolation {
@@ -25,7 +25,7 @@ export class Evaluations extends Map<Property, number> {
 export interface Monitor {
   readonly evaluations: Evaluations;
   /** Checks an event. Events are passed in the order in which they happen. */
-  onEvent(act: Act): MonitorViolation | null;
+  onEvent(act: LabEvent): MonitorViolation | null;
 }
 
 /** Arguments of RequestVote. */

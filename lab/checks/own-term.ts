@@ -11,7 +11,7 @@ import type { PeerId } from '../../contract/peer.ts';
 import { peerName } from '../../sim/check/explain.ts';
 import { breach } from '../../sim/check/finding.ts';
 import { invariant } from '../../sim/check/invariant.ts';
-import type { Act } from '../acts/act.ts';
+import type { LabEvent } from '../acts/act.ts';
 import {
   parseAppendRequest,
   ownField,
@@ -56,7 +56,7 @@ export class OwnTermMonitor implements Monitor {
   private readonly known = new Map<PeerId, number>();
   private readonly leaderships = new Map<string, Leadership>();
 
-  onEvent(event: Act): MonitorViolation | null {
+  onEvent(event: LabEvent): MonitorViolation | null {
     const { server } = event;
     if (event.kind === 'install' || event.kind === 'capture') this.learn(server, event.index);
     else if (event.kind === 'apply' && event.isOwn)

@@ -8,7 +8,7 @@ import type { PeerId } from '../../contract/peer.ts';
 import { effectOrdering, restartTruth } from '../../sim/check/invariants/durability.ts';
 import { voteOnce } from '../../sim/check/invariants/election.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
-import type { Act } from '../acts/act.ts';
+import type { LabEvent } from '../acts/act.ts';
 import {
   ownField,
   integerField,
@@ -50,7 +50,7 @@ export class VoteMonitor implements Monitor {
     this.decode = decode;
   }
 
-  onEvent(event: Act): MonitorViolation | null {
+  onEvent(event: LabEvent): MonitorViolation | null {
     const { server } = event;
     if (event.kind === 'start') this.termAtStart.set(server, this.ledger.revealed[server]!.term);
     else if (event.kind === 'store') this.stored.set(server, event.state);

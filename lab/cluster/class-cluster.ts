@@ -6,7 +6,7 @@
 import { NONE, type PeerId, type PeerView, type Snapshot } from '../../contract/peer.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
 import type { Unwatched } from '../../sim/check/disabled.ts';
-import type { Act, ActListener, OpenCall } from '../acts/act.ts';
+import type { LabEvent, LabEventListener, OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, LabRaft, MakeRaft, StateResult, LabKeyValue } from '../api/api.ts';
 import type { OwnKeyValue } from '../api/cluster.ts';
 import { checkedInstallResult, guardHostModules, catchStrayErrors } from './guards.ts';
@@ -37,13 +37,13 @@ const CONTRACT = {
 export interface ClassClusterOptions extends ClusterOptions<RpcMessage> {
   readonly make: MakeRaft;
   /** Receives every observable action of the servers as it happens. */
-  readonly onAct?: ActListener | undefined;
+  readonly onAct?: LabEventListener | undefined;
 }
 
 export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> implements HubWorld {
   private readonly hub: ClassHub;
   private readonly keyValue: LabKeyValue | undefined;
-  private readonly onAct: ActListener | undefined;
+  private readonly onAct: LabEventListener | undefined;
   /** Null if the caller supplies custom invariants. */
   private readonly blackBox: BlackBoxChecker | null;
 
@@ -166,7 +166,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     this.onApply(peer - 1, message);
   }
 
-  notice(act: Act): void {
+  notice(act: LabEvent): void {
     const { checker } = this.simulation;
     if (checker.violation !== null) return;
     this.onAct?.(act);

@@ -5,13 +5,13 @@
  */
 import { NONE, type Command, type PeerId } from '../../contract/peer.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
-import type { Fate } from '../../sim/network/network.ts';
+import type { SendOutcome } from '../../sim/network/network.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
 import { EventKind } from '../../sim/node/events.ts';
-import { turnTo } from '../../sim/peer/purity-guard.ts';
+import { setCurrentPeer } from '../../sim/peer/purity-guard.ts';
 import type { Seed } from '../../sim/random/choose.ts';
 import type { Happening, Observer } from '../../sim/world/observer.ts';
-import type { Call, OpenCall, Act } from '../acts/act.ts';
+import type { Call, OpenCall, LabEvent } from '../acts/act.ts';
 import type {
   ApplyMsg,
   LabCommand,
@@ -102,7 +102,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
 
   /** Calls into a server synchronously. If that throws, ends the run and returns undefined. */
   attempt<T>(id: PeerId, ask: (raft: LabRaft, server: ClassServer) => T): T | undefined {
-    turnTo(id);
+    setCurrentPeer(id);
     try {
       const server = this.servers[id]!;
       return ask(server.raft, server);
@@ -238,7 +238,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     return [...handlers, ...this.servers.flatMap((server) => server.openCalls())];
   }
 
-  onSend({ from, message: { type, call } }: Envelope<RpcMessage>, fate: Fate): void {
+  onSend({ from, message: { type, call } }: Envelope<RpcMessage>, fate: SendOutcome): void {
     if (fate === 'sent') {
       if (type === 'reply') this.calls.replied(call);
       return;
@@ -268,7 +268,7 @@ export interface HubWorld {
   transmit(from: PeerId, to: PeerId, message: RpcMessage): void;
   apply(peer: PeerId, message: ApplyMsg): void;
   /** Reports an observable action of a server. */
-  notice(act: Act): void;
+  notice(act: LabEvent): void;
   /** Reports a contract violation. `thrown` is the peer's exception, if any. */
   blame(peer: PeerId, finding: ContractFinding, thrown?: unknown): void;
 }

@@ -10,7 +10,7 @@
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import {
   closeTasks,
-  layTripwires,
+  installTripwires,
   openTasks,
   removeTripwires,
 } from '../../sim/peer/purity-guard.ts';
@@ -62,7 +62,7 @@ export class Driver {
     // Let unrelated microtasks finish first, because all later ones are attributed to the task.
     await new Promise((resolve) => later(resolve));
     // Install the tripwires once per run. Doing it for each step would cost more than the step.
-    layTripwires();
+    installTripwires();
     try {
       return await this.driveGuarded(task);
     } finally {

@@ -7,7 +7,7 @@ import { upgradeObserver } from '../../deprecated/sim/observer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import type { CheckCounts } from '../../sim/check/invariants/catalogue.ts';
-import { unwatchedBy } from '../../sim/check/invariants/rules.ts';
+import { disabledChecks } from '../../sim/check/invariants/rules.ts';
 import type { Unwatched } from '../../sim/check/disabled.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import { RpcNetwork } from '../../sim/network/rpc-network.ts';
@@ -225,7 +225,7 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
 
   /** Returns the checks that were disabled in this run, with reasons. */
   unwatched(): readonly Unwatched[] {
-    return unwatchedBy(this.simulation.checker, this.simulation.peer);
+    return disabledChecks(this.simulation.checker, this.simulation.peer);
   }
 
   /** How often each check has been evaluated. */

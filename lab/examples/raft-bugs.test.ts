@@ -3,7 +3,7 @@
  * this. Infinite loops would block Jest, so cli/misbehaving.ci.test.ts runs those separately.
  */
 import { expect, test } from '@jest/globals';
-import { openCallWords } from '../acts/act-trace.ts';
+import { describeOpenCall } from '../acts/act-trace.ts';
 import type { MakeRaft } from '../api/api.ts';
 import { runLabClass } from '../run.ts';
 import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
@@ -113,7 +113,7 @@ async function failureOf(planted: MakeRaft, name: string, low: number): Promise<
   const [longest] = openCalls.toSorted((a, b) => b.forMs - a.forMs);
   const isStuck = longest !== undefined && longest.forMs > 1_000;
   const { failure, warnings } = report;
-  return `${[failure, ...warnings].join('; ')}${isStuck ? `; ${openCallWords(longest)}` : ''}`;
+  return `${[failure, ...warnings].join('; ')}${isStuck ? `; ${describeOpenCall(longest)}` : ''}`;
 }
 
 test.each(leading(FOUND, 4, 8))('%s fails %s with seed %d', async (bug, name, low, words) => {

@@ -4,7 +4,7 @@
  */
 import type { ClientRequest, Service } from '../../contract/index.ts';
 import { register, type RegisterInput } from '../../linearizability/model/register.ts';
-import { judgeByZones } from '../../linearizability/model/zones.ts';
+import { checkByZones } from '../../linearizability/model/zones.ts';
 import { History } from '../../sim/check/history.ts';
 import { withSessions, type WithSessions } from '../../sim/clients/sessions.ts';
 import { commandOf } from '../../sim/node/clients.ts';
@@ -32,7 +32,7 @@ const keyValueModel: Service = {
     next[place < 0 ? values.length : place] = [input.key, after];
     return [next, output];
   },
-  judge: (operations: never) => judgeByZones(operations, ''),
+  judge: (operations: never) => checkByZones(operations, ''),
   request: () => null,
 };
 

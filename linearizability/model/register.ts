@@ -1,6 +1,6 @@
 /** Models of registers and of a key/value store. */
 import type { Model } from './operation.ts';
-import { judgeByZones } from './zones.ts';
+import { checkByZones } from './zones.ts';
 
 /** An operation on a register. Omit `key` if there is only one register. */
 export type RegisterInput = { readonly key?: unknown } & (
@@ -47,7 +47,7 @@ export const register: Model<unknown, RegisterInput> = {
   },
   contains: (value, part) =>
     typeof value === 'string' && typeof part === 'string' && value.includes(part),
-  judge: (operations) => judgeByZones(operations, null),
+  judge: (operations) => checkByZones(operations, null),
   describe(input, output) {
     const place = input.key === undefined ? '' : ` ${text(input.key)}`;
     // A faulty server may give any answer to anything.

@@ -25,7 +25,7 @@ const START = -1;
  * Whether the operations are linearizable. Returns null unless all are reads, or writes of unique
  * primitive values.
  */
-export function judgeByZones(
+export function checkByZones(
   operations: readonly Operation<RegisterInput>[],
   initial: unknown,
 ): boolean | null {

@@ -12,7 +12,7 @@ import { registerStrategy } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { registerInvariant } from '../../sim/check/invariants/index.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
-import { optionsOf } from '../../sim/peer/peer-options.ts';
+import { resolveOptions } from '../../sim/peer/peer-options.ts';
 import { withMembers } from '../../lib/with-members.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import type { Project } from '../../scenarios/project.ts';
@@ -109,7 +109,7 @@ function hasKind(kind: Kind, value: unknown): boolean {
 }
 
 /** The project that tests `peer` with a configuration. Throws as {@link withDefaults} does. */
-export function projectOf(config: Config, peer: Peer | undefined): Project {
+export function toProject(config: Config, peer: Peer | undefined): Project {
   const { invariants = [], scenarios = [], strategies = [], options } = config;
   return { peer: peer && withDefaults(peer, options), invariants, scenarios, strategies };
 }
@@ -131,7 +131,7 @@ export function registerAll({ invariants = [], strategies = [], scenarios = [] }
 export function withDefaults(peer: Peer, values: OptionValues = {}): Peer {
   if (Object.keys(values).length === 0) return peer;
   const { name, options = {} } = peer;
-  optionsOf({ name, options }, values);
+  resolveOptions({ name, options }, values);
   const changed = Object.entries(options).map(([option, spec]) => {
     return [option, { ...spec, default: values[option] ?? spec.default }] as const;
   });

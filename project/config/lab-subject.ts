@@ -1,6 +1,6 @@
 /** One interface to the two kinds of peer that the lab can test: pure peers and lab classes. */
 import type { MakeRaft } from '../../lab/api/api.ts';
-import type { ActListener } from '../../lab/acts/act.ts';
+import type { LabEventListener } from '../../lab/acts/act.ts';
 import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { describeRpc, rpcKinds, type RpcMessage } from '../../lab/network/rpc-message.ts';
 import { recordLab, recordLabClass, type RecordedLab } from '../../lab/record.ts';
@@ -15,7 +15,7 @@ import {
   checkResults,
 } from '../../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../../sim/check/invariants/rules.ts';
-import { outsideResults } from '../../lab/checks/black-box.ts';
+import { blackBoxResults } from '../../lab/checks/black-box.ts';
 import { withClients } from '../../scenarios/subject.ts';
 
 export interface LabRunRequest extends Watched {
@@ -24,7 +24,7 @@ export interface LabRunRequest extends Watched {
   readonly strict?: boolean | undefined;
   readonly observer?: Observer | undefined;
   /** Receives the events of lab-style servers. The steps of pure peers go to `observer`. */
-  readonly onAct?: ActListener | undefined;
+  readonly onAct?: LabEventListener | undefined;
 }
 
 export interface LabSubject {
@@ -76,7 +76,7 @@ export function classSubject(make: MakeRaft, without: readonly string[] = []): L
     describe: (message) => describeRpc(message as RpcMessage),
     disabled: without,
     without: (names) => classSubject(make, names),
-    checkResults: (counts) => outsideResults(counts, without),
+    checkResults: (counts) => blackBoxResults(counts, without),
     run: (test, { seed, observer, onReady, onAct }) =>
       runLabClass(test, { make, seed, without, observer, onReady, onAct }),
     record: (test, seed) => recordLabClass(test, { make, seed, without }),

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { exportNamed } from './load-peer.ts';
+import { transpileExport } from './load-peer.ts';
 
 jest.setTimeout(60_000);
 
@@ -74,11 +74,11 @@ beforeAll(async () => {
     ...BAD.map(([name]) => name),
   ];
   const script = `
-    import { ${exportNamed.name}, loadPeer } from '${LOADER}';
+    import { ${transpileExport.name}, loadPeer } from '${LOADER}';
     const loaded = {};
     for (const name of ${JSON.stringify(names)}) {
       try {
-        loaded[name] = { name: (await loadPeer(await ${exportNamed.name}(name))).name };
+        loaded[name] = { name: (await loadPeer(await ${transpileExport.name}(name))).name };
       } catch (error) {
         const { code, message, hint } = error;
         loaded[name] = { code, message, hint };

@@ -7,7 +7,7 @@ import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import type { LabClass } from './config.ts';
 import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { classSubject, pureSubject, type LabSubject } from './lab-subject.ts';
-import { translate, type UserModule } from './transpile.ts';
+import { transpile, type UserModule } from './transpile.ts';
 
 const A_PEER =
   'a Peer (see docs/reference/peer.md), or a class or factory of LabRaft servers (see docs/lab.md)';
@@ -22,10 +22,10 @@ export interface Export {
  * Transpiles the module of `FILE` or `FILE#NAME`. Throws RaftSimError: E_FILE if the file cannot be
  * read, and E_SYNTAX if it cannot be transpiled.
  */
-export async function exportNamed(text: string): Promise<Export> {
+export async function transpileExport(text: string): Promise<Export> {
   const at = text.lastIndexOf('#');
   const path = at < 0 ? text : text.slice(0, at);
-  return { module: await translate(path), name: at < 0 ? 'default' : text.slice(at + 1) };
+  return { module: await transpile(path), name: at < 0 ? 'default' : text.slice(at + 1) };
 }
 
 /**

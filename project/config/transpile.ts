@@ -35,7 +35,7 @@ export interface UserModule {
 }
 
 /** Throws RaftSimError: E_FILE if the file cannot be read, E_SYNTAX if it does not transpile. */
-export async function translate(path: string): Promise<UserModule> {
+export async function transpile(path: string): Promise<UserModule> {
   checkFile(path);
   const file = resolve(path);
   const folder = temporaryFolder();

@@ -7,7 +7,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 import { peerUnderTest, withClients } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
-import { checkConfig, registerAll, withDefaults, projectOf, type Config } from './config.ts';
+import { checkConfig, registerAll, withDefaults, toProject, type Config } from './config.ts';
 import { pureSubject, type LabSubject } from './lab-subject.ts';
 import { resolveExport, loadModule, loadPeer, toLabSubject, type Export } from './load-peer.ts';
 import type { UserModule } from './transpile.ts';
@@ -57,7 +57,7 @@ async function load(next: Setup): Promise<void> {
   useProject(EMPTY_PROJECT);
   const loaded = next.config === null ? {} : await loadConfig(next.config);
   // The module of --peer may look up what the configuration adds.
-  useProject(projectOf(loaded, undefined));
+  useProject(toProject(loaded, undefined));
   const peer = next.peer && (await resolveExport(next.peer));
   const named =
     peer !== null
@@ -65,7 +65,7 @@ async function load(next: Setup): Promise<void> {
       : loaded.peer === undefined
         ? null
         : toLabSubject(loaded.peer, next.config!.path, 'peer');
-  useProject(projectOf(loaded, named?.peer ?? undefined));
+  useProject(toProject(loaded, named?.peer ?? undefined));
   [current, config, subject] = [{ ...next, peer }, loaded, named];
 }
 

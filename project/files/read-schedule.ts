@@ -64,14 +64,14 @@ function requireSamePeer({ file, scenario }: LoadedSchedule, source: string): vo
   const { name } = file.peer;
   if (name === scenario.peer.name) return;
   const expected = `${describeValue(scenario.peer.name)}, which runs in scenario ${scenario.name}`;
-  throw otherPeer(file.peer, expected, source, scenario.planted);
+  throw otherPeerError(file.peer, expected, source, scenario.planted);
 }
 
 /**
  * The error for a file that was recorded with another peer. The hint is omitted for the built-in
  * Raft and its planted bugs, which the user cannot supply.
  */
-export function otherPeer(
+export function otherPeerError(
   { name, file }: PeerOrigin,
   expected: string,
   source: string,

@@ -10,7 +10,7 @@ import {
   type ScheduleFile,
 } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { originOf } from '../config/under-test.ts';
 import { writeArtefactTo } from './artefact.ts';
 import { expectationOf, type RecordedRun, recordRun } from './checkpointed-run.ts';
@@ -71,7 +71,7 @@ export interface DecidedRun {
  */
 export function decidedRun(peer: Peer, schedule: Schedule, recorded: RecordedRun): DecidedRun {
   if (schedule.walk === undefined) return { schedule, recorded };
-  const decided = writeDown(peer, schedule).schedule;
+  const decided = toDecisions(peer, schedule).schedule;
   const again = recordRun(peer, decided);
   const { violation } = recorded.result;
   const { violation: other } = again.result;

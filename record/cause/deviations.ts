@@ -9,7 +9,7 @@ import { describeConfiguration } from '../../sim/node/clients.ts';
 import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
 import type { RunEvent } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
-import { decidedIn, type Side } from './references.ts';
+import { findSendRequest, type Side } from './references.ts';
 
 /** A step that deviates from the Raft specification. */
 export interface Misstep extends Side {
@@ -107,7 +107,7 @@ function votesForOlderLog({
     return false;
   if (before.votedFor === after.votedFor && before.term === after.term) return false;
   const own = before.log;
-  const { log } = recording.touchAt(arrived.from, decidedIn(recording, arrived) + 1).view;
+  const { log } = recording.touchAt(arrived.from, findSendRequest(recording, arrived) + 1).view;
   if ((log.lastTerm - own.lastTerm || log.lastIndex - own.lastIndex) >= 0) return false;
   return `voted for n${arrived.from}, whose log ends at ${log.lastIndex}/${log.lastTerm}, although its own ends at ${own.lastIndex}/${own.lastTerm}`;
 }

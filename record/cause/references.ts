@@ -65,7 +65,7 @@ export function resolveReference(
   const sending = (message: RunMessage | undefined, text: string): Side[] =>
     message === undefined || message.sentIn < 0
       ? []
-      : [makeSide(decidedIn(recording, message), message.from, text)];
+      : [makeSide(findSendRequest(recording, message), message.from, text)];
   const answer = (isMeant: (each: ClientResponse) => boolean, text: string): Side[] => {
     for (const each of clientResponses(recording)) {
       if (each.event <= found && isMeant(each)) return [makeSide(each.event, each.node, text)];
@@ -167,7 +167,10 @@ export function resolveReference(
  * Returns the event in which the peer asked to send `message`. A message that waits for a write is
  * sent in a later event.
  */
-export function decidedIn(recording: Recording, { from, sentIn, message }: RunMessage): number {
+export function findSendRequest(
+  recording: Recording,
+  { from, sentIn, message }: RunMessage,
+): number {
   const asks = (event: number): boolean =>
     event <= sentIn &&
     recording.events[event]!.effects.some(

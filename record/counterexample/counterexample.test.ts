@@ -5,8 +5,8 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import { findNecessity } from './necessity.ts';
-import { printStory } from './print.ts';
-import { tellStory, type Story } from './counterexample.ts';
+import { printCounterexample } from './print.ts';
+import { buildCounterexample, type CounterexampleTrace } from './counterexample.ts';
 import {
   crash,
   decided,
@@ -31,11 +31,11 @@ const PLANTED = [
 ] as const;
 
 /** The story of a failing seed, made once for all tests. */
-const told = new Map<string, Story>();
+const told = new Map<string, CounterexampleTrace>();
 
-function storyOf(name: string, seed: number): Story {
+function storyOf(name: string, seed: number): CounterexampleTrace {
   const scenario = scenarioNamed(name)!;
-  const story = told.get(name) ?? tellStory(scenario.peer, drawn(scenario, seed));
+  const story = told.get(name) ?? buildCounterexample(scenario.peer, drawn(scenario, seed));
   told.set(name, story);
   expect(story.header.violation).not.toBeNull();
   return story;
@@ -51,7 +51,9 @@ const deaf: Peer = {
 describe('a counterexample', () => {
   test('of two votes, as it is printed', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 100);
-    expect(printStory(tellStory(canary, decided(TWO_VOTES), { necessity }))).toEqual([
+    expect(
+      printCounterexample(buildCounterexample(canary, decided(TWO_VOTES), { necessity })),
+    ).toEqual([
       'Vote Once is violated (local)',
       '  A server votes for at most one candidate in a term, across restarts. [Raft',
       '  §5.2]',
@@ -90,7 +92,7 @@ describe('a counterexample', () => {
       timeout(3),
       crash(3, 1),
     ];
-    const { steps } = tellStory(raft, decided(decisions, 1));
+    const { steps } = buildCounterexample(raft, decided(decisions, 1));
     expect(steps.map(({ node, what }) => `n${node} ${what}`)).toEqual([
       'n1 election timer fires: becomes candidate in t1, writes (t1, vote n1)',
       'n1 write (t1, vote n1) is durable: asks n2 (->6) and n3 (->x) for their votes in t1',
@@ -118,7 +120,7 @@ describe('a counterexample', () => {
       deliver('AppendEntries', 1, 2),
       deliver('AppendEntriesReply', 2, 1),
     ];
-    const { steps, header } = tellStory(raft, decided(decisions));
+    const { steps, header } = buildCounterexample(raft, decided(decisions));
     expect(header).toMatchObject({ proposals: 2, crashes: 0, violation: null });
     expect(steps[0]!.what).toBe('a client proposes "x": rejects it, leader unknown');
     expect(steps.map(({ changes }) => changes.join(', '))).toEqual([
@@ -136,26 +138,26 @@ describe('a counterexample', () => {
   });
 
   test('of a peer whose words mean nothing to the simulator still shows roles and votes', () => {
-    const { steps } = tellStory(saying(canary, 'gibberish'), decided(TWO_VOTES));
+    const { steps } = buildCounterexample(saying(canary, 'gibberish'), decided(TWO_VOTES));
     expect(steps[2]!.what).toBe('receives gibberish from n2 (2->): votes for n2 (->x) in t1');
   });
 
   test('skips decisions that do not apply', () => {
     const decisions = [restart(2), ...TWO_VOTES, timeout(3)];
-    const { steps, header } = tellStory(canary, decided(decisions));
+    const { steps, header } = buildCounterexample(canary, decided(decisions));
     expect(header.decisions).toBe(3);
-    expect(steps).toEqual(tellStory(canary, decided(TWO_VOTES)).steps);
+    expect(steps).toEqual(buildCounterexample(canary, decided(TWO_VOTES)).steps);
   });
 
   test('with the necessity of another schedule is rejected', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 1);
-    expect(() => tellStory(raft, decided([timeout(1)]), { necessity })).toThrow(
+    expect(() => buildCounterexample(raft, decided([timeout(1)]), { necessity })).toThrow(
       'found necessity of 3 decisions, expected the 1 of this schedule',
     );
   });
 
   test('of an empty run can be printed', () => {
-    expect(printStory(tellStory(raft, decided([])))).toEqual([
+    expect(printCounterexample(buildCounterexample(raft, decided([])))).toEqual([
       'No violation (calm): 0 decisions, 3 servers, no crashes, no proposals',
       '',
     ]);
@@ -168,7 +170,7 @@ describe('a counterexample', () => {
       decisions,
       true,
     );
-    const story = tellStory(deaf, schedule);
+    const story = buildCounterexample(deaf, schedule);
     expect(story).toMatchObject({ past: null, references: [] });
     expect(story.healing).toMatchObject({ forUs: 10_000_000, lost: [] });
     // They ask for votes and get no answer.
@@ -180,12 +182,14 @@ describe('a counterexample', () => {
       ]),
     );
     expect(story.steps).toHaveLength(1);
-    const text = printStory(story).join('\n');
+    const text = printCounterexample(story).join('\n');
     expect(text).toContain('After step 1 the faults stop: all servers run, ');
     expect(text).toContain('In the end: no leader ');
-    expect(tellStory(raft, schedule).header.violation).toBeNull();
+    expect(buildCounterexample(raft, schedule).header.violation).toBeNull();
     const sparse = { ...schedule.config, lostForGood: [3] };
-    const healing = printStory(tellStory(deaf, { ...schedule, config: sparse })).join(' ');
+    const healing = printCounterexample(
+      buildCounterexample(deaf, { ...schedule, config: sparse }),
+    ).join(' ');
     expect(healing).toContain('n3 fails permanently, all others run, ');
   });
 });

@@ -39,7 +39,7 @@ export interface CounterexampleHeader {
 }
 
 /** A server after a step. */
-export interface StoryState {
+export interface CounterexampleState {
   readonly role: Role | 'down';
   readonly term: number;
   /** NONE if it has not voted in this term. */
@@ -72,7 +72,7 @@ export interface CounterexampleStep {
   readonly decision: Decision;
   /** What happened, without its subject. */
   readonly what: string;
-  readonly state: StoryState;
+  readonly state: CounterexampleState;
   /** The clauses of `what` that changed the server's role, log or commit index. */
   readonly changes: readonly string[];
   /** The index in `messages` of the message received, or -1. */
@@ -105,7 +105,7 @@ export interface CounterexampleHealing {
   readonly exchanges: readonly Exchange[];
 }
 
-export interface Story {
+export interface CounterexampleTrace {
   readonly header: CounterexampleHeader;
   /** The contradicting facts, with step numbers in place of event numbers. */
   readonly conflict: Conflict | null;
@@ -134,11 +134,11 @@ export interface CounterexampleOptions {
  * Builds the counterexample of `schedule`, running it a few times. Throws if `necessity` belongs to
  * a schedule of another length, and otherwise only on internal errors of the simulator.
  */
-export function tellStory<S, M extends PeerMessage>(
+export function buildCounterexample<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
   { necessity }: CounterexampleOptions = {},
-): Story {
+): CounterexampleTrace {
   const settled = normalise(peer, schedule);
   const count = settled.decisions.length;
   if (necessity !== undefined && necessity.decisions.length !== count) {
@@ -215,7 +215,7 @@ function initialConfiguration(
   return { ...everyone, ...bootstrap };
 }
 
-function stateAfter({ after, down }: RecordedStep): StoryState {
+function stateAfter({ after, down }: RecordedStep): CounterexampleState {
   if (down !== null) {
     return { role: 'down', term: down.term, vote: down.votedFor, log: down.log, commit: null };
   }

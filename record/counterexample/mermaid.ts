@@ -1,8 +1,8 @@
 /** Renders a counterexample as a Mermaid sequence diagram, for example for a GitHub comment. */
 import { mermaidText } from '../format/mermaid-text.ts';
 import { isNecessary } from './necessity.ts';
-import { healingWords, lostWriteReason, plainCounts } from './summary.ts';
-import type { Story, CounterexampleStep } from './counterexample.ts';
+import { describeHealing, lostWriteReason, describeSize } from './summary.ts';
+import type { CounterexampleTrace, CounterexampleStep } from './counterexample.ts';
 
 /** Mermaid rejects longer texts (`maxTextSize`, counted as drawn) and more arrows (`maxEdges`). */
 const MAX_CHARACTERS = 50_000;
@@ -15,7 +15,7 @@ const RESERVED = 4_000;
  * message only if the violation depends on the loss, and a state only where it changes. If the
  * diagram is too long for Mermaid, its first steps are replaced by a note.
  */
-export function printMermaid(counterexample: Story): string {
+export function printMermaid(counterexample: CounterexampleTrace): string {
   const { servers, violation, scenario } = counterexample.header;
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`);
   const over = servers > 1 ? `n1,n${servers}` : 'n1';
@@ -30,17 +30,17 @@ export function printMermaid(counterexample: Story): string {
   return [
     'sequenceDiagram',
     ...ids.map((id) => `  participant ${id}`),
-    note(`${title} (${plainCounts(counterexample)})`),
+    note(`${title} (${describeSize(counterexample)})`),
     ...left,
     ...lines,
-    ...healingWords(counterexample).map(note),
+    ...describeHealing(counterexample).map(note),
     ...ending(counterexample, over),
     '',
   ].join('\n');
 }
 
 /** Renders as many of the last steps as fit. */
-function renderLastSteps(counterexample: Story): {
+function renderLastSteps(counterexample: CounterexampleTrace): {
   readonly lines: string[];
   readonly omitted: number;
 } {
@@ -63,7 +63,7 @@ interface StepLines {
   readonly arrows: number;
 }
 
-function stepLines(counterexample: Story, step: CounterexampleStep): StepLines {
+function stepLines(counterexample: CounterexampleTrace, step: CounterexampleStep): StepLines {
   const { number, node } = step;
   const lines: string[] = [];
   let arrows = 0;
@@ -97,7 +97,10 @@ function outcome({ changes, number }: CounterexampleStep): string {
   return changes.length === 0 ? '' : `${number}. ${changes.join(', ')}`;
 }
 
-function ending({ header: { violation }, steps, references }: Story, over: string): string[] {
+function ending(
+  { header: { violation }, steps, references }: CounterexampleTrace,
+  over: string,
+): string[] {
   if (violation === null) return [];
   const last = steps.at(-1);
   const place = violation.kind === 'liveness' || last === undefined ? over : `n${last.node}`;

@@ -5,17 +5,17 @@ import { scenarioNamed } from '../../scenarios/index.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { findNecessity } from './necessity.ts';
 import { printMermaid } from './mermaid.ts';
-import { printStory } from './print.ts';
-import { tellStory, type Story } from './counterexample.ts';
+import { printCounterexample } from './print.ts';
+import { buildCounterexample, type CounterexampleTrace } from './counterexample.ts';
 import { crash, decided, drawn, restart, saying, timeout, TWO_VOTES } from './testing.ts';
 import { anyText } from '../../test/any-text.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 const canary = scenarioNamed('canary')!.peer;
 
-function toldInFull(peer: Peer, decisions: Parameters<typeof decided>[0]): Story {
+function toldInFull(peer: Peer, decisions: Parameters<typeof decided>[0]): CounterexampleTrace {
   const schedule = decided(decisions);
-  return tellStory(peer, schedule, { necessity: findNecessity(peer, schedule, 100) });
+  return buildCounterexample(peer, schedule, { necessity: findNecessity(peer, schedule, 100) });
 }
 
 const HOSTILE: readonly [name: string, text: string][] = [
@@ -78,7 +78,7 @@ function shown(label: string): string {
 describe('a printed counterexample', () => {
   test.each(HOSTILE)('%s from a peer stays text', (_name, text) => {
     const story = toldInFull(saying(canary, text), TWO_VOTES);
-    const lines = printStory(story);
+    const lines = printCounterexample(story);
     // oxlint-disable-next-line no-control-regex -- that is the point
     expect(lines.filter((line) => /[\u0000-\u001f\u007f-\u009f\u202e]/.test(line))).toEqual([]);
     expect(lines.filter((line) => line.length > 78)).toEqual([]);
@@ -126,7 +126,7 @@ describe('a printed counterexample', () => {
   });
 
   test('marks what was necessary where not all is, and what lies outside the past', () => {
-    const lines = printStory(toldInFull(canary, [timeout(3), ...TWO_VOTES]));
+    const lines = printCounterexample(toldInFull(canary, [timeout(3), ...TWO_VOTES]));
     const marks = lines.flatMap((line) => /^ \d ([*~ ]) n/.exec(line)?.[1] ?? []);
     expect(marks).toEqual(['~', '*', '*', '*']);
     const text = lines.join(' ');
@@ -145,11 +145,13 @@ describe('a printed counterexample', () => {
       ...TWO_VOTES.slice(1),
     ]);
     const parts = new Set<string>();
-    const styled = printStory(story, (part, text) => {
+    const styled = printCounterexample(story, (part, text) => {
       parts.add(part);
       return `<${text}>`;
     });
-    expect(styled.map((line) => line.replaceAll(/[<]|>$/g, ''))).toEqual(printStory(story));
+    expect(styled.map((line) => line.replaceAll(/[<]|>$/g, ''))).toEqual(
+      printCounterexample(story),
+    );
     expect([...parts].toSorted()).toEqual(['broken', 'faint', 'lost', 'reference']);
   });
 
@@ -157,8 +159,8 @@ describe('a printed counterexample', () => {
     'a long counterexample fits, as text and as a diagram that says what it leaves out',
     () => {
       const scenario = scenarioNamed('canary')!;
-      const story = tellStory(scenario.peer, drawn(scenario, 11));
-      const lines = printStory(story);
+      const story = buildCounterexample(scenario.peer, drawn(scenario, 11));
+      const lines = printCounterexample(story);
       expect(lines.length).toBeGreaterThan(story.steps.length);
       expect(lines.filter((line) => line.length > 78)).toEqual([]);
       const diagram = printMermaid(story);
@@ -176,7 +178,7 @@ test.each([30, 50, 80, 120])('every line of a counterexample fits %d columns', (
   const violation = { ...story.header.violation!, property: 'Long Name '.repeat(15), drawing };
   for (const each of [violation, null]) {
     const header = { ...story.header, scenario: 'x'.repeat(130), violation: each };
-    const lines = printStory({ ...story, header }, undefined, columns);
+    const lines = printCounterexample({ ...story, header }, undefined, columns);
     expect(lines.filter((line) => line.length + 2 > columns)).toEqual([]);
   }
 });

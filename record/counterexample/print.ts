@@ -2,10 +2,20 @@
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { describeCause, printSides } from '../cause/conflict.ts';
-import type { Story, StoryState, CounterexampleStep } from './counterexample.ts';
+import type {
+  CounterexampleTrace,
+  CounterexampleState,
+  CounterexampleStep,
+} from './counterexample.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
-import { healingWords, lostWriteReason, neededLosses, plainCounts, summaryOf } from './summary.ts';
+import {
+  describeHealing,
+  lostWriteReason,
+  neededLosses,
+  describeSize,
+  closingRemarks,
+} from './summary.ts';
 
 /** Highlights a part of the text. The output must be complete without it. */
 export type CounterexampleStyle = (
@@ -27,8 +37,8 @@ const MIN_TEXT_WIDTH = 24;
  * Returns the lines of a counterexample. They fit a terminal of `columns` columns (at least 30),
  * even if the caller indents them by two. `style` may add only zero-width text, such as colours.
  */
-export function printStory(
-  counterexample: Story,
+export function printCounterexample(
+  counterexample: CounterexampleTrace,
   style: CounterexampleStyle = (_part, text) => text,
   columns = COLUMNS,
 ): string[] {
@@ -54,11 +64,15 @@ export function printStory(
   return end.length === 0 ? lines : [...lines, '', ...end];
 }
 
-function headLines(counterexample: Story, style: CounterexampleStyle, width: number): string[] {
+function headLines(
+  counterexample: CounterexampleTrace,
+  style: CounterexampleStyle,
+  width: number,
+): string[] {
   const { violation, scenario } = counterexample.header;
   if (violation === null)
     return [
-      ...wrap(printable(`No violation (${scenario}): ${plainCounts(counterexample)}`), width),
+      ...wrap(printable(`No violation (${scenario}): ${describeSize(counterexample)}`), width),
       '',
     ];
   const { property, kind, statement, source } = violation;
@@ -67,7 +81,7 @@ function headLines(counterexample: Story, style: CounterexampleStyle, width: num
       style('broken', line),
     ),
     ...wrap(printable(`${statement} [${source}]`), width - 2).map((line) => `  ${line}`),
-    ...wrap(plainCounts(counterexample), width - 2).map((line) => `  ${line}`),
+    ...wrap(describeSize(counterexample), width - 2).map((line) => `  ${line}`),
     '',
     ...conflictLines(counterexample, width),
   ];
@@ -75,7 +89,7 @@ function headLines(counterexample: Story, style: CounterexampleStyle, width: num
 
 const stepName = (step: number): string => `step ${step}`;
 
-function conflictLines({ conflict }: Story, width: number): string[] {
+function conflictLines({ conflict }: CounterexampleTrace, width: number): string[] {
   if (conflict === null) return [];
   const cause = describeCause(conflict, stepName);
   const lines = [
@@ -94,15 +108,15 @@ interface Layout {
   readonly width: number;
   /** The width of the text column. */
   readonly what: number;
-  readonly states: Readonly<Record<keyof StoryState, number>>;
+  readonly states: Readonly<Record<keyof CounterexampleState, number>>;
 }
 
 function computeLayout(
-  { steps, header }: Story,
+  { steps, header }: CounterexampleTrace,
   markFor: (step: CounterexampleStep) => string,
   width: number,
 ): Layout {
-  const widest = (words: (state: StoryState) => string): number =>
+  const widest = (words: (state: CounterexampleState) => string): number =>
     steps.reduce((max, { state }) => Math.max(max, words(state).length), 1);
   const states = {
     role: widest(formatRole),
@@ -153,10 +167,11 @@ function stepLines(
   );
 }
 
-const formatRole = ({ role }: StoryState): string => (role === 'leader' ? 'LEADER' : role);
-const formatTerm = ({ term }: StoryState): string => `t${term}`;
-const formatVote = ({ vote }: StoryState): string => (vote === 0 ? '-' : `n${vote}`);
-const formatCommit = ({ commit }: StoryState): string => (commit === null ? '-' : `c${commit}`);
+const formatRole = ({ role }: CounterexampleState): string => (role === 'leader' ? 'LEADER' : role);
+const formatTerm = ({ term }: CounterexampleState): string => `t${term}`;
+const formatVote = ({ vote }: CounterexampleState): string => (vote === 0 ? '-' : `n${vote}`);
+const formatCommit = ({ commit }: CounterexampleState): string =>
+  commit === null ? '-' : `c${commit}`;
 
 /** Formats a remark below a step. */
 function asideLines(
@@ -172,14 +187,14 @@ function asideLines(
 }
 
 function isViolatingStep(
-  { header: { violation }, steps }: Story,
+  { header: { violation }, steps }: CounterexampleTrace,
   { number }: CounterexampleStep,
 ): boolean {
   return violation !== null && violation.kind !== 'liveness' && number === steps.length;
 }
 
 /** Returns the marker of each step. If every step is necessary, none gets a `*`. */
-function stepMarker({ steps }: Story): (step: CounterexampleStep) => string {
+function stepMarker({ steps }: CounterexampleTrace): (step: CounterexampleStep) => string {
   const all = steps.every(({ necessary }) => isNecessary(necessary));
   return ({ necessary, inPast }) => {
     const needed = !all && isNecessary(necessary);
@@ -187,9 +202,13 @@ function stepMarker({ steps }: Story): (step: CounterexampleStep) => string {
   };
 }
 
-function endLines(counterexample: Story, style: CounterexampleStyle, width: number): string[] {
+function endLines(
+  counterexample: CounterexampleTrace,
+  style: CounterexampleStyle,
+  width: number,
+): string[] {
   const { violation } = counterexample.header;
-  const lines = healingWords(counterexample).flatMap((text) => wrap(text, width));
+  const lines = describeHealing(counterexample).flatMap((text) => wrap(text, width));
   if (violation !== null) {
     const where =
       violation.kind === 'liveness' ? 'In the end' : `Step ${counterexample.steps.length}`;
@@ -202,7 +221,7 @@ function endLines(counterexample: Story, style: CounterexampleStyle, width: numb
     if (step === counterexample.conflict?.earlier?.event) continue;
     lines.push(...wrap(`Step ${step}: ${text}.`, width).map((line) => style('reference', line)));
   }
-  lines.push(...summaryOf(counterexample).flatMap((text) => wrap(text, width)));
+  lines.push(...closingRemarks(counterexample).flatMap((text) => wrap(text, width)));
   return lines;
 }
 
@@ -224,14 +243,14 @@ const FENCE = '```';
  * Returns a diagram and the text as two fenced blocks, for pull request comments and web pages. A
  * peer's description of its messages cannot close a block.
  */
-export function printMarkdown(counterexample: Story): string[] {
+export function printMarkdown(counterexample: CounterexampleTrace): string[] {
   return [
     `${FENCE}mermaid`,
     printMermaid(counterexample),
     FENCE,
     '',
     `${FENCE}text`,
-    ...printStory(counterexample).map((line) => line.replaceAll(FENCE, "'''")),
+    ...printCounterexample(counterexample).map((line) => line.replaceAll(FENCE, "'''")),
     FENCE,
   ];
 }

@@ -12,7 +12,7 @@ import {
 import { isWrite } from '../../sim/node/disk.ts';
 import type { Node } from '../../sim/node/node.ts';
 import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
-import { placeOfDecision } from '../../sim/schedule/decision.ts';
+import { decisionNode } from '../../sim/schedule/decision.ts';
 import { STEP_US } from '../../sim/world/scheduler.ts';
 import { compactLog } from '../format/format.ts';
 import type { RunEvent, RunMessage } from '../recorder/run-event.ts';
@@ -72,7 +72,7 @@ export function recordSteps<S, M extends PeerMessage>(
     const start = position;
     while (position < events.length && stepOf(position) <= step) position++;
     const own = events.slice(start, position);
-    const node = placeOfDecision(decision);
+    const node = decisionNode(decision);
     const before = captured[node]!;
     for (const event of own) noteWrites(groups[node]!, event);
     const after = captureServer(peer, recording.worldAt(position).nodes[node]!, groups[node]!);

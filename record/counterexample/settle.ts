@@ -5,7 +5,7 @@
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { withDecisions, writeDown } from '../../sim/to-decisions.ts';
+import { withDecisions, toDecisions } from '../../sim/to-decisions.ts';
 import { EventKind } from '../../sim/node/events.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Observer } from '../../sim/world/observer.ts';
@@ -34,14 +34,15 @@ export function normalise<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
 ): NormalisedRun {
-  if (schedule.decisions === undefined) return normalise(peer, writeDown(peer, schedule).schedule);
+  if (schedule.decisions === undefined)
+    return normalise(peer, toDecisions(peer, schedule).schedule);
   const watch = new HealObserver();
   const simulation = simulate<S, M>({ peer, ...schedule, observer: watch });
   simulation.run();
   const { violation } = simulation;
   // A safety violation in the heal phase needs steps, so that phase is converted to decisions too.
   if (watch.healed && violation !== null && violation.kind !== 'liveness') {
-    return normalise(peer, writeDown(peer, schedule).schedule);
+    return normalise(peer, toDecisions(peer, schedule).schedule);
   }
   const decisions = decisionsOf(simulation)!.applied.slice();
   const { healAtUs, durationUs } = schedule.config;

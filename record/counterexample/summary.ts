@@ -2,11 +2,15 @@
 import { describeConfiguration } from '../../sim/node/clients.ts';
 import { isNecessary, type NecessityVerdict } from './necessity.ts';
 import type { Exchange } from './record.ts';
-import type { Story, CounterexampleMessage, CounterexampleStep } from './counterexample.ts';
+import type {
+  CounterexampleTrace,
+  CounterexampleMessage,
+  CounterexampleStep,
+} from './counterexample.ts';
 import { formatList, plural } from '../format/format.ts';
 
 /** `6 decisions, 2 servers, no crashes, 1 proposal`. */
-export function plainCounts({ header }: Story): string {
+export function describeSize({ header }: CounterexampleTrace): string {
   const { decisions, servers, crashes, proposals, begins } = header;
   return [
     plural(decisions, 'decision'),
@@ -18,7 +22,10 @@ export function plainCounts({ header }: Story): string {
 }
 
 /** Explains the necessary losses among the messages that a step sends, grouping equal messages. */
-export function neededLosses({ messages }: Story, { sends }: CounterexampleStep): string[] {
+export function neededLosses(
+  { messages }: CounterexampleTrace,
+  { sends }: CounterexampleStep,
+): string[] {
   const groups = new Map<
     string,
     { readonly first: CounterexampleMessage; readonly to: string[] }
@@ -54,7 +61,7 @@ function otherwise(verdict: NecessityVerdict | null): string {
 }
 
 /** Returns the closing remarks, one or two sentences each. */
-export function summaryOf(counterexample: Story): string[] {
+export function closingRemarks(counterexample: CounterexampleTrace): string[] {
   const { messages } = counterexample;
   const legend =
     messages.length === 0
@@ -71,7 +78,7 @@ export function summaryOf(counterexample: Story): string[] {
   ];
 }
 
-function lossSummary({ messages }: Story): string[] {
+function lossSummary({ messages }: CounterexampleTrace): string[] {
   const lost = messages.filter(({ loss }) => loss !== null && !isNecessary(loss));
   if (lost.length === 0) return [];
   const other = messages.some(({ loss }) => isNecessary(loss)) ? 'other ' : '';
@@ -97,7 +104,7 @@ function describeLossVerdicts(lost: readonly CounterexampleMessage[]): string {
   return harmless === lost.length ? `, ${words.join('')}` : `: ${words.join(', ')}`;
 }
 
-function necessitySummary({ steps, necessityRuns, header }: Story): string[] {
+function necessitySummary({ steps, necessityRuns, header }: CounterexampleTrace): string[] {
   if (necessityRuns === 0 || header.violation === null) return [];
   const needed = steps.filter(({ necessary }) => isNecessary(necessary)).length;
   const unknown = steps.filter(({ necessary }) => necessary === 'unknown').length;
@@ -113,7 +120,7 @@ function necessitySummary({ steps, necessityRuns, header }: Story): string[] {
   return [`${marked}${untried}`];
 }
 
-function pastSummary({ past, steps, header }: Story): string[] {
+function pastSummary({ past, steps, header }: CounterexampleTrace): string[] {
   const outside = steps.filter(({ inPast }) => !inPast).length;
   if (past === null || outside === 0) return [];
   const share = `${plural(outside, 'step')} (${Math.round(past.outsideShare * 100)} %)`;
@@ -127,7 +134,7 @@ function pastSummary({ past, steps, header }: Story): string[] {
 }
 
 /** Describes the heal phase in sentences; empty if there is none. */
-export function healingWords({ healing, steps }: Story): string[] {
+export function describeHealing({ healing, steps }: CounterexampleTrace): string[] {
   if (healing === null) return [];
   const { forUs, lost, exchanges } = healing;
   const ids = lost.map((id) => `n${id}`);

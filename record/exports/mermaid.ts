@@ -7,7 +7,7 @@ import { NONE } from '../../contract/peer.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { changesOf, type ChangeCode } from '../changes.ts';
-import { happenedIn, describeOutcome } from '../format/events.ts';
+import { describeEventWithReason, describeOutcome } from '../format/events.ts';
 import {
   windowOf,
   type AnyRecording,
@@ -99,7 +99,7 @@ interface EventLines {
 function eventLines(recording: AnyRecording, number: number, over: string): EventLines {
   const event = recording.events[number]!;
   const { name, node, from } = event;
-  const what = happenedIn(event);
+  const what = describeEventWithReason(event);
   const place = node === NONE ? over : `n${node}`;
   const changes = changesOf(recording, number)
     .filter(({ code }) => SHOWN_CHANGES.has(code))

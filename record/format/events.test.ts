@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { scenarioNamed } from '../../scenarios/index.ts';
-import { tellStory } from '../counterexample/counterexample.ts';
+import { buildCounterexample } from '../counterexample/counterexample.ts';
 import { stepEvents } from '../counterexample/settle.ts';
 import { crash, decided, restart, timeout } from '../counterexample/testing.ts';
 import { traceOf } from '../exports/trace/from-recording.ts';
@@ -19,7 +19,7 @@ const schedule = decided([
 const recording = new Recording(peer, schedule);
 
 test('the short and the long form use the same words', () => {
-  const { steps } = tellStory(peer, schedule);
+  const { steps } = buildCounterexample(peer, schedule);
   const short = stepEvents(recording).map((number) => wordsOf(recording, number));
   expect(short.map(({ what }) => what)).toEqual([
     'election timer fires',

@@ -17,7 +17,7 @@ import {
   type EventName,
   type RunEvent,
   type RunMessage,
-  type Speaker,
+  type MessageNamer,
 } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 import {
@@ -50,9 +50,9 @@ export function wordsOf<S, M extends PeerMessage>(
   argumentsOf('wordsOf').recording('recording', recording).number('number', number);
   const event = eventAt(recording, number);
   return {
-    who: whoOf(event),
-    what: happenedIn(event),
-    outcome: [...cameOf(recording, number), ...sentWords(event.node, event.sent)],
+    who: describeActor(event),
+    what: describeEventWithReason(event),
+    outcome: [...describeConsequences(recording, number), ...describeSent(event.node, event.sent)],
   };
 }
 
@@ -60,7 +60,7 @@ export function wordsOf<S, M extends PeerMessage>(
  * Describes the consequences of event `number`, except the messages that it sent. Throws RangeError
  * if there is no such event.
  */
-export function cameOf<S, M extends PeerMessage>(
+export function describeConsequences<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   number: number,
 ): string[] {
@@ -87,7 +87,7 @@ export function sentenceOf<S, M extends PeerMessage>(
 }
 
 /** Says why an event's message was discarded, or returns null if it was not. */
-export function reasonOf({ discarded }: Pick<RunEvent, 'discarded'>): string | null {
+export function discardReason({ discarded }: Pick<RunEvent, 'discarded'>): string | null {
   return discarded === null ? null : describeDiscarded(discarded);
 }
 
@@ -106,26 +106,30 @@ function eventAt<S, M extends PeerMessage>(
 }
 
 /** `n2 <- n1`, `n3`, `world`. */
-export function whoOf({ name, node, from }: Pick<RunEvent, 'name' | 'node' | 'from'>): string {
+export function describeActor({
+  name,
+  node,
+  from,
+}: Pick<RunEvent, 'name' | 'node' | 'from'>): string {
   if (name === 'deliver') return `n${node} <- n${from}`;
   return node === NONE ? 'world' : `n${node}`;
 }
 
 /** Describes what happened, with the reason if the message was discarded. */
-export function happenedIn(event: RunEvent): string {
-  return withReason(describeEventOnly(event), reasonOf(event));
+export function describeEventWithReason(event: RunEvent): string {
+  return withReason(describeEventOnly(event), discardReason(event));
 }
 
 /** Describes what happened, without the reason for a discard. */
 function describeEventOnly(event: RunEvent): string {
-  return happeningWords(event.name, subjectOf(event));
+  return eventPhrase(event.name, eventSubject(event));
 }
 
 /**
  * Returns what an event is about: a timer, a write, a command. For events without a subject, it is
  * the whole description.
  */
-export function subjectOf({ name, what, notes, touches, happened }: RunEvent): string {
+export function eventSubject({ name, what, notes, touches, happened }: RunEvent): string {
   switch (name) {
     case 'heal':
       return 'the faults stop, all servers run';
@@ -154,7 +158,7 @@ export function subjectOf({ name, what, notes, touches, happened }: RunEvent): s
  * Returns the phrase for an event of kind `name`, without the server at which it happens. `subject`
  * is what the event is about (see {@link eventSubject}).
  */
-export function happeningWords(name: EventName, subject: string): string {
+export function eventPhrase(name: EventName, subject: string): string {
   switch (name) {
     case 'timer':
       return `${subject} timer fires`;
@@ -198,7 +202,7 @@ export function describeStart({ role, term, votedFor }: Change & { code: 'starte
 
 /** Describes a message that waits for a write. */
 export function waitingText<M extends PeerMessage>(
-  peer: Speaker<M>,
+  peer: MessageNamer<M>,
   { to, message, requires }: ReturnType<typeof waitingIn<M>>[number],
 ): TracedSend {
   return { to, text: `${peer.describe(message)} (once w${requires} is durable)` };
@@ -210,7 +214,7 @@ export function sentText({ to, says, fate }: Pick<RunMessage, 'to' | 'says' | 'f
 }
 
 /** Describes the messages sent in an event at `node`, that server's own first. */
-export function sentWords(
+export function describeSent(
   node: PeerId,
   sent: readonly Pick<RunMessage, 'from' | 'to' | 'says' | 'fate'>[],
 ): string[] {
@@ -273,7 +277,7 @@ export function describeServerChange(change: Change): string {
 }
 
 /** Returns the short label of a change for diagrams, or null if diagrams do not show it. */
-export function labelWords(change: Change): string | null {
+export function changeLabel(change: Change): string | null {
   switch (change.code) {
     case 'started':
       return `STARTS t${change.term} ${formatVotedFor(change.votedFor)}`;
@@ -309,7 +313,7 @@ export function describeDecision(decision: Decision): string {
       return `n${to} ${describeReceipt(`the ${ordinal(nth)} ${kind}`, from, again)}`;
     }
     case 'timeout':
-      return `n${decision.node}'s ${happeningWords('timer', decision.timer)}`;
+      return `n${decision.node}'s ${eventPhrase('timer', decision.timer)}`;
     case 'persist':
       return `n${decision.node}'s oldest unfinished write is durable`;
     case 'fail-write':
@@ -319,9 +323,9 @@ export function describeDecision(decision: Decision): string {
     case 'snapshot':
       return `n${decision.node}'s service captures a snapshot`;
     case 'propose':
-      return `${happeningWords('propose', describeCommand(decision.command))} to n${decision.node}`;
+      return `${eventPhrase('propose', describeCommand(decision.command))} to n${decision.node}`;
     case 'ask':
-      return `n${decision.node} ${happeningWords('ask', describeRequest(decision.request))}`;
+      return `n${decision.node} ${eventPhrase('ask', describeRequest(decision.request))}`;
     case 'crash':
       return `n${decision.node} crashes${describeSurvival(decision)}`;
     case 'restart':

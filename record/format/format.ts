@@ -7,10 +7,10 @@ import {
   type Us,
   type LogView,
 } from '../../contract/peer.ts';
-import type { Fate } from '../../sim/network/network.ts';
+import type { SendOutcome } from '../../sim/network/network.ts';
 import { describeEntry } from '../../sim/node/clients.ts';
 
-const FATES: Readonly<Record<Fate, string>> = {
+const FATES: Readonly<Record<SendOutcome, string>> = {
   sent: '',
   lost: ' [LOST]',
   cut: ' [CUT]',
@@ -54,7 +54,7 @@ export function formatState(
   return `${role} t${term} ${formatVotedFor(votedFor)} commit ${commitIndex} last ${last}${lag}`;
 }
 
-export function formatFate(fate: Fate): string {
+export function formatFate(fate: SendOutcome): string {
   return FATES[fate];
 }
 

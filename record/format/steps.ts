@@ -15,7 +15,7 @@ import { describeCommand, describeEntry, describeRequest } from '../../sim/node/
 import type { Decision, MessageName } from '../../sim/schedule/decision.ts';
 import type { Discarded } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, type Change } from '../changes.ts';
-import { describeServerChange, describeReceipt, describeStart, happeningWords } from './events.ts';
+import { describeServerChange, describeReceipt, describeStart, eventPhrase } from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
 import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS } from './notes.ts';
 
@@ -101,19 +101,19 @@ function describeTrigger(step: RecordedStep): string {
       return `${describeReceipt(says ?? kind, from, again)}${origin}`;
     }
     case 'timeout':
-      return happeningWords('timer', decision.timer);
+      return eventPhrase('timer', decision.timer);
     case 'persist':
-      return happeningWords('persisted', describeWrites(ended));
+      return eventPhrase('persisted', describeWrites(ended));
     case 'fail-write':
       return describeWriteFailure(step, decision.reason);
     case 'apply':
-      return happeningWords('applied', String(after.lastApplied));
+      return eventPhrase('applied', String(after.lastApplied));
     case 'snapshot':
-      return happeningWords('snapshot', String(after.lastApplied));
+      return eventPhrase('snapshot', String(after.lastApplied));
     case 'propose':
-      return happeningWords('propose', describeCommand(decision.command));
+      return eventPhrase('propose', describeCommand(decision.command));
     case 'ask':
-      return happeningWords('ask', describeRequest(decision.request));
+      return eventPhrase('ask', describeRequest(decision.request));
     case 'crash':
       return describeCrash(step, decision);
     case 'restart':
@@ -148,10 +148,7 @@ function describeUnsent({ length }: RecordedStep['unsent']): string[] {
 }
 
 function describeWriteFailure({ ended, unsent }: RecordedStep, reason: DiskError): string {
-  const failure = happeningWords(
-    'refused',
-    `${describeWrites(ended)} (${DISK_ERROR_TEXT[reason]})`,
-  );
+  const failure = eventPhrase('refused', `${describeWrites(ended)} (${DISK_ERROR_TEXT[reason]})`);
   return [failure, ...describeUnsent(unsent)].join('; ');
 }
 

@@ -14,10 +14,16 @@ import { EventKind } from '../../sim/node/events.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Note } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, dropRedundant, type ServerStatus } from '../changes.ts';
-import { waitingIn, type RunEvent, type Speaker } from '../recorder/run-event.ts';
+import { waitingIn, type RunEvent, type MessageNamer } from '../recorder/run-event.ts';
 import { RunRecorder, type RecordedWorld } from '../recorder/run-recorder.ts';
 import { LinkChangeGrouper } from './grouping.ts';
-import { describeServerChange, happenedIn, sentText, waitingText, whoOf } from './events.ts';
+import {
+  describeServerChange,
+  describeEventWithReason,
+  sentText,
+  waitingText,
+  describeActor,
+} from './events.ts';
 import { formatAside, formatHead, formatSends, formatState } from './format.ts';
 import { describeNote } from './notes.ts';
 
@@ -68,7 +74,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     this.print(number, [formatHead(number, timeUs, 'world', words)]),
   );
 
-  constructor(peer: Speaker<M>, options: TraceOptions) {
+  constructor(peer: MessageNamer<M>, options: TraceOptions) {
     super(peer);
     this.options = options;
   }
@@ -116,7 +122,8 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     const notes = event.notes.map(describeNote);
     const isNoted = DESCRIBED_BY_NOTE.includes(happened.kind);
     const note = isNoted ? notes.shift() : undefined;
-    const what = note === undefined || event.name === 'propose' ? happenedIn(event) : note;
+    const what =
+      note === undefined || event.name === 'propose' ? describeEventWithReason(event) : note;
     const subject = affectedServer(event);
     const node = this.source.nodes[subject]!;
     const state = subject !== NONE && node.up ? `| ${this.stateOf(node).padEnd(42)}` : '';
@@ -211,7 +218,7 @@ function affectedServer({ happened, node, effects }: RunEvent): PeerId {
 
 function describePlace(event: RunEvent, subject: PeerId): string {
   const { kind, ordinal, node } = event.happened;
-  if (kind !== EventKind.Client) return whoOf({ name: event.name, from: event.from, node });
+  if (kind !== EventKind.Client) return describeActor({ name: event.name, from: event.from, node });
   const server = event.name === 'propose' ? event.node : subject;
   return server === NONE ? `c${ordinal + 1}` : `n${server} <- c${ordinal + 1}`;
 }

@@ -16,8 +16,8 @@ import {
 } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 import { hex } from '../../sim/engine/trace-hash.ts';
-import type { Fate } from '../../sim/network/network.ts';
-import type { Described, Envelope } from '../../sim/node/envelope.ts';
+import type { SendOutcome } from '../../sim/network/network.ts';
+import type { MessageDescriber, Envelope } from '../../sim/node/envelope.ts';
 import { EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { MessageName, Survival } from '../../sim/schedule/decision.ts';
 import type { Discarded, Note } from '../../sim/world/observer.ts';
@@ -235,7 +235,10 @@ export function waitingIn<M extends PeerMessage>({
 }
 
 /** The part of a peer that names and describes its messages. */
-export type Speaker<M extends PeerMessage> = Pick<Described<M>, 'messageKinds' | 'describe'>;
+export type MessageNamer<M extends PeerMessage> = Pick<
+  MessageDescriber<M>,
+  'messageKinds' | 'describe'
+>;
 
 /** A message that a server sent, and what became of it. */
 export class RunMessage<M extends PeerMessage = PeerMessage> implements Required<MessageName> {
@@ -243,13 +246,19 @@ export class RunMessage<M extends PeerMessage = PeerMessage> implements Required
   readonly sentIn: number;
   readonly sentAtUs: Us;
   /** What the network did with it when it was sent. */
-  readonly fate: Fate;
+  readonly fate: SendOutcome;
   /** The events in which it arrived, ascending; empty if it never did. */
   arrivals: readonly number[] = NEVER;
   private readonly envelope: Envelope<M>;
-  private readonly peer: Speaker<M>;
+  private readonly peer: MessageNamer<M>;
 
-  constructor(peer: Speaker<M>, envelope: Envelope<M>, fate: Fate, sentIn: number, sentAtUs: Us) {
+  constructor(
+    peer: MessageNamer<M>,
+    envelope: Envelope<M>,
+    fate: SendOutcome,
+    sentIn: number,
+    sentAtUs: Us,
+  ) {
     this.peer = peer;
     this.envelope = envelope;
     this.fate = fate;

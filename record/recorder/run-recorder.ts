@@ -13,7 +13,7 @@ import {
   type Us,
 } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
-import type { Fate } from '../../sim/network/network.ts';
+import type { SendOutcome } from '../../sim/network/network.ts';
 import { describeCommand, describeRequest } from '../../sim/node/clients.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
 import { EventKind, type SimEvent } from '../../sim/node/events.ts';
@@ -27,7 +27,7 @@ import {
   RunMessage,
   type Aside,
   type Touch,
-  type Speaker,
+  type MessageNamer,
   type EventName,
 } from './run-event.ts';
 
@@ -59,13 +59,13 @@ export abstract class RunRecorder<
    * twice.
    */
   protected isOver = false;
-  protected readonly peer: Speaker<M>;
+  protected readonly peer: MessageNamer<M>;
   /** By server id: its state after the last event that changed it. */
   protected readonly newest: Touch<S>[] = [];
   /** The effects that the peer has returned since the last event. */
   protected effects: readonly Effect<M>[] = NOTHING;
 
-  constructor(peer: Speaker<M>) {
+  constructor(peer: MessageNamer<M>) {
     this.peer = peer;
   }
 
@@ -88,7 +88,7 @@ export abstract class RunRecorder<
     this.asides.length = 0;
   }
 
-  onSend(envelope: Envelope<M>, fate: Fate): void {
+  onSend(envelope: Envelope<M>, fate: SendOutcome): void {
     if (this.isOver) return;
     // Servers may already send while the simulation is being built.
     const { nowUs, position } = this.source ?? { nowUs: 0, position: -1 };
@@ -221,7 +221,7 @@ function touchOf<S>(node: RecordedWorld<S>['nodes'][number]): Touch<S> {
 }
 
 /** Keeps all events and messages of a run, for a recording. */
-export class Keeper<S, M extends PeerMessage> extends RunRecorder<S, M> {
+export class FullRecorder<S, M extends PeerMessage> extends RunRecorder<S, M> {
   readonly events: RunEvent<S, M>[] = [];
   readonly messages: RunMessage<M>[] = [];
   /** The servers at position 0. */

@@ -1,6 +1,6 @@
 /** Measures whether a cluster keeps committing under partial connectivity, and if not, why. */
 import type { OptionValues, Peer, PeerId, PeerMessage, Us } from '../../contract/index.ts';
-import { whyNobodyCanLead, type Obstacle } from '../../sim/check/liveness/electability.ts';
+import { electionObstacles, type Obstacle } from '../../sim/check/liveness/electability.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
@@ -55,7 +55,7 @@ export function tryPartially(peer: Peer, trial: PartialTrial): PartialOutcome | 
     return { how: 'commits', afterUs: simulation.nowUs - CUT_US };
   }
   const reach = (a: PeerId, b: PeerId): boolean => !links.some(([x, y]) => x === a && y === b);
-  const obstacles = whyNobodyCanLead(nodes, reach);
+  const obstacles = electionObstacles(nodes, reach);
   if (obstacles !== null) return { how: 'nobody-can-win', obstacles };
   const isLed = nodes.some(({ view }) => view.role === 'leader');
   return { how: isLed ? 'leader-without-majority' : 'no-leader' };

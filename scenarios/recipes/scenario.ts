@@ -3,7 +3,7 @@ import type { OptionalInput } from '../../contract/index.ts';
 import type { Peer } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { Seed } from '../../sim/random/choose.ts';
-import { choosesNothing, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
+import { isDefaultChoice, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Drawn } from '../../sim/schedule/schedule.ts';
 
 /** An optional input, or log compaction. */
@@ -34,8 +34,8 @@ export interface Scenario {
 }
 
 /** Returns a scenario with the same runs and a different choice of checks. */
-export function watchedBy(scenario: Scenario, rules: RuleChoice): Scenario {
-  if (choosesNothing(rules)) return scenario;
+export function withCheckChoice(scenario: Scenario, rules: RuleChoice): Scenario {
+  if (isDefaultChoice(rules)) return scenario;
   return {
     ...scenario,
     draw(seed, peers) {

@@ -16,9 +16,9 @@ import type { Simulation } from '../../sim/engine/simulation.ts';
 import { sequenceOf } from '../../sim/node/clients.ts';
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Takeover } from '../../sim/scheduler/walk/moves.ts';
-import { WalkOrder } from '../../sim/scheduler/walk/walk-scheduler.ts';
+import { WalkScheduler } from '../../sim/scheduler/walk/walk-scheduler.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { takingTime, withDecisions } from '../../sim/to-decisions.ts';
+import { withNonZeroLatency, withDecisions } from '../../sim/to-decisions.ts';
 import { BASE_PLAN } from '../strategies/uniform.ts';
 
 export interface BlameOptions {
@@ -118,7 +118,7 @@ function onDecisions(recording: Recording): Recording {
   const heals = violation.kind === 'liveness';
   const decisions = recording.decisions.slice(0, heals ? recording.decidedBeforeHeal : undefined);
   const decided = withDecisions(
-    { ...schedule, config: takingTime(schedule.config) },
+    { ...schedule, config: withNonZeroLatency(schedule.config) },
     decisions,
     heals,
   );
@@ -175,7 +175,7 @@ class Futures {
     // Create all walks before running any, because their constructors read the simulated time.
     const walks = Array.from({ length: count }, (_, variant) => {
       const offered = this.offered + 4 * variant;
-      return new WalkOrder(simulation, plan, { ...messages, variant, offered });
+      return new WalkScheduler(simulation, plan, { ...messages, variant, offered });
     });
     return walks.filter((queue) => {
       simulation.restore({ ...checkpoint, queue });

@@ -3,7 +3,7 @@ import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts
 import type { Peer, PeerMessage, Us } from '../../contract/peer.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import { DecisionRecorder } from '../../sim/scheduler/decisions/decision-recorder.ts';
-import { takingTime, withDecisions } from '../../sim/to-decisions.ts';
+import { withNonZeroLatency, withDecisions } from '../../sim/to-decisions.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -40,7 +40,7 @@ export function crashBase<S, M extends PeerMessage>(
   }
   const recorded = recorder.beforeHeal < 0 ? recorder.decisions.length : recorder.beforeHeal;
   const decisions = recorder.decisions.slice(0, Math.min(recorded, maxDecisions));
-  const world = { ...schedule, config: takingTime(withHealPhase(schedule.config)) };
+  const world = { ...schedule, config: withNonZeroLatency(withHealPhase(schedule.config)) };
   const whole = withDecisions(world, decisions, true);
   const control = simulate<S, M>({ peer, ...whole });
   control.runTo(decisions.length);

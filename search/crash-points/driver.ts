@@ -2,7 +2,7 @@
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { refusal } from '../../sim/scheduler/preconditions.ts';
+import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
 /** The maximum number of message rounds in a takeover. One normally takes about five. */
@@ -25,7 +25,7 @@ export class Driver<S, M extends PeerMessage> {
   offer(decision: Decision): boolean {
     // An inapplicable decision would exhaust the list and start the heal phase.
     if (this.simulation.ended) return false;
-    const reason = refusal(this.simulation, decision);
+    const reason = blockedReason(this.simulation, decision);
     if (reason?.code === 'lease-over') {
       const { node, timer } = reason;
       return this.offer({ do: 'timeout', node, timer }) && this.offer(decision);

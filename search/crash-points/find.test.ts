@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
-import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
+import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
 import { deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -102,9 +102,7 @@ describe('crash points', () => {
     let later = 0;
     for (const point of points) {
       const { position, node } = point;
-      const next = decisions.findIndex(
-        (each, i) => i >= position && placeOfDecision(each) === node,
-      );
+      const next = decisions.findIndex((each, i) => i >= position && decisionNode(each) === node);
       if (next <= position) continue;
       later++;
       expect(endOf(base, point, next)).toEqual(endOf(base, point, position));

@@ -14,9 +14,9 @@ import type { PeerId, Durable, Peer, PeerMessage, PeerView } from '../../contrac
 import { describeDecision } from '../../record/format/events.ts';
 import type { Disk } from '../../sim/node/disk.ts';
 import type { HeldSend, Node } from '../../sim/node/node.ts';
-import { placeOfDecision, type Decision, type Survival } from '../../sim/schedule/decision.ts';
+import { decisionNode, type Decision, type Survival } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { outcomesOf, sameDurable } from '../../sim/scheduler/survivals.ts';
+import { crashOutcomes, sameDurable } from '../../sim/scheduler/survivals.ts';
 import { simulate } from '../../sim/simulate.ts';
 
 /**
@@ -86,7 +86,7 @@ export function findCrashPoints<S, M extends PeerMessage>(
   const intervals = simulation.nodes.map(() => startInterval(0, false, false));
   for (let i = 0; i < decisions.length; i++) {
     const decision = decisions[i]!;
-    const id = placeOfDecision(decision);
+    const id = decisionNode(decision);
     const before = captureCrashState(simulation.nodes[id]!);
     const { sent } = simulation.network;
     simulation.runTo(i + 1);
@@ -114,7 +114,7 @@ class Search {
   /** Adds the crash points of one interval, unless they were already added. */
   addPoints(node: PeerId, interval: Interval, state: CrashState, position: number): void {
     if (interval.outcomes === null) {
-      const { different, ways } = outcomesOf(state.disk);
+      const { different, ways } = crashOutcomes(state.disk);
       interval.outcomes = different.map(({ durable }) => durable);
       interval.ways = ways;
       for (const { survival, durable } of different) {

@@ -5,10 +5,10 @@
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Checkpoint } from '../../sim/engine/checkpoint.ts';
-import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
+import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { judgeLiveness, progressOf } from '../../sim/check/liveness/liveness.ts';
+import { checkLiveness, recoveryProgress } from '../../sim/check/liveness/liveness.ts';
 import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
@@ -148,7 +148,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     this.returnTo(place);
     for (let i = from; i < position; i++) {
       const decision = this.given[i]!;
-      if (placeOfDecision(decision) !== by) this.driver.offer(decision);
+      if (decisionNode(decision) !== by) this.driver.offer(decision);
     }
     return from;
   }
@@ -183,8 +183,8 @@ export class CrashTrials<S, M extends PeerMessage> {
       const { probeIndex } = simulation.host.services;
       if (probeIndex === 0) continue;
       const { nowUs } = simulation;
-      const progress = progressOf(simulation);
-      if (judgeLiveness(simulation, probeIndex, progress, nowUs, nowUs).verdict === 'recovered') {
+      const progress = recoveryProgress(simulation);
+      if (checkLiveness(simulation, probeIndex, progress, nowUs, nowUs).verdict === 'recovered') {
         return;
       }
     }
@@ -209,7 +209,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     const learnt: number[][] = simulation.nodes.map(() => []);
     withTripwires(() => {
       given.forEach((decision, i) => {
-        const id = placeOfDecision(decision);
+        const id = decisionNode(decision);
         const before = simulation.nodes[id]!.view;
         this.driver.offer(decision);
         const { term, log } = simulation.nodes[id]!.view;

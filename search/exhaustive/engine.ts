@@ -6,12 +6,12 @@ import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
-import { ANY_INCARNATION, arrivalOf, EventKind, type SimEvent } from '../../sim/node/events.ts';
+import { ANY_INCARNATION, arrivalEvent, EventKind, type SimEvent } from '../../sim/node/events.ts';
 import type { Node } from '../../sim/node/node.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
-import { eventOf } from '../../sim/scheduler/choice.ts';
+import { eventForChoice } from '../../sim/scheduler/choice.ts';
 import { leaseEndBefore } from '../../sim/scheduler/named-events.ts';
-import type { Order, Waiting, Reason } from '../../sim/world/scheduler.ts';
+import type { Scheduler, PendingMessage, Reason } from '../../sim/world/scheduler.ts';
 import type { World } from '../../sim/world/world.ts';
 import { canonical } from './canonical.ts';
 import { carriedBy, load, isElection, serverOfMove, type Move } from './moves.ts';
@@ -43,7 +43,7 @@ export class Engine<S, M extends PeerMessage> {
     // Record no client history, because it would make all states distinct.
     const start = { peer, config, faults: [], seed: SEED, invariants, machine: null };
     // Boot the servers once, so that an error in `init` is thrown here.
-    const order = (world: World<S, M>): Order => new OneMove(world);
+    const order = (world: World<S, M>): Scheduler => new OneMove(world);
     void new Simulation<S, M>({ ...start, order });
     this.simulation = new Simulation<S, M>({ ...start, order, startDown: true });
     this.queue = this.simulation.queue as OneMove<S, M>;
@@ -119,11 +119,11 @@ export class Engine<S, M extends PeerMessage> {
     if (move.do === 'deliver') {
       const carried = onTheWay?.[state.messages.indexOf(move.message)];
       const envelope = carried ?? { ...this.messages.at(move.message), nth: 0, number: 0 };
-      return arrivalOf(envelope, NOW_US);
+      return arrivalEvent(envelope, NOW_US);
     }
     // The current incarnation always has the same number.
     if (move.do === 'restart') node.incarnation = GONE;
-    return eventOf(this.simulation, move);
+    return eventForChoice(this.simulation, move);
   }
 
   /** Captures the state of the simulation after a move. */
@@ -214,7 +214,7 @@ function ascending(a: number, b: number): number {
 const NOW_US = 1;
 
 /** A scheduler that yields one event and then the events that follow from it immediately. */
-class OneMove<S, M extends PeerMessage> implements Order {
+class OneMove<S, M extends PeerMessage> implements Scheduler {
   readonly timed = false;
   private readonly nodes: readonly Node<S, M>[];
   due: SimEvent[] = [];
@@ -261,7 +261,7 @@ class OneMove<S, M extends PeerMessage> implements Order {
     throw new Error('a search has no heal phase');
   }
 
-  messages(): readonly Waiting[] {
+  messages(): readonly PendingMessage[] {
     return [];
   }
 

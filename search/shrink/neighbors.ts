@@ -6,7 +6,7 @@
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
-import { placeOfDecision, type Decision } from '../../sim/schedule/decision.ts';
+import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
 import type { Origin } from '../../sim/scheduler/decisions/message-pool.ts';
 import { renameOne, withoutServers } from './rename.ts';
 import type { Offers, Failing, Candidate } from './trial.ts';
@@ -192,7 +192,7 @@ const thinOut: Change = (draw, draft) => {
   const to = draw.int(from, Math.min(decisions.length, from + (decisions.length >> 2)));
   const server = draw.chance(500_000) ? draw.int(1, peers) : 0;
   draft.decisions = decisions.filter((decision, i) => {
-    const chosen = server === 0 ? i >= from && i < to : placeOfDecision(decision) === server;
+    const chosen = server === 0 ? i >= from && i < to : decisionNode(decision) === server;
     return !chosen || draw.chance(500_000);
   });
 };

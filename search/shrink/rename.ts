@@ -4,7 +4,7 @@ import type { SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Origin } from '../../sim/scheduler/decisions/message-pool.ts';
 import { firstVoters, withBootstrap } from '../../sim/schedule/bootstrap.ts';
-import { mostLost, withLost } from '../../sim/schedule/lost-for-good.ts';
+import { maxPermanentFailures, withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Candidate, Failing } from './trial.ts';
 
 type DecisionList = Pick<Failing, 'decisions' | 'lineage'>;
@@ -41,7 +41,7 @@ export function withPeers(
     },
   );
   const voters = firstVoters(started);
-  const most = mostLost(voters.length);
+  const most = maxPermanentFailures(voters.length);
   const lostVoters = namesOf(lostForGood, nameOf).filter((id) => voters.includes(id));
   const back = lostVoters.slice(most);
   return withLost(

@@ -7,7 +7,7 @@
  */
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Seed } from '../../sim/random/choose.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { mix32 } from '../../sim/random/mix.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
@@ -79,7 +79,7 @@ function* shrinkSteps<S, M extends PeerMessage>(
   schedule: Schedule,
   maxRuns: number,
 ): Generator<ShrinkProgress, ShrinkResult | null> {
-  const written = writeDown(peer, schedule);
+  const written = toDecisions(peer, schedule);
   if (written.violation === null) return null;
   const trials = new Trials(peer, written.violation);
   const first = trials.first(written.schedule);

@@ -15,7 +15,7 @@ import { Sequence, threshold } from '../../sim/random/choose.ts';
 import type { SimEvent } from '../../sim/node/events.ts';
 import type { Dice } from '../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../sim/scheduler/walk/moves.ts';
-import { takeOut } from '../../lib/arrays.ts';
+import { removeAt } from '../../lib/arrays.ts';
 import { registerWalker, type Walker } from '../../sim/scheduler/walk/walker.ts';
 import type { WalkerPlan } from '../../sim/schedule/schedule.ts';
 import type { Strategy } from './strategy.ts';
@@ -119,7 +119,7 @@ export class LinksWalker implements Walker {
         const behind = { from, to, priority: this.lowest-- };
         if (perMessage) threads[place] = behind;
         else {
-          takeOut(threads, place);
+          removeAt(threads, place);
           threads.push(behind);
         }
         continue;

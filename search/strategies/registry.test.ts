@@ -24,7 +24,7 @@ import {
   type Walker,
   type WalkerPlan,
 } from '../../simulator.ts';
-import { tellStory } from '../../record/counterexample/counterexample.ts';
+import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { raft } from '../../raft/index.ts';
@@ -207,7 +207,7 @@ describe('an invariant of a user', () => {
     expect(signatureOf(violation!)).toBe('No Term 2: term-two server term');
     const { best } = shrink(raft, schedule, 200)!;
     expect(signatureOf(best.violation)).toBe(signatureOf(violation!));
-    const { header, steps, references, past } = tellStory(raft, schedule);
+    const { header, steps, references, past } = buildCounterexample(raft, schedule);
     const server = header.violation!.peer;
     expect(header.violation!.message).toBe(`n${server} has come to term 2`);
     expect(references.map(({ text }) => text)).toEqual([`n${server} sent a message of term 1`]);

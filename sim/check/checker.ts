@@ -18,7 +18,7 @@ import {
 } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { NodeFacts, Read } from '../node/node.ts';
-import type { Handed } from '../node/service.ts';
+import type { ServiceWork } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
 import type { Unwatched } from './disabled.ts';
 import { heldEntry } from './explain.ts';
@@ -32,7 +32,7 @@ import { violationOf, type Violation } from './violation.ts';
 type ViewMembers = Record<NonNullable<Invariant['readsView']>, boolean | null>;
 
 /** A checkpoint's copy of the checker's state; the ledger is saved separately. */
-export interface FindingsImage {
+export interface CheckerImage {
   readonly violation: Violation | null;
   readonly expected: Violation | null;
   readonly excused: number;
@@ -88,7 +88,7 @@ export class Checker {
   }
 
   /** Copies the checker's state between two events. The ledger is cloned separately. */
-  save(): FindingsImage {
+  save(): CheckerImage {
     const { violation, expected, excused } = this;
     return {
       violation,
@@ -100,7 +100,7 @@ export class Checker {
   }
 
   /** Restores what `save` returned. */
-  load(image: FindingsImage): void {
+  load(image: CheckerImage): void {
     this.violation = image.violation;
     this.expected = image.expected;
     this.excused = image.excused;
@@ -195,7 +195,7 @@ export class Checker {
   }
 
   /** Checks `work` that a peer passes to its service, which already has up to `handedIndex`. */
-  handed(node: NodeFacts, work: Handed, handedIndex: number): void {
+  handed(node: NodeFacts, work: ServiceWork, handedIndex: number): void {
     for (const hook of this.hooks.onHandOver) {
       this.note(hook.at, node.id, hook.run(this.world, node, work, handedIndex));
     }

@@ -1,6 +1,6 @@
 /** The reasons why a check can be disabled in a run. The codes are public and stored in files. */
 
-export const UNWATCHED_WHY = [
+export const DISABLED_REASONS = [
   /** It was disabled by name. */
   'left-out',
   /** The run has only end-to-end checks, and this is not one. */
@@ -24,5 +24,5 @@ export const UNWATCHED_WHY = [
 /** A check that was disabled in a run, and the reason. */
 export interface Unwatched {
   readonly name: string;
-  readonly why: (typeof UNWATCHED_WHY)[number];
+  readonly why: (typeof DISABLED_REASONS)[number];
 }

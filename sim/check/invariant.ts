@@ -11,7 +11,7 @@ import type { Breaches, Finding, FindingOf } from './finding.ts';
 import type { History } from './history.ts';
 import type { Ledger } from './ledger.ts';
 import type { NodeFacts, Read } from '../node/node.ts';
-import type { Handed } from '../node/service.ts';
+import type { ServiceWork } from '../node/service.ts';
 import type { Property } from './violation.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
@@ -79,7 +79,7 @@ export interface Hooks<F extends Finding> {
   readonly onHandOver?: (
     world: InvariantContext,
     node: NodeFacts,
-    work: Handed,
+    work: ServiceWork,
     handedIndex: number,
   ) => F | null;
   /** Called when a replica has applied `index`. `stateDigest` is the digest of its new state. */

@@ -8,7 +8,7 @@ import { repeatedRequest } from '../../scenarios/bugs/sessions.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { portfolio } from '../../search/strategies/portfolio.ts';
 import { sized } from '../../test/tier.ts';
-import { suited } from '../faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { runToEnd } from '../run.ts';
 import type { Drawn } from '../schedule/schedule.ts';
@@ -21,7 +21,7 @@ const SEEDS = sized({ check: 4, nightly: 5_000 });
 
 function run(peer: Peer, low: number, draw: (seed: Seed, peers: number) => Drawn) {
   const seed = { high: 0, low };
-  const drawn = suited(peer, seed, draw(seed, 3 + (low % 3)));
+  const drawn = adaptToPeer(peer, seed, draw(seed, 3 + (low % 3)));
   const schedule = { scenario: 'clients', seed, ...drawn };
   return runToEnd(peer, schedule, { invariants: [linearizability] });
 }

@@ -7,7 +7,7 @@ import type { Command, Input, LogEntry, PeerMessage } from '../../contract/peer.
 import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
 import { EventKind, nodeEvent, type SimEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
-import type { Handed } from '../node/service.ts';
+import type { ServiceWork } from '../node/service.ts';
 import type { World } from '../world/world.ts';
 
 /** The tie-break that puts compactions after all other events of the same instant. */
@@ -48,7 +48,7 @@ export class ServiceRunner<S, M extends PeerMessage> {
   }
 
   /** Queues work from a peer, and schedules an Applied event unless one is pending. */
-  hand(node: Node<S, M>, work: Handed): void {
+  hand(node: Node<S, M>, work: ServiceWork): void {
     const { service, id, handedIndex } = node;
     this.world.checker.handed(node, work, handedIndex);
     service.hand(work);

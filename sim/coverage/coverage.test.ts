@@ -4,7 +4,7 @@ import { modernRaft, raft } from '../../raft/index.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { EventKind } from '../node/events.ts';
-import { suited } from '../faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { LogImage } from '../node/log-image.ts';
 import type { Observer } from '../world/observer.ts';
@@ -232,7 +232,7 @@ describe('counting', () => {
       const missed = new Set(besides);
       for (let low = 1; low <= 300 && missed.size > 0; low++) {
         const seed = { high: 0, low };
-        const drawn = suited(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING));
+        const drawn = adaptToPeer(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING));
         const { tally } = runSchedule(modernRaft, { scenario: 'test', seed, ...drawn });
         for (const name of besides) if (tally.situations[name] > 0) missed.delete(name);
       }

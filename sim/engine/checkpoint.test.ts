@@ -15,7 +15,7 @@ import { leading, sized } from '../../test/tier.ts';
 import { draw, streamKey } from '../random/choose.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { RpcNetwork } from '../network/rpc-network.ts';
-import { writeDown } from '../to-decisions.ts';
+import { toDecisions } from '../to-decisions.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
@@ -173,7 +173,7 @@ const MORE = sized({ check: 0.25, nightly: 20 });
 
 const KINDS: readonly (readonly [kind: string, runs: number, make: Make])[] = [
   ['chaos', 12 * MORE, scheduled((low) => [raft, chaos(low)])],
-  ['decisions', 8 * MORE, scheduled((low) => [raft, writeDown(raft, chaos(low)).schedule])],
+  ['decisions', 8 * MORE, scheduled((low) => [raft, toDecisions(raft, chaos(low)).schedule])],
   ['walks', 12 * MORE, scheduled(drawnFrom('portfolio'))],
   [
     'states that change in place',

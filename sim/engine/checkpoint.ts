@@ -1,9 +1,9 @@
 /** A copy of a simulation at one position. It is opaque: pass it to `Simulation.restore`. */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import type { Adversaries } from '../faults/adversaries.ts';
-import type { Order } from '../world/scheduler.ts';
+import type { Scheduler } from '../world/scheduler.ts';
 import type { InjectorImage } from '../faults/injector.ts';
-import type { FindingsImage } from '../check/checker.ts';
+import type { CheckerImage } from '../check/checker.ts';
 import type { Ledger } from '../check/ledger.ts';
 import type { Network } from '../network/network.ts';
 import type { Node } from '../node/node.ts';
@@ -25,14 +25,14 @@ export interface Checkpoint {
   readonly limits: RunLimits;
   readonly recovery: RecoveryImage;
   readonly nodes: readonly Node<unknown, PeerMessage>[];
-  readonly queue: Order;
+  readonly queue: Scheduler;
   readonly network: Network;
   readonly ledger: Ledger;
   readonly adversaries: Adversaries;
   readonly arrivals: Arrivals;
   readonly tally: Tally;
   readonly hash: TraceHash;
-  readonly checker: FindingsImage;
+  readonly checker: CheckerImage;
   readonly workload: WorkloadImage;
   readonly injector: InjectorImage;
   readonly host: ServiceRunnerImage;

@@ -9,7 +9,7 @@ import { areEntries, checkConfiguration, checkEffect, isCount } from '../peer/sh
 import type { Blame, ContractFinding } from '../check/contract.ts';
 import type { SaveBlob } from '../node/blobs.ts';
 import type { Disk } from '../node/disk.ts';
-import { spell } from '../node/commands.ts';
+import { safeStringify } from '../node/commands.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import { stateDigestIn } from '../node/service.ts';
@@ -113,7 +113,7 @@ export class Effects<S, M extends PeerMessage> {
           checkEffect(effect, i);
           this.blame(node.id, {
             code: 'returned-unknown-effect',
-            facts: { effect: spell(effect) },
+            facts: { effect: safeStringify(effect) },
           });
       }
     }

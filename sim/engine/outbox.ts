@@ -16,10 +16,10 @@ import {
 } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import type { CompletePeer } from '../peer/complete-peer.ts';
-import { spell } from '../node/commands.ts';
-import { ANY_INCARNATION, arrivalOf, rescheduled, type SimEvent } from '../node/events.ts';
+import { safeStringify } from '../node/commands.ts';
+import { ANY_INCARNATION, arrivalEvent, rescheduled, type SimEvent } from '../node/events.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { Fate } from '../network/network.ts';
+import type { SendOutcome } from '../network/network.ts';
 import type { Step } from '../node/step.ts';
 import type { Node } from '../node/node.ts';
 import { faultNamed } from '../coverage/tally.ts';
@@ -112,7 +112,7 @@ export class Outbox<S, M extends PeerMessage> {
       return;
     }
     if (claims !== null && !areValidClaims(claims)) {
-      this.blame(id, { code: 'claimed-nonsense', facts: { claims: spell(claims) } });
+      this.blame(id, { code: 'claimed-nonsense', facts: { claims: safeStringify(claims) } });
       return;
     }
     const envelope: Envelope<M> = {
@@ -135,13 +135,13 @@ export class Outbox<S, M extends PeerMessage> {
   }
 
   /** Calls the observer outside the purity guard: it is not peer code and may read the clock. */
-  private notifySend(observer: Observer<M>, envelope: Envelope<M>, fate: Fate): void {
+  private notifySend(observer: Observer<M>, envelope: Envelope<M>, fate: SendOutcome): void {
     leaveStep();
     observer.onSend?.(envelope, fate);
     reenterStep();
   }
 
-  private route(envelope: Envelope<M>): Fate {
+  private route(envelope: Envelope<M>): SendOutcome {
     const { world } = this;
     const { adversaries, network } = world;
     const word = network.wordOf(envelope);
@@ -149,7 +149,7 @@ export class Outbox<S, M extends PeerMessage> {
     const isFree = !adversaries.holds || network.connections !== null;
     if (isFree || !adversaries.takes(word)) return network.send(world, envelope, word);
     world.tally.struck(RELEASE_STALE);
-    adversaries.hold(arrivalOf(envelope, world.nowUs));
+    adversaries.hold(arrivalEvent(envelope, world.nowUs));
     return 'held-back';
   }
 

@@ -59,7 +59,7 @@ import { completePeer, type CompletePeer } from '../peer/complete-peer.ts';
 import { FrozenPeer } from '../peer/frozen.ts';
 import { GuardedPeer } from '../peer/guarded.ts';
 import { keepState, withImmutableStates } from '../peer/mutable/replaying-peer.ts';
-import { optionsOf } from '../peer/peer-options.ts';
+import { resolveOptions } from '../peer/peer-options.ts';
 import { leaveStep, stepUnderWay, withTripwires, type StepUnderWay } from '../peer/purity-guard.ts';
 import { asShapeError } from '../peer/shapes.ts';
 import { describeThrown, thrownAt } from '../peer/thrown.ts';
@@ -74,13 +74,13 @@ import {
 } from '../random/choose.ts';
 import { checkSimulationConfig } from '../schedule/arguments.ts';
 import { bootstrapOf } from '../schedule/bootstrap.ts';
-import { clocksStray, driftPpmOf } from '../schedule/clocks.ts';
+import { clocksExceedDrift, driftPpmOf } from '../schedule/clocks.ts';
 import { peerConfigOf, uniformConfig, type SimulationConfig } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { EventQueue } from '../scheduler/event-queue.ts';
 import { perform, interventionNode, type Intervention } from '../world/interventions.ts';
 import type { Observer, Discarded } from '../world/observer.ts';
-import type { Order } from '../world/scheduler.ts';
+import type { Scheduler } from '../world/scheduler.ts';
 import type { ServiceListener, World } from '../world/world.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { Host } from './host.ts';
@@ -89,7 +89,7 @@ import { checkNeeds, Supplies } from './supplies.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
 
 /** Creates the scheduler of a run. It is called after the nodes exist, before the first event. */
-export type SchedulerFactory<S, M extends PeerMessage> = (world: World<S, M>) => Order;
+export type SchedulerFactory<S, M extends PeerMessage> = (world: World<S, M>) => Scheduler;
 
 export interface SimulationOptions<S, M extends PeerMessage> {
   readonly peer: Peer<S, M>;
@@ -146,7 +146,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   readonly replicated: Replicated | null;
   ledger: Ledger;
   network: Network;
-  queue: Order;
+  queue: Scheduler;
   adversaries: Adversaries;
   arrivals: Arrivals;
   tally: Tally;
@@ -234,7 +234,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
 
   private createNodes(machine: StateMachine | null, supplies: Supplies | null): Node<S, M>[] {
     const { config, peer, seed } = this;
-    const peerOptions = optionsOf(peer, config.options);
+    const peerOptions = resolveOptions(peer, config.options);
     const hasOptions = Object.keys(peerOptions).length > 0;
     const ids = Array.from({ length: config.peers }, (_, i) => i + 1);
     const bootstrap = bootstrapOf(config);
@@ -256,7 +256,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   /** Reports whether peers use leases in a run whose clocks exceed the drift bound. */
   private leasesAreUnsafe(): boolean {
     const hasLeases = this.nodes.some(({ timers }) => timers.meanings.includes('lease'));
-    return hasLeases && clocksStray(this.config, this.injector.faults);
+    return hasLeases && clocksExceedDrift(this.config, this.injector.faults);
   }
 
   get violation(): Violation | null {

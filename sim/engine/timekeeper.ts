@@ -5,7 +5,7 @@
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import { between } from '../random/choose.ts';
 import { timerFired, timerSet } from '../scheduler/leases.ts';
-import { clocksStray, driftPpmOf } from '../schedule/clocks.ts';
+import { clocksExceedDrift, driftPpmOf } from '../schedule/clocks.ts';
 import { MAX_TIME_US } from '../schedule/config.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
@@ -52,7 +52,7 @@ export class Timekeeper<S, M extends PeerMessage> {
   }
 
   private clocksAreBounded(): boolean {
-    return !clocksStray(this.world.config, this.world.injector.faults);
+    return !clocksExceedDrift(this.world.config, this.world.injector.faults);
   }
 
   /** Starts or restarts the timer `name`. */

@@ -7,7 +7,7 @@ import { runSchedule } from '../run.ts';
 import type { Drawn } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import type { Observer } from '../world/observer.ts';
-import { suited } from './adapt-to-peer.ts';
+import { adaptToPeer } from './adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
@@ -16,7 +16,7 @@ const SEEDS = Array.from({ length: sized({ check: 10, nightly: 2_000 }) }, (_, i
   low: i + 1,
 }));
 
-const chaos = SEEDS.map((seed) => suited(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING)));
+const chaos = SEEDS.map((seed) => adaptToPeer(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING)));
 
 function kinds({ faults }: Drawn): readonly string[] {
   return faults.map(({ kind }) => kind);
@@ -25,7 +25,7 @@ function kinds({ faults }: Drawn): readonly string[] {
 test('a peer that can take nothing more gets the very same run', () => {
   for (const seed of SEEDS) {
     const drawn = drawSwarm(seed, 5, EVERYTHING);
-    expect(suited(raft, seed, drawn)).toBe(drawn);
+    expect(adaptToPeer(raft, seed, drawn)).toBe(drawn);
   }
 });
 
@@ -63,7 +63,7 @@ describe('a peer whose cluster can change', () => {
     };
     for (const seed of SEEDS.slice(0, 4)) {
       const drawn = strategyNamed('macros')!.draw(seed, 3);
-      const schedule = { scenario: 'test', seed, ...suited(modernRaft, seed, drawn) };
+      const schedule = { scenario: 'test', seed, ...adaptToPeer(modernRaft, seed, drawn) };
       expect(schedule.walk).toEqual(drawn.walk);
       expect(schedule.config.options).toBeDefined();
       // The heal phase makes requests of its own, so stop when the walk ends.

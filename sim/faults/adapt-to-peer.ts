@@ -36,7 +36,7 @@ const KINDS: readonly (readonly [OptionalInput, FaultKind])[] = [
  * const generated = adaptToPeer(mine, seed, drawSwarm(seed, 5, EVERYTHING));
  * runSchedule(mine, { scenario: 'mine', seed, ...generated });
  */
-export function suited(peer: PeerCapabilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
+export function adaptToPeer(peer: PeerCapabilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
   const seed = seedOf(givenSeed, 'adaptToPeer');
   argumentsOf('adaptToPeer').object('peer', peer).object('drawn', drawn, 'config');
   const { inputs = [], options } = peer;

@@ -13,11 +13,11 @@ import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { contractViolation } from '../check/contract.ts';
 import {
   livenessAfterHeal,
-  judgeLiveness,
-  leaderOf,
+  checkLiveness,
+  findLeader,
   longestRoundUs,
-  progressOf,
-  whatStandsInTheWay,
+  recoveryProgress,
+  whyRecoveryIsImpossible,
   type Missing,
   type LivenessReport,
   type Progress,
@@ -109,7 +109,7 @@ export class Recovery<S, M extends PeerMessage> {
       if (!nodes[id]!.up && !lost.includes(id)) host.boot(nodes[id]!);
     }
     this.boundAftermath();
-    this.progress = progressOf(this.world);
+    this.progress = recoveryProgress(this.world);
     workload.stop();
     host.services.probeCommand = commandOf(workload.probe('commands'), 1);
   }
@@ -153,16 +153,16 @@ export class Recovery<S, M extends PeerMessage> {
       return;
     }
     if (this.healed) {
-      const earlier = this.progress ?? progressOf(world);
+      const earlier = this.progress ?? recoveryProgress(world);
       const { probeIndex } = world.host.services;
-      const liveness = judgeLiveness(world, probeIndex, earlier, this.healedUs, this.aftermathUs);
+      const liveness = checkLiveness(world, probeIndex, earlier, this.healedUs, this.aftermathUs);
       this.liveness = liveness;
       const phaseUs = durationUs - healAtUs;
       const settledUs = this.aftermathUs + phaseUs;
       const mayRecover =
         liveness.closing || (liveness.verdict !== 'recovered' && settledUs > this.endUs);
       if (mayRecover && this.endUs < this.healedUs + (1 + MAX_EXTENSIONS) * phaseUs) {
-        this.progress = progressOf(world);
+        this.progress = recoveryProgress(world);
         this.meter = null;
         this.endUs += phaseUs;
         return;
@@ -170,7 +170,7 @@ export class Recovery<S, M extends PeerMessage> {
       const violation =
         liveness.verdict === 'recovered' ? this.findUnanswered() : liveness.violation;
       if (violation !== null) world.checker.report(violation);
-      else if (liveness.verdict === 'recovered' && whatStandsInTheWay(world, 0) === null) {
+      else if (liveness.verdict === 'recovered' && whyRecoveryIsImpossible(world, 0) === null) {
         this.isMetered = this.meter !== null;
         const waste = this.meter?.waste(world) ?? null;
         if (waste !== null) world.checker.report(waste);
@@ -184,7 +184,7 @@ export class Recovery<S, M extends PeerMessage> {
   /** Starts the next request, or finishes the run if it is null. */
   private beginRequest(request: RecoveryRequest | null): void {
     this.request = request;
-    this.progress = progressOf(this.world);
+    this.progress = recoveryProgress(this.world);
     this.finished = request === null;
     if (request !== null) this.submitRequest(request);
   }
@@ -209,12 +209,12 @@ export class Recovery<S, M extends PeerMessage> {
     )
       this.submitRequest(request);
     else if (this.isCatchingUp()) {
-      this.progress = progressOf(world);
+      this.progress = recoveryProgress(world);
       this.request = { ...request, sinceUs: world.nowUs };
       this.submitRequest(request);
     } else {
       const missing = unmetRequest(request, world.nowUs);
-      const violation = violationOf(livenessAfterHeal, leaderOf(world) || 1, missing);
+      const violation = violationOf(livenessAfterHeal, findLeader(world) || 1, missing);
       this.liveness = { verdict: 'stuck', reason: violation.message, violation, closing: false };
       world.checker.report(violation);
       this.finished = true;
@@ -224,7 +224,7 @@ export class Recovery<S, M extends PeerMessage> {
   /** Reports whether a lagging server, such as a new member, has closed part of its gap. */
   private isCatchingUp(): boolean {
     const earlier = this.progress?.stored ?? [];
-    const { stored } = progressOf(this.world);
+    const { stored } = recoveryProgress(this.world);
     const [before, now] = [Math.max(...earlier), Math.max(...stored)];
     return stored.some((last, id) => last < now && now - last < before - earlier[id]!);
   }
@@ -300,7 +300,7 @@ function chooseRequest<S, M extends PeerMessage>(
 ): RequestSpec | null {
   const { nodes, workload } = world;
   if (kind === 'read') return { kind, client: workload.probe('reads') };
-  const leader = leaderOf(world);
+  const leader = findLeader(world);
   if (leader === NONE) return null;
   const { voters, learners } = nodes[leader]!.configuration;
   const others = voters.filter((id) => id !== leader);
@@ -323,7 +323,7 @@ function chooseRequest<S, M extends PeerMessage>(
 
 /** Sends the request to the current leader. Reads are retried by their probe instead. */
 function sendRequest<S, M extends PeerMessage>(world: World<S, M>, asked: RecoveryRequest): void {
-  const node = leaderOf(world);
+  const node = findLeader(world);
   if (asked.kind === 'read' || node === NONE) return;
   const { nowUs, nodes, queue } = world;
   const { learners } = nodes[node]!.configuration;
@@ -336,7 +336,7 @@ function sendRequest<S, M extends PeerMessage>(world: World<S, M>, asked: Recove
 
 function isDone<S, M extends PeerMessage>(world: World<S, M>, request: RecoveryRequest): boolean {
   if (request.kind === 'read') return world.workload.hasAnswered(request.client);
-  const leader = leaderOf(world);
+  const leader = findLeader(world);
   if (request.kind === 'transfer') return leader === request.to;
   if (leader === NONE) return false;
   const node = world.nodes[leader]!;
@@ -358,7 +358,7 @@ function isDisrupted<S, M extends PeerMessage>(
   world: World<S, M>,
   request: RecoveryRequest,
 ): boolean {
-  if (request.kind !== 'reconfigure' || leaderOf(world) !== NONE) return false;
+  if (request.kind !== 'reconfigure' || findLeader(world) !== NONE) return false;
   return request.voters.some((id) => {
     const { up, view, configuration } = world.nodes[id]!;
     const known = electorateOf(configuration);

@@ -13,7 +13,7 @@ import {
   type SimulationConfig,
 } from '../schedule/config.ts';
 import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
-import { mostLost, withLost } from '../schedule/lost-for-good.ts';
+import { maxPermanentFailures, withLost } from '../schedule/lost-for-good.ts';
 import type { Fault, FaultKind } from '../schedule/fault.ts';
 import { drawPartition } from './partition-shapes.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -61,7 +61,7 @@ const LOSING_PPM = 333_333;
  * so no other draw depends on it.
  */
 export function drawLost(seed: Seed, peers: number, chancePpm = LOSING_PPM): PeerId[] {
-  const maxCount = mostLost(peers);
+  const maxCount = maxPermanentFailures(peers);
   const draw = new Sequence(seed, 'lost-for-good');
   if (maxCount === 0 || !draw.chance(chancePpm)) return [];
   const ids = Array.from({ length: peers }, (_, i) => i + 1);

@@ -19,16 +19,16 @@ import { faultNamed } from '../coverage/tally.ts';
 import type { Envelope } from '../node/envelope.ts';
 import {
   ANY_INCARNATION,
-  arrivalOf,
+  arrivalEvent,
   disconnectEvent,
-  endsOf,
+  disconnectEnds,
   EventKind,
   nodeEvent,
   type SimEvent,
 } from '../node/events.ts';
 import type { NetworkConfig } from '../schedule/config.ts';
 import { InFlight } from './in-flight.ts';
-import { Network, type Fate, type NetworkContext } from './network.ts';
+import { Network, type SendOutcome, type NetworkContext } from './network.ts';
 import type { Kinds } from './streams.ts';
 
 const DISCONNECT = faultNamed('disconnect');
@@ -85,7 +85,11 @@ export class ConnectionNetwork extends Network {
     this.inFlight = new InFlight(size);
   }
 
-  override send({ queue, tally, nowUs }: NetworkContext, envelope: Envelope, word: number): Fate {
+  override send(
+    { queue, tally, nowUs }: NetworkContext,
+    envelope: Envelope,
+    word: number,
+  ): SendOutcome {
     const { from, to, incarnation } = envelope;
     const { up, incarnation: present } = this.world.nodes[to]!;
     // A reply to a dead incarnation finds the connection closed.
@@ -93,7 +97,7 @@ export class ConnectionNetwork extends Network {
     if (isOpen) this.inFlight.add(envelope);
     else this.notifySendFailed(envelope);
     // An untimed scheduler must see every message that was sent, including lost ones.
-    if (!queue.timed) queue.push(arrivalOf(envelope, nowUs), 0);
+    if (!queue.timed) queue.push(arrivalEvent(envelope, nowUs), 0);
     if (!isOpen) return 'lost';
     if (!queue.timed) return 'sent';
     if (happens(word, this.lossLimit)) {
@@ -102,7 +106,7 @@ export class ConnectionNetwork extends Network {
       return 'lost';
     }
     const link = from * this.stride + to;
-    const event = arrivalOf(envelope, this.arrival(tally, nowUs, link, to, another(word)));
+    const event = arrivalEvent(envelope, this.arrival(tally, nowUs, link, to, another(word)));
     if (this.isHeld(link)) {
       this.clogged.push({ link, event });
       const isCut = this.isCut(from, to);
@@ -146,7 +150,7 @@ export class ConnectionNetwork extends Network {
    * for the break has gone.
    */
   disconnect(event: SimEvent): boolean {
-    const [one, other] = endsOf(event);
+    const [one, other] = disconnectEnds(event);
     const isDue = event.payload === null || event.payload === this.breaksOf(one, other);
     if (!isDue || (event.payload !== null && !this.isStuck(one, other))) return false;
     const { nodes } = this.world;

@@ -3,7 +3,7 @@ import { NONE } from '../../contract/peer.ts';
 import { CALM_CONFIG, type NetworkConfig } from '../schedule/config.ts';
 import { EventQueue } from '../scheduler/event-queue.ts';
 import type { Envelope } from '../node/envelope.ts';
-import { Network, type Fate } from './network.ts';
+import { Network, type SendOutcome } from './network.ts';
 import { Tally } from '../coverage/tally.ts';
 
 const SEED = { high: 0, low: 7 };
@@ -35,7 +35,7 @@ class Bench {
     this.network = new Network({ ...CALM_CONFIG.network, ...config }, 3, KINDS, SEED);
   }
 
-  send(type: string, nowUs = 0, from = 1, to = 2, kind = 0): Fate {
+  send(type: string, nowUs = 0, from = 1, to = 2, kind = 0): SendOutcome {
     const { queue, tally, network } = this;
     const envelope = envelopeOf(network, type, from, to, kind);
     return network.send({ queue, tally, nowUs }, envelope, network.wordOf(envelope));

@@ -9,7 +9,7 @@
 import type { PeerId, Us } from '../../contract/peer.ts';
 import { another, between, happens, threshold, type Seed } from '../random/choose.ts';
 import type { NetworkConfig } from '../schedule/config.ts';
-import { arrivalOf, rescheduled, type SimEvent } from '../node/events.ts';
+import { arrivalEvent, rescheduled, type SimEvent } from '../node/events.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { Link } from '../schedule/fault.ts';
 import type { ConnectionNetwork } from './connection-network.ts';
@@ -23,7 +23,7 @@ const MESSAGE_DUPLICATED = faultNamed('message-duplicated');
 const MESSAGE_STRAGGLING = faultNamed('message-straggling');
 
 /** What the network did with a message. `held-back` means that an adversary took it. */
-export type Fate = 'sent' | 'lost' | 'cut' | 'clogged' | 'duplicated' | 'held-back';
+export type SendOutcome = 'sent' | 'lost' | 'cut' | 'clogged' | 'duplicated' | 'held-back';
 
 /** The part of the simulation that the network uses. */
 export interface NetworkContext {
@@ -101,10 +101,10 @@ export class Network {
   }
 
   /** Sends a message: decides its outcome from `first` ({@link wordOf}) and queues its arrivals. */
-  send({ queue, tally, nowUs }: NetworkContext, envelope: Envelope, first: number): Fate {
+  send({ queue, tally, nowUs }: NetworkContext, envelope: Envelope, first: number): SendOutcome {
     if (!queue.timed) {
       // The scheduler decides when the message arrives, if ever.
-      queue.push(arrivalOf(envelope, nowUs), 0);
+      queue.push(arrivalEvent(envelope, nowUs), 0);
       return 'sent';
     }
     const { from, to } = envelope;
@@ -118,7 +118,7 @@ export class Network {
       return 'lost';
     }
     const second = another(first);
-    const event = arrivalOf(envelope, this.arrival(tally, nowUs, link, to, second));
+    const event = arrivalEvent(envelope, this.arrival(tally, nowUs, link, to, second));
     if (this.clogs[link]! > 0) {
       tally.struck(MESSAGE_CLOGGED);
       this.clogged.push({ link, event });
@@ -130,7 +130,7 @@ export class Network {
       if (happens(third, this.duplicateLimit)) {
         tally.struck(MESSAGE_DUPLICATED);
         const again = this.arrival(tally, nowUs, link, to, another(third));
-        queue.push(arrivalOf(envelope, again), third & 0xffff);
+        queue.push(arrivalEvent(envelope, again), third & 0xffff);
         return 'duplicated';
       }
     }

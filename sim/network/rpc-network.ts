@@ -17,9 +17,9 @@
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import { another, below, between, type Seed } from '../random/choose.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
-import { arrivalOf } from '../node/events.ts';
+import { arrivalEvent } from '../node/events.ts';
 import type { Envelope } from '../node/envelope.ts';
-import { Network, type Fate, type NetworkContext } from './network.ts';
+import { Network, type SendOutcome, type NetworkContext } from './network.ts';
 import type { Kinds } from './streams.ts';
 import { faultNamed, type Tally } from '../coverage/tally.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -71,7 +71,11 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
     return !this.isCut(from, to) && this.registered[to] !== UNREGISTERED;
   }
 
-  override send({ queue, tally, nowUs }: NetworkContext, envelope: Envelope, word: number): Fate {
+  override send(
+    { queue, tally, nowUs }: NetworkContext,
+    envelope: Envelope,
+    word: number,
+  ): SendOutcome {
     const { from, to, incarnation, message } = envelope;
     const isReply = this.options.isReply(message as M);
     const reached = isReply ? !this.isCut(to, from) : this.reaches(from, to);
@@ -87,7 +91,7 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
     const receiver = isReply ? incarnation : this.registered[to]!;
     const delayMs = isReply ? this.holdMs(tally, another(second)) : this.delayMs(another(second));
     const bound = { ...envelope, incarnation: receiver };
-    queue.push(arrivalOf(bound, nowUs + delayMs * 1000), word & 0xffff);
+    queue.push(arrivalEvent(bound, nowUs + delayMs * 1000), word & 0xffff);
     return 'sent';
   }
 

@@ -15,7 +15,7 @@ import {
   type PeerRequest,
   type RequestId,
 } from '../../contract/peer.ts';
-import { spell, structuralDigest } from './commands.ts';
+import { safeStringify, structuralDigest } from './commands.ts';
 
 const SEQUENCES = 16_777_216;
 
@@ -64,7 +64,7 @@ export function describeCommand(command: unknown): string {
   if (typeof command === 'number' && command >= SEQUENCES) {
     return `c${Math.floor(command / SEQUENCES)}.${command % SEQUENCES}`;
   }
-  return spell(command);
+  return safeStringify(command);
 }
 
 /** `read c1.7`, `transfer to n3`, `reconfigure to n1 n2 with learner n4`. */

@@ -140,7 +140,7 @@ function digestOfKey(key: string): number {
 }
 
 /** Formats a value as JSON without ever throwing, since an untyped peer may return anything. */
-export function spell(value: unknown): string {
+export function safeStringify(value: unknown): string {
   try {
     return JSON.stringify(value) ?? typeof value;
   } catch {

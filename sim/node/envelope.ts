@@ -25,7 +25,7 @@ export interface Envelope<M extends PeerMessage = PeerMessage> {
 }
 
 /** The members of `CompletePeer` that classify and describe messages. */
-export interface Described<M extends PeerMessage> {
+export interface MessageDescriber<M extends PeerMessage> {
   readonly messageKinds: readonly string[];
   messageKind(message: M): number;
   describe(message: M): string;
@@ -33,7 +33,7 @@ export interface Described<M extends PeerMessage> {
 
 /** Returns the name by which decisions refer to a message. */
 export function messageName<M extends PeerMessage>(
-  peer: Pick<Described<M>, 'messageKinds' | 'describe'>,
+  peer: Pick<MessageDescriber<M>, 'messageKinds' | 'describe'>,
   { from, to, kind, nth, message }: Envelope<M>,
 ): Required<MessageName> {
   return { from, to, kind: peer.messageKinds[kind]!, nth, says: peer.describe(message) };

@@ -106,7 +106,10 @@ export class SimEvent<M extends PeerMessage = PeerMessage> {
 }
 
 /** Creates the event in which a message arrives. */
-export function arrivalOf<M extends PeerMessage>(envelope: Envelope<M>, timeUs: Us): SimEvent<M> {
+export function arrivalEvent<M extends PeerMessage>(
+  envelope: Envelope<M>,
+  timeUs: Us,
+): SimEvent<M> {
   const { to, incarnation, number, message } = envelope;
   return new SimEvent<M>(EventKind.Deliver, timeUs, to, incarnation, number, envelope, message);
 }
@@ -157,7 +160,7 @@ export function disconnectEvent(
 }
 
 /** Returns the two servers of a {@link disconnectEvent}, lower id first. */
-export function endsOf({ ordinal }: Pick<SimEvent, 'ordinal'>): readonly [PeerId, PeerId] {
+export function disconnectEnds({ ordinal }: Pick<SimEvent, 'ordinal'>): readonly [PeerId, PeerId] {
   return [Math.floor(ordinal / ENDS), ordinal % ENDS];
 }
 

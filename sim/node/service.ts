@@ -15,7 +15,7 @@ export interface ServiceState {
 }
 
 /** Work for the service: committed entries from index `first`, or a snapshot to restore. */
-export type Handed = Extract<Effect, { readonly type: 'apply' | 'applySnapshot' }>;
+export type ServiceWork = Extract<Effect, { readonly type: 'apply' | 'applySnapshot' }>;
 
 /** Returns the state digest in a snapshot, or undefined if this service did not create it. */
 export function stateDigestIn(snapshot: Snapshot): number | undefined {
@@ -37,7 +37,7 @@ export class Service {
   /** Index covered by the newest snapshot that the service captured or restored. */
   snapshotIndex = 0;
   private readonly machine: StateMachine | null;
-  private waiting: Handed[] = [];
+  private waiting: ServiceWork[] = [];
   /** The machine's state before the deferred entries, and its last reply. */
   private machineState: unknown;
   private lastReply: unknown = undefined;
@@ -86,12 +86,12 @@ export class Service {
     this.deferred = [];
   }
 
-  hand(work: Handed): void {
+  hand(work: ServiceWork): void {
     this.waiting.push(work);
   }
 
   /** Removes and returns the queued work, in order. */
-  take(): readonly Handed[] {
+  take(): readonly ServiceWork[] {
     const { waiting } = this;
     this.waiting = [];
     this.busy = false;

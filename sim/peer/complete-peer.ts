@@ -26,7 +26,7 @@ import {
 } from '../../contract/index.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { upgradePeer } from '../../deprecated/contract/peer.ts';
-import { spell, structuralDigest } from '../node/commands.ts';
+import { safeStringify, structuralDigest } from '../node/commands.ts';
 import { partText } from '../node/values.ts';
 import { checkPeer } from './check-peer.ts';
 import { checkResult, checkView, ShapeError } from './shapes.ts';
@@ -192,7 +192,7 @@ class Completed<S, M extends PeerMessage> extends Traits implements CompletePeer
     // Never throw: failure reports need this text, especially for a broken peer.
     try {
       const text: unknown = peer.describe?.(message) ?? describeFields(message);
-      return typeof text === 'string' ? text : spell(text);
+      return typeof text === 'string' ? text : safeStringify(text);
     } catch (error) {
       return `(describe threw ${describeThrown(error)})`;
     }

@@ -6,7 +6,7 @@ import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
  * Throws RaftSimError E_SCHEMA if `given` names an unknown option, or sets one to a value of the
  * wrong type.
  */
-export function optionsOf(
+export function resolveOptions(
   { name, options }: { readonly name: string; readonly options: OptionSpecs },
   given: OptionValues = {},
 ): OptionValues {

@@ -98,7 +98,7 @@ export function openTasks(peer: PeerId = lastPeer): void {
 }
 
 /** Records that code of `peer` is called outside a step, so that a hang is attributed to it. */
-export function turnTo(peer: PeerId): void {
+export function setCurrentPeer(peer: PeerId): void {
   lastPeer = peer;
 }
 
@@ -210,7 +210,7 @@ function wireOf(source: Source): Wire | null {
 }
 
 /** Installs the tripwires. Calls nest: each one needs its own {@link removeTripwires}. */
-export function layTripwires(): void {
+export function installTripwires(): void {
   if (depth++ > 0) return;
   for (const source of SOURCES) {
     const wire = wireOf(source);
@@ -243,7 +243,7 @@ export function removeTripwires(): void {
 
 /** Runs `body` with the tripwires installed. Nested calls share them. */
 export function withTripwires(body: () => void): void {
-  layTripwires();
+  installTripwires();
   try {
     body();
   } finally {

@@ -13,7 +13,7 @@ import type {
   StepResult,
 } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
-import { spell } from '../node/commands.ts';
+import { safeStringify } from '../node/commands.ts';
 
 /** Thrown when a peer returns a value of the wrong shape. */
 export class ShapeError extends TypeError {
@@ -102,7 +102,7 @@ function checkProgress({ progress }: PeerView): void {
     if (isCount(known.matchIndex) && isCount(known.nextIndex)) continue;
     throw new ShapeError(
       `view, progress[${id}]`,
-      spell(known),
+      safeStringify(known),
       'matchIndex and nextIndex, each a whole number from 0 on, or null',
     );
   }
@@ -115,7 +115,11 @@ function checkLog(view: PeerView): void {
   for (const index of [log.snapshotIndex + 1, log.lastIndex]) {
     const entry = log.entryAt(index);
     if (entry === undefined || isCount(entry.term)) continue;
-    throw new ShapeError(`view, log.entryAt(${index})`, spell(entry), 'an entry, or undefined');
+    throw new ShapeError(
+      `view, log.entryAt(${index})`,
+      safeStringify(entry),
+      'an entry, or undefined',
+    );
   }
 }
 

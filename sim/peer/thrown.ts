@@ -3,7 +3,7 @@
  * again, for example through a getter or a revoked proxy.
  */
 
-import { originOf, PlacedError } from '../../lib/source-locations.ts';
+import { originalLocation, PlacedError } from '../../lib/source-locations.ts';
 
 /** Longer messages are truncated, because a peer may put its whole state into one. */
 const MAX_CHARACTERS = 1_000;
@@ -40,7 +40,7 @@ function placesIn(error: unknown): readonly string[] {
     /^ +at (?:.* \()?(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]+:[0-9]+:[0-9]+)\)?$/gm,
   );
   return [...frames]
-    .map(([, place]) => originOf(place!))
+    .map(([, place]) => originalLocation(place!))
     .filter((place) => !/[/\\]node_modules[/\\]/.test(place));
 }
 

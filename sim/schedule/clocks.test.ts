@@ -1,6 +1,6 @@
 /** Checks that the schedule alone determines whether clocks exceed the drift bound. */
 import { expect, test } from '@jest/globals';
-import { clocksStray } from './clocks.ts';
+import { clocksExceedDrift } from './clocks.ts';
 import { CALM_CONFIG, type ClockConfig } from './config.ts';
 import type { Fault } from './fault.ts';
 
@@ -25,5 +25,5 @@ test.each<[string, ClockConfig, readonly Fault[], boolean]>([
   ['skews of two servers', { ratePpm: [] }, [skew(1, 5, 9, 30_000), skew(2, 6, 1, 30_000)], false],
   ['skews that cancel out', { ratePpm: [-50_000] }, [skew(1, 5, 10, 60_000)], false],
 ])('%s', (_, clocks, faults, strays) => {
-  expect(clocksStray({ ...CALM_CONFIG, clocks }, faults)).toBe(strays);
+  expect(clocksExceedDrift({ ...CALM_CONFIG, clocks }, faults)).toBe(strays);
 });

@@ -23,7 +23,7 @@ export function driftPpmOf({ clocks }: Pick<SimulationConfig, 'clocks'>): number
  * Whether the schedule makes any clock exceed the drift bound: through its configured rate, through
  * skews that add up, or through a jump.
  */
-export function clocksStray(config: SimulationConfig, faults: readonly Fault[]): boolean {
+export function clocksExceedDrift(config: SimulationConfig, faults: readonly Fault[]): boolean {
   const { clocks, healAtUs, peers } = config;
   if (clocks.unbounded === true) return true;
   const driftPpm = driftPpmOf(config);

@@ -203,13 +203,13 @@ export interface AdversaryConfig {
 }
 
 /** Whether a selection leaves the default checks unchanged. */
-export function choosesNothing({ checks, without = [], with: asked = [] }: RuleChoice): boolean {
+export function isDefaultChoice({ checks, without = [], with: asked = [] }: RuleChoice): boolean {
   return checks === undefined && without.length === 0 && asked.length === 0;
 }
 
 /** Merges a selection of checks into `config`. On a conflict, `choice` wins. */
 export function withRules(config: SimulationConfig, choice: RuleChoice): SimulationConfig {
-  if (choosesNothing(choice)) return config;
+  if (isDefaultChoice(choice)) return config;
   const { checks: ownChecks, without: ownWithout = [], with: ownWith = [], ...rest } = config;
   const { checks = ownChecks, without = [], with: asked = [] } = choice;
   const off = new Set([...ownWithout.filter((name) => !asked.includes(name)), ...without]);

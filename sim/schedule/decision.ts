@@ -53,7 +53,7 @@ export type Decision =
   | { readonly do: 'disconnect'; readonly node: PeerId; readonly other: PeerId };
 
 /** Returns the server at which a decision takes effect; for `disconnect`, the first one. */
-export function placeOfDecision(decision: Decision): PeerId {
+export function decisionNode(decision: Decision): PeerId {
   return decision.do === 'deliver' ? decision.to : decision.node;
 }
 

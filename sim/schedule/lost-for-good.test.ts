@@ -3,11 +3,11 @@ import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed } from '../random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from './config.ts';
-import { writeDown } from '../to-decisions.ts';
+import { toDecisions } from '../to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Fault } from './fault.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
-import { mostLost, withLost } from './lost-for-good.ts';
+import { maxPermanentFailures, withLost } from './lost-for-good.ts';
 import { runSchedule } from '../run.ts';
 import type { Schedule } from './schedule.ts';
 import { withPeers } from '../../search/shrink/rename.ts';
@@ -141,7 +141,7 @@ describe('drawing', () => {
   test.each([1, 2, 3, 4, 15])('leaves a majority of %i servers', (peers) => {
     for (let low = 1; low <= 100; low++) {
       const { lostForGood = [] } = drawSwarm({ high: 0, low }, peers, EVERYTHING).config;
-      expect(lostForGood.length).toBeLessThanOrEqual(mostLost(peers));
+      expect(lostForGood.length).toBeLessThanOrEqual(maxPermanentFailures(peers));
       expect((peers - lostForGood.length) * 2).toBeGreaterThan(peers);
       expect(new Set(lostForGood).size).toBe(lostForGood.length);
     }
@@ -162,11 +162,11 @@ describe('shrinking', () => {
   test('a run as decisions keeps who is lost, if it has a heal phase', () => {
     const { peer } = scenarioNamed('bug-vector-comparison')!;
     const stuck = drawn('bug-vector-comparison', '14');
-    const { schedule } = writeDown(peer, stuck);
+    const { schedule } = toDecisions(peer, stuck);
     expect(schedule.config.lostForGood).toEqual(stuck.config.lostForGood);
     const canary = scenarioNamed('canary')!.peer;
     const broken = drawn('canary', '2');
     const losing = { ...broken, config: withLost(broken.config, [1]) };
-    expect(writeDown(canary, losing).schedule.config).not.toHaveProperty('lostForGood');
+    expect(toDecisions(canary, losing).schedule.config).not.toHaveProperty('lostForGood');
   });
 });

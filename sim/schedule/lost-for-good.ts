@@ -12,7 +12,7 @@ import { describeValue, RaftSimError } from '../../lib/errors.ts';
 type Lost = Pick<SimulationConfig, 'peers' | 'bootstrap' | 'lostForGood'>;
 
 /** Returns how many of `voters` voters may fail while leaving a majority. */
-export function mostLost(voters: number): number {
+export function maxPermanentFailures(voters: number): number {
   return (voters - 1) >> 1;
 }
 
@@ -25,7 +25,7 @@ export function lostProblem(
 ): { readonly at: number; readonly expected: string } | null {
   const { peers, lostForGood = [] } = config;
   const voters = firstVoters(config);
-  const most = mostLost(voters.length);
+  const most = maxPermanentFailures(voters.length);
   if (lostForGood.filter((id) => voters.includes(id)).length > most) {
     const expected = `at most ${most} of ${voters.length} voters, as a majority must be left`;
     return { at: -1, expected };

@@ -10,9 +10,9 @@ import type { MessageName } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import { EventQueue } from './event-queue.ts';
 import { leaseEndBefore } from './named-events.ts';
-import { findAmong, type Order, type Waiting, type Reason } from '../world/scheduler.ts';
+import { findAmong, type Scheduler, type PendingMessage, type Reason } from '../world/scheduler.ts';
 
-export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Order {
+export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Scheduler {
   protected readonly world: World<S, M>;
   private readonly writesAtOnce: boolean;
   private readonly appliesAtOnce: boolean;
@@ -125,18 +125,18 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Order
     return this.clock?.pending() ?? [...this.sendFailures, ...this.due];
   }
 
-  messages(): readonly Waiting[] {
+  messages(): readonly PendingMessage[] {
     return this.clock?.messages() ?? this.waiting();
   }
 
-  find(name: MessageName, again: boolean, kind: number): Waiting | Reason {
+  find(name: MessageName, again: boolean, kind: number): PendingMessage | Reason {
     return this.clock?.find(name, again, kind) ?? this.findWaiting(name, again, kind);
   }
 
   /** Lists the messages that can arrive, before the heal phase. */
-  protected abstract waiting(): readonly Waiting[];
+  protected abstract waiting(): readonly PendingMessage[];
 
-  protected findWaiting(name: MessageName, again: boolean, kind: number): Waiting | Reason {
+  protected findWaiting(name: MessageName, again: boolean, kind: number): PendingMessage | Reason {
     return findAmong(this.waiting(), name, again, kind);
   }
 

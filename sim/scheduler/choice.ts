@@ -18,7 +18,7 @@ import {
   writeFailureEvent,
   toInterventionEvent,
   persistEvent,
-  timeoutOf,
+  timeoutEvent,
 } from './named-events.ts';
 import { messageIn } from './preconditions.ts';
 
@@ -48,7 +48,7 @@ export type LocalDecision = Exclude<Decision, { do: 'deliver' | 'disconnect' }>;
  * Returns a key that is equal for choices of the same event. It ignores whether a delivery is a
  * duplicate, what a client proposes, and which writes survive a crash.
  */
-export function keyOf(choice: Choice): string {
+export function choiceKey(choice: Choice): string {
   switch (choice.do) {
     case 'deliver':
     case 'discard':
@@ -82,7 +82,7 @@ export function keyOf(choice: Choice): string {
  * `blockedReason`). For a timeout, this also makes the timer due. The scheduler remains responsible
  * for removing the event from what is pending.
  */
-export function eventOf<S, M extends PeerMessage>(
+export function eventForChoice<S, M extends PeerMessage>(
   world: World<S, M>,
   choice: Choice,
   timeUs: Us = world.nowUs,
@@ -96,7 +96,7 @@ export function eventOf<S, M extends PeerMessage>(
     }
     case 'timeout': {
       const node = world.nodes[choice.node]!;
-      return timeoutOf(node, node.timers.slot(choice.timer), timeUs);
+      return timeoutEvent(node, node.timers.slot(choice.timer), timeUs);
     }
     case 'persist':
       return persistEvent(world.nodes[choice.node]!, timeUs);

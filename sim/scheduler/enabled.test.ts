@@ -8,19 +8,19 @@ import { retrying } from '../../test/peers/refused-writes.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { Sequence } from '../random/choose.ts';
 import { messageName } from '../node/envelope.ts';
-import { endsOf, EventKind, type SimEvent } from '../node/events.ts';
-import { suited } from '../faults/adapt-to-peer.ts';
+import { disconnectEnds, EventKind, type SimEvent } from '../node/events.ts';
+import { adaptToPeer } from '../faults/adapt-to-peer.ts';
 import { withLost } from '../schedule/lost-for-good.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import type { Intervention } from '../world/interventions.ts';
 import type { Happening } from '../world/observer.ts';
 import type { Simulation } from '../engine/simulation.ts';
-import { keyOf, eventOf, type Choice } from './choice.ts';
-import { writeDown } from '../to-decisions.ts';
+import { choiceKey, eventForChoice, type Choice } from './choice.ts';
+import { toDecisions } from '../to-decisions.ts';
 import { enabled } from './enabled.ts';
-import type { Order } from '../world/scheduler.ts';
-import { refusal } from './preconditions.ts';
+import type { Scheduler } from '../world/scheduler.ts';
+import { blockedReason } from './preconditions.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
 type AnyPeer = Peer;
@@ -52,8 +52,8 @@ const BY_STRATEGY = allStrategies().map(({ name }) => `chaos@${name}`);
 
 /** Those by the clock come last: `chaos@timed` is one of them. */
 const RUNS: readonly (readonly [string, (low: number, peers: number) => Schedule])[] = [
-  ['decisions', (low) => writeDown(raft, scheduleOf('crashes', low, 3)).schedule],
-  ['decisions of a walk', (low) => writeDown(raft, scheduleOf('chaos@macros', low, 3)).schedule],
+  ['decisions', (low) => toDecisions(raft, scheduleOf('crashes', low, 3)).schedule],
+  ['decisions of a walk', (low) => toDecisions(raft, scheduleOf('chaos@macros', low, 3)).schedule],
   ['crash points', (low, peers) => crashBase(raft, scheduleOf('lossy', low, peers), 300).schedule],
   [
     'lost for good',
@@ -93,7 +93,7 @@ function choiceOf({ event, discarded }: Happening, world: World): Choice {
     case EventKind.Heal:
       return { do: 'heal' };
     case EventKind.Disconnect: {
-      const [one, other] = endsOf(event);
+      const [one, other] = disconnectEnds(event);
       return { do: 'disconnect', node: one, other };
     }
     default:
@@ -115,11 +115,11 @@ function interventionOf(action: Intervention): Choice {
 }
 
 /** An order that executes a given event first and then continues as another order. */
-class Told implements Order {
+class Told implements Scheduler {
   private event: SimEvent | null;
-  private readonly order: Order;
+  private readonly order: Scheduler;
 
-  constructor(event: SimEvent, order: Order) {
+  constructor(event: SimEvent, order: Scheduler) {
     this.event = event;
     this.order = order;
   }
@@ -146,11 +146,11 @@ class Told implements Order {
     return this.order.pending();
   }
 
-  messages(): ReturnType<Order['messages']> {
+  messages(): ReturnType<Scheduler['messages']> {
     return this.order.messages();
   }
 
-  find(...args: Parameters<Order['find']>): ReturnType<Order['find']> {
+  find(...args: Parameters<Scheduler['find']>): ReturnType<Scheduler['find']> {
     return this.order.find(...args);
   }
 
@@ -158,7 +158,7 @@ class Told implements Order {
     this.order.handOver();
   }
 
-  clone(): Order {
+  clone(): Scheduler {
     return this.order.clone();
   }
 }
@@ -201,34 +201,35 @@ function examine(peer: AnyPeer, schedule: Schedule, draw: Sequence): readonly [n
     looked++;
     const here = world.save();
     const all = enabled(world);
-    const keys = all.map(keyOf);
+    const keys = all.map(choiceKey);
     const next = run.step();
     // The end of a run is not an event, so nothing happened.
     if (next !== null) {
-      const key = keyOf(choiceOf(next, world));
+      const key = choiceKey(choiceOf(next, world));
       // Compares without `expect`, which would dominate ten thousand iterations.
       if (!keys.includes(key)) expect(keys).toContain(key);
     }
     for (let i = 0; i < Math.min(MEMBERS, all.length); i++) {
       world.restore(here);
       const choice = draw.pick(all);
-      if (refusal(world, choice) !== null) expect([choice, refusal(world, choice)]).toBeNull();
+      if (blockedReason(world, choice) !== null)
+        expect([choice, blockedReason(world, choice)]).toBeNull();
       carried += carryOut(run, choice);
     }
     world.restore(here);
-    if (keys.join() !== enabled(world).map(keyOf).join()) expect(enabled(world)).toEqual(all);
+    if (keys.join() !== enabled(world).map(choiceKey).join()) expect(enabled(world)).toEqual(all);
   }
   return [looked, carried];
 }
 
 function carryOut(run: Run, choice: Choice): number {
   const { world } = run;
-  const event = eventOf(world, choice);
+  const event = eventForChoice(world, choice);
   world.queue = new Told(event, world.queue);
   const happened = run.step();
   if (happened?.event !== event) expect([choice, happened?.event]).toEqual([choice, event]);
-  const key = keyOf(choiceOf(happened!, world));
-  if (key !== keyOf(choice)) expect(key).toBe(keyOf(choice));
+  const key = choiceKey(choiceOf(happened!, world));
+  if (key !== choiceKey(choice)) expect(key).toBe(choiceKey(choice));
   return 1;
 }
 
@@ -254,7 +255,7 @@ ciTest('disks that refuse writes are no exception', () => {
   const peer = retrying as AnyPeer;
   const looked = [1, 2, 3, 4].map((low) => {
     const schedule = scheduleOf(low % 2 === 0 ? 'chaos' : 'chaos@uniform', low, 3);
-    return examine(peer, { ...schedule, ...suited(peer, schedule.seed, schedule) }, draw);
+    return examine(peer, { ...schedule, ...adaptToPeer(peer, schedule.seed, schedule) }, draw);
   });
   expect(looked.flat().every((count) => count > 0)).toBe(true);
 });
@@ -271,9 +272,9 @@ test('what cannot happen is refused with a reason, and is not enabled', () => {
     [{ do: 'client', client: 7 }, 'no-turn'],
     [{ do: 'fault', fault: 3, ends: false }, 'no-fault'],
   ];
-  const keys = enabled(world).map(keyOf);
+  const keys = enabled(world).map(choiceKey);
   for (const [choice, code] of refused) {
-    expect([choice, refusal(world, choice)?.code]).toEqual([choice, code]);
-    expect(keys).not.toContain(keyOf(choice));
+    expect([choice, blockedReason(world, choice)?.code]).toEqual([choice, code]);
+    expect(keys).not.toContain(choiceKey(choice));
   }
 });

@@ -12,8 +12,8 @@ import type { Decision } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import { isDecision, type Choice, type LocalDecision } from './choice.ts';
 import { requestsOf } from './requests.ts';
-import { refusal, blockedReasonAt } from './preconditions.ts';
-import { outcomesOf } from './survivals.ts';
+import { blockedReason, blockedReasonAt } from './preconditions.ts';
+import { crashOutcomes } from './survivals.ts';
 
 /**
  * Lists all enabled choices in a fixed order: deliveries, local events, proposals, other requests,
@@ -39,14 +39,14 @@ export function enabled<S, M extends PeerMessage>(world: World<S, M>): Choice[] 
     ...nodes.flatMap((node) => [...crashesOf(node), ...diskErrorsOf(node)]),
     ...disconnects(world),
     ...worldChoices(world),
-  ].filter((choice) => refusal(world, choice) === null);
+  ].filter((choice) => blockedReason(world, choice) === null);
 }
 
 /** Lists only first deliveries and local events. It is cheaper than {@link enabled}. */
-export function underWay<S, M extends PeerMessage>(world: World<S, M>): Decision[] {
+export function pendingDecisions<S, M extends PeerMessage>(world: World<S, M>): Decision[] {
   return [...arrivals(world, false), ...world.nodes.slice(1).flatMap((node) => enabledAt(node))]
     .filter(isDecision)
-    .filter((decision) => refusal(world, decision) === null);
+    .filter((decision) => blockedReason(world, decision) === null);
 }
 
 /** Lists deliveries and discards. With `repeated`, it includes duplicate deliveries. */
@@ -81,7 +81,7 @@ export function enabledAt<S, M extends PeerMessage>(node: Node<S, M>): LocalDeci
 /** Lists one crash of the server for each distinct resulting disk state. */
 export function crashesOf<S, M extends PeerMessage>({ id, disk }: Node<S, M>): LocalDecision[] {
   if (disk.pendingWrites === 0) return [{ do: 'crash', node: id, writes: 0, torn: null }];
-  return outcomesOf(disk).different.map(({ survival }): LocalDecision => {
+  return crashOutcomes(disk).different.map(({ survival }): LocalDecision => {
     return { do: 'crash', node: id, ...survival };
   });
 }
@@ -100,7 +100,7 @@ export function disconnects<S, M extends PeerMessage>(world: World<S, M>): Decis
     .flatMap((node) =>
       ids.slice(node).map((other): Decision => ({ do: 'disconnect', node, other })),
     )
-    .filter((decision) => refusal(world, decision) === null);
+    .filter((decision) => blockedReason(world, decision) === null);
 }
 
 /** Lists the queued client and fault events, earliest first, and then the heal. */

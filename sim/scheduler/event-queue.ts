@@ -12,8 +12,8 @@ import type { MessageName } from '../schedule/decision.ts';
 import {
   arrivalsAmong,
   findAmong,
-  type Order,
-  type Waiting,
+  type Scheduler,
+  type PendingMessage,
   type Reason,
 } from '../world/scheduler.ts';
 
@@ -25,7 +25,7 @@ const CAPACITY = 64;
 const NO_EVENTS: readonly null[] = Array.from({ length: CAPACITY }, () => null);
 const ALL_SLOTS = Int32Array.from({ length: CAPACITY }, (_, i) => CAPACITY - 1 - i);
 
-export class EventQueue implements Order {
+export class EventQueue implements Scheduler {
   readonly timed = true;
   /** Number of pending events. */
   size = 0;
@@ -124,11 +124,11 @@ export class EventQueue implements Order {
     return events;
   }
 
-  messages(): readonly Waiting[] {
+  messages(): readonly PendingMessage[] {
     return arrivalsAmong(this.pending());
   }
 
-  find(name: MessageName, again: boolean, kind: number): Waiting | Reason {
+  find(name: MessageName, again: boolean, kind: number): PendingMessage | Reason {
     return findAmong(this.messages(), name, again, kind);
   }
 

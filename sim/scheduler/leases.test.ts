@@ -7,7 +7,7 @@ import { NONE, type Effect, type Peer, type PeerId } from '../../contract/index.
 import { lonelyWalk } from '../../test/peers/lonely-walker.ts';
 import { Timers } from '../node/timers.ts';
 import { runSchedule } from '../run.ts';
-import { writeDown } from '../to-decisions.ts';
+import { toDecisions } from '../to-decisions.ts';
 import { leaseBefore, timerFired, timerSet, type LeaseHolder } from './leases.ts';
 
 /** Two servers whose timers are set and fired by hand, `lease` being one at n1. */
@@ -117,6 +117,6 @@ test('a walk is the same as its decisions if several leases end, each with a wri
   const walk = lonelyWalk(1, 300);
   const { hash, violation } = runSchedule(writing, walk);
   expect(violation).toBeNull();
-  const decided = runSchedule(writing, writeDown(writing, walk).schedule);
+  const decided = runSchedule(writing, toDecisions(writing, walk).schedule);
   expect([decided.hash, decided.inapplicable]).toEqual([hash, []]);
 });

@@ -15,7 +15,7 @@ import { interventionNode, type Intervention } from '../world/interventions.ts';
 import type { Node } from '../node/node.ts';
 
 /** Makes a running timer due, and returns the event that fires it. */
-export function timeoutOf<S, M extends PeerMessage>(
+export function timeoutEvent<S, M extends PeerMessage>(
   node: Node<S, M>,
   slot: number,
   timeUs: Us,
@@ -33,7 +33,7 @@ export function leaseEndBefore<S, M extends PeerMessage>(
   if (kind !== EventKind.Persisted && kind !== EventKind.Applied) return null;
   const node = nodes[id]!;
   const slot = leaseBefore(node);
-  return slot < 0 ? null : timeoutOf(node, slot, timeUs);
+  return slot < 0 ? null : timeoutEvent(node, slot, timeUs);
 }
 
 /** Returns the event that completes the node's oldest pending write. */

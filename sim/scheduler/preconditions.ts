@@ -2,22 +2,22 @@
 import { NONE, type PeerMessage } from '../../contract/peer.ts';
 import { ANY_INCARNATION, EventKind } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
-import { placeOfDecision, type Decision, type MessageName } from '../schedule/decision.ts';
+import { decisionNode, type Decision, type MessageName } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import type { Choice } from './choice.ts';
 import { leaseBefore } from './leases.ts';
 import { canCapture } from './named-events.ts';
-import type { Waiting, Reason } from '../world/scheduler.ts';
+import type { PendingMessage, Reason } from '../world/scheduler.ts';
 
 /** Finds a message by name, or returns the reason why it cannot arrive. */
-export type FindMessage = (name: MessageName, again: boolean) => Waiting | Reason;
+export type FindMessage = (name: MessageName, again: boolean) => PendingMessage | Reason;
 
 /** Finds a message by name in the run's scheduler. */
 export function messageIn<S, M extends PeerMessage>(
   { queue, peer }: World<S, M>,
   name: MessageName,
   again: boolean,
-): Waiting | Reason {
+): PendingMessage | Reason {
   return queue.find(name, again, peer.messageKinds.indexOf(name.kind));
 }
 
@@ -28,7 +28,7 @@ export function messageIn<S, M extends PeerMessage>(
  * @example
  * blockedReason(simulation, { do: 'persist', node: 2 }); // { code: 'no-write', node: 2 }
  */
-export function refusal<S, M extends PeerMessage>(
+export function blockedReason<S, M extends PeerMessage>(
   world: World<S, M>,
   choice: Choice,
   find: FindMessage = (name, again) => messageIn(world, name, again),
@@ -53,7 +53,7 @@ function checkDecision<S, M extends PeerMessage>(
   find: FindMessage,
 ): Reason | null {
   const { nodes, network, peer } = world;
-  const place = placeOfDecision(decision);
+  const place = decisionNode(decision);
   const node = nodes[place];
   if (node === undefined || place === NONE) return { code: 'no-server', node: place };
   if (decision.do === 'disconnect') return checkDisconnect(world, decision);
@@ -126,7 +126,7 @@ export function blockedReasonAt<S, M extends PeerMessage>(
 
 /** Whether the receiver is the incarnation that a message is meant for. */
 function isForIncarnation(
-  { event }: Waiting,
+  { event }: PendingMessage,
   { incarnation }: { readonly incarnation: number },
 ): boolean {
   return event.incarnation === ANY_INCARNATION || event.incarnation === incarnation;
@@ -134,7 +134,7 @@ function isForIncarnation(
 
 function checkDiscard<S, M extends PeerMessage>(
   { nodes, queue, network }: World<S, M>,
-  message: Waiting | Reason,
+  message: PendingMessage | Reason,
 ): Reason | null {
   if ('code' in message) return message;
   // In an untimed run a message waits until it is deliverable. On a connection it waits for a

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Effect } from '../../contract/peer.ts';
 import { Disk } from '../node/disk.ts';
-import { outcomesOf } from './survivals.ts';
+import { crashOutcomes } from './survivals.ts';
 
 const hardState = (token: number, term: number): Effect => ({
   type: 'saveHardState',
@@ -28,7 +28,7 @@ function diskWith(...writes: readonly (readonly Effect[])[]): Disk {
 
 /** `2 10 11`: the term and the entries of each outcome. */
 function outcomes(disk: Disk): string[] {
-  return outcomesOf(disk).different.map(({ durable: { term, entries } }) =>
+  return crashOutcomes(disk).different.map(({ durable: { term, entries } }) =>
     [term, ...entries.map(({ command }) => command)].join(' '),
   );
 }
@@ -36,7 +36,7 @@ function outcomes(disk: Disk): string[] {
 describe('what a crash can leave', () => {
   test('without pending writes', () => {
     expect(outcomes(diskWith())).toEqual(['0 10 11']);
-    expect(outcomesOf(diskWith()).ways).toBe(1);
+    expect(crashOutcomes(diskWith()).ways).toBe(1);
   });
 
   test('of a write in several parts: none, all, and every beginning of it', () => {
@@ -44,7 +44,7 @@ describe('what a crash can leave', () => {
     expect(outcomes(disk).toSorted()).toEqual(
       ['0 10 11', '5 10 11', '5 10', '5 10 20', '5 10 20 21'].toSorted(),
     );
-    expect(outcomesOf(disk).ways).toBe(5);
+    expect(crashOutcomes(disk).ways).toBe(5);
     expect(disk.pendingWrites).toBe(1);
   });
 
@@ -58,7 +58,7 @@ describe('what a crash can leave', () => {
   test('what comes to the same on disk counts once', () => {
     const disk = diskWith([append(2, 1, 11)], [hardState(3, 0)]);
     expect(outcomes(disk)).toHaveLength(3);
-    expect(outcomesOf(disk).ways).toBe(4);
+    expect(crashOutcomes(disk).ways).toBe(4);
   });
 
   test('of what is appended to a file: every beginning of it', () => {
@@ -70,7 +70,7 @@ describe('what a crash can leave', () => {
       append: true,
     };
     const disk = diskWith([{ type: 'saveBlob', token: 2, key: 'vote', data: 1 }, appended]);
-    const files = outcomesOf(disk).different.map(({ durable }) => JSON.stringify(durable.blobs));
+    const files = crashOutcomes(disk).different.map(({ durable }) => JSON.stringify(durable.blobs));
     expect(files.toSorted()).toEqual([
       '{"vote":1,"log":["a","b","c"]}',
       '{"vote":1,"log":["a","b"]}',
@@ -82,7 +82,7 @@ describe('what a crash can leave', () => {
 
   test('each way leads there', () => {
     const disk = diskWith([hardState(2, 5), append(3, 1, 20, 21, 22)], [append(4, 4, 30)]);
-    for (const { survival, durable } of outcomesOf(disk).different) {
+    for (const { survival, durable } of crashOutcomes(disk).different) {
       const crashed = disk.clone();
       crashed.crash(survival);
       expect(crashed.load()).toEqual(durable);

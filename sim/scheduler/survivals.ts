@@ -25,7 +25,7 @@ export interface CrashOutcomes {
 }
 
 /** Lists the outcomes of a crash: every prefix of the pending writes, and each tear of the next. */
-export function outcomesOf(disk: Disk): CrashOutcomes {
+export function crashOutcomes(disk: Disk): CrashOutcomes {
   const all: CrashOutcome[] = [];
   for (let writes = 0; writes <= disk.pendingWrites; writes++) {
     all.push(tryCrash(disk, { writes, torn: null }));

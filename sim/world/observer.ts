@@ -12,7 +12,7 @@ import type {
 } from '../../contract/peer.ts';
 import type { FaultName } from '../coverage/tally.ts';
 import type { Disconnected } from '../network/connection-network.ts';
-import type { Fate } from '../network/network.ts';
+import type { SendOutcome } from '../network/network.ts';
 import type { Envelope } from '../node/envelope.ts';
 import type { SimEvent } from '../node/events.ts';
 import type { Step } from '../node/step.ts';
@@ -38,7 +38,7 @@ export interface Observer<M extends PeerMessage = PeerMessage> {
   /** A peer started or took a step, and its effects have been executed. */
   onStep?(step: Step<M>): void;
   /** A node sent a message. */
-  onSend?(envelope: Envelope<M>, fate: Fate): void;
+  onSend?(envelope: Envelope<M>, fate: SendOutcome): void;
   /** A node crashed. `survival` says which pending writes survived, and `cause` names the fault. */
   onCrash?(node: PeerId, survival: Survival, cause: FaultName): void;
   /** A node restarted. */

@@ -11,7 +11,7 @@ import type { MessageName, Decision } from '../schedule/decision.ts';
 export const STEP_US: Us = 1;
 
 /** A message that can be delivered. */
-export interface Waiting {
+export interface PendingMessage {
   /** Its arrival event, whose time may be ignored. */
   readonly event: SimEvent;
   /**
@@ -20,7 +20,7 @@ export interface Waiting {
   readonly again: boolean;
 }
 
-export interface Order {
+export interface Scheduler {
   /**
    * Whether events are ordered by virtual time. If not, messages, writes and timers happen whenever
    * the scheduler chooses, and the run has no time limit before the heal phase.
@@ -35,25 +35,25 @@ export interface Order {
   /** Lists the events that are certain to happen, in order. */
   pending(): SimEvent[];
   /** Lists the deliverable messages in a fixed order. */
-  messages(): readonly Waiting[];
+  messages(): readonly PendingMessage[];
   /**
    * Finds a message by name, or returns why it cannot arrive. `kind` is the index of its kind in
    * the peer's `messageKinds`.
    */
-  find(name: MessageName, again: boolean, kind: number): Waiting | Reason;
+  find(name: MessageName, again: boolean, kind: number): PendingMessage | Reason;
   /** Switches to virtual time for the heal phase. An untimed scheduler drops messages in flight. */
   handOver(): void;
   /** An independent copy, for checkpoints of the same simulation. */
-  clone(): Order;
+  clone(): Scheduler;
 }
 
 /** Finds a message by name in a list. */
 export function findAmong(
-  messages: readonly Waiting[],
+  messages: readonly PendingMessage[],
   { from, to, nth }: MessageName,
   again: boolean,
   kind: number,
-): Waiting | Reason {
+): PendingMessage | Reason {
   const found = messages.find(({ event: { envelope }, again: arrived }) => {
     const isMeant = envelope?.from === from && envelope.to === to && envelope.nth === nth;
     return isMeant && envelope.kind === kind && arrived === again;
@@ -62,8 +62,8 @@ export function findAmong(
 }
 
 /** Lists the messages among events, counting duplicates once. */
-export function arrivalsAmong(events: readonly SimEvent[]): Waiting[] {
-  const found = new Map<number, Waiting>();
+export function arrivalsAmong(events: readonly SimEvent[]): PendingMessage[] {
+  const found = new Map<number, PendingMessage>();
   for (const event of events) {
     if (event.kind !== EventKind.Deliver || found.has(event.ordinal)) continue;
     found.set(event.ordinal, { event, again: false });

@@ -26,7 +26,7 @@ import type { ProposalOutcome } from '../node/step.ts';
 import type { SimulationConfig } from '../schedule/config.ts';
 import type { Survival } from '../schedule/decision.ts';
 import type { Observer } from './observer.ts';
-import type { Order } from './scheduler.ts';
+import type { Scheduler } from './scheduler.ts';
 
 /** Operations on the servers. */
 export interface Host<S, M extends PeerMessage> {
@@ -111,7 +111,7 @@ export interface World<S, M extends PeerMessage> extends InvariantContext {
   readonly nowUs: Us;
   /** Whether the faults have stopped. */
   readonly healed: boolean;
-  readonly queue: Order;
+  readonly queue: Scheduler;
   readonly network: Network;
   readonly adversaries: { stop(): void };
   readonly arrivals: Arrivals;

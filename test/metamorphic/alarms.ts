@@ -4,7 +4,7 @@ import { withClients } from '../../scenarios/subject.ts';
 import { onConnections } from '../../scenarios/recipes/connections.ts';
 import { portfolio } from '../../search/strategies/portfolio.ts';
 import { Sequence } from '../../sim/random/choose.ts';
-import { suited } from '../../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { outcomeOf, runToEnd } from '../../sim/run.ts';
 import { wrapped } from './wrappers.ts';
@@ -26,7 +26,7 @@ export function alarmsUnder(names: readonly string[], first: number, count: numb
     const plain = draw.chance(TIMED_PPM)
       ? drawSwarm(seed, size, EVERYTHING)
       : portfolio.draw(seed, size);
-    const drawn = suited(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
+    const drawn = adaptToPeer(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
     const { violation, limit } = outcomeOf(
       runToEnd(peer, { scenario: 'metamorphic', seed, ...drawn }),
     );

@@ -10,7 +10,7 @@ import { withPeers } from '../../search/shrink/rename.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { firstVoters, withBootstrap } from '../../sim/schedule/bootstrap.ts';
 import type { Bootstrap, SimulationConfig } from '../../sim/schedule/config.ts';
-import { mostLost, withLost } from '../../sim/schedule/lost-for-good.ts';
+import { maxPermanentFailures, withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../tier.ts';
@@ -25,7 +25,7 @@ function amongThree(config: SimulationConfig): SimulationConfig {
   const started = withBootstrap(config, THREE);
   const lost = config.lostForGood ?? [];
   const voters = lost.filter((id) => firstVoters(started).includes(id));
-  const back = voters.slice(mostLost(3));
+  const back = voters.slice(maxPermanentFailures(3));
   return withLost(
     started,
     lost.filter((id) => !back.includes(id)),

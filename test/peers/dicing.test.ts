@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { Observer } from '../../sim/world/observer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
 import { dicing, type DicingState } from './dicing.ts';
@@ -41,7 +41,7 @@ ciTest('runs repeat', () => {
 });
 
 ciTest('removing an event does not change the draws of another', () => {
-  const whole = writeDown(dicing, drawnFrom(3, 'portfolio')).schedule;
+  const whole = toDecisions(dicing, drawnFrom(3, 'portfolio')).schedule;
   const decisions = whole.decisions!.slice(0, 150);
   const all = draws({ ...whole, decisions });
   expect(new Set([...all.values()].map(([word]) => word)).size).toBe(all.size);

@@ -4,7 +4,7 @@ import { exportNamed } from '../../record/exports/index.ts';
 import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { Recording } from '../../record/recording.ts';
 import { serverAt } from '../../record/server.ts';
-import { cameOf } from '../../record/format/events.ts';
+import { describeConsequences } from '../../record/format/events.ts';
 import { describeUnwatched } from '../../record/format/checks.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
@@ -87,7 +87,7 @@ test('a crash in the middle of a write to the journal leaves its beginning', () 
   expect(commands).toEqual(['a', 'b', undefined]);
 
   const recording = new Recording(inBlobs, cluster.schedule(), { strict: false });
-  const told = recording.events.flatMap(({ number }) => cameOf(recording, number));
+  const told = recording.events.flatMap(({ number }) => describeConsequences(recording, number));
   expect(told).toContain('appends 4 to blob journal 0 (w6)');
   const { disk } = serverAt(recording, 2, recording.length);
   expect(disk?.blobs).toMatchObject({ 'journal 0': 5 });

@@ -15,7 +15,7 @@ import type { Observer } from '../../sim/world/observer.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { Cluster } from '../../testkit/cluster/cluster.ts';
 import { sized } from '../tier.ts';
 import { leasing } from './leasing.ts';
@@ -152,7 +152,7 @@ test('a scripted cluster names the overdue timer, and settling fires it', () => 
 
 ciTest('a walk and its decisions are the same run', () => {
   for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
-    const { schedule } = writeDown(leasing, lonelyWalk(low));
+    const { schedule } = toDecisions(leasing, lonelyWalk(low));
     const { hash, inapplicable } = runSchedule(leasing, schedule);
     expect([low, hash, inapplicable]).toEqual([
       low,
@@ -167,7 +167,7 @@ ciTest('timed runs replay as decisions, whether or not clocks stay within their 
     const seed = { high: 0, low };
     const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
     for (const schedule of [byTheClock(low), wild]) {
-      const { schedule: told } = writeDown(leasing, schedule);
+      const { schedule: told } = toDecisions(leasing, schedule);
       expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
     }
   }

@@ -10,19 +10,19 @@ import { allExports, exportNamed } from '../../record/exports/index.ts';
 import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { Recording } from '../../record/recording.ts';
-import { tellStory } from '../../record/counterexample/counterexample.ts';
+import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { decided } from '../../record/counterexample/testing.ts';
 import { plainConfig } from '../../search/exhaustive/options.ts';
 import { searchExhaustively } from '../../search/exhaustive/search.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
-import { suited } from '../../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../../sim/faults/adapt-to-peer.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { mixedVersions } from '../../sim/peer/mixed-versions.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { sized } from '../tier.ts';
 import { ignoring, retrying } from './refused-writes.ts';
 import { ciTest } from '../tiered-test.ts';
@@ -35,7 +35,7 @@ const [careful, careless] = [retrying as Peer, ignoring as Peer];
 function drawn(peer: Peer, strategy: string, low: number): Schedule {
   const seed = { high: 0, low };
   const run = strategyNamed(strategy)!.draw(seed, 3 + (low % 3));
-  return { scenario: peer.name, seed, ...suited(peer, seed, run) };
+  return { scenario: peer.name, seed, ...adaptToPeer(peer, seed, run) };
 }
 
 function runs(peer: Peer, strategy: string): RunResult[] {
@@ -63,7 +63,7 @@ ciTest('a run converted to decisions takes the same steps', () => {
   let refused = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const walk = drawn(careful, 'uniform', low);
-    const { schedule } = writeDown(careful, walk);
+    const { schedule } = toDecisions(careful, walk);
     refused += schedule.decisions!.filter(({ do: what }) => what === 'fail-write').length;
     const isWhole = walk.config.healAtUs >= walk.config.durationUs;
     const [hash, again] = [walk, schedule].map((each) => runSchedule(careful, each).hash);
@@ -75,7 +75,7 @@ ciTest('a run converted to decisions takes the same steps', () => {
 test('peers that do not handle it never meet a disk error', () => {
   const seed = { high: 0, low: 1 };
   const run = strategyNamed('timed')!.draw(seed, 3);
-  expect(suited(raft, seed, run)).toBe(run);
+  expect(adaptToPeer(raft, seed, run)).toBe(run);
   const fault = { kind: 'disk-error', atUs: 0, forUs: 9_000_000, node: 1, reason: 'full' } as const;
   const { tally, violation } = runSchedule(raft, { scenario: 'x', seed, ...run, faults: [fault] });
   expect(violation).toBeNull();
@@ -131,7 +131,7 @@ describe('a failed write is reported', () => {
   };
 
   test('in counterexamples and trace lines, with the messages that waited for it', () => {
-    expect(tellStory(careful, schedule).steps[1]?.what).toBe(
+    expect(buildCounterexample(careful, schedule).steps[1]?.what).toBe(
       'disk fails to write (t1, vote n1) (disk full); 2 waiting messages are never sent',
     );
     const lines = new TraceLines(completePeer(careful), { keep: 2 });

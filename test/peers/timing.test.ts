@@ -8,7 +8,7 @@ import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Observer } from '../../sim/world/observer.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { errorOf } from '../error-of.ts';
 import { sized } from '../tier.ts';
 import { inPlace } from './in-place.ts';
@@ -83,7 +83,7 @@ test('orders without a clock refuse it, and say what to do', () => {
   const bounds = { depth: 3, maxStates: 100, crashes: 0, proposals: 0, timeouts: 1 };
   const attempts = [
     () => runSchedule(timing, walk),
-    () => runSchedule(timing, writeDown(timing, drawn(1, undefined)).schedule),
+    () => runSchedule(timing, toDecisions(timing, drawn(1, undefined)).schedule),
     () => searchExhaustively(timing, plainConfig(3), bounds),
   ];
   for (const attempt of attempts) {

@@ -20,9 +20,9 @@ import { Simulation } from '../../sim/engine/simulation.ts';
 import type { ProposalOutcome } from '../../sim/node/step.ts';
 import { isDecision } from '../../sim/scheduler/choice.ts';
 import { ownState } from '../../sim/peer/mutable/replaying-peer.ts';
-import { DecisionOrder } from '../../sim/scheduler/decisions/decision-scheduler.ts';
-import { enabled, underWay } from '../../sim/scheduler/enabled.ts';
-import { refusal } from '../../sim/scheduler/preconditions.ts';
+import { DecisionScheduler } from '../../sim/scheduler/decisions/decision-scheduler.ts';
+import { enabled, pendingDecisions } from '../../sim/scheduler/enabled.ts';
+import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import { summarise } from '../../sim/run.ts';
 import type { Decision, Survival } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -76,7 +76,7 @@ export class Cluster<S, M extends PeerMessage> {
       seed: { high: 0, low: 0 },
       faults: [],
       strict: true,
-      order: (world) => new DecisionOrder(world, this.script),
+      order: (world) => new DecisionScheduler(world, this.script),
     });
     this.servers = Array.from({ length: this.simulation.size }, (_, i) => i + 1);
     this.links = new Links(this.servers);
@@ -113,7 +113,7 @@ export class Cluster<S, M extends PeerMessage> {
 
   /** What is pending: timers, writes, entries to apply and undelivered messages. */
   underWay(): Decision[] {
-    return underWay(this.simulation);
+    return pendingDecisions(this.simulation);
   }
 
   /** The messages in flight, link by link, oldest first. Those lost to a partition are omitted. */
@@ -327,7 +327,7 @@ export class Cluster<S, M extends PeerMessage> {
       if (next.length === 0) return;
       for (const decision of next) {
         // An earlier decision of this round may have made it impossible.
-        if (refusal(this.simulation, decision) === null) this.execute(decision);
+        if (blockedReason(this.simulation, decision) === null) this.execute(decision);
       }
     }
     throw new RaftSimError('E_INAPPLICABLE', {
@@ -417,7 +417,7 @@ export class Cluster<S, M extends PeerMessage> {
 
   /** Throws if `decision` is not possible. */
   private check(decision: Decision): void {
-    const reason = refusal(this.simulation, decision);
+    const reason = blockedReason(this.simulation, decision);
     if (reason === null) return;
     const possible = this.enabled().filter((each) => each.do === decision.do);
     throw new RaftSimError('E_INAPPLICABLE', {

@@ -5,7 +5,7 @@
  */
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { SafetyViolation } from '../property/failure.ts';
-import { suited } from '../../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
@@ -122,7 +122,7 @@ export function contractCases<S, M extends PeerMessage>(
 
 function contractSchedule(peer: Pick<Peer, 'inputs'>, low: number): Schedule {
   const seed = { high: 0, low };
-  const drawn = suited(peer, seed, drawSwarm(seed, 3, EVERYTHING));
+  const drawn = adaptToPeer(peer, seed, drawSwarm(seed, 3, EVERYTHING));
   return { scenario: 'contract', seed, ...drawn };
 }
 

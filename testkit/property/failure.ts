@@ -5,8 +5,8 @@
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import { printable, RaftSimError } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { printStory } from '../../record/counterexample/print.ts';
-import { tellStory } from '../../record/counterexample/counterexample.ts';
+import { printCounterexample } from '../../record/counterexample/print.ts';
+import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
 import { describeUnwatched } from '../../record/format/checks.ts';
@@ -250,7 +250,14 @@ function explain(
   const title = `Shrunk from ${result.events} events to ${plural(shrunk.decisions.length, 'step')}:`;
   return {
     shrunk,
-    lines: [title, ...printStory(tellStory(origin.peer, shrunk.schedule), undefined, WIDTH + 2)],
+    lines: [
+      title,
+      ...printCounterexample(
+        buildCounterexample(origin.peer, shrunk.schedule),
+        undefined,
+        WIDTH + 2,
+      ),
+    ],
   };
 }
 

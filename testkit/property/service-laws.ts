@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
 import { withSessions } from '../../sim/clients/sessions.ts';
-import { sameCommand, spell, structuralDigest } from '../../sim/node/commands.ts';
+import { sameCommand, safeStringify, structuralDigest } from '../../sim/node/commands.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** A client sends a new request or repeats its last. A server may first restore a snapshot. */
@@ -63,13 +63,13 @@ function unchanging<T>(state: unknown, use: (state: unknown) => T): T {
   const result = use(state);
   if (structuralDigest(state) === digest) return result;
   throw new ServiceLawBroken(
-    `expected a state to stay as it was, found it changed to ${spell(state)}: return a new one`,
+    `expected a state to stay as it was, found it changed to ${safeStringify(state)}: return a new one`,
   );
 }
 
 function requireSame(asked: unknown, expected: unknown, found: unknown): void {
   if (sameCommand(expected, found)) return;
   throw new ServiceLawBroken(
-    `expected ${spell(expected)} for ${spell(asked)} at every server, found ${spell(found)}: capture all that answers depend on`,
+    `expected ${safeStringify(expected)} for ${safeStringify(asked)} at every server, found ${safeStringify(found)}: capture all that answers depend on`,
   );
 }

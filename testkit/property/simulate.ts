@@ -14,7 +14,7 @@ import { scheduleOf } from '../../sim/schedule/arguments.ts';
 import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
-import { writeDown } from '../../sim/to-decisions.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import {
   paragraph,
   runForTest,
@@ -95,7 +95,7 @@ function saveFailure(
       return again !== null && signatureOf(again) === signatureOf(violation);
     };
     // With another service, clients send other requests. Decisions fix the requests.
-    const exact = reproduces(schedule) ? schedule : writeDown(peer, schedule).schedule;
+    const exact = reproduces(schedule) ? schedule : toDecisions(peer, schedule).schedule;
     const canDebug = exact === schedule || reproduces(exact);
     const [savedPeer, saved] = canDebug ? [tested, exact] : [peer, schedule];
     const file = fileOfRun(savedPeer, saved, recordRun(savedPeer, saved));

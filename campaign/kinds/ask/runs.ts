@@ -4,7 +4,7 @@ import type { Vocabulary } from '../../../record/predicates/facts.ts';
 import { firstMatch, parseQuery } from '../../../record/predicates/query.ts';
 import { Recording } from '../../../record/recording.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
-import { watchedBy } from '../../../scenarios/recipes/scenario.ts';
+import { withCheckChoice } from '../../../scenarios/recipes/scenario.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { JobKind } from '../../engine/kind.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
@@ -44,7 +44,7 @@ export interface Replies {
 }
 
 export function recordSeed(population: Population, value: bigint): Recording {
-  const scenario = watchedBy(scenarioNamed(population.scenario)!, population.rules);
+  const scenario = withCheckChoice(scenarioNamed(population.scenario)!, population.rules);
   const seed = toSeed(value);
   const drawn = scenario.draw(seed, peersOf(population, seed));
   return new Recording(

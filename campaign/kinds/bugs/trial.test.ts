@@ -9,7 +9,7 @@ import { runSchedule, type RunResult } from '../../../sim/run.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { peersOf } from '../../engine/seeds.ts';
 import {
-  hunt,
+  runTrial,
   registeredBug,
   trialAt,
   trialCount,
@@ -56,7 +56,7 @@ function runOf(seed: bigint, peers: number, bug: TrialTarget = doubleVote): RunR
 describe('a trial', () => {
   ciTest('costs the events of its runs up to the violation', () => {
     for (const repetition of [0, 1, 2]) {
-      const result = hunt(doubleVote, brief, conditions, { oracles: 'all', repetition });
+      const result = runTrial(doubleVote, brief, conditions, { oracles: 'all', repetition });
       let events = 0;
       let runs = 0;
       for (;;) {
@@ -78,24 +78,26 @@ describe('a trial', () => {
 
   test('comes out the same each time, and differently the next', () => {
     const all = [0, 1, 2, 3].map((repetition) =>
-      hunt(doubleVote, brief, conditions, { oracles: 'all', repetition }),
+      runTrial(doubleVote, brief, conditions, { oracles: 'all', repetition }),
     );
-    expect(hunt(doubleVote, brief, conditions, { oracles: 'all', repetition: 2 })).toEqual(all[2]);
+    expect(runTrial(doubleVote, brief, conditions, { oracles: 'all', repetition: 2 })).toEqual(
+      all[2],
+    );
     expect(new Set(all.map((result) => caughtOf(result).seed)).size).toBe(4);
-    const other = hunt(doubleVote, brief, { ...conditions, series: 8 }, first);
+    const other = runTrial(doubleVote, brief, { ...conditions, series: 8 }, first);
     expect(caughtOf(other).seed).not.toBe(caughtOf(all[0]!).seed);
   });
 
   test('is given up at the cap, and not one event before', () => {
-    const { events } = hunt(doubleVote, brief, conditions, first);
-    const enough = hunt(doubleVote, brief, { ...conditions, cap: events }, first);
+    const { events } = runTrial(doubleVote, brief, conditions, first);
+    const enough = runTrial(doubleVote, brief, { ...conditions, cap: events }, first);
     expect(enough.caught).not.toBeNull();
-    const short = hunt(doubleVote, brief, { ...conditions, cap: events - 1 }, first);
+    const short = runTrial(doubleVote, brief, { ...conditions, cap: events - 1 }, first);
     expect(short).toEqual({ ...enough, caught: null, events: events - 1 });
   });
 
   ciTest('never catches a correct peer', () => {
-    const result = hunt(
+    const result = runTrial(
       { ...doubleVote, peer: raft },
       brief,
       { ...conditions, cap: 30_000 },
@@ -106,13 +108,16 @@ describe('a trial', () => {
   });
 
   test('with end-to-end invariants skips local ones', () => {
-    const result = hunt(doubleVote, brief, conditions, { oracles: 'end-to-end', repetition: 0 });
+    const result = runTrial(doubleVote, brief, conditions, {
+      oracles: 'end-to-end',
+      repetition: 0,
+    });
     const { kind, seed, peers, position } = caughtOf(result);
     expect(kind).toBe('end-to-end');
     const local = runOf(seed, peers);
     expect(local.violation!.kind).toBe('local');
     expect(local.events).toBeLessThan(position);
-    expect(result.events).toBeGreaterThan(hunt(doubleVote, brief, conditions, first).events);
+    expect(result.events).toBeGreaterThan(runTrial(doubleVote, brief, conditions, first).events);
   });
 
   ciTest('knows nothing of recipes, but keeps to the size that a bug calls for', () => {
@@ -127,7 +132,7 @@ describe('a trial', () => {
           return brief.draw(seed, peers);
         },
       };
-      hunt({ ...bug, peer: raft }, watched, { ...conditions, cap: 5_000 }, first);
+      runTrial({ ...bug, peer: raft }, watched, { ...conditions, cap: 5_000 }, first);
       expect([...sizes]).toEqual([bug.peers]);
     }
   });
@@ -140,7 +145,7 @@ describe('a trial', () => {
         return { config: { ...config, limits: { ...config.limits, maxEvents: 10 } }, faults };
       },
     };
-    expect(hunt(doubleVote, limited, { ...conditions, cap: 95 }, first)).toEqual({
+    expect(runTrial(doubleVote, limited, { ...conditions, cap: 95 }, first)).toEqual({
       caught: null,
       events: 95,
       runs: 10,
@@ -155,7 +160,7 @@ describe('a trial', () => {
         };
       },
     };
-    const { caught, events, runs } = hunt(doubleVote, empty, { ...conditions, cap: 50 }, first);
+    const { caught, events, runs } = runTrial(doubleVote, empty, { ...conditions, cap: 50 }, first);
     expect({ caught, events }).toEqual({ caught: null, events: 50 });
     expect(runs).toBeLessThanOrEqual(50);
   });

@@ -7,7 +7,7 @@ import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
 import { PLANTED_BUGS, type PlantedBug } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
-import { suited } from '../../../sim/faults/adapt-to-peer.ts';
+import { adaptToPeer } from '../../../sim/faults/adapt-to-peer.ts';
 import { formatSeed, type Seed } from '../../../sim/random/choose.ts';
 import { hashName } from '../../../sim/random/mix.ts';
 import { outcomeOf, runToEnd } from '../../../sim/run.ts';
@@ -121,7 +121,7 @@ export type TrialConditions = Pick<
 >;
 
 /** Runs one trial. Deterministic. */
-export function hunt(
+export function runTrial(
   { name, peer, peers: size }: TrialTarget,
   strategy: Strategy,
   conditions: TrialConditions,
@@ -134,7 +134,7 @@ export function hunt(
   for (let run = 0; ; run++) {
     const seed = trialSeed(series, repetition, name, run);
     const peers = size ?? peersOf(conditions, seed);
-    const drawn = suited(peer, seed, strategy.draw(seed, peers));
+    const drawn = adaptToPeer(peer, seed, strategy.draw(seed, peers));
     const config = withRules(withRules(drawn.config, rules), checks);
     const schedule = { scenario: `bug-${name}`, seed, ...drawn, config };
     const { violation, events, verdict } = outcomeOf(runToEnd(peer, schedule));
@@ -163,7 +163,7 @@ export const trialJobs: JobKind<TrialConditions, TrialId, Trial> = {
     `trial ${repetition + 1} for ${bug} with strategy ${strategy}`,
   run(conditions, id) {
     const startMs = performance.now();
-    const result = hunt(registeredBug(id.bug), registeredStrategy(id.strategy), conditions, id);
+    const result = runTrial(registeredBug(id.bug), registeredStrategy(id.strategy), conditions, id);
     return { ...id, ...result, seconds: (performance.now() - startMs) / 1_000 };
   },
 };

@@ -1,7 +1,7 @@
 /** The `crash-points` campaign kind: its stored form, and how its shards merge. */
 import { z } from 'zod';
 import { jsonText } from '../../../lib/errors.ts';
-import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { CrashTrials } from '../../../search/crash-points/trials.ts';
 import { int, MAX_PEERS, text } from '../../../sim/schedule/file/fields.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
@@ -17,7 +17,7 @@ import {
   type CrashSearch,
 } from './crash-points.ts';
 import { divergedError } from '../../journal/compatibility.ts';
-import { knownScenario, MOST_FAILURES } from '../fuzz/definition.ts';
+import { knownScenario, MAX_FAILURES } from '../fuzz/definition.ts';
 import { amount, count, hex, seed, shard } from '../../journal/fields.ts';
 import {
   firstOfEach,
@@ -38,7 +38,7 @@ const requestSchema = z.strictObject({
   file: z.unknown(),
   maxDecisions: bound.nullable(),
   limit: bound,
-  maxFailures: int(1, MOST_FAILURES),
+  maxFailures: int(1, MAX_FAILURES),
   shard: shard.optional(),
 });
 
@@ -114,7 +114,7 @@ export function resolveCrashRun({ source, scenario: name, drawn, file }: StoredC
       schedule: parseScheduleFile(jsonText(file), source).schedule,
     };
   }
-  const scenario = watchedBy(knownScenario(name, source), drawn.rules);
+  const scenario = withCheckChoice(knownScenario(name, source), drawn.rules);
   const value = toSeed(drawn.seed);
   return {
     scenario,

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { describeValue, RaftSimError, didYouMean } from '../../../lib/errors.ts';
 import { scenarioNamed, scenarios } from '../../../scenarios/index.ts';
-import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { allChecks } from '../../../sim/check/invariants/catalogue.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
@@ -31,12 +31,19 @@ import { divergedError, checkEngine, requireSame } from '../../journal/compatibi
 import { count, each, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
 import {
   toFailureNote,
-  NOTHING_DONE,
+  EMPTY_STATE,
   type FailureNote,
   type FuzzOutcome,
   type FuzzState,
 } from './fuzz.ts';
-import { registeredScenario, runCount, seedsOf, runSeed, drawRun, type FuzzSpec } from './runs.ts';
+import {
+  registeredScenario,
+  runCount,
+  seedsOf,
+  runSeed,
+  generateRun,
+  type FuzzSpec,
+} from './runs.ts';
 import { addTotals, type Totals } from './totals.ts';
 
 /** The options that affect the outcome of a campaign. */
@@ -47,7 +54,7 @@ export interface CampaignRequest {
   readonly strict: boolean;
 }
 
-export const MOST_FAILURES = 1_000_000;
+export const MAX_FAILURES = 1_000_000;
 
 const requestSchema = z
   .strictObject({
@@ -59,7 +66,7 @@ const requestSchema = z
     rules: ruleChoice.optional(),
     shard: shard.optional(),
     timeMs: count.nullable(),
-    maxFailures: int(1, MOST_FAILURES),
+    maxFailures: int(1, MAX_FAILURES),
     strict: bool,
   })
   .transform(
@@ -131,7 +138,7 @@ const doneSchema = z
     return { ...rest, found: failures.map((note) => ({ ...note, artefact: null })) };
   });
 
-export const fuzzPart: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, FailureReport> = {
+export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, FailureReport> = {
   name: 'fuzz',
   request: requestSchema,
   done: doneSchema,
@@ -150,7 +157,7 @@ export const fuzzPart: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
   shardOf: ({ spec }) => spec.shard,
   withShard: ({ spec, ...rest }, selected) => ({ ...rest, spec: { ...spec, shard: selected } }),
   sizeOf: ({ spec }) => (spec.lastSeed === MAX_SEED ? null : runCount(spec)),
-  emptyState: NOTHING_DONE,
+  emptyState: EMPTY_STATE,
   add(sum, more, { request: { spec }, directory }) {
     const found = firstOfEach(sum.found, more.found, directory, bySeed);
     const added = addTotals(sum.totals, more.totals);
@@ -168,8 +175,8 @@ export const fuzzPart: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
   },
-  async restore({ request: { spec }, state, parts, missing }, host) {
-    const scenario = watchedBy(registeredScenario(spec.scenario), spec.rules ?? {});
+  async restore({ request: { spec }, state, shards, missing }, host) {
+    const scenario = withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {});
     const failures = await triageAll(state.found, host, (note) =>
       reproduceFailure(scenario, spec, note, note.directory ?? '.'),
     );
@@ -180,13 +187,13 @@ export const fuzzPart: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       totals: state.totals,
       hash: state.digest.slice(0, 16),
       found: failures.map((report) => toFailureNote(report)),
-      parts: { done: parts - missing.length, count: parts },
+      shards: { done: shards - missing.length, count: shards },
     };
   },
 };
 
 /** `coverage` does the same runs as `fuzz` and only reports them differently. */
-export const coverageKind: typeof fuzzPart = { ...fuzzPart, name: 'coverage' };
+export const coverageKind: typeof fuzzKind = { ...fuzzKind, name: 'coverage' };
 
 /** Reruns a stored failure and writes its file. Throws E_DIVERGED if it does not reproduce. */
 export function reproduceFailure(
@@ -242,7 +249,7 @@ export function verifyFuzzJournal(
   const { peer, request, basis, state } = file;
   const { spec } = request;
   checkEngine(file, source);
-  const scenario = watchedBy(knownScenario(spec.scenario, source), spec.rules ?? {});
+  const scenario = withCheckChoice(knownScenario(spec.scenario, source), spec.rules ?? {});
   requireSame(source, 'peer.name', peer.name, scenario.peer.name);
   checkCells(state.totals.tally.cells, scenario, source);
   if (schedulesDigest(scenario, spec) !== basis['draws']) {
@@ -308,7 +315,7 @@ function checkInvariants(
   if (events === 0) return;
   const known = new Set(allChecks().map(({ name }) => name));
   const removed = Object.keys(evaluations).find((name) => !known.has(name));
-  const { config } = drawRun(scenario, spec, seedsOf(spec).first).schedule;
+  const { config } = generateRun(scenario, spec, seedsOf(spec).first).schedule;
   const { invariants } = rulesFor(config, completePeer(scenario.peer));
   const added = invariants.find(({ name }) => !Object.hasOwn(evaluations, name))?.name;
   if (removed === undefined && added === undefined) return;

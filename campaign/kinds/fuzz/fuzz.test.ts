@@ -12,7 +12,7 @@ import type { RunId } from '../../engine/kind.ts';
 import { isRepeated, MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
 import { inThisThread } from '../../engine/workers.ts';
 import { backwards } from '../../engine/testing.ts';
-import { gapsOf } from '../../coverage/gaps.ts';
+import { findGaps } from '../../coverage/gaps.ts';
 import {
   runFuzz,
   type FuzzOutcome,
@@ -293,7 +293,7 @@ describe('what a campaign has not tested', () => {
   test('is reported: faults, situations, invariants', async () => {
     const scenario = short('chaos');
     const { totals } = await campaign({ scenario, spec: spec(1n, 1n) });
-    const gaps = gapsOf(scenario, totals);
+    const gaps = findGaps(scenario, totals);
     expect(gaps.situations).toContain('figure-8-window');
     expect(gaps.faults.length).toBeGreaterThan(0);
     expect(gaps.plantedBugMissed).toBe(false);
@@ -302,7 +302,7 @@ describe('what a campaign has not tested', () => {
   test('is what the scenario provides for, no more', async () => {
     const scenario = scenarioNamed('calm')!;
     const { totals } = await campaign({ scenario, spec: spec(1n, 4n) });
-    expect(gapsOf(scenario, totals)).toEqual({
+    expect(findGaps(scenario, totals)).toEqual({
       faults: [],
       situations: [],
       cells: [],
@@ -318,6 +318,6 @@ describe('what a campaign has not tested', () => {
   test('includes a planted bug that was not found', async () => {
     const scenario = short('bug-double-vote', raft);
     const { totals } = await campaign({ scenario, spec: spec(1n, 2n) });
-    expect(gapsOf(scenario, totals).plantedBugMissed).toBe(true);
+    expect(findGaps(scenario, totals).plantedBugMissed).toBe(true);
   });
 });

@@ -1,5 +1,5 @@
 /** A fuzz campaign: runs the schedules that a scenario generates from a range of seeds. */
-import type { Parting } from '../../../record/divergence.ts';
+import type { RunDivergence } from '../../../record/divergence.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import {
@@ -15,8 +15,8 @@ import type { JobFindings, Plan, Progress, RunId, LimitNote } from '../../engine
 import { addRun, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import { triage, type FailureReport, type SeedResult } from '../../failures/failure.ts';
-import { partingIn } from '../../failures/nondeterminism.ts';
-import { drawRun, fuzzJobs, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
+import { findDivergence } from '../../failures/nondeterminism.ts';
+import { generateRun, fuzzJobs, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
 import { addTotals, NO_RUNS, type Totals } from './totals.ts';
 
 export type FuzzResult = ChunkResult<SeedResult, Totals>;
@@ -48,7 +48,7 @@ export interface FuzzOutcome extends Outcome<FailureReport>, Pick<Sums, 'lastSee
   /** The distinct failures, including those found before an interruption. */
   readonly found: readonly FailureNote[];
   /** For a merged campaign: the numbers of completed shards and of all shards. */
-  readonly parts?: { readonly done: number; readonly count: number };
+  readonly shards?: { readonly done: number; readonly count: number };
 }
 
 /** Runs a fuzz campaign. Rejects only on internal errors. */
@@ -59,7 +59,7 @@ export async function runFuzz(
 ): Promise<FuzzOutcome> {
   const { spec, jobs, timeMs, maxFailures, journal } = request;
   const plan = new FuzzPlan(request);
-  const from = engineState(request.from ?? NOTHING_DONE);
+  const from = engineState(request.from ?? EMPTY_STATE);
   const onState = (engine: EngineState, isUrgent: boolean): void =>
     journal?.note(plan.state(engine), isUrgent);
   const options: CampaignOptions = { jobs, timeMs, maxFailures, from, onState };
@@ -70,7 +70,7 @@ export async function runFuzz(
 }
 
 /** Reruns a failing seed and builds its report. Throws as {@link triage} does. */
-export function failureOf(
+export function triageSeed(
   scenario: Scenario,
   spec: FuzzSpec,
   seed: bigint,
@@ -92,7 +92,7 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
   private readonly first: bigint;
 
   constructor(request: FuzzRequest) {
-    const { spec, from = NOTHING_DONE } = request;
+    const { spec, from = EMPTY_STATE } = request;
     const { lastSeed, firstHash, lastHash, totals, digest, found } = from;
     this.request = request;
     this.sums = { lastSeed, firstHash, lastHash, totals, digest };
@@ -139,9 +139,9 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
     return report;
   }
 
-  findDivergence({ seed }: RunId): Parting | null {
+  findDivergence({ seed }: RunId): RunDivergence | null {
     const { scenario, spec } = this.request;
-    return partingIn(scenario.peer, drawRun(scenario, spec, seed).schedule);
+    return findDivergence(scenario.peer, generateRun(scenario, spec, seed).schedule);
   }
 
   state({ furtherFailures, limits, elapsedMs }: EngineState): FuzzState {
@@ -186,7 +186,7 @@ export interface FailureNote {
   readonly directory?: string | undefined;
 }
 
-export const NOTHING_DONE: FuzzState = {
+export const EMPTY_STATE: FuzzState = {
   lastSeed: null,
   firstHash: null,
   lastHash: null,

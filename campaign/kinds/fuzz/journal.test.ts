@@ -23,9 +23,9 @@ import {
 import { mutantOf } from '../../../test/mutate.ts';
 import { errorOf } from '../../../test/error-of.ts';
 import type { FuzzOutcome, FuzzState } from './fuzz.ts';
-import { Journal, findJournal, openJournal } from './journal.ts';
+import { FuzzJournal, findJournal, openJournal } from './journal.ts';
 import { parseJournal } from '../../journal/file.ts';
-import { fuzzPart } from './definition.ts';
+import { fuzzKind } from './definition.ts';
 import { thisProcess } from '../../journal/ownership.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { leading, sized } from '../../../test/tier.ts';
@@ -147,13 +147,13 @@ describe('a journal', () => {
     const text = readFileSync(path, 'utf8');
     const pretty = JSON.stringify(JSON.parse(text), null, 1);
     for (let at = 0; at < pretty.length; at += 101) {
-      expect(exitCodeFor(errorOf(() => parseJournal(pretty.slice(0, at), 'x', fuzzPart)))).toBe(3);
+      expect(exitCodeFor(errorOf(() => parseJournal(pretty.slice(0, at), 'x', fuzzKind)))).toBe(3);
     }
     let read = 0;
     for (let number = 0; number < MUTANTS; number++) {
       const mutant = mutantOf([pretty], 0, number);
       try {
-        parseJournal(mutant, 'x', fuzzPart);
+        parseJournal(mutant, 'x', fuzzKind);
         read++;
       } catch (error) {
         if (!(error instanceof RaftSimError)) throw error;
@@ -171,7 +171,7 @@ describe('a journal', () => {
     const place = join(directory, 'new');
     let clock = 0;
     const options = { scenario, request, corpus, resumed: null, onError: () => undefined };
-    const journal = new Journal({ ...options, directory: place, nowMs: () => clock });
+    const journal = new FuzzJournal({ ...options, directory: place, nowMs: () => clock });
     journal.note(state, false);
     expect(journal.keep()).toBeNull();
     expect(existsSync(place)).toBe(false);
@@ -185,7 +185,7 @@ describe('a journal', () => {
   test('that cannot be written is reported once, and does not disturb the campaign', () => {
     writeFileSync(join(directory, 'file'), '');
     const errors: string[] = [];
-    const journal = new Journal({
+    const journal = new FuzzJournal({
       directory: join(directory, 'file'),
       scenario,
       request,

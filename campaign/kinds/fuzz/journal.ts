@@ -24,19 +24,19 @@ import {
 import {
   verifyFuzzJournal,
   schedulesDigest,
-  fuzzPart,
+  fuzzKind,
   reproduceFailure,
   type CampaignRequest,
 } from './definition.ts';
 import type { FailureNote, FuzzState } from './fuzz.ts';
-import { isStoredCampaign } from './legacy.ts';
+import { isLegacyCampaign } from './legacy.ts';
 
 export interface JournalOptions extends Pick<
   WriterOptions<CampaignRequest, FuzzState>,
   'directory' | 'request' | 'nowMs' | 'onError'
 > {
   /** `fuzz` by default. */
-  readonly kind?: typeof fuzzPart;
+  readonly kind?: typeof fuzzKind;
   readonly scenario: Scenario;
   /** A digest of the regressions. */
   readonly corpus: string;
@@ -46,9 +46,9 @@ export interface JournalOptions extends Pick<
   readonly resumed: Pick<ResumableCampaign, 'journalName' | 'state'> | null;
 }
 
-export class Journal extends JournalWriter<CampaignRequest, FuzzState> {
+export class FuzzJournal extends JournalWriter<CampaignRequest, FuzzState> {
   constructor(options: JournalOptions) {
-    const { kind = fuzzPart, isResult = false, scenario, request, corpus, resumed } = options;
+    const { kind = fuzzKind, isResult = false, scenario, request, corpus, resumed } = options;
     const basis = { draws: schedulesDigest(scenario, request.spec), corpus };
     const name = resumed?.journalName ?? null;
     super({ ...options, kind, isResult, peer: scenario.peer, basis, name });
@@ -85,7 +85,7 @@ export function findJournal(directory: string): string {
     .map((name) => join(directory, name));
   const interrupted = paths.filter((path) => isInterrupted(path));
   // A journal of an older engine is never removed, so it must not block one that can be resumed.
-  const current = interrupted.filter((path) => !isStoredCampaign(path));
+  const current = interrupted.filter((path) => !isLegacyCampaign(path));
   const idle = current.length > 0 ? current : interrupted;
   const [only, ...others] = idle;
   if (only === undefined) {
@@ -111,7 +111,7 @@ export function findJournal(directory: string): string {
  * Reads and verifies a journal, takes ownership of it, and restores missing failure files. Throws
  * RaftSimError: E_USAGE if the campaign is running, and those of reading, parsing and `verifyFuzzJournal`.
  */
-export function openJournal(path: string, kind = fuzzPart): ResumableCampaign {
+export function openJournal(path: string, kind = fuzzKind): ResumableCampaign {
   const file = parseJournal(readTextFile(path, JOURNAL), path, kind);
   if (isRunning(file)) throw ownedError(path, file.owner);
   const scenario = verifyFuzzJournal(file, path);
@@ -132,7 +132,7 @@ export function openJournal(path: string, kind = fuzzPart): ResumableCampaign {
  */
 export function openResult(
   directory: string,
-  kind: typeof fuzzPart,
+  kind: typeof fuzzKind,
   scenario: Scenario,
   request: CampaignRequest,
 ): ResumableCampaign | null {
@@ -144,7 +144,7 @@ export function openResult(
  * Makes this process the journal's owner and returns its contents. Throws E_USAGE if another
  * process was faster.
  */
-function takeOver(path: string, kind: typeof fuzzPart, dead: ProcessId): FuzzFile {
+function takeOver(path: string, kind: typeof fuzzKind, dead: ProcessId): FuzzFile {
   const claim = claimJournal(path, dead);
   if (claim.rival !== null) throw ownedError(path, claim.rival);
   try {
@@ -206,7 +206,7 @@ function isRunning({ ended, owner }: FuzzFile): boolean {
 /** An unreadable file counts as interrupted, so that opening it reports the cause. */
 function isInterrupted(path: string): boolean {
   try {
-    const file = parseJournal(readTextFile(path, JOURNAL), path, fuzzPart);
+    const file = parseJournal(readTextFile(path, JOURNAL), path, fuzzKind);
     return !file.ended && !isAlive(file.owner);
   } catch (error) {
     if (error instanceof RaftSimError) return error.path !== 'kind';
@@ -216,7 +216,7 @@ function isInterrupted(path: string): boolean {
 
 function describe(path: string): string {
   try {
-    const { request, state } = parseJournal(readTextFile(path, JOURNAL), path, fuzzPart);
+    const { request, state } = parseJournal(readTextFile(path, JOURNAL), path, fuzzKind);
     const { scenario, firstSeed } = request.spec;
     return printable(`${path} (${scenario}, seeds ${firstSeed}..${state.lastSeed} done)`, 300);
   } catch (error) {

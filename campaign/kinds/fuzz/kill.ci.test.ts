@@ -8,7 +8,7 @@ import { expect, jest, test } from '@jest/globals';
 import type { Ended } from '../../../test/program.ts';
 import { AT_MILESTONE, drawKills, runKilled } from '../../../test/kill.ts';
 import { parseJournal } from '../../journal/file.ts';
-import { fuzzPart } from './definition.ts';
+import { fuzzKind } from './definition.ts';
 import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
@@ -54,7 +54,7 @@ function examine(failures: string): boolean {
     } else if (name.endsWith('.journal')) {
       hasJournal = true;
       expect(
-        parseJournal(readFileSync(path, 'utf8'), path, fuzzPart).state.lastSeed,
+        parseJournal(readFileSync(path, 'utf8'), path, fuzzKind).state.lastSeed,
       ).not.toBeNull();
     } else {
       expect(name).toMatch(/^\..*\.(?:[0-9]+\.tmp|[0-9a-f]+\.claim)$/);

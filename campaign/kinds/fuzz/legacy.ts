@@ -56,13 +56,13 @@ const schema = z.object({
   }),
 });
 
-export type StoredCampaign = z.infer<typeof schema> & { readonly path: string };
+export type LegacyCampaign = z.infer<typeof schema> & { readonly path: string };
 
 /**
  * Whether `path` is a `fuzz` journal with older engine semantics. False if it cannot be read: the
  * caller then opens it as a current journal, which reports the cause.
  */
-export function isStoredCampaign(path: string): boolean {
+export function isLegacyCampaign(path: string): boolean {
   try {
     const input = readTextFile(path, JOURNAL);
     if (parseKind(input, path) !== 'fuzz') return false;
@@ -78,10 +78,10 @@ export function isStoredCampaign(path: string): boolean {
 }
 
 /** Throws RaftSimError if reading fails, and E_OTHER_ENGINE unless {@link isStoredCampaign}. */
-export function readStoredCampaign(path: string): StoredCampaign {
+export function readLegacyCampaign(path: string): LegacyCampaign {
   const input = readTextFile(path, JOURNAL);
   const kind = parseKind(input, path);
-  if (!isStoredCampaign(path)) {
+  if (!isLegacyCampaign(path)) {
     throw new RaftSimError('E_OTHER_ENGINE', {
       source: path,
       found: `a result of another ${kind} campaign`,

@@ -1,6 +1,6 @@
 /** The worker side of a fuzz campaign: generates and executes its runs. */
 import { scenarioNamed } from '../../../scenarios/index.ts';
-import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { outcomeOf, runSchedule, runToEnd, summarise, type RunResult } from '../../../sim/run.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -36,7 +36,7 @@ export const fuzzRuns: ChunkedKind<FuzzSpec, RunId, SeedResult, Totals> = {
   name: 'fuzz',
   sourceOf: ({ runs }) => `seeds ${runs[0]!.seed}..${runs.at(-1)!.seed}`,
   createRunner: (spec) =>
-    createFuzzRunner(watchedBy(registeredScenario(spec.scenario), spec.rules ?? {}), spec),
+    createFuzzRunner(withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {}), spec),
   inspect({ result: { verdict, hash, violation, limit } }) {
     return {
       hash,
@@ -65,7 +65,7 @@ export function createFuzzRunner(
       const totals = new RunningTotals();
       return {
         run({ seed }) {
-          const { peers, schedule } = drawRun(scenario, spec, seed);
+          const { peers, schedule } = generateRun(scenario, spec, seed);
           const simulation = runToEnd(scenario.peer, schedule);
           const outcome = outcomeOf(simulation);
           totals.add(simulation, outcome);
@@ -87,12 +87,12 @@ export function runSeed(
   value: bigint,
   strict = false,
 ): { readonly peers: number; readonly result: RunResult } {
-  const { peers, schedule } = drawRun(scenario, spec, value);
+  const { peers, schedule } = generateRun(scenario, spec, value);
   return { peers, result: runSchedule(scenario.peer, schedule, { strict }) };
 }
 
 /** Generates the schedule of one seed. */
-export function drawRun(
+export function generateRun(
   scenario: Scenario,
   spec: PeerRange,
   value: bigint,

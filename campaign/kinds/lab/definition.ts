@@ -4,18 +4,18 @@ import { describeValue } from '../../../lib/errors.ts';
 import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
 import { int, oneOf, text, bool } from '../../../sim/schedule/file/fields.ts';
 import type { LimitNote, RunId } from '../../engine/kind.ts';
-import { otherPeer } from '../../../project/files/read-schedule.ts';
+import { otherPeerError } from '../../../project/files/read-schedule.ts';
 import {
-  investigateLab,
+  triageLabRun,
   toLabFailureNote,
   type LabFailureNote,
   type LabFailureReport,
 } from './failure.ts';
 import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
-import { labRunCount, createLabRunner, verdictOf, type LabSpec } from './runs.ts';
+import { labRunCount, createLabRunner, labVerdict, type LabSpec } from './runs.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import { divergedError } from '../../journal/compatibility.ts';
-import { MOST_FAILURES } from '../fuzz/definition.ts';
+import { MAX_FAILURES } from '../fuzz/definition.ts';
 import { amount, count, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
 import {
   bySeed,
@@ -41,7 +41,7 @@ export interface LabState {
 const test = oneOf(ALL_LAB_TESTS.map(({ name }) => name));
 const amounts = z.array(amount);
 
-export const labPart: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFailureReport> = {
+export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFailureReport> = {
   name: 'lab',
   request: z.strictObject({
     tests: z.array(test).min(1),
@@ -49,7 +49,7 @@ export const labPart: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
     lastSeed: seed,
     shard: shard.optional(),
     without: z.array(text(200)).optional(),
-    maxFailures: int(1, MOST_FAILURES),
+    maxFailures: int(1, MAX_FAILURES),
   }),
   done: z.strictObject({
     sums: z.strictObject({
@@ -103,7 +103,7 @@ export const labPart: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
   verify({ peer }, source) {
     const { name } = subjectUnderTest();
     if (peer.name === name) return;
-    throw otherPeer(peer, `${describeValue(name)}, the peer under test`, source);
+    throw otherPeerError(peer, `${describeValue(name)}, the peer under test`, source);
   },
   shardOf: (request) => request.shard,
   withShard: (request, selected) => ({ ...request, shard: selected }),
@@ -133,7 +133,7 @@ export const labPart: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
 };
 
 /** The stored state of a completed campaign. */
-export function labPartState({ sums, failures, limits: cut, elapsedMs }: LabOutcome): LabState {
+export function toLabState({ sums, failures, limits: cut, elapsedMs }: LabOutcome): LabState {
   return { sums, found: failures.map((each) => toLabFailureNote(each)), limits: cut, elapsedMs };
 }
 
@@ -145,8 +145,8 @@ async function reproduceLabFailure(
   const subject = subjectUnderTest().without(without);
   const finding = await createLabRunner(subject).repeat({ test: name, seed: value }, false);
   const source = `${name}, seed ${value}`;
-  if (verdictOf(finding.run) !== 'failed') throw divergedError(source, 'no failure', hash);
-  const report = await investigateLab(subject, finding, directory);
+  if (labVerdict(finding.run) !== 'failed') throw divergedError(source, 'no failure', hash);
+  const report = await triageLabRun(subject, finding, directory);
   if (report.run.hash !== hash) throw divergedError(source, `hash ${report.run.hash}`, hash);
   return report;
 }

@@ -22,10 +22,10 @@ import type { Decision } from '../../../sim/schedule/decision.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { withRules } from '../../../sim/schedule/config.ts';
 import { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
-import { takingTime, withDecisions, writeDown } from '../../../sim/to-decisions.ts';
+import { withNonZeroLatency, withDecisions, toDecisions } from '../../../sim/to-decisions.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import { registeredTest, type LabFinding, type LabRunId } from './runs.ts';
-import { sameRun, traceLab, type LabTraceSink } from './trace.ts';
+import { requireSameRun, traceLab, type LabTraceSink } from './trace.ts';
 
 /** How many events before a failure are reported. */
 const EVENTS_KEPT = 12;
@@ -52,7 +52,7 @@ export interface LabFailureReport {
  * Writes the failure's file to `directory`, unless that is null. Throws RaftSimError
  * E_NONDETERMINISM if the rerun differs.
  */
-export async function investigateLab(
+export async function triageLabRun(
   subject: LabSubject,
   finding: LabFinding,
   directory: string | null,
@@ -70,7 +70,7 @@ export async function investigateLab(
   const { peer } = subject;
   const recorder = peer === null ? null : new DecisionRecorder<PeerMessage>(completePeer(peer));
   const recorded = await traceLab(subject, test, seed, sink, recorder ?? undefined);
-  const run = await sameRun(subject, finding, finding.run, recorded);
+  const run = await requireSameRun(subject, finding, finding.run, recorded);
   const schedule = (): string | null =>
     peer === null || recorder === null
       ? null
@@ -187,7 +187,7 @@ function labScheduleFile(
   decisions: readonly Decision[],
   without: readonly string[] = [],
 ): string {
-  const config = withRules(takingTime(labConfig(test.servers, LAB_RAFT)), { without });
+  const config = withRules(withNonZeroLatency(labConfig(test.servers, LAB_RAFT)), { without });
   const world = { scenario: SCENARIO, seed: toSeed(seed), config, faults: [] };
   const decided = withDecisions(world, decisions, false);
   const { violation, inapplicable } = runSchedule(peer, decided);
@@ -204,7 +204,7 @@ function labScheduleFile(
     });
   }
   // This drops the decisions that did not apply.
-  const { schedule } = writeDown(peer, decided);
+  const { schedule } = toDecisions(peer, decided);
   return printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
 }
 

@@ -16,7 +16,7 @@ import { classSubject, pureSubject, type LabSubject } from '../../../project/con
 import { makeFigure2Raft } from '../../../lab/examples/figure-2-raft.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
-import { investigateLab, labSignatureOf } from './failure.ts';
+import { triageLabRun, labSignatureOf } from './failure.ts';
 import {
   runLabCampaign,
   spreadOf,
@@ -237,7 +237,7 @@ describe('a failure of the lab', () => {
   const finding = async (
     subject: LabSubject,
     name = initial.name,
-  ): Promise<Parameters<typeof investigateLab>[1]> => ({
+  ): Promise<Parameters<typeof triageLabRun>[1]> => ({
     test: name,
     seed: 1n,
     run: await subject.run(labTestNamed(name)!, { seed: { high: 0, low: 1 } }),
@@ -252,11 +252,7 @@ describe('a failure of the lab', () => {
         [mute, await finding(mute, 'TestPersist12C')],
         [doubleVote, doubleVotes],
       ] as const) {
-        const { lines, artefact, isSchedule, run } = await investigateLab(
-          subject,
-          found,
-          directory,
-        );
+        const { lines, artefact, isSchedule, run } = await triageLabRun(subject, found, directory);
         expect(lines.length).toBeGreaterThanOrEqual(12);
         expect(isSchedule).toBe(true);
         expect(artefact).toBe(join(directory, `${found.test}-1-${run.hash}.json`));
@@ -274,7 +270,7 @@ describe('a failure of the lab', () => {
     const directory = temporaryFolder();
     const subject = classSubject(makeFigure2Raft);
     const found = await finding(subject, 'TestPersist12C');
-    const { artefact, isSchedule, run } = await investigateLab(subject, found, directory);
+    const { artefact, isSchedule, run } = await triageLabRun(subject, found, directory);
     expect(isSchedule).toBe(false);
     expect(readdirSync(directory)).toEqual([`TestPersist12C-1-${run.hash}.json`]);
     const file = parseLabRunFile(readFileSync(artefact!, 'utf8'), artefact!);
@@ -287,14 +283,14 @@ describe('a failure of the lab', () => {
   test('that a later check noticed is reported with the events before it happened', async () => {
     const found = await finding(mute);
     const report = { ...found.run.report, failedAtMs: 1_000 };
-    const { lines } = await investigateLab(mute, { ...found, run: { ...found.run, report } }, null);
+    const { lines } = await triageLabRun(mute, { ...found, run: { ...found.run, report } }, null);
     const times = lines.map((line) => Number(/ ([0-9.]+)s/.exec(line)?.[1]));
     expect(Math.max(...times)).toBeLessThanOrEqual(1);
     expect(Math.max(...times)).toBeGreaterThan(0.5);
   });
 
   test('does not get lost because its trace cannot be written', async () => {
-    const report = await investigateLab(mute, await finding(mute), '/dev/null/x');
+    const report = await triageLabRun(mute, await finding(mute), '/dev/null/x');
     expect(report.artefact).toBeNull();
     expect(report.artefactError?.code).toBe('E_WRITE');
     expect(report.lines.length).toBeGreaterThan(0);

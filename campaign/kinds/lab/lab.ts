@@ -10,10 +10,10 @@ import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
 import type { Plan } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST, addDigests, type RunDigest } from '../../engine/run-digest.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
-import { investigateLab, labSignatureOf, type LabFailureReport } from './failure.ts';
+import { triageLabRun, labSignatureOf, type LabFailureReport } from './failure.ts';
 import {
   labJobs,
-  labPartOf,
+  labRunRange,
   labRunAt,
   type LabFinding,
   type LabRunId,
@@ -66,7 +66,7 @@ export async function runLabCampaign(
 ): Promise<LabOutcome> {
   const { spec, subject, failuresDirectory } = request;
   const counter = new LabCounter(spec);
-  const { first, last } = labPartOf(spec);
+  const { first, last } = labRunRange(spec);
   const plan: Plan<Chunk<LabRunId>, LabResult, LabFinding, LabFailureReport> = {
     jobAt: (index) => chunkAt(index, last - first + 1n, (number) => labRunAt(spec, first + number)),
     progressOf: ({ totals }) => ({
@@ -80,7 +80,7 @@ export async function runLabCampaign(
       return result;
     },
     signatureOf: labSignatureOf,
-    triage: (finding) => investigateLab(subject, finding, failuresDirectory),
+    triage: (finding) => triageLabRun(subject, finding, failuresDirectory),
     findDivergence: ({ test = '', seed }) => findLabDivergence(subject, { test, seed }),
   };
   const outcome = await runCampaign(plan, request, workers, host);

@@ -4,7 +4,7 @@ import type { Recording } from '../../../record/recording.ts';
 import { describeValue } from '../../../lib/errors.ts';
 import { compare, type Comparison } from '../../failures/replay.ts';
 import { isLabRun, parseLabRunFile, type LabRunFile } from '../../../project/files/lab-run-file.ts';
-import { otherPeer } from '../../../project/files/read-schedule.ts';
+import { otherPeerError } from '../../../project/files/read-schedule.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 
@@ -34,7 +34,7 @@ export async function openLabRun(path: string): Promise<OpenedLabRun> {
   const file = parseLabRunFile(readTextFile(path, 'a run of the lab'), path);
   const subject = subjectUnderTest();
   if (subject.name !== file.peer.name) {
-    throw otherPeer(file.peer, `${describeValue(subject.name)}, the peer under test`, path);
+    throw otherPeerError(file.peer, `${describeValue(subject.name)}, the peer under test`, path);
   }
   const { run, recording } = await subject.without(file.without).record(file.test, file.seed);
   const { result, schedule } = recording;

@@ -29,13 +29,13 @@ export interface LabRunId extends RunId {
 }
 
 /** The zero-based indices of the runs in the specification's shard. */
-export function labPartOf({ tests, firstSeed, lastSeed, shard }: LabSpec): Range {
+export function labRunRange({ tests, firstSeed, lastSeed, shard }: LabSpec): Range {
   return jobsOfShard((lastSeed - firstSeed + 1n) * BigInt(tests.length), shard);
 }
 
 /** The number of runs in the specification's shard. */
 export function labRunCount(spec: LabSpec): bigint {
-  return sizeOf(labPartOf(spec));
+  return sizeOf(labRunRange(spec));
 }
 
 /** All tests run with the first seed, then with the second. Failures are reported in this order. */
@@ -73,7 +73,7 @@ export const labRuns: ChunkedKind<LabSpec, LabRunId, LabFinding, readonly LabTal
   inspect: ({ run }) => ({
     hash: run.hash,
     breaksContract: run.violation?.kind === 'contract',
-    limit: verdictOf(run) === 'limit' ? (run.limit?.message ?? '') : null,
+    limit: labVerdict(run) === 'limit' ? (run.limit?.message ?? '') : null,
   }),
   correct: (tallies, finding, at) => tallies.with(at, tallyOf(finding)),
   lose: (tallies, { test, seed }, at, isMissing) =>
@@ -109,7 +109,7 @@ export function createLabRunner(
 }
 
 /** Whether the run passed, failed, or was cut short. */
-export function verdictOf({ report, violation, limit }: LabRun): LabVerdict {
+export function labVerdict({ report, violation, limit }: LabRun): LabVerdict {
   if (report.passed) return 'passed';
   return violation === null && limit !== null ? 'limit' : 'failed';
 }
@@ -119,7 +119,7 @@ function tallyOf({ test, seed, run }: LabFinding): LabTally {
   return {
     test,
     seed,
-    verdict: verdictOf(run),
+    verdict: labVerdict(run),
     events: run.events,
     seconds,
     rpcs,

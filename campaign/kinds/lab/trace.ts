@@ -9,11 +9,11 @@ import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { TraceLines } from '../../../record/format/trace-lines.ts';
-import { AnswerLog, partingOf, type Parting } from '../../../record/divergence.ts';
+import { OutputLog, compareOutputLogs, type RunDivergence } from '../../../record/divergence.ts';
 import type { DecisionRecorder } from '../../../sim/scheduler/decisions/decision-recorder.ts';
 import { observers } from '../../../sim/world/observer.ts';
 import { toSeed } from '../../engine/seeds.ts';
-import { unrepeated } from '../../failures/nondeterminism.ts';
+import { nondeterminismError } from '../../failures/nondeterminism.ts';
 import { registeredTest, type LabRunId } from './runs.ts';
 
 /** Receives the lines of each event, with its number and time. */
@@ -60,7 +60,7 @@ const HINT =
  * Compares `run` with `recorded`, its rerun with frozen values, and returns the one to report.
  * Throws RaftSimError E_NONDETERMINISM if they differ.
  */
-export async function sameRun(
+export async function requireSameRun(
   subject: LabSubject,
   id: LabRunId,
   run: LabRun,
@@ -69,7 +69,7 @@ export async function sameRun(
   // Freezing exposes a peer that mutates its input, which may have failed differently without it.
   if (recorded.violation?.kind === 'contract') return recorded;
   if (recorded.hash === run.hash) return run;
-  throw unrepeated({
+  throw nondeterminismError({
     source: `${id.test}, seed ${id.seed}`,
     first: `hash ${run.hash} after ${run.events} events`,
     second: `hash ${recorded.hash} after ${recorded.events} events`,
@@ -82,12 +82,12 @@ export async function sameRun(
 export async function findLabDivergence(
   subject: LabSubject,
   id: LabRunId,
-): Promise<Parting | null> {
-  return partingOf(await recordOutputs(subject, id), await recordOutputs(subject, id));
+): Promise<RunDivergence | null> {
+  return compareOutputLogs(await recordOutputs(subject, id), await recordOutputs(subject, id));
 }
 
-async function recordOutputs(subject: LabSubject, { test, seed }: LabRunId): Promise<AnswerLog> {
-  const log = new AnswerLog();
+async function recordOutputs(subject: LabSubject, { test, seed }: LabRunId): Promise<OutputLog> {
+  const log = new OutputLog();
   await subject.run(registeredTest(test), {
     seed: toSeed(seed),
     strict: true,

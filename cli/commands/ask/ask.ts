@@ -9,25 +9,25 @@ import { sentenceOf } from '../../../record/format/events.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { boundedSeedsOption, jobsOption, type PeerRange } from '../../options/parse.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import {
-  choiceOf,
+  toRuleChoice,
   endToEndOption,
   withOption,
   withoutOption,
   type RuleFlags,
 } from '../../options/rules.ts';
-import { peersOfRuns, scenarioOfRuns } from '../../options/scenario.ts';
+import { campaignPeersOption, campaignScenarioOption } from '../../options/scenario.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
-import { grouped, label, plural, rateWords } from '../../output/format.ts';
+import { grouped, label, plural, describeRate } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
 
 /** Its runs are timed, which `within` needs. */
 const DEFAULT_SCENARIO = 'chaos';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 A query is a list of clauses, joined by ', then'. A clause is: [no] PREDICATE [within TIME]. It counts from the event of the
 last clause without 'no'. An absence counts only if the run lasts to the end of its time.
 
@@ -54,8 +54,8 @@ export function addAskCommand(
     .argument('<query>', 'the events to look for, in order')
     .description('count the runs that match a query, and show the first')
     .addOption(boundedSeedsOption())
-    .addOption(scenarioOfRuns().default(scenarioNamed(DEFAULT_SCENARIO), DEFAULT_SCENARIO))
-    .addOption(peersOfRuns())
+    .addOption(campaignScenarioOption().default(scenarioNamed(DEFAULT_SCENARIO), DEFAULT_SCENARIO))
+    .addOption(campaignPeersOption())
     .addOption(jobsOption())
     .addOption(endToEndOption())
     .addOption(withoutOption())
@@ -70,14 +70,14 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
     scenario: scenario.name,
     peersMin: peers.min,
     peersMax: peers.max,
-    rules: choiceOf(flags),
+    rules: toRuleChoice(flags),
   };
   const question = parseQuestion(query, population, seeds);
   const display: Display<Progress> = {
     share: ({ done }) => done / Number(seeds.last - seeds.first + 1n),
-    describe: (progress, ms) => rateWords(progress, 'seeds', ms),
+    describe: (progress, ms) => describeRate(progress, 'seeds', ms),
   };
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     const { error, ...tally } = await askRuns(question, seeds, jobs, watch);
     watch.pause();
     if (error !== null) throw error;

@@ -6,7 +6,7 @@ import { readForAnyPeer } from '../../../project/files/read-schedule.ts';
 import { completePeer, type CompletePeer } from '../../../sim/peer/complete-peer.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { Decision } from '../../../sim/schedule/decision.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { resolveRun, toRunnable } from '../../options/open-run.ts';
 import { usageError } from '../../options/parse.ts';
 import { isSeed } from '../../options/target.ts';
@@ -17,7 +17,7 @@ import { printError } from '../../output/errors.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { BISECT } from './exit-code.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 Shrink the failure first: a short list of decisions means the same on most versions of a peer. Keep the file untracked, so
 that every commit has it.
 

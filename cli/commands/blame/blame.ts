@@ -6,7 +6,7 @@ import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { withLocalRules } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { blame, type BlameOptions, type Blame } from '../../../search/blame/blame.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { describeRunEvent, openRun } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
@@ -16,7 +16,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import { label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 Starts random walks from points along the run. The share of walks that violate the same invariant estimates how likely the
 failure was at that point. The largest rise is narrowed down to one event.
 

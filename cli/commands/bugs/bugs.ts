@@ -22,11 +22,11 @@ import {
   usage,
   type PeerRange,
 } from '../../options/parse.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { outputFile } from '../../options/output.ts';
-import { withOption, withoutOption, choiceOf, type RuleFlags } from '../../options/rules.ts';
+import { withOption, withoutOption, toRuleChoice, type RuleFlags } from '../../options/rules.ts';
 import {
-  resultsOf,
+  resultsDirectory,
   resultsOption,
   shardOption,
   withShardHelp,
@@ -35,11 +35,11 @@ import {
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, perSecond, plural, invocation } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
 import { checkPage } from './page.ts';
 import { reportTrials } from './report.ts';
 
-const BUGS_HELP = filled(`
+const BUGS_HELP = fillHelp(`
 A trial is a sequence of runs with one strategy. It ends when a run fails a check, or when the runs together exceed the cap
 of events. Strategies know nothing about the bugs. A cell of the table shows the median number of events to find the bug,
 and how many trials found it. The means below the table count an unsuccessful trial at the cap. If 'uniform' is measured,
@@ -122,7 +122,7 @@ async function bugs(
 ): Promise<ExitCode> {
   const { json, update, jobs: wanted, shard } = flags;
   const request = toTrialRequest(names, flags);
-  const results = resultsOf(flags);
+  const results = resultsDirectory(flags);
   if (update === true) {
     if (names.length > 0) throw usage('--update', names.join(' '), 'all planted bugs');
     if (shard !== undefined) throw usage('--update', '--shard', 'all trials');
@@ -139,7 +139,7 @@ async function bugs(
         `${perSecond(events, elapsedMs)} events/s`,
       ].join(', '),
   };
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     // Show the bar at once, because the first trial may take a while.
     watch.onProgress({ done: 0, events: 0, simulatedUs: 0, faultsApplied: 0, found: 0 });
     const outcome = await runTrials(request, jobs, watch);
@@ -188,7 +188,7 @@ function toTrialRequest(words: readonly string[], flags: BugsFlags): TrialReques
     peersMin: peers.min,
     peersMax: peers.max,
     series,
-    rules: choiceOf(flags),
+    rules: toRuleChoice(flags),
     shard,
   };
 }

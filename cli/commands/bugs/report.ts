@@ -14,8 +14,8 @@ import { thisEngine } from '../../../project/files/recorded-run.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import type { Unwatched } from '../../../sim/check/disabled.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import { printError, printMissing } from '../../output/campaign.ts';
-import { printUnwatched } from '../../output/violation.ts';
+import { printCampaignError, printMissing } from '../../output/campaign.ts';
+import { printDisabled } from '../../output/violation.ts';
 import { ExitCode, exitCodeFor } from '../../output/exit-codes.ts';
 import { formatDuration, grouped, label, perSecond, plural } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
@@ -68,7 +68,7 @@ export function printBugs(
     );
   }
   const missed = missedBy(tables);
-  printUnwatched(wrapping(terminal), unwatchedIn(request));
+  printDisabled(wrapping(terminal), unwatchedIn(request));
   const events = trials.reduce((sum, each) => sum + each.events, 0);
   const speed = `${perSecond(events, elapsedMs)} events/s`;
   out(
@@ -77,7 +77,7 @@ export function printBugs(
   for (const table of tables) printSeconds(terminal, table, tables.length > 1);
   printMissing(terminal, missing);
   out(`${label('Verdict')}${verdict(terminal, outcome, missed)}`);
-  if (error !== null) printError(terminal, error);
+  if (error !== null) printCampaignError(terminal, error);
   const isEnough = missed.length === 0 || request.shard !== undefined;
   return isComplete && isEnough ? ExitCode.Pass : ExitCode.Untested;
 }

@@ -4,7 +4,7 @@ import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { printable } from '../../../lib/errors.ts';
 import { check, LIMITS, readHistory, register } from '../../../linearizability/index.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { outputFile } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -13,7 +13,7 @@ import type { Terminal } from '../../output/terminal.ts';
 import { explainViolation, printVerdict } from './report.ts';
 import { historyPage } from './page.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 The history may come from any system, not only from Raft. It is checked against one register per key. It is linearizable if each
 operation can take effect atomically at some instant between its invocation and its response.
 

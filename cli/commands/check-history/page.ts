@@ -1,7 +1,7 @@
 /** Renders a linearizability violation as an HTML timeline with one lane per client. */
 import { layOutLanes, type Bar, type Lane } from '../../../linearizability/lanes.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
-import { capital } from '../../output/format.ts';
+import { capitalise } from '../../output/format.ts';
 import { model, describeReason, type Finding } from './report.ts';
 
 /** Sizes in pixels: character width, lane height, bar height, and the width of the client names. */
@@ -32,7 +32,7 @@ ${lanes.map((lane, i) => laneSvg(lane, i * LANE, across, (bar) => bar.operation 
     title: ' history',
     style: STYLE,
     body: `<h1 class="bad">Not linearizable${key === '' ? '' : ` for key ${text(key)}`}</h1>
-<p>${text(capital(words))}.</p>
+<p>${text(capitalise(words))}.</p>
 ${wideHtml('Operations by client', picture)}`,
   });
 }

@@ -12,7 +12,7 @@ import {
 import { drawLanes } from '../../../linearizability/lanes.ts';
 import { describeOperation, textOf, type Model } from '../../../linearizability/model/operation.ts';
 import { findReason, type Reason } from '../../../linearizability/reason.ts';
-import { capital, grouped, label, plural } from '../../output/format.ts';
+import { capitalise, grouped, label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
 /** How many undecided keys are listed when the limit is reached. */
@@ -61,7 +61,7 @@ function printFinding(terminal: Terminal, { key, operations, reason }: Finding):
   );
   for (const line of fit ? lanes : listed) terminal.out(`  ${printable(line)}`);
   terminal.out('');
-  const sentence = `${capital(describeReason(reason))}.`;
+  const sentence = `${capitalise(describeReason(reason))}.`;
   for (const line of wrap(printable(sentence), COLUMNS - 2)) terminal.out(`  ${line}`);
   terminal.out('');
 }

@@ -5,27 +5,27 @@ import type { Progress } from '../../../campaign/engine/kind.ts';
 import {
   NO_CORPUS,
   coverageKind,
-  MOST_FAILURES,
+  MAX_FAILURES,
   type CampaignRequest,
 } from '../../../campaign/kinds/fuzz/definition.ts';
-import { Journal, openResult } from '../../../campaign/kinds/fuzz/journal.ts';
+import { FuzzJournal, openResult } from '../../../campaign/kinds/fuzz/journal.ts';
 import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { runCount, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
-import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { printResumed } from '../fuzz/fuzz.ts';
 import { boundedSeedsOption, jobsOption, type PeerRange } from '../../options/parse.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
 import {
-  choiceOf,
+  toRuleChoice,
   endToEndOption,
   withOption,
   withoutOption,
   type RuleFlags,
 } from '../../options/rules.ts';
-import { peersOfRuns, scenarioOfRuns } from '../../options/scenario.ts';
+import { campaignPeersOption, campaignScenarioOption } from '../../options/scenario.ts';
 import {
   givenFailures,
-  resultsOf,
+  resultsDirectory,
   resultsOption,
   shardOption,
   withShardHelp,
@@ -35,11 +35,11 @@ import { printUnwritten } from '../../output/campaign.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, perSecond, invocation } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
 import { checkFiles, reportCoverage, type CoverageFiles } from './report.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const COVERAGE_HELP = filled(`
+const COVERAGE_HELP = fillHelp(`
 A cell is a combination of a server's role and an event. For a message, it also compares the message's term and the sender's
 log with the receiver's. Some cells are declared impossible. A coverage point is a named situation, such as a split vote.
 See docs/fuzzing.md.
@@ -71,8 +71,8 @@ export function addCoverageCommand(
     .command('coverage')
     .description('run many seeds and show what they covered and missed')
     .addOption(boundedSeedsOption())
-    .addOption(scenarioOfRuns())
-    .addOption(peersOfRuns())
+    .addOption(campaignScenarioOption())
+    .addOption(campaignPeersOption())
     .addOption(jobsOption())
     .option(
       '--failures <directory>',
@@ -90,8 +90,8 @@ export function addCoverageCommand(
     .addOption(withOption())
     .addHelpText('after', withShardHelp(COVERAGE_HELP, true))
     .action(async (flags: CoverageFlags, command: Command) => {
-      const scenario = watchedBy(flags.scenario, choiceOf(flags));
-      const results = resultsOf(flags, givenFailures(command));
+      const scenario = withCheckChoice(flags.scenario, toRuleChoice(flags));
+      const results = resultsDirectory(flags, givenFailures(command));
       finish(await coverage(terminal, { ...flags, scenario }, results));
     });
 }
@@ -109,7 +109,7 @@ async function coverage(
     spec,
     timeMs: null,
     // Coverage needs all runs, so violations do not stop the campaign.
-    maxFailures: MOST_FAILURES,
+    maxFailures: MAX_FAILURES,
     strict: strict === true,
   };
   const resumed = results === null ? null : openResult(results, coverageKind, scenario, request);
@@ -119,13 +119,13 @@ async function coverage(
     share: ({ done }) => (before + done) / all,
     describe: ({ done }, ms) => `${grouped(done)} seeds (${perSecond(done, ms)}/s)`,
   };
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     const directory = results ?? flags.failures;
     if (resumed !== null) printResumed(terminal, resumed);
     const journal =
       results === null
         ? undefined
-        : new Journal({
+        : new FuzzJournal({
             kind: coverageKind,
             directory,
             scenario,
@@ -164,7 +164,7 @@ function specOf(flags: CoverageFlags): FuzzSpec {
     peersMax: max,
     firstSeed: first,
     lastSeed: last,
-    rules: choiceOf(flags),
+    rules: toRuleChoice(flags),
     shard: flags.shard,
   };
 }

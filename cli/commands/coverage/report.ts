@@ -1,6 +1,6 @@
 /** Prints and writes the coverage of a campaign or a merge. */
 import { NO_REGRESSIONS } from '../../../campaign/corpus/round.ts';
-import { gapsOf, hasGaps, checksOf, rulesOf } from '../../../campaign/coverage/gaps.ts';
+import { findGaps, hasGaps, checksOf, rulesOf } from '../../../campaign/coverage/gaps.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
@@ -15,10 +15,10 @@ import { grouped, label } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import {
   printExcused,
-  excusedIn,
+  findExcused,
   printFuzzProblems,
   printGaps,
-  coverageWords,
+  describeCoverage,
   fuzzExitCode,
   headline,
   printFuzzVerdict,
@@ -53,8 +53,8 @@ export function reportCoverage(
 ): ExitCode {
   const terminal = wrapping(output);
   const { totals } = outcome;
-  const gaps = gapsOf(scenario, totals);
-  const reached = coverageWords(totals, scenario);
+  const gaps = findGaps(scenario, totals);
+  const reached = describeCoverage(totals, scenario);
   const title = headline(outcome, scenario);
   terminal.out(terminal.style('bold', title));
   printMissing(terminal, missing);
@@ -111,7 +111,7 @@ function coverageJson(outcome: FuzzOutcome, scenario: Scenario): string {
     events: totals.events,
     unwatched: rulesOf(scenario).unwatched,
     catalogue: checksOf(scenario, totals),
-    excused: excusedIn(outcome, scenario),
+    excused: findExcused(outcome, scenario),
     cells: catalogueOf(completePeer(peer)).cells.map((cell) => ({
       ...cell,
       count: cells[cell.name] ?? 0,

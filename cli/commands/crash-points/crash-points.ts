@@ -9,7 +9,7 @@ import {
   toCrashState,
   type StoredCrashRequest,
 } from '../../../campaign/kinds/crash-points/definition.ts';
-import { isOver, writeResult } from '../../../campaign/journal/writer.ts';
+import { isCompleted, writeResult } from '../../../campaign/journal/writer.ts';
 import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-points.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
@@ -17,31 +17,36 @@ import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import type { Unwatched } from '../../../sim/check/disabled.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { nowMs } from '../../output/progress.ts';
-import { grouped, rateWords, invocation } from '../../output/format.ts';
+import { grouped, describeRate, invocation } from '../../output/format.ts';
 import { concludeCrashSearch, printCrashFailure } from './report.ts';
 import {
-  choiceOf,
+  toRuleChoice,
   endToEndOption,
   withOption,
   withoutOption,
   type RuleFlags,
 } from '../../options/rules.ts';
-import { peersOfSeed, scenarioOfSeed } from '../../options/scenario.ts';
+import { seedPeersOption, seedScenarioOption } from '../../options/scenario.ts';
 import {
   givenFailures,
-  mostFailures,
-  resultsOf,
+  failureLimit,
+  resultsDirectory,
   resultsOption,
   shardOption,
   withShardHelp,
   type ShardFlags,
 } from '../../options/shard.ts';
-import { drawnBy, readWatched, runOf, type TargetRun } from '../../options/target.ts';
+import {
+  parseSeedTarget,
+  readWithRules,
+  resolveSchedule,
+  type TargetRun,
+} from '../../options/target.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
-import { filled } from '../../output/help.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const CRASH_POINTS_HELP = filled(`
+const CRASH_POINTS_HELP = fillHelp(`
 Converts the run to decisions, up to the moment when its faults stop, and finds each point where a crash can make a
 difference: before a decision that writes, during the write (all, some or a torn part of it kept), with the write durable
 but the messages that wait for it unsent, and after it. Points with the same effect count once.
@@ -106,18 +111,24 @@ export function addCrashPointsCommand(
     .addOption(endToEndOption())
     .addOption(withoutOption())
     .addOption(withOption())
-    .addOption(scenarioOfSeed())
-    .addOption(peersOfSeed())
+    .addOption(seedScenarioOption())
+    .addOption(seedPeersOption())
     .addHelpText('after', withShardHelp(CRASH_POINTS_HELP))
     .action(async (target: string, flags: CrashPointsFlags, command: Command) => {
-      const results = resultsOf(flags, givenFailures(command));
-      const maxFailures = mostFailures(
+      const results = resultsDirectory(flags, givenFailures(command));
+      const maxFailures = failureLimit(
         flags,
         command.getOptionValueSource('maxFailures') === 'cli',
       );
       const request = crashRequestOf(target, { ...flags, maxFailures });
       finish(
-        await crashPoints(terminal, runOf('crash-points', target, flags), request, flags, results),
+        await crashPoints(
+          terminal,
+          resolveSchedule('crash-points', target, flags),
+          request,
+          flags,
+          results,
+        ),
       );
     });
 }
@@ -126,14 +137,14 @@ export function addCrashPointsCommand(
 function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashRequest {
   const { decisions, limit, maxFailures, shard } = flags;
   const asked = { maxDecisions: decisions ?? null, limit, maxFailures, shard };
-  const drawn = drawnBy('crash-points', target, flags);
+  const drawn = parseSeedTarget('crash-points', target, flags);
   if (drawn !== null) {
     const { seed, scenario, peers } = drawn;
-    const rules = choiceOf(flags);
+    const rules = toRuleChoice(flags);
     const run = { scenario: scenario.name, drawn: { seed, peers, rules }, file: null };
     return { source: `seed ${seed}`, ...run, ...asked };
   }
-  const { file, scenario } = readWatched(target, flags);
+  const { file, scenario } = readWithRules(target, flags);
   const text = printScheduleFile({ ...file, expect: null });
   return { source: target, scenario: scenario.name, drawn: null, file: JSON.parse(text), ...asked };
 }
@@ -150,9 +161,9 @@ async function crashPoints(
   const display: Display<Progress> = {
     share: ({ done }) => done / Math.max(1, all),
     describe: (progress, elapsedMs) =>
-      `${rateWords(progress, `of ${grouped(all)} points`, elapsedMs)}, ${grouped(progress.found)} failures`,
+      `${describeRate(progress, `of ${grouped(all)} points`, elapsedMs)}, ${grouped(progress.found)} failures`,
   };
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     const { maxDecisions, limit, maxFailures, shard } = request;
     const search = await searchCrashPoints(
       {
@@ -179,7 +190,7 @@ async function crashPoints(
       },
     );
     watch.pause();
-    if (results !== null && isOver(search)) {
+    if (results !== null && isCompleted(search)) {
       const state = toCrashState(search);
       writeResult(results, crashPointsKind, { peer: scenario.peer, request, state });
     }

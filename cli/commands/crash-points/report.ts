@@ -7,8 +7,13 @@ import { describeContinuation } from '../../../search/crash-points/continuation.
 import { describeCrashPoint } from '../../../search/crash-points/find.ts';
 import type { Ending } from '../../../campaign/engine/campaign.ts';
 import { printable } from '../../../lib/errors.ts';
-import { exitCodeOf, printUnwritten, verdictOf, printMissing } from '../../output/campaign.ts';
-import { printUnwatched } from '../../output/violation.ts';
+import {
+  verdictExitCode,
+  printUnwritten,
+  campaignVerdict,
+  printMissing,
+} from '../../output/campaign.ts';
+import { printDisabled } from '../../output/violation.ts';
 import type { Unwatched } from '../../../sim/check/disabled.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import {
@@ -73,7 +78,7 @@ export function concludeCrashSearch(
   printCrashSearch(wrapping(terminal), search, options);
   const { base, failures, limited, tried } = search;
   const failed = failures.length + (base.violation === null ? 0 : 1);
-  const code = exitCodeOf(verdictOf({ runs: tried, failed, limited }, search), search);
+  const code = verdictExitCode(campaignVerdict({ runs: tried, failed, limited }, search), search);
   return code === ExitCode.Pass && options.missing !== null ? ExitCode.Untested : code;
 }
 
@@ -99,7 +104,7 @@ function printCrashSearch(
   line('Points', describePoints(search));
   line('Runs', `${grouped(runs)} with ${plural(events, 'event')}`);
   line('Failures', describeFailures(search));
-  printUnwatched(terminal, unwatched);
+  printDisabled(terminal, unwatched);
   printMissing(terminal, missing);
   if (limited > 0) line('Limits', `${plural(limited, 'run')} cut short by a limit`);
   if (error !== null) line('Error', `${error.code}: ${error.message}`);

@@ -1,12 +1,12 @@
 /** `raft-sim diff`: finds the first difference between two runs, or two versions of a peer. */
 import type { Command } from 'commander';
 import { printable } from '../../../lib/errors.ts';
-import { exportNamed } from '../../../project/config/load-peer.ts';
+import { transpileExport } from '../../../project/config/load-peer.ts';
 import { loadComparisonPeer } from '../../../project/config/under-test.ts';
 import { align, differencesOf, type Alignment, type Row } from '../../../record/align.ts';
 import { Recording } from '../../../record/recording.ts';
 import { textOf } from '../../../sim/node/values.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { describeRunEvent, openRun } from '../../options/open-run.ts';
 import { usageError } from '../../options/parse.ts';
 import { isSeed, withTarget, type TargetFlags } from '../../options/target.ts';
@@ -14,7 +14,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 Name a second run, or another peer for the same run. Events are matched by what caused them, so neither time nor the order of
 events at different servers makes a difference. Views, writes, messages, timers and answers are compared.
 
@@ -81,7 +81,7 @@ async function openBoth(
   }
   return [
     first,
-    new Recording(await loadComparisonPeer(await exportNamed(against)), first.schedule),
+    new Recording(await loadComparisonPeer(await transpileExport(against)), first.schedule),
   ];
 }
 

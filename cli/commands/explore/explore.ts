@@ -4,12 +4,12 @@ import { Option, type Command } from 'commander';
 import { failureFileName } from '../../../campaign/failures/failure.ts';
 import { engineScript } from '../../../explorer/code/engine-script.ts';
 import { timedFrom } from '../../../explorer/payload.ts';
-import { MOST_EVENTS, runPage } from '../../../explorer/run-page.ts';
+import { MAX_PAGE_EVENTS, runPage } from '../../../explorer/run-page.ts';
 import { printable } from '../../../lib/errors.ts';
 import { requireWritableDirectory, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import {
   recordResolved,
   resolveRun,
@@ -19,13 +19,13 @@ import {
 import { outputFile, requireOther } from '../../options/output.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { codeUnderTest } from '../../output/page-code.ts';
-import { printUnwatched } from '../../output/violation.ts';
+import { printDisabled } from '../../output/violation.ts';
 import { commandsOfRun, fileTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, invocation, label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 
-const EXPLORE_HELP = filled(`
+const EXPLORE_HELP = fillHelp(`
 The page holds the whole run: every event and its changes, every message and its delivery outcome, every server's state, and
 causality (happens-before). It needs no server or network, so it can be kept as a CI artefact. It also holds the code of a pure
 or WebAssembly peer and of the configuration file, so it can verify the run and explore branches. With --no-code it holds the recording only.
@@ -78,7 +78,7 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
   if (output === undefined) requireWritableDirectory('.', '--output');
   else requireOther('--output', output, [target], 'another file than that of the schedule');
   const resolved = resolveRun(target, { ...flags, command: 'explore' });
-  const opened = await recordResolved(resolved, MOST_EVENTS);
+  const opened = await recordResolved(resolved, MAX_PAGE_EVENTS);
   const { recording, notes } = opened;
   requireViolation(opened, flags);
   // A lab run cannot be replayed under the inspector.
@@ -94,7 +94,7 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
   terminal.out(terminal.style('bold', describeRun(recording)));
   if (recording.violation !== null) line('Broken', printable(recording.violation.message));
   line('Events', describeSize(recording));
-  printUnwatched(terminal, recording.result.unwatched);
+  printDisabled(terminal, recording.result.unwatched);
   for (const note of notes) terminal.out(note);
   line('Page', `${printable(path)}, ${grouped(Math.ceil(Buffer.byteLength(html) / 1_000))} kB`);
   const engine = await engineScript(recording, code);

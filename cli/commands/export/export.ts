@@ -17,7 +17,7 @@ import type { Recording } from '../../../record/recording.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { ownRaft } from '../../../scenarios/subject.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { isFromOtherEngine, recordResolved, resolveRun } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseInteger, usage } from '../../options/parse.ts';
@@ -29,7 +29,7 @@ import { exportText, parseFormat } from './format.ts';
 
 const command = invocation();
 
-const EXPORT_HELP = filled(`
+const EXPORT_HELP = fillHelp(`
 Formats
 ${allExports()
   .map(({ name, description }) => `  ${name.padEnd(10)}  ${description}`)

@@ -4,8 +4,8 @@ import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import {
-  MOST_FAILURES,
-  fuzzPart,
+  MAX_FAILURES,
+  fuzzKind,
   type CampaignRequest,
 } from '../../../campaign/kinds/fuzz/definition.ts';
 import {
@@ -14,8 +14,8 @@ import {
   openResult,
   type ResumableCampaign,
 } from '../../../campaign/kinds/fuzz/journal.ts';
-import { isStoredCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
-import { watchedBy, type Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { isLegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
+import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { outputDirectory } from '../../options/output.ts';
 import {
@@ -33,29 +33,34 @@ import {
   endToEndOption,
   withOption,
   withoutOption,
-  choiceOf,
+  toRuleChoice,
   type RuleFlags,
 } from '../../options/rules.ts';
-import { chosen, peersOfRuns, scenarioOfRuns, strategyOption } from '../../options/scenario.ts';
+import {
+  applyStrategy,
+  campaignPeersOption,
+  campaignScenarioOption,
+  strategyOption,
+} from '../../options/scenario.ts';
 import {
   resultsOption,
   shardOption,
   withShardHelp,
-  mostFailures,
-  resultsOf,
+  failureLimit,
+  resultsDirectory,
   type ShardFlags,
 } from '../../options/shard.ts';
 import { continueSince, type Since } from '../../options/since.ts';
 import { ruleOptions } from '../../output/command-lines.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
-import { filled } from '../../output/help.ts';
-import { pagesOf } from '../../output/page-code.ts';
+import { fillHelp } from '../../output/help.ts';
+import { toPages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { fuzz, type FuzzOptions } from './fuzz.ts';
 import { reportStored } from './stored.ts';
 
-const FUZZ_HELP = filled(`
+const FUZZ_HELP = fillHelp(`
 Each seed is one run, and all invariants are checked after every event. In the default scenario most runs are
 random walks, in which a strategy chooses each next event. The others are timed: 20 simulated seconds with faults,
 then 10 in which the cluster must recover. One seed in twenty is run twice to check that it is deterministic.
@@ -100,13 +105,13 @@ export function addFuzzCommand(
       'start no new runs after this long (default 60s if the seeds have no end)',
       parseDuration,
     )
-    .addOption(peersOfRuns())
-    .addOption(scenarioOfRuns())
+    .addOption(campaignPeersOption())
+    .addOption(campaignScenarioOption())
     .addOption(strategyOption())
     .option(
       '--max-failures <N>',
       'stop after this many distinct failures',
-      (text) => parseInteger('--max-failures', text, 1, MOST_FAILURES),
+      (text) => parseInteger('--max-failures', text, 1, MAX_FAILURES),
       1,
     )
     .option(
@@ -160,9 +165,9 @@ export function addFuzzCommand(
         (name === 'scenario' && command.getOptionValueSource('strategy') === 'cli');
       if (flags.resume !== undefined && flags.since === undefined) {
         const path = flags.resume === true ? findJournal(flags.failures) : flags.resume;
-        if (isStoredCampaign(path)) return finish(reportStored(terminal, [path], flags));
+        if (isLegacyCampaign(path)) return finish(reportStored(terminal, [path], flags));
       }
-      const scenario = chosen(flags.scenario, flags.strategy);
+      const scenario = applyStrategy(flags.scenario, flags.strategy);
       finish(await fuzz(terminal, toFuzzOptions({ ...flags, scenario }, isGiven)));
     });
 }
@@ -197,7 +202,7 @@ interface FuzzFlags extends RuleFlags, ShardFlags {
  */
 function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boolean): FuzzOptions {
   const { jobs, regressions } = flags;
-  const report = pagesOf(flags);
+  const report = toPages(flags);
   const { reporter: reporters } = flags;
   const asked = {
     jobs,
@@ -208,11 +213,11 @@ function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boo
     shrink: flags.shrink !== false,
   };
   if (flags.resume === undefined) {
-    const scenario = watchedBy(flags.scenario, choiceOf(flags));
+    const scenario = withCheckChoice(flags.scenario, toRuleChoice(flags));
     const { since: history, shard } = flags;
     const isHistory = history !== undefined && shard === undefined && flags.results === undefined;
     const kept = isHistory ? { results: history } : flags;
-    const results = resultsOf(kept, isGiven('failures') ? flags.failures : undefined);
+    const results = resultsDirectory(kept, isGiven('failures') ? flags.failures : undefined);
     const { request, since } = requestSince(flags, isGiven, scenario, results);
     if (results === null) {
       return {
@@ -227,7 +232,7 @@ function toFuzzOptions(flags: FuzzFlags, isGiven: (name: keyof FuzzFlags) => boo
     }
     // Seeds after those of a history are new, so there is no result to resume.
     const isNew = since?.isKeptThere === true;
-    const resumed = isNew ? null : openResult(results, fuzzPart, scenario, request);
+    const resumed = isNew ? null : openResult(results, fuzzKind, scenario, request);
     return { ...asked, scenario, request, failures: results, isResult: true, resumed, since };
   }
   if (flags.since !== undefined) {
@@ -272,13 +277,12 @@ function buildRequest(
       peersMax: peers.max,
       firstSeed: seeds?.first ?? 1n,
       lastSeed: seeds?.last ?? MAX_SEED,
-      rules: choiceOf(flags),
+      rules: toRuleChoice(flags),
       shard,
     },
     timeMs: time ?? (seeds?.last === undefined ? DEFAULT_TIME_MS : null),
     // With --since, a known failure must not stop the campaign every night.
-    maxFailures:
-      since === undefined || isMaxGiven ? mostFailures(flags, isMaxGiven) : MOST_FAILURES,
+    maxFailures: since === undefined || isMaxGiven ? failureLimit(flags, isMaxGiven) : MAX_FAILURES,
     strict: strict === true,
   };
 }
@@ -310,7 +314,7 @@ function checkContradictions(
   check('scenario', '--scenario', flags.scenario.name, spec.scenario);
   check('peers', '--peers', formatRange(flags.peers.min, flags.peers.max), formatPeers(spec));
   check('seeds', '--seeds', formatSeeds(flags.seeds), formatRange(spec.firstSeed, spec.lastSeed));
-  const asked = ruleOptions(choiceOf(flags));
+  const asked = ruleOptions(toRuleChoice(flags));
   const before = ruleOptions(spec.rules ?? {});
   check('endToEnd', '--end-to-end', asked, before);
   check('without', '--without', asked, before);

@@ -1,11 +1,11 @@
 /** Reports a finished or merged fuzz campaign: on the console, as pages, and to reporters. */
 import type { RegressionOutcome } from '../../../campaign/corpus/round.ts';
-import { gapsOf, checksOf, rulesOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
+import { findGaps, checksOf, rulesOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import type { ShrinkHost } from '../../../campaign/failures/shrink-failure.ts';
 import {
-  failureOf,
-  NOTHING_DONE,
+  triageSeed,
+  EMPTY_STATE,
   type FuzzOutcome,
   type FailureNote,
 } from '../../../campaign/kinds/fuzz/fuzz.ts';
@@ -25,7 +25,7 @@ import { thisEngine } from '../../../project/files/recorded-run.ts';
 import { summariseChecks } from '../../../record/format/checks.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { Reporters } from '../../options/reporters.ts';
-import { missingProblems, problemWords, verdictOf } from '../../output/campaign.ts';
+import { missingProblems, describeProblems, campaignVerdict } from '../../output/campaign.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { formatDuration, grouped, isTimed, label, shellQuote } from '../../output/format.ts';
@@ -36,12 +36,12 @@ import { writeFuzzReport, type IndexHead } from './pages.ts';
 import { Shrinker } from './shrinker.ts';
 import {
   printEndedByRegressions,
-  coverageWords,
+  describeCoverage,
   fuzzExitCode,
   fuzzVerdict,
   headline,
   printSummary,
-  excusedIn,
+  findExcused,
   describeGaps,
 } from './summary.ts';
 
@@ -74,14 +74,14 @@ export interface FuzzConclusion {
 const MAX_SHRUNK_FOR_REPORTERS = 5;
 
 /** Prints and writes all reports. Returns the exit code. */
-export async function conclude(
+export async function concludeFuzz(
   end: FuzzConclusion,
   reporters: Reporters,
   host: ShrinkHost,
 ): Promise<ExitCode> {
   const { scenario, spec, directory, regressions, reports, earlier, pages, missing } = end;
   const outcome = end.outcome ?? emptyOutcome(end);
-  const gaps = gapsOf(scenario, outcome.totals, regressions.totals);
+  const gaps = findGaps(scenario, outcome.totals, regressions.totals);
   const terminal = wrapping(reporters.console);
   const shrinker = new Shrinker(scenario, host);
   if (reporters.hasConsole && reports.length > 0) {
@@ -96,7 +96,7 @@ export async function conclude(
   }
   if (reporters.areNone) return exitCode;
   const failures = [
-    ...earlier.map(({ seed }) => failureOf(scenario, spec, seed, directory)),
+    ...earlier.map(({ seed }) => triageSeed(scenario, spec, seed, directory)),
     ...reports,
   ];
   const shrunk = new Map<string, ShrunkFailure>();
@@ -143,13 +143,13 @@ function buildIndexHead(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: Exi
   const time = isTimed(events, simulatedUs)
     ? ` in ${formatDuration(simulatedUs / 1_000)} of cluster time`
     : '';
-  const excused = excusedIn(outcome, scenario);
+  const excused = findExcused(outcome, scenario);
   const facts: [string, string | undefined][] = [
     ['Peer', scenario.peer.name],
     ['Commit', commitUnderTest()],
     ['Date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
     ['Events', grouped(events) + time],
-    ['Reached', coverageWords(totals, scenario)],
+    ['Reached', describeCoverage(totals, scenario)],
     ['Checks', summariseChecks(checksOf(scenario, totals))],
     ['Excused', excused == null ? undefined : describeExcused(excused)],
     ['Hash', hash],
@@ -165,7 +165,7 @@ function buildIndexHead(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: Exi
 }
 
 function emptyOutcome({ spec, regressions }: FuzzConclusion): FuzzOutcome {
-  const { lastSeed, totals, digest, found, furtherFailures, limits, elapsedMs } = NOTHING_DONE;
+  const { lastSeed, totals, digest, found, furtherFailures, limits, elapsedMs } = EMPTY_STATE;
   return {
     spec,
     lastSeed,
@@ -203,7 +203,7 @@ function fuzzReport(end: FuzzReportInput): CampaignReport {
   const { tally: _, lacks: _lacks, excusedSeed: _seed, evaluations, ...counts } = totals;
   const { invariants, unwatched } = rulesOf(scenario);
   const failed = totals.violations + regressions.totals.violations;
-  const verdict = verdictOf({ runs: totals.runs, failed, limited: totals.limits }, outcome);
+  const verdict = campaignVerdict({ runs: totals.runs, failed, limited: totals.limits }, outcome);
   return {
     format: REPORT_FORMAT,
     formatVersion: REPORT_VERSION,
@@ -220,12 +220,12 @@ function fuzzReport(end: FuzzReportInput): CampaignReport {
     checks: invariants.map(({ name, kind }) => ({ name, kind, times: evaluations[name] ?? 0 })),
     unwatched,
     catalogue: checksOf(scenario, totals),
-    excused: excusedIn(outcome, scenario) ?? null,
+    excused: findExcused(outcome, scenario) ?? null,
     failures: failures.map((failure) =>
       toReportedFailure(failure, shrunk.get(failure.result.hash) ?? null),
     ),
     furtherFailures,
-    problems: [...problemWords(outcome), ...end.problems],
+    problems: [...describeProblems(outcome), ...end.problems],
     gaps: describeGaps(gaps, scenario),
     elapsedMs,
   };

@@ -7,14 +7,14 @@ import { basename } from 'node:path';
 import type { EndToEndView, FailureReport } from '../../../campaign/failures/failure.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
-import { printStory } from '../../../record/counterexample/print.ts';
+import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
 import { describeUnwatched } from '../../../record/format/checks.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { grouped, isTimed, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
-import { printUnwatched, printConflict } from '../../output/violation.ts';
+import { printDisabled, printConflict } from '../../output/violation.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import type { QuickShrink, Shrinker, Shrunk } from './shrinker.ts';
 
@@ -40,7 +40,9 @@ export function printFailure(output: Terminal, report: FailureReport): void {
   terminal.out('');
   terminal.out(`${title} (${violation.kind}) in ${origin}`);
   terminal.out(`${label('Broken')}${terminal.style('bold', printable(violation.message))}`);
-  terminal.out(`${label('When')}${place(result.events, result.simulatedUs, violation.kind)}`);
+  terminal.out(
+    `${label('When')}${describePosition(result.events, result.simulatedUs, violation.kind)}`,
+  );
   if (endToEnd !== null) terminal.out(`${label('End to end')}${describeEndToEnd(endToEnd)}`);
   originalTargets(report).forEach((target, i) => {
     terminal.out(`${label(i === 0 ? 'Original' : '')}${commandLine(`replay ${target}`)}`);
@@ -73,7 +75,7 @@ export async function printCounterexamples(
     if ('problem' in shrunk) terminal.out(`${label('Not shrunk')}${printable(shrunk.problem)}`);
     else printShrunk(terminal, report, shrunk);
     const disabled = describeUnwatched(report.result.unwatched);
-    if (!listedDisabled.has(disabled)) printUnwatched(terminal, report.result.unwatched);
+    if (!listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);
     listedDisabled.add(disabled);
     printNextCommands(terminal, report, shrunk);
   }
@@ -104,7 +106,7 @@ function printOriginal(terminal: Terminal, report: FailureReport, verbose: boole
 
 function printShrunk(terminal: Terminal, report: FailureReport, { story }: Shrunk): void {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
-  const lines = printStory(
+  const lines = printCounterexample(
     story,
     (part, text) => terminal.style(colours[part], text),
     terminal.columns,
@@ -130,7 +132,7 @@ function printNextCommands(terminal: Terminal, report: FailureReport, shrunk: Qu
   if (target === undefined) return;
   const row = (name: string, words: string): void => terminal.out(label(name) + commandLine(words));
   terminal.out(`${label('Replay')}${terminal.style('cyan', commandLine(`replay ${target}`))}`);
-  printLooking(terminal, target);
+  printDebugCommands(terminal, target);
   if (isShrunk ? !shrunk.result.isMinimal : shrunk.isImpossible !== true) {
     row('Shrink', `shrink ${target}`);
   }
@@ -140,7 +142,7 @@ function printNextCommands(terminal: Terminal, report: FailureReport, shrunk: Qu
 }
 
 /** Prints the commands that open a run in the stepper, the inspector and the explorer. */
-export function printLooking(terminal: Terminal, target: string): void {
+export function printDebugCommands(terminal: Terminal, target: string): void {
   terminal.out(`${label('Step')}${commandLine(`step ${target} --at-cause`)}`);
   terminal.out(`${label('Inspect')}${commandLine(`replay ${target} --break-at-cause`)}`);
   terminal.out(`${label('Explore')}${commandLine(`explore ${target}`)}`);
@@ -161,7 +163,11 @@ function describeOrigin({ seed, regression }: FailureReport): string {
 }
 
 /** `at event #432, 1.973996s into the run`. The time is omitted for a run without a clock. */
-export function place(events: number, simulatedUs: number, kind: Violation['kind']): string {
+export function describePosition(
+  events: number,
+  simulatedUs: number,
+  kind: Violation['kind'],
+): string {
   const time = isTimed(events, simulatedUs) ? `, ${formatMicros(simulatedUs)} into the run` : '';
   if (kind === 'liveness') return `at the end${time}, after ${grouped(events)} events`;
   return events === 0 ? 'as the servers start' : `at event #${events - 1}${time}`;
@@ -169,6 +175,6 @@ export function place(events: number, simulatedUs: number, kind: Violation['kind
 
 function describeEndToEnd({ violation, events, simulatedUs }: EndToEndView): string {
   if (violation === null) return 'the same run violates no end-to-end invariant';
-  const where = place(events, simulatedUs, violation.kind);
+  const where = describePosition(events, simulatedUs, violation.kind);
   return `the same run later violates ${violation.property} (${violation.kind}) ${where}: ${printable(violation.message)}`;
 }

@@ -12,7 +12,7 @@ import type { Progress } from '../../../campaign/engine/kind.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import { corpusDigest, type CampaignRequest } from '../../../campaign/kinds/fuzz/definition.ts';
-import { Journal, type ResumableCampaign } from '../../../campaign/kinds/fuzz/journal.ts';
+import { FuzzJournal, type ResumableCampaign } from '../../../campaign/kinds/fuzz/journal.ts';
 import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { runCount } from '../../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../../lib/errors.ts';
@@ -22,11 +22,11 @@ import { usageError } from '../../options/parse.ts';
 import { Reporters, type ReporterChoice } from '../../options/reporters.ts';
 import { printSince, type Since } from '../../options/since.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
-import { formatDuration, grouped, plural, rateWords } from '../../output/format.ts';
+import { formatDuration, grouped, plural, describeRate } from '../../output/format.ts';
 import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
-import { conclude, type FuzzConclusion } from './conclude.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
+import { concludeFuzz, type FuzzConclusion } from './conclude.ts';
 import { printFailure } from './failure.ts';
 
 export interface FuzzOptions {
@@ -60,7 +60,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
   const { scenario, request, resumed } = options;
   const { spec, timeMs, maxFailures, strict } = request;
   const from = resumed?.state;
-  const corpus = corpusFor(scenario, options.regressions, spec.rules);
+  const corpus = loadCorpus(scenario, options.regressions, spec.rules);
   if (resumed !== null) requireCorpus(corpus, resumed.corpus, options.regressions);
   const jobs = workersFor(runCount(spec), options.jobs);
   const display: Display<Progress> = {
@@ -73,7 +73,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
     describe,
   };
   const reporters = new Reporters(terminal, options.reporters);
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     const reports: FailureReport[] = [];
     const onFailure = (report: FailureReport): void => {
       watch.pause();
@@ -83,7 +83,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
     const { failures: failuresDirectory } = options;
     if (resumed !== null) printResumed(terminal, resumed);
     else if (options.since !== null) printSince(terminal, options.since);
-    const journal = new Journal({
+    const journal = new FuzzJournal({
       directory: failuresDirectory,
       scenario,
       request,
@@ -123,7 +123,7 @@ export async function fuzz(terminal: Terminal, options: FuzzOptions): Promise<Ex
       missing: null,
       continuesHistory: options.since !== null,
     };
-    return conclude(end, reporters, { ...watch, onProgress() {} });
+    return concludeFuzz(end, reporters, { ...watch, onProgress() {} });
   });
 }
 
@@ -146,7 +146,7 @@ function printUnwritten(terminal: Terminal, error: RaftSimError): void {
 
 function describe(progress: Progress, elapsedMs: number): string {
   return [
-    rateWords(progress, 'seeds', elapsedMs),
+    describeRate(progress, 'seeds', elapsedMs),
     `${formatDuration(progress.simulatedUs / 1_000)} simulated`,
     `${grouped(progress.faultsApplied)} faults applied`,
     `${grouped(progress.found)} failures`,
@@ -163,7 +163,7 @@ export interface Corpus {
  * Reads the regressions for `scenario` from `directory`, or else from the default directory if it
  * exists. Throws RaftSimError if a file is malformed.
  */
-export function corpusFor(
+export function loadCorpus(
   scenario: Scenario,
   directory: string | undefined,
   rules: RuleChoice = {},

@@ -5,12 +5,12 @@
 import { join } from 'node:path';
 import { failureFileName, type FailureReport } from '../../../campaign/failures/failure.ts';
 import type { FailureNote } from '../../../campaign/kinds/fuzz/fuzz.ts';
-import { MOST_EVENTS, runPage } from '../../../explorer/run-page.ts';
+import { MAX_PAGE_EVENTS, runPage } from '../../../explorer/run-page.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
 import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
-import { printStory } from '../../../record/counterexample/print.ts';
+import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { Recording } from '../../../record/recording.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
@@ -110,8 +110,8 @@ function withinPageLimit(
   schedule: Schedule,
   events: number,
 ): Pick<Failure, 'schedule' | 'problem'> {
-  if (events <= MOST_EVENTS) return { schedule, problem: null };
-  const problem = `It has ${grouped(events)} events, more than a page can hold (${grouped(MOST_EVENTS)}).`;
+  if (events <= MAX_PAGE_EVENTS) return { schedule, problem: null };
+  const problem = `It has ${grouped(events)} events, more than a page can hold (${grouped(MAX_PAGE_EVENTS)}).`;
   return { schedule: null, problem };
 }
 
@@ -174,7 +174,7 @@ async function writeShrunk(
     const html = await runPage(recording, { commands, story, code });
     writeArtefact(directory, page, html, OPTION);
     const decisions = result.best.decisions.length;
-    const summary = { decisions, servers: recording.size, story: printStory(story) };
+    const summary = { decisions, servers: recording.size, story: printCounterexample(story) };
     return { shrunk: { page, file, ...summary }, problem: null };
   } catch (error) {
     // For example, the violation may depend on timing, which shrinking does not preserve.

@@ -13,9 +13,12 @@ import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
 import type { ShrunkFailure } from '../../../project/config/reporter.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { findNecessity } from '../../../record/counterexample/necessity.ts';
-import { tellStory, type Story } from '../../../record/counterexample/counterexample.ts';
+import {
+  buildCounterexample,
+  type CounterexampleTrace,
+} from '../../../record/counterexample/counterexample.ts';
 import { printMermaid } from '../../../record/counterexample/mermaid.ts';
-import { printStory } from '../../../record/counterexample/print.ts';
+import { printCounterexample } from '../../../record/counterexample/print.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { shrinking, type ShrinkResult } from '../../../search/shrink/shrink.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
@@ -48,7 +51,7 @@ const SHRUNK_FOLDER = '.shrunk';
 
 export interface Shrunk {
   readonly result: ShrinkResult;
-  readonly story: Story;
+  readonly story: CounterexampleTrace;
   /** The path of the shrunk schedule. */
   readonly file: string;
 }
@@ -103,7 +106,7 @@ export class Shrinker {
       }
       const { best } = found.result;
       const runs = Math.min(MAX_NECESSITY_RUNS, Math.floor(MAX_NECESSITY_EVENTS / best.events));
-      const story = tellStory(peer, best.schedule, {
+      const story = buildCounterexample(peer, best.schedule, {
         necessity: findNecessity(peer, best.schedule, this.host.interrupt.aborted ? 0 : runs),
       });
       const run = fileOfRun(peer, best.schedule, recordRun(peer, best.schedule));
@@ -180,7 +183,7 @@ export class Shrinker {
         file,
         decisions: result.best.decisions.length,
         servers: result.best.schedule.config.peers,
-        story: printStory(story),
+        story: printCounterexample(story),
         diagram: printMermaid(story),
       };
     } catch (error) {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import { failureFileName } from '../../../campaign/failures/failure.ts';
-import { readStoredCampaign, type StoredCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
+import { readLegacyCampaign, type LegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { printable } from '../../../lib/errors.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -25,7 +25,7 @@ export function reportStored(
   paths: readonly string[],
   flags: StoredFlags,
 ): ExitCode {
-  const campaigns = paths.map((path) => readStoredCampaign(path));
+  const campaigns = paths.map((path) => readLegacyCampaign(path));
   for (const campaign of campaigns) {
     printCampaign(terminal, campaign);
     if (flags.verbose === true) printCounters(terminal, campaign);
@@ -49,7 +49,7 @@ export function reportStored(
   return campaigns.some(({ done }) => done.totals.limits > 0) ? ExitCode.Limit : ExitCode.Untested;
 }
 
-function printCampaign(terminal: Terminal, campaign: StoredCampaign): void {
+function printCampaign(terminal: Terminal, campaign: LegacyCampaign): void {
   const { path, engine, peer, request, ended, done } = campaign;
   const { scenario, peersMin, peersMax, firstSeed, lastSeed, shard } = request;
   const { totals } = done;
@@ -90,7 +90,7 @@ function printCampaign(terminal: Terminal, campaign: StoredCampaign): void {
   for (const { seed, message } of done.limits) row('Limit', `seed ${seed}: ${message}`);
 }
 
-function printCounters(terminal: Terminal, { done }: StoredCampaign): void {
+function printCounters(terminal: Terminal, { done }: LegacyCampaign): void {
   const { tally, evaluations } = done.totals;
   const faults = Object.entries(tally.faults);
   const tables: Record<string, [string, number][]> = {

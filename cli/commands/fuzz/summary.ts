@@ -3,7 +3,7 @@ import type { RegressionOutcome, RegressionTotals } from '../../../campaign/corp
 import { hasGaps, checksOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
-import { seedsOf, drawRun, registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
+import { seedsOf, generateRun, registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
@@ -20,17 +20,17 @@ import {
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import {
   ENDINGS,
-  exitCodeOf,
-  hashWords,
-  repeatWords,
-  speedWords,
+  verdictExitCode,
+  describeHash,
+  describeRepeats,
+  describeSpeed,
   verdictLine,
-  verdictOf,
+  campaignVerdict,
   printMissing,
   printCheckSummary,
   printCheckTable,
   printProblems,
-  printError,
+  printCampaignError,
   printVerdict,
   type Counts,
   type VerdictTexts,
@@ -114,15 +114,15 @@ export function headline(outcome: FuzzOutcome, scenario: Scenario): string {
 }
 
 /** `seeds 1..400` or `seeds 1..100 (shard 1 of 4)`. If shards are missing, counts the others. */
-function describeSeeds({ spec, lastSeed, parts }: FuzzOutcome): string {
+function describeSeeds({ spec, lastSeed, shards }: FuzzOutcome): string {
   const { firstSeed, shard } = spec;
   if (lastSeed !== null) {
     const suffix = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
     return `seeds ${seedsOf(spec).first}..${lastSeed}${suffix}`;
   }
-  if (parts === undefined) return 'no seeds';
+  if (shards === undefined) return 'no seeds';
   const end = spec.lastSeed === MAX_SEED ? '' : spec.lastSeed;
-  return `seeds from ${firstSeed}..${end} in ${parts.done} of ${plural(parts.count, 'shard')}`;
+  return `seeds from ${firstSeed}..${end} in ${shards.done} of ${plural(shards.count, 'shard')}`;
 }
 
 /** Counts the runs. Failed and limited regressions count as failed and limited runs. */
@@ -143,7 +143,7 @@ export function fuzzVerdict(
   isUntested: boolean,
 ): ReturnType<typeof verdictLine> {
   const counts = countRuns(outcome, regressions);
-  const verdict = verdictOf(counts, outcome);
+  const verdict = campaignVerdict(counts, outcome);
   if (verdict === 'passed' && isUntested) return ['yellow', UNTESTED];
   const words = verdictTexts(regressions.violations, outcome.totals.violations);
   return verdictLine(verdict, counts, words);
@@ -160,7 +160,7 @@ export function fuzzExitCode(
   gaps: Gaps,
   strict: boolean,
 ): ExitCode {
-  const code = exitCodeOf(verdictOf(countRuns(outcome, regressions), outcome), outcome);
+  const code = verdictExitCode(campaignVerdict(countRuns(outcome, regressions), outcome), outcome);
   return code === ExitCode.Pass && strict && hasGaps(gaps) ? ExitCode.Untested : code;
 }
 
@@ -187,10 +187,10 @@ function printNumbers(
     ({ name, status }) => name === livenessAfterHeal.name && status !== 'disabled',
   );
   if (totals.judged > 0 && checksRecovery) line('Recovery', describeRecovery(totals));
-  line('Repeated', repeatWords(totals.repeats, outcome));
-  line('Reached', coverageWords(totals, scenario));
-  line('Hash', hashWords(hash, outcome));
-  line('Speed', speedWords(outcome, work, { runs, events }, simulatedUs));
+  line('Repeated', describeRepeats(totals.repeats, outcome));
+  line('Reached', describeCoverage(totals, scenario));
+  line('Hash', describeHash(hash, outcome));
+  line('Speed', describeSpeed(outcome, work, { runs, events }, simulatedUs));
 }
 
 /** Only some runs have a recovery phase, and in some of those recovery cannot be required. */
@@ -204,7 +204,7 @@ function describeRecovery({ judged, recovered, legitimatelyStuck }: Totals): str
 }
 
 /** `situations 41 of 42, cells 223 of 262`. */
-export function coverageWords({ tally }: Totals, { peer }: Scenario): string {
+export function describeCoverage({ tally }: Totals, { peer }: Scenario): string {
   const named = situationsOf(peer);
   const situations = named.filter((name) => tally.situations[name] > 0).length;
   const { reached, possible } = countCells(catalogueOf(completePeer(peer)), tally.cells);
@@ -241,19 +241,19 @@ function printNextSteps(
 }
 
 /** Describes the violations that the campaign excused. Null if there are none. */
-export function excusedIn(
+export function findExcused(
   { spec, totals }: FuzzOutcome,
   scenario: Scenario,
 ): CampaignReport['excused'] {
   const { excused: count, excusedSeed: seed } = totals;
   if (seed === null) return null;
-  const { config } = drawRun(scenario, spec, seed).schedule;
+  const { config } = generateRun(scenario, spec, seed).schedule;
   const replay = commandLine(`replay ${seedTarget(seed, scenario.name, config)}`);
   return { count, seed: String(seed), replay };
 }
 
 export function printExcused(terminal: Terminal, outcome: FuzzOutcome, scenario: Scenario): void {
-  const excused = excusedIn(outcome, scenario);
+  const excused = findExcused(outcome, scenario);
   if (excused == null) return;
   for (const line of wrapRow(label('Excused'), describeExcused(excused))) terminal.out(line);
   terminal.out(`${label('')}${excused.replay}`);
@@ -268,7 +268,7 @@ export function printFuzzProblems(terminal: Terminal, outcome: FuzzOutcome): voi
   const { spec } = outcome;
   const scenario = registeredScenario(spec.scenario);
   printProblems(terminal, outcome, 'kinds', ({ seed }) => {
-    const { schedule } = drawRun(scenario, spec, seed);
+    const { schedule } = generateRun(scenario, spec, seed);
     return [commandLine(`replay ${seedTarget(seed, scenario.name, schedule.config)}`)];
   });
 }
@@ -383,7 +383,7 @@ export function printEndedByRegressions(
   const { totals, failures, error } = outcome;
   const out = (text: string): void => terminal.out(text);
   const counts = { runs: totals.replayed, failed: totals.violations, limited: totals.limits };
-  const verdict = verdictOf(counts, { divergences: [], limits: [], error });
+  const verdict = campaignVerdict(counts, { divergences: [], limits: [], error });
   out('');
   out(
     terminal.style('bold', `Scenario ${scenario.name}, no seeds: ended by failures of the corpus`),
@@ -395,8 +395,8 @@ export function printEndedByRegressions(
     out(
       `${label('Continue')}${commandLine(`fuzz --scenario ${scenario.name} --max-failures ${more}`)}`,
     );
-  } else printError(terminal, error);
-  return exitCodeOf(verdict, outcome);
+  } else printCampaignError(terminal, error);
+  return verdictExitCode(verdict, outcome);
 }
 
 /** The verdict texts for the given numbers of failed regressions and runs. */

@@ -19,9 +19,9 @@ import {
   writeScaffold,
   type Template,
 } from './scaffold.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const INIT_HELP = filled(`
+const INIT_HELP = fillHelp(`
   pure  a peer of pure functions, for every command. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.
   lab   the skeleton of MIT's 6.824 lab, with the same names, for 'lab'.
 

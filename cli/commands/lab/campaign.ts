@@ -5,8 +5,8 @@
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
-import { labPart, labPartState } from '../../../campaign/kinds/lab/definition.ts';
-import { isOver, writeResult } from '../../../campaign/journal/writer.ts';
+import { labKind, toLabState } from '../../../campaign/kinds/lab/definition.ts';
+import { isCompleted, writeResult } from '../../../campaign/journal/writer.ts';
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
 import {
   runLabCampaign,
@@ -15,7 +15,7 @@ import {
   type Spread,
 } from '../../../campaign/kinds/lab/lab.ts';
 import {
-  labPartOf,
+  labRunRange,
   labRunAt,
   labRunCount,
   type LabSpec,
@@ -26,15 +26,15 @@ import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { nameUnderTest, subjectUnderTest } from '../../../project/config/under-test.ts';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
 import {
-  problemWords,
-  verdictOf,
+  describeProblems,
+  campaignVerdict,
   ENDINGS,
-  exitCodeOf,
-  hashWords,
+  verdictExitCode,
+  describeHash,
   printProblems,
   printVerdict,
-  repeatWords,
-  speedWords,
+  describeRepeats,
+  describeSpeed,
   printCheckSummary,
   missingProblems,
   printMissing,
@@ -42,9 +42,9 @@ import {
 import type { Reporters } from '../../options/reporters.ts';
 import { commandLine, ruleOptions } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
-import { formatDuration, grouped, plural, rateWords, label } from '../../output/format.ts';
+import { formatDuration, grouped, plural, describeRate, label } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
 import { printLabDetails, printWarnings, replayCommand } from './failure.ts';
 import { toCampaignReport, type LabResults } from './lab-report.ts';
 
@@ -69,7 +69,7 @@ export async function runSeedRange(
   const count = labRunCount(spec);
   const jobs = workersFor(count, options.jobs);
   const display: Display<Progress> = { share: ({ done }) => done / Number(count), describe };
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     const outcome = await runLabCampaign(
       { spec, subject, jobs, maxFailures, failuresDirectory: failures },
       {
@@ -81,10 +81,10 @@ export async function runSeedRange(
       },
     );
     watch.pause();
-    if (results !== null && isOver(outcome)) {
+    if (results !== null && isCompleted(outcome)) {
       const request = { ...spec, maxFailures };
-      const state = labPartState(outcome);
-      writeResult(results, labPart, { peer: subject, request, state });
+      const state = toLabState(outcome);
+      writeResult(results, labKind, { peer: subject, request, state });
     }
     return concludeLab(outcome, reporters, plural(jobs, 'worker'), null);
   });
@@ -107,7 +107,7 @@ export async function concludeLab(
 /** Returns the first and last seed, or null if nothing ran or shards are missing. */
 function seedRange({ spec, runs }: LabOutcome, missing: string | null): LabResults['seeds'] {
   if (runs === 0 || missing !== null) return null;
-  const { first } = labPartOf(spec);
+  const { first } = labRunRange(spec);
   const last = labRunAt(spec, first + BigInt(runs) - 1n);
   return { first: labRunAt(spec, first).seed, last: last.seed };
 }
@@ -117,7 +117,7 @@ function toLabResults(outcome: LabOutcome, exitCode: ExitCode, missing: string |
   return {
     title: headline(outcome),
     seeds: seedRange(outcome, missing),
-    verdict: exitCode === ExitCode.Untested ? 'untested' : verdictOf(outcome, outcome),
+    verdict: exitCode === ExitCode.Untested ? 'untested' : campaignVerdict(outcome, outcome),
     exitCode,
     hash,
     counts: { runs, violations: failed, limits: limited, repeats, events },
@@ -125,14 +125,14 @@ function toLabResults(outcome: LabOutcome, exitCode: ExitCode, missing: string |
     catalogue: labCheckResults(outcome),
     failures,
     furtherFailures: outcome.furtherFailures,
-    problems: [...problemWords(outcome), ...missingProblems(missing)],
+    problems: [...describeProblems(outcome), ...missingProblems(missing)],
     elapsedMs: outcome.elapsedMs,
   };
 }
 
 function describe(progress: Progress, elapsedMs: number): string {
   return [
-    rateWords(progress, 'runs', elapsedMs),
+    describeRate(progress, 'runs', elapsedMs),
     `${formatDuration(progress.simulatedUs / 1_000)} simulated`,
     `${grouped(progress.found)} failures`,
   ].join(', ');
@@ -165,7 +165,7 @@ function printLabSummary(
 ): ExitCode {
   const { runs, failed, seconds } = outcome;
   const out = (text: string): void => terminal.out(text);
-  const verdict = verdictOf(outcome, outcome);
+  const verdict = campaignVerdict(outcome, outcome);
   out('');
   out(terminal.style('bold', headline(outcome)));
   printMissing(terminal, missing);
@@ -184,14 +184,14 @@ function printLabSummary(
   printProblems(terminal, outcome, 'failures', (run) => [replayCommand(run, outcome.spec.without)]);
   if (runs > 0) {
     printCheckSummary(terminal, labCheckResults(outcome));
-    out(`${label('Repeated')}${repeatWords(outcome.repeats, outcome)}`);
-    out(`${label('Hash')}${hashWords(outcome.hash, outcome)}`);
+    out(`${label('Repeated')}${describeRepeats(outcome.repeats, outcome)}`);
+    out(`${label('Hash')}${describeHash(outcome.hash, outcome)}`);
     printTable(terminal, outcome.tests);
     out('');
-    out(`${label('Speed')}${speedWords(outcome, work, { runs }, seconds * 1_000_000)}`);
+    out(`${label('Speed')}${describeSpeed(outcome, work, { runs }, seconds * 1_000_000)}`);
     printNext(terminal, outcome);
   }
-  return isUntested ? ExitCode.Untested : exitCodeOf(verdict, outcome);
+  return isUntested ? ExitCode.Untested : verdictExitCode(verdict, outcome);
 }
 
 /** Empty if some runs are from a version that did not count checks. */

@@ -1,13 +1,13 @@
 /** Prints the details of a failed lab run, for both single-seed runs and campaigns. */
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
-import { openCallWords } from '../../../lab/acts/act-trace.ts';
+import { describeOpenCall } from '../../../lab/acts/act-trace.ts';
 import type { LabRun } from '../../../lab/run.ts';
-import { printLooking } from '../fuzz/failure.ts';
+import { printDebugCommands } from '../fuzz/failure.ts';
 import type { OpenCall } from '../../../lab/acts/act.ts';
 import type { RunId } from '../../../campaign/engine/kind.ts';
 import { printable } from '../../../lib/errors.ts';
-import { printUnwatched } from '../../output/violation.ts';
+import { printDisabled } from '../../output/violation.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { commandLine, ruleOptions } from '../../output/command-lines.ts';
 import { label, shellQuote } from '../../output/format.ts';
@@ -41,7 +41,7 @@ export function printLabDetails(terminal: Terminal, report: LabFailureReport): v
   }
   for (const each of describeStuckHandlers(run.openCalls))
     out(`${label('Stuck')}${printable(each)}`);
-  printUnwatched(terminal, run.unwatched);
+  printDisabled(terminal, run.unwatched);
   printCommands(terminal, report);
   if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);
 }
@@ -88,7 +88,7 @@ function printSchedule(terminal: Terminal, path: string, { violation }: LabRun):
     return;
   }
   terminal.out(`${label('Shrink')}${commandLine(`shrink ${target}`)}`);
-  printLooking(terminal, target);
+  printDebugCommands(terminal, target);
 }
 
 /** Describes the longest-running stuck handler for each server and method. */
@@ -102,7 +102,7 @@ function describeStuckHandlers(calls: readonly OpenCall[]): readonly string[] {
   return [...groups.values()].map((group) => {
     const [longest] = group.toSorted((a, b) => b.forMs - a.forMs);
     const others = group.length === 1 ? '' : `; later calls also waiting: ${group.length - 1}`;
-    return `${openCallWords(longest!)}${others}`;
+    return `${describeOpenCall(longest!)}${others}`;
   });
 }
 

@@ -26,8 +26,8 @@ import { runSingleSeed, runTrace } from './single-seed.ts';
 import { reporterOption, Reporters, type ReporterChoice } from '../../options/reporters.ts';
 import {
   givenFailures,
-  mostFailures,
-  resultsOf,
+  failureLimit,
+  resultsDirectory,
   resultsOption,
   shardOption,
   withShardHelp,
@@ -35,9 +35,9 @@ import {
 } from '../../options/shard.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withoutOption } from '../../options/rules.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const LAB_HELP = filled(`
+const LAB_HELP = fillHelp(`
 The tests follow the 2022 edition of the course: parts 2A to 2D test Raft, and 3A and 3B test a
 key/value service on top of it. Newer editions call the Raft parts 3A to 3D. Their full Raft test
 names (TestInitialElection3A) are accepted, and so are 3C and 3D. The parts 3A and 3B always mean
@@ -116,8 +116,8 @@ export function addLabCommand(
     .addOption(reporterOption())
     .addHelpText('after', withShardHelp(LAB_HELP))
     .action(async (words: readonly string[], flags: LabFlags, command: Command) => {
-      const results = resultsOf(flags, givenFailures(command));
-      const given = mostFailures(flags, command.getOptionValueSource('maxFailures') === 'cli');
+      const results = resultsDirectory(flags, givenFailures(command));
+      const given = failureLimit(flags, command.getOptionValueSource('maxFailures') === 'cli');
       const asked = { ...flags, maxFailures: given };
       const tests = parseLabTests(words);
       for (const note of await editionNotes(words)) terminal.err(note);

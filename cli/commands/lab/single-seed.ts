@@ -1,12 +1,12 @@
 /** `lab` with one seed: runs the tests in sequence and prints results in the course's format. */
 import { createHash } from 'node:crypto';
-import { verdictOf } from '../../../campaign/kinds/lab/runs.ts';
+import { labVerdict } from '../../../campaign/kinds/lab/runs.ts';
 import {
-  investigateLab,
+  triageLabRun,
   NOT_WRITTEN,
   type LabFailureReport,
 } from '../../../campaign/kinds/lab/failure.ts';
-import { sameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
+import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
 import { toSeed } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
@@ -62,8 +62,8 @@ export async function runSingleSeed(
     const elapsedMs = performance.now() - startMs;
     totals.add(run, elapsedMs);
     printReport(terminal, run, elapsedMs);
-    if (verdictOf(run) === 'failed') {
-      const report = await investigateLab(subject, { test: test.name, seed, run }, failures);
+    if (labVerdict(run) === 'failed') {
+      const report = await triageLabRun(subject, { test: test.name, seed, run }, failures);
       reports.push(report);
       const kind = failureKind(run);
       const first = firstReported.get(kind);
@@ -103,10 +103,10 @@ export async function runTrace(
   const startMs = performance.now();
   const second = await subject.run(test, { seed: toSeed(seed) });
   const elapsedMs = performance.now() - startMs;
-  const run = await sameRun(subject, { test: test.name, seed }, second, traced);
+  const run = await requireSameRun(subject, { test: test.name, seed }, second, traced);
   printColumnNames(terminal);
   printReport(wrapping(terminal), run, elapsedMs);
-  if (verdictOf(run) === 'failed') {
+  if (labVerdict(run) === 'failed') {
     const report = { ...NOT_WRITTEN, test, seed, run, without: subject.disabled, lines: [] };
     printLabDetails(wrapping(terminal), report);
   }
@@ -142,7 +142,7 @@ class Totals {
   private readonly digest = createHash('sha256');
 
   add(run: LabRun, elapsedMs: number): void {
-    this.counts[verdictOf(run)]++;
+    this.counts[labVerdict(run)]++;
     this.checks = addCheckCounts(this.checks, run.checkCounts ?? NO_CHECK_COUNTS);
     this.seconds += run.report.seconds;
     this.elapsedMs += elapsedMs;

@@ -10,9 +10,9 @@ import { allChecks, type Check } from '../../../sim/check/invariants/catalogue.t
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { invocation, plural } from '../../output/format.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const LIST_HELP = filled(`
+const LIST_HELP = fillHelp(`
 A planted bug is a copy of the built-in Raft with one deliberate bug. Its scenario shows what a violation looks like,
 and that the checks can find it.`);
 

@@ -21,37 +21,37 @@ import {
   resolveCrashRun,
   crashPointsKind,
 } from '../../../campaign/kinds/crash-points/definition.ts';
-import { coverageKind, fuzzPart } from '../../../campaign/kinds/fuzz/definition.ts';
-import { isStoredCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
+import { coverageKind, fuzzKind } from '../../../campaign/kinds/fuzz/definition.ts';
+import { isLegacyCampaign } from '../../../campaign/kinds/fuzz/legacy.ts';
 import { registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
-import { labPart } from '../../../campaign/kinds/lab/definition.ts';
+import { labKind } from '../../../campaign/kinds/lab/definition.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
-import { watchedBy } from '../../../scenarios/recipes/scenario.ts';
-import { filled } from '../../output/help.ts';
+import { withCheckChoice } from '../../../scenarios/recipes/scenario.ts';
+import { fillHelp } from '../../output/help.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
-import { missingWords } from '../../output/campaign.ts';
-import { pagesOf } from '../../output/page-code.ts';
+import { describeMissingShards } from '../../output/campaign.ts';
+import { toPages } from '../../output/page-code.ts';
 import { reporterOption, Reporters, type ReporterChoice } from '../../options/reporters.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, invocation, plural, shellQuote } from '../../output/format.ts';
 import { printError } from '../../output/errors.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display, type ProgressHost } from '../../output/watch.ts';
+import { withProgress, type Display, type ProgressHost } from '../../output/watch.ts';
 import { checkPage } from '../bugs/page.ts';
 import { reportTrials } from '../bugs/report.ts';
 import { checkFiles, reportCoverage } from '../coverage/report.ts';
 import { unwatchedIn } from '../crash-points/crash-points.ts';
 import { concludeCrashSearch, printCrashFailure } from '../crash-points/report.ts';
-import { conclude, type FuzzConclusion } from '../fuzz/conclude.ts';
-import { corpusFor, requireCorpus } from '../fuzz/fuzz.ts';
+import { concludeFuzz, type FuzzConclusion } from '../fuzz/conclude.ts';
+import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
 import { printFailure } from '../fuzz/failure.ts';
 import { reportStored } from '../fuzz/stored.ts';
 import { concludeLab, printLabFailure } from '../lab/campaign.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 Machines share a campaign by running the same command with different values of --shard. merge combines their --results. The
 report, the hash, the exit code and the first seed of each failure are those of one machine running the whole campaign; only
 times and speeds differ. merge also replays the regressions and applies --strict to the whole.
@@ -104,12 +104,12 @@ interface Merger {
 
 const MERGERS: Readonly<Record<KindName, Merger>> = {
   fuzz: {
-    kind: fuzzPart,
+    kind: fuzzKind,
     run: mergeFuzz,
     options: ['report', 'regressions', 'strict', 'verbose', 'reporter'],
   },
   coverage: { kind: coverageKind, run: mergeCoverage, options: ['strict', 'html', 'json'] },
-  lab: { kind: labPart, run: mergeLab, options: ['reporter'] },
+  lab: { kind: labKind, run: mergeLab, options: ['reporter'] },
   bugs: { kind: bugsKind, run: mergeBugs, options: ['json', 'update'] },
   'crash-points': { kind: crashPointsKind, run: mergeCrashPoints, options: [] },
 };
@@ -158,7 +158,7 @@ export function addMergeCommand(
         rejectOtherOptions(command, kind);
         const { run } = MERGERS[kind];
         finish(
-          await underWatch(terminal, DISPLAY, (watch) => run({ terminal, files, flags, watch })),
+          await withProgress(terminal, DISPLAY, (watch) => run({ terminal, files, flags, watch })),
         );
       } catch (error) {
         if (!(error instanceof RaftSimError)) throw error;
@@ -256,11 +256,11 @@ async function restore<Q, S, O, Report>(
 
 async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
   const { terminal, files, flags, watch } = request;
-  if (isStoredCampaign(files[0]!)) return reportStored(terminal, files, flags);
-  const merged = readResults(request, fuzzPart);
+  if (isLegacyCampaign(files[0]!)) return reportStored(terminal, files, flags);
+  const merged = readResults(request, fuzzKind);
   const { spec, maxFailures, strict } = merged.request;
-  const scenario = watchedBy(registeredScenario(spec.scenario), spec.rules ?? {});
-  const corpus = corpusFor(scenario, flags.regressions, spec.rules);
+  const scenario = withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {});
+  const corpus = loadCorpus(scenario, flags.regressions, spec.rules);
   requireCorpus(corpus, merged.basis['corpus'] ?? '', flags.regressions);
   const reporters = new Reporters(terminal, flags.reporter);
   const reports: FailureReport[] = [];
@@ -275,7 +275,7 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
     { ...watch, onFailure },
   );
   const isStopped = regressions.error !== null || regressions.failures.length >= maxFailures;
-  const outcome = isStopped ? null : await restore(request, fuzzPart, merged, onFailure);
+  const outcome = isStopped ? null : await restore(request, fuzzKind, merged, onFailure);
   watch.pause();
   const end: FuzzConclusion = {
     scenario,
@@ -285,15 +285,15 @@ async function mergeFuzz(request: MergeRequest): Promise<ExitCode> {
     reports,
     earlier: [],
     directory: failuresDirectory,
-    work: plural(merged.parts, 'shard'),
+    work: plural(merged.shards, 'shard'),
     strict: strict || flags.strict === true,
     verbose: flags.verbose === true,
     shrink: flags.shrink !== false,
     journal: null,
-    pages: pagesOf(flags),
-    missing: missingWords(merged),
+    pages: toPages(flags),
+    missing: describeMissingShards(merged),
   };
-  return conclude(end, reporters, { ...watch, onProgress() {} });
+  return concludeFuzz(end, reporters, { ...watch, onProgress() {} });
 }
 
 async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
@@ -302,21 +302,26 @@ async function mergeCoverage(request: MergeRequest): Promise<ExitCode> {
   const merged = readResults(request, coverageKind);
   const { spec, strict } = merged.request;
   return reportCoverage(terminal, await restore(request, coverageKind, merged), {
-    scenario: watchedBy(registeredScenario(spec.scenario), spec.rules ?? {}),
+    scenario: withCheckChoice(registeredScenario(spec.scenario), spec.rules ?? {}),
     strict: strict || flags.strict === true,
-    missing: missingWords(merged),
+    missing: describeMissingShards(merged),
     html: flags.html,
     json: flags.json,
   });
 }
 
 async function mergeLab(request: MergeRequest): Promise<ExitCode> {
-  const merged = readResults(request, labPart);
+  const merged = readResults(request, labKind);
   const reporters = new Reporters(request.terminal, request.flags.reporter);
-  const outcome = await restore(request, labPart, merged, (report) =>
+  const outcome = await restore(request, labKind, merged, (report) =>
     printLabFailure(reporters.console, report),
   );
-  return concludeLab(outcome, reporters, plural(merged.parts, 'shard'), missingWords(merged));
+  return concludeLab(
+    outcome,
+    reporters,
+    plural(merged.shards, 'shard'),
+    describeMissingShards(merged),
+  );
 }
 
 async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
@@ -328,8 +333,8 @@ async function mergeBugs(request: MergeRequest): Promise<ExitCode> {
     throw usage('--update', `results of ${bugs.join(' ')}`, 'those of all planted bugs');
   }
   return reportTrials(request.terminal, await restore(request, bugsKind, merged), {
-    work: plural(merged.parts, 'shard'),
-    missing: missingWords(merged),
+    work: plural(merged.shards, 'shard'),
+    missing: describeMissingShards(merged),
     json,
     update,
   });
@@ -346,6 +351,6 @@ async function mergeCrashPoints(request: MergeRequest): Promise<ExitCode> {
     source,
     unwatched: unwatchedIn(resolveCrashRun(merged.request)),
     elapsedMs: search.elapsedMs,
-    missing: missingWords(merged),
+    missing: describeMissingShards(merged),
   });
 }

@@ -1,7 +1,7 @@
 /** `raft-sim replay` under a JavaScript debugger: repeats a run and stops before chosen events. */
 import type { TraceSink } from '../../../campaign/failures/replay.ts';
 import { NONE, type Peer, type PeerId } from '../../../contract/peer.ts';
-import { lookAt, factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
+import { summariseServer, factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import type { RecordedRun } from '../../../project/files/recorded-run.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
@@ -135,7 +135,7 @@ function stopAt(recording: Recording, number: number, stops: Stops, server: Peer
   const recorded = recording.events[number];
   if (recorded === undefined) {
     const event = { number, kind: 'the peer throws', server: `n${server}`, stoppedBy };
-    return { event, before: lookAt(recording, server, number) };
+    return { event, before: summariseServer(recording, server, number) };
   }
   const { name, timeUs, message, from } = recorded;
   const place = server === NONE ? recorded.node : server;
@@ -154,7 +154,8 @@ function stopAt(recording: Recording, number: number, stops: Stops, server: Peer
   };
   return {
     event,
-    before: place === NONE ? allServersAt(recording, number) : lookAt(recording, place, number),
+    before:
+      place === NONE ? allServersAt(recording, number) : summariseServer(recording, place, number),
   };
 }
 
@@ -187,7 +188,7 @@ function describeEvent(recording: Recording, number: number): string {
 
 function allServersAt(recording: Recording, position: number): object {
   const ids = Array.from({ length: recording.size }, (_, i) => i + 1);
-  return Object.fromEntries(ids.map((id) => [`n${id}`, lookAt(recording, id, position)]));
+  return Object.fromEntries(ids.map((id) => [`n${id}`, summariseServer(recording, id, position)]));
 }
 
 function announce(

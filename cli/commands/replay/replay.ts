@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { conflictOfRun } from '../../../campaign/failures/failure.ts';
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
 import { openLabRun } from '../../../campaign/kinds/lab/open.ts';
-import { sameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
+import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import { conflictOf, type Conflict } from '../../../record/cause/conflict.ts';
@@ -13,7 +13,7 @@ import { PREDICATE_HELP } from '../../../record/predicates/predicate.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { checkLabRun, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { usageError, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
@@ -24,7 +24,7 @@ import { invocation, grouped, label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { inspect, wantsInspector, type InspectOptions } from './inspect.ts';
 
-const REPLAY_HELP = filled(`
+const REPLAY_HELP = fillHelp(`
 Runs the schedule twice and compares the hashes. The exit code is that of the run: 1 if it violates an invariant, even if the file expects that.
 
 A file also holds the recorded result. If the peer's code has changed since, the report says whether the recorded violation still occurs and how many decisions no longer apply. With unchanged code, a run that diverges or a decision that does not apply is an error (exit code 4); --lenient skips such decisions. For a file with other engine semantics, only the verdicts are compared.
@@ -128,7 +128,7 @@ async function replayLabRun(
   const seed = BigInt(formatSeed(file.seed));
   const subject = subjectUnderTest().without(file.without);
   const again = await traceLab(subject, test, seed, sink ?? (() => {}));
-  await sameRun(subject, { test: test.name, seed }, run, again);
+  await requireSameRun(subject, { test: test.name, seed }, run, again);
   const { schedule, result } = recording;
   const title = `${printable(path)}: ${test.name}, seed ${seed}`;
   printResult(terminal, title, schedule, result, conflictOf(recording));

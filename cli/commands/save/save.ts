@@ -19,9 +19,9 @@ import { outputDirectory } from '../../options/output.ts';
 import { usage } from '../../options/parse.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../output/command-lines.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const SAVE_HELP = filled(`
+const SAVE_HELP = fillHelp(`
 Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test
 that replays it. The test fails while the schedule violates any invariant. So
 does every 'fuzz' of the same peer, which replays the corpus first.

@@ -11,7 +11,7 @@ import {
   plural,
   shellQuote,
 } from '../../output/format.ts';
-import { printUnwatched } from '../../output/violation.ts';
+import { printDisabled } from '../../output/violation.ts';
 import type { Unwatched } from '../../../sim/check/disabled.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../output/command-lines.ts';
@@ -51,7 +51,7 @@ export function printSearch(given: Terminal, report: SearchReport): void {
     `at most ${grouped(crashes)} ${crashes === 1 ? 'crash' : 'crashes'}, ${plural(proposals, 'proposal')}, ${plural(timeouts, 'election timeout')}`,
   );
   line('States', `${grouped(states)}; by depth: ${levels.map(grouped).join(' ')}`);
-  printUnwatched(terminal, report.unwatched);
+  printDisabled(terminal, report.unwatched);
   line(
     'Speed',
     `${perSecond(states, elapsedMs)} states/s, ${perSecond(transitions, elapsedMs)} moves/s in ${formatDuration(elapsedMs)}`,

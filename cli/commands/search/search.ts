@@ -21,19 +21,19 @@ import { grouped, perSecond, plural, invocation } from '../../output/format.ts';
 import { outputFile } from '../../options/output.ts';
 import { parseInteger } from '../../options/parse.ts';
 import {
-  choiceOf,
+  toRuleChoice,
   endToEndOption,
   withOption,
   withoutOption,
   type RuleFlags,
 } from '../../options/rules.ts';
-import { scenarioOfRuns } from '../../options/scenario.ts';
+import { campaignScenarioOption } from '../../options/scenario.ts';
 import { printSearch, type SearchBounds } from './report.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
-import { filled } from '../../output/help.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const SEARCH_HELP = filled(`
+const SEARCH_HELP = fillHelp(`
 Tries all orders of decisions, breadth first, and merges equal states. A violation that it finds has the
 fewest possible decisions; if it finds none, none exists within the bounds. A message may arrive at any
 time or never. Disks and services complete immediately unless --slow is given. Only --depth bounds a
@@ -70,7 +70,7 @@ export function addSearchCommand(
   const command = program
     .command('search')
     .description('try every order of events in a tiny cluster, up to a depth')
-    .addOption(scenarioOfRuns());
+    .addOption(campaignScenarioOption());
   const count = (name: string, text: string, min: number, max: number, byDefault: number): void => {
     const parse = (given: string): number => parseInteger(`--${name}`, given, min, max);
     command.option(`--${name} <N>`, text, parse, byDefault);
@@ -108,7 +108,7 @@ async function run(terminal: Terminal, flags: SearchFlags): Promise<ExitCode> {
       `${plural(reached, 'decision')} done, ${grouped(states)} states (${perSecond(states, elapsedMs)}/s)`,
   };
   const startMs = nowMs();
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     while (search.result === null && !watch.interrupt.aborted) {
       search.advance();
       watch.onProgress(search.progress);
@@ -117,7 +117,7 @@ async function run(terminal: Terminal, flags: SearchFlags): Promise<ExitCode> {
     watch.pause();
     const { result, progress } = search;
     const path = result?.schedule === undefined ? null : write(scenario, result, flags.output);
-    const { unwatched } = rulesFor(choiceOf(flags), completePeer(scenario.peer));
+    const { unwatched } = rulesFor(toRuleChoice(flags), completePeer(scenario.peer));
     const elapsedMs = nowMs() - startMs;
     printSearch(terminal, { ...flags, result, progress, path, unwatched, elapsedMs });
     return exitCodeOf(result);
@@ -128,7 +128,7 @@ function createSearch(flags: SearchFlags): ExhaustiveSearch<unknown, PeerMessage
   const { scenario, slow, noop, unhurried, limit } = flags;
   const size = scenario.size ?? flags.peers;
   const world = { slow: slow === true, noop, connected: scenario.connected === true };
-  const config = withRules(plainConfig(size, world), choiceOf(flags));
+  const config = withRules(plainConfig(size, world), toRuleChoice(flags));
   const options = { ...flags, maxStates: limit, promptAtOnce: unhurried !== true };
   return new ExhaustiveSearch(scenario.peer, config, options, scenario.name);
 }

@@ -5,24 +5,24 @@ import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { requireWritable, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { recordRun } from '../../../project/files/recorded-run.ts';
-import { printMarkdown, printStory } from '../../../record/counterexample/print.ts';
-import type { Story } from '../../../record/counterexample/counterexample.ts';
+import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
+import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
 import type { ShrinkProgress } from '../../../search/shrink/shrink.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { printUnwatched } from '../../output/violation.ts';
+import { printDisabled } from '../../output/violation.ts';
 import { nowMs } from '../../output/progress.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation, formatDuration, label, plural, shellQuote } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { underWatch, type Display } from '../../output/watch.ts';
+import { withProgress, type Display } from '../../output/watch.ts';
 
-const SHRINK_HELP = filled(`
+const SHRINK_HELP = fillHelp(`
 Converts the run to a list of decisions and removes what it can: decisions, kinds of decisions, servers, and disk and service
 delays. It then searches nearby orders for a shorter one. Every candidate must violate the same invariant in the same way. The
 output file always holds the best result so far: Ctrl-C keeps it, and --resume continues from it. At the end it prints the
@@ -108,7 +108,7 @@ async function shrinkTarget(
       `${plural(runs, 'run')}, ${pass}: ${plural(best.decisions.length, 'decision')} left`,
   };
   const startMs = nowMs();
-  return underWatch(terminal, display, async (watch) => {
+  return withProgress(terminal, display, async (watch) => {
     const request = { scenario, schedule, source, output, maxRuns, timeMs, resume };
     const report = await shrinkFailure(request, watch);
     watch.pause();
@@ -145,7 +145,7 @@ function print(
   const minimal = isMinimal
     ? 'leaving out any one decision loses the violation'
     : `not finished${interrupted ? '' : timeIsUp ? ': raise --time' : ': raise --runs'}; a smaller result may exist`;
-  printUnwatched(terminal, recorded.result.unwatched);
+  printDisabled(terminal, recorded.result.unwatched);
   row('Search', `${plural(runs, 'run')} in ${formatDuration(elapsedMs)}; ${minimal}`);
   out('');
   for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
@@ -154,7 +154,7 @@ function print(
 }
 
 /** The counterexample as text and as a diagram, for a pull request comment. */
-function toMarkdown(story: Story, replay: string): string {
+function toMarkdown(story: CounterexampleTrace, replay: string): string {
   return [
     `## ${story.header.violation?.property ?? 'Nothing'} is broken`,
     '',
@@ -165,9 +165,9 @@ function toMarkdown(story: Story, replay: string): string {
   ].join('\n');
 }
 
-function counterexampleLines(terminal: Terminal, story: Story): string[] {
+function counterexampleLines(terminal: Terminal, story: CounterexampleTrace): string[] {
   const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
-  const lines = printStory(story, (part, text) => terminal.style(colours[part], text));
+  const lines = printCounterexample(story, (part, text) => terminal.style(colours[part], text));
   if (lines.length <= MAX_LINES) return lines;
   const left = lines.length - MAX_LINES;
   return [`(${left} lines before; --markdown FILE writes all)`, ...lines.slice(-MAX_LINES)];

@@ -10,18 +10,18 @@ import { wrapBelow } from '../../../lib/wrap.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { openRun, requireViolation } from '../../options/open-run.ts';
 import { parseInteger, usage } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
 import { printError } from '../../output/errors.ts';
-import { columnsOf, type Terminal } from '../../output/terminal.ts';
+import { streamWidth, type Terminal } from '../../output/terminal.ts';
 import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { stepperFiles } from './io.ts';
 
-const STEP_HELP = filled(`
+const STEP_HELP = fillHelp(`
 Records the run, then reads commands; 'help' lists them. The prompt names the next event. Going back is as cheap as going
 forwards. What-if commands (drop, pick, crash, ...) create branches: the run itself never changes, and 'save' writes a branch as a schedule file.
 
@@ -60,7 +60,7 @@ export function addStepCommand(
     .action(async (target: string, flags: StepFlags) => {
       const { recording, notes } = await openRun(target, { ...flags, command: 'step' });
       const { peer, schedule } = recording;
-      const width = columnsOf(process.stdout);
+      const width = streamWidth(process.stdout);
       const { at, atCause = false, atViolation = false } = flags;
       const options = { at, atCause, atViolation, width, recording, notes };
       const input = process.stdin.isTTY

@@ -9,7 +9,7 @@ import type {
 import { escapeHtml } from '../../../explorer/html.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
 import { commandLine, fileTarget } from '../../output/command-lines.ts';
-import { capital, grouped, plural } from '../../output/format.ts';
+import { capitalise, grouped, plural } from '../../output/format.ts';
 import {
   describeBound,
   describeExcused,
@@ -59,8 +59,8 @@ function article(trend: Trend): string {
   const bound = describeBound(newest);
   return `<article>
 <h1>${text(describeSubject(trend))}</h1>
-<p class="verdict ${newest.violations === 0 ? 'good' : 'bad'}">${text(capital(found))}</p>
-<p>${text(capital(bound))}, with 95 % confidence.</p>${newest.excused === 0 ? '' : `\n<p class="maybe">${text(describeExcused(newest))}.</p>`}
+<p class="verdict ${newest.violations === 0 ? 'good' : 'bad'}">${text(capitalise(found))}</p>
+<p>${text(capitalise(bound))}, with 95 % confidence.</p>${newest.excused === 0 ? '' : `\n<p class="maybe">${text(describeExcused(newest))}.</p>`}
 ${open!.length === 0 ? '' : `<h2>Failures</h2>\n${list(open!)}`}
 <div class="charts">
 ${chartsOf(trend)
@@ -109,7 +109,7 @@ function failure(one: FailureTrend): string {
       : ` <span class="${gone === null ? 'bad' : 'maybe'}">${name}</span>`;
   const command = gone === null ? commandLine(`replay ${fileTarget(last.file)}`) : null;
   return `<li><h3>${text(property)} <span class="faint">(${text(kind)})</span>${state}</h3>
-<p>${text(capital(reason))}.</p>
+<p>${text(capitalise(reason))}.</p>
 <p class="faint">First ${text(describeSighting(first))}, last ${text(describeSighting(last))}</p>
 ${command === null ? '' : `<p><code>${text(command)}</code></p>`}</li>`;
 }

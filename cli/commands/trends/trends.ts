@@ -4,7 +4,7 @@ import { readHistory } from '../../../campaign/history/history.ts';
 import { computeTrends, type Trends } from '../../../campaign/history/trends.ts';
 import { printable, RaftSimError, jsonText } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { printUnread } from '../../options/since.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
@@ -13,7 +13,7 @@ import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { trendsPage } from './page.ts';
 import { printTrends } from './report.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 fuzz --since keeps the result of each campaign in a directory. trends shows the seeds, events, speed and coverage points of
 each day, and when each distinct failure was first and last seen.
 

@@ -4,7 +4,7 @@
  */
 import { DebugSession, Event, Response } from '@vscode/debugadapter';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
-import { refuse } from '../../../debugger/stepper/command.ts';
+import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { describeRunEvent } from '../../options/open-run.ts';
 import { endOfInput, errorText, keepStdoutClean } from '../../output/protocol.ts';
@@ -61,7 +61,7 @@ class Adapter extends DebugSession implements Client {
     const response: Dap.Response = new Response(request);
     try {
       if (!Object.hasOwn(REQUESTS, command))
-        refuse('dap', `'${command}'`, 'a request that this adapter supports');
+        rejectArgument('dap', `'${command}'`, 'a request that this adapter supports');
       response.body = await REQUESTS[command]!(this.controller, (request.arguments ?? {}) as never);
     } catch (error) {
       response.success = false;
@@ -200,7 +200,7 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
     }
     const { command } =
       listChoices(controller.debuggee)[targetId - 1] ??
-      refuse('targetId', String(targetId), 'a target');
+      rejectArgument('targetId', String(targetId), 'a target');
     controller.print(execute(controller, command, threadId));
   },
   stepInTargets: ({ debuggee }) => ({
@@ -230,7 +230,7 @@ function set(
 }
 
 function jump(debuggee: Debuggee, line: number, position: number): void {
-  if (!Number.isInteger(position)) refuse('targetId', String(position), 'a target');
+  if (!Number.isInteger(position)) rejectArgument('targetId', String(position), 'a target');
   debuggee.code = null;
   debuggee.session.switchTo(line);
   debuggee.session.seek(position);

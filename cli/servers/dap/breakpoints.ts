@@ -7,7 +7,7 @@ import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import type { PeerMessage } from '../../../contract/peer.ts';
 import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { changesRole, type Direction, type Line, type Session } from '../../../debugger/session.ts';
-import { refuse, fieldIn } from '../../../debugger/stepper/command.ts';
+import { rejectArgument, parseField } from '../../../debugger/stepper/command.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { align } from '../../../record/align.ts';
@@ -162,7 +162,8 @@ function verify(breakpoint: Breakpoint, debuggee: Debuggee | null): Dap.Breakpoi
   const { id, at, condition, hitCondition, logMessage } = breakpoint;
   if (debuggee === null) return { id, verified: false, reason: 'pending' };
   try {
-    if (!/^[0-9]*$/.test(hitCondition ?? '')) refuse('hit count', `'${hitCondition}'`, 'a number');
+    if (!/^[0-9]*$/.test(hitCondition ?? ''))
+      rejectArgument('hit count', `'${hitCondition}'`, 'a number');
     const conditions = condition ? [whenTrue(condition)(debuggee)] : [];
     breakpoint.hits = 0;
     if (typeof at === 'function') {
@@ -211,8 +212,10 @@ type MakeTrigger = (debuggee: Debuggee) => Trigger;
 export function atScheduleLine(sourceReference: number, line: number): MakeTrigger {
   return ({ session, firstLine }) => {
     const run =
-      session.lines[sourceReference - 1] ?? refuse('source', String(sourceReference), 'a schedule');
-    if (line - firstLine > run.recording.length) refuse('breakpoint', `line ${line}`, 'an event');
+      session.lines[sourceReference - 1] ??
+      rejectArgument('source', String(sourceReference), 'a schedule');
+    if (line - firstLine > run.recording.length)
+      rejectArgument('breakpoint', `line ${line}`, 'an event');
     return (position) => session.line === run && position === line - firstLine;
   };
 }
@@ -228,7 +231,7 @@ export function whenTrue(text: string): MakeTrigger {
 
 export function whenChanged(field: string): MakeTrigger {
   return ({ session }) => {
-    const { node, path } = fieldIn('breakpoint', field, session.recording.size);
+    const { node, path } = parseField('breakpoint', field, session.recording.size);
     const isOfPeer = path.length > 0 && !SURROUNDINGS.includes(path[0]!);
     const read = (position: number): string =>
       textOf(placeAt(session.recording, node, position, path), 100_000);
@@ -301,7 +304,7 @@ export function whenFiltered(filter: string): MakeTrigger {
   return ({ session }) => {
     if (Object.hasOwn(FILTERS, filter)) return (position) => FILTERS[filter]!.at(session, position);
     if (!allRules().some(({ name }) => name === filter))
-      refuse('filter', `'${filter}'`, 'the name of an invariant');
+      rejectArgument('filter', `'${filter}'`, 'the name of an invariant');
     return (position) =>
       session.recording.violationAt === position &&
       session.recording.violation!.property === filter;

@@ -1,8 +1,8 @@
 /** `raft-sim dap`: the debugger in an editor, by the Debug Adapter Protocol. */
 import type { Command } from 'commander';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 An editor starts this command and talks to it on stdin and stdout. Its launch configuration names the run. docs/debugging.md
 has the set-up for VS Code and Neovim.`);
 

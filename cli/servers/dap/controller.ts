@@ -2,7 +2,7 @@
 import { setImmediate as breathe } from 'node:timers/promises';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import type { Direction } from '../../../debugger/session.ts';
-import { refuse } from '../../../debugger/stepper/command.ts';
+import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { printable } from '../../../lib/errors.ts';
 import { describeRunEvent } from '../../options/open-run.ts';
 import { nowMs } from '../../output/progress.ts';
@@ -37,11 +37,11 @@ export class Controller {
 
   /** Throws RaftSimError E_USAGE before the launch. */
   get debuggee(): Debuggee {
-    return this.opened ?? refuse('dap', 'no run', 'a launch request first');
+    return this.opened ?? rejectArgument('dap', 'no run', 'a launch request first');
   }
 
   async launch(args: unknown): Promise<void> {
-    if (this.opened !== null) refuse('launch', 'a second one', 'one run for each adapter');
+    if (this.opened !== null) rejectArgument('launch', 'a second one', 'one run for each adapter');
     const { supportsProgressReporting: showsProgress, linesStartAt1 = true } = this.editor;
     const progressId = 'launch';
     if (showsProgress)

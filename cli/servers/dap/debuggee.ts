@@ -5,7 +5,7 @@ import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { z } from 'zod';
 import type { PeerId } from '../../../contract/peer.ts';
 import { Session } from '../../../debugger/session.ts';
-import { refuse } from '../../../debugger/stepper/command.ts';
+import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { describeSystemError } from '../../../lib/errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
@@ -62,12 +62,12 @@ export class Debuggee {
   serverOf(threadId: number): PeerId {
     const node = threadId - SCHEDULE_THREAD;
     if (Number.isInteger(node) && node >= 0 && node <= this.session.recording.size) return node;
-    return refuse('threadId', String(threadId), 'the id of a thread');
+    return rejectArgument('threadId', String(threadId), 'the id of a thread');
   }
 
   /** Throws RaftSimError E_USAGE if the frame belongs to an earlier stop. */
   frameOf(id: number): Frame {
-    return this.frames.get(id) ?? refuse('frameId', String(id), 'a frame of this stop');
+    return this.frames.get(id) ?? rejectArgument('frameId', String(id), 'a frame of this stop');
   }
 }
 

@@ -5,12 +5,12 @@
 import { basename } from 'node:path';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { NONE, type PeerId } from '../../../contract/peer.ts';
-import { refuse } from '../../../debugger/stepper/command.ts';
+import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { eventLine } from '../../../debugger/stepper/event-line.ts';
 import { countBelow } from '../../../lib/arrays.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Recording } from '../../../record/recording.ts';
-import { happenedIn, whoOf } from '../../../record/format/events.ts';
+import { describeEventWithReason, describeActor } from '../../../record/format/events.ts';
 import { findHandler, callStack, traceCode, type Call } from '../code/trace.ts';
 import type { Place } from '../code/scripts.ts';
 import { SCHEDULE_THREAD, type Debuggee, type Frame } from './debuggee.ts';
@@ -32,7 +32,7 @@ export function eventTitle({ events }: Recording, position: number): string {
   const event = events[position];
   return event === undefined
     ? 'the end of the run'
-    : printable(`#${position} ${whoOf(event)} ${happenedIn(event)}`);
+    : printable(`#${position} ${describeActor(event)} ${describeEventWithReason(event)}`);
 }
 
 export function buildStackTrace(
@@ -106,7 +106,8 @@ function codeFrame(
 /** The text of {@link Debuggee.source}. */
 export function scheduleText({ session }: Debuggee, sourceReference: number): string {
   const { recording } =
-    session.lines[sourceReference - 1] ?? refuse('source', String(sourceReference), 'a schedule');
+    session.lines[sourceReference - 1] ??
+    rejectArgument('source', String(sourceReference), 'a schedule');
   const { violation, result, events } = recording;
   const end =
     violation === null

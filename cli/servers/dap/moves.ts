@@ -2,7 +2,7 @@
 import { NONE, type PeerId } from '../../../contract/peer.ts';
 import type { Direction } from '../../../debugger/session.ts';
 import { countBelow } from '../../../lib/arrays.ts';
-import { decidedIn } from '../../../record/cause/references.ts';
+import { findSendRequest } from '../../../record/cause/references.ts';
 import { findHandler, callStack, traceCode, type TracedLine } from '../code/trace.ts';
 import type { Debuggee } from './debuggee.ts';
 
@@ -55,7 +55,7 @@ export function stepOut(debuggee: Debuggee, node: PeerId): void {
     .filter(
       (each) =>
         each.sentIn === position ||
-        (bodies.includes(each.message) && decidedIn(recording, each) === position),
+        (bodies.includes(each.message) && findSendRequest(recording, each) === position),
     )
     .flatMap((each) => each.arrivals);
   if (arrivals.length === 0) stepOver(debuggee, node, 1);

@@ -6,7 +6,7 @@ import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { NONE, type PeerId } from '../../../contract/peer.ts';
 import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { pendingAt, sentBefore } from '../../../debugger/pending.ts';
-import { refuse, fieldIn } from '../../../debugger/stepper/command.ts';
+import { rejectArgument, parseField } from '../../../debugger/stepper/command.ts';
 import { printable } from '../../../lib/errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { formatMicros } from '../../../record/format/format.ts';
@@ -109,7 +109,7 @@ export function listVariables(debuggee: Debuggee, args: Dap.VariablesArguments):
   const { variablesReference: reference, filter, start = 0, count = 0 } = args;
   const parent =
     debuggee.values.get(reference) ??
-    refuse('variablesReference', String(reference), 'one of this stop');
+    rejectArgument('variablesReference', String(reference), 'one of this stop');
   const value = parent.read() as object;
   const length = indexedLength(value);
   const named = isLog(value)
@@ -177,12 +177,13 @@ export function evaluateExpression(
   if (/^[\w$.]+$/.test(text) && Object.hasOwn(line?.locals ?? {}, parts[0]!))
     return valueAt(line!.locals, parts);
   if (FIELD.test(text)) {
-    const { node, path } = fieldIn('evaluate', text, recording.size);
+    const { node, path } = parseField('evaluate', text, recording.size);
     return valueAt(serverAt(recording, node, position), path);
   }
   if (/^m[0-9]+$/.test(text)) return recording.messages[Number(text.slice(1))]?.message;
   const predicate = parsePredicate(text, vocabularyOf(recording), 'evaluate');
-  if (position === recording.length) refuse('evaluate', 'the end of the run', 'an event to test');
+  if (position === recording.length)
+    rejectArgument('evaluate', 'the end of the run', 'an event to test');
   return predicate.matches(factsOf(recording, position));
 }
 

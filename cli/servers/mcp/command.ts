@@ -1,8 +1,8 @@
 /** `raft-sim mcp`: the debugger as tools of the Model Context Protocol. */
 import type { Command } from 'commander';
-import { filled } from '../../output/help.ts';
+import { fillHelp } from '../../output/help.ts';
 
-const HELP = filled(`
+const HELP = fillHelp(`
 An agent starts this command and talks to it on stdin and stdout. Its tools open and inspect runs. They write no files,
 and load only the code that --peer and the configuration file name. See docs/debugging.md.`);
 

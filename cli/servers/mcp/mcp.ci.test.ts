@@ -7,7 +7,7 @@ import { fileOfBug, HIDDEN_MISTAKES, MARKS, recordingOfBug } from '../../../test
 import { MAIN } from '../../../test/program.ts';
 import { joinBounded, MAX_BYTES } from './server.ts';
 import { sized } from '../../../test/tier.ts';
-import { capital } from '../../output/format.ts';
+import { capitalise } from '../../output/format.ts';
 
 const client = new Client({ name: 'script', version: '1' });
 beforeAll(() =>
@@ -50,7 +50,7 @@ function handlerFor(bug: string): string {
   if (name === 'restart') return 'init';
   const asked = asides.find((each) => each.kind === 'ask')?.request.type;
   const input = arrived?.message.type ?? asked ?? (name === 'snapshot' ? 'snapshotTaken' : name);
-  return `on${capital(input)}`;
+  return `on${capitalise(input)}`;
 }
 
 // The mistake of the last one is in the service, which no step of a peer calls.

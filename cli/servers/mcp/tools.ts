@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { Session } from '../../../debugger/session.ts';
 import { BRANCHING } from '../../../debugger/stepper/branching.ts';
-import { refuse } from '../../../debugger/stepper/command.ts';
+import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { conflictOf, withLocalRules } from '../../../record/cause/conflict.ts';
 import {
   parsePredicate,
@@ -44,7 +44,7 @@ function tool<Shape extends z.ZodRawShape>(
     description,
     input,
     run: ({ stepper }, args) =>
-      run(stepper ?? refuse('mcp', 'no run', 'a call of open first'), input.parse(args)),
+      run(stepper ?? rejectArgument('mcp', 'no run', 'a call of open first'), input.parse(args)),
   };
 }
 
@@ -119,7 +119,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     { event: EVENT, function: z.string().optional() },
     ({ session: { recording, position } }, { event = position, function: name }) => {
       if (event >= recording.length)
-        refuse('code', String(event), `an event below ${recording.length}`);
+        rejectArgument('code', String(event), `an event below ${recording.length}`);
       const lines =
         name === undefined ? callLines(recording, event) : functionLines(recording, event, name);
       return [describeRunEvent(recording, event), ...lines];
@@ -134,7 +134,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     (stepper, { command }) => {
       const name = command.trim().split(/\s/)[0]!;
       if (!WHAT_IFS.some(({ names }) => names.includes(name))) {
-        refuse(
+        rejectArgument(
           'what_if',
           `'${name}'`,
           `one of ${WHAT_IFS.map(({ names }) => names[0]).join(', ')}`,
@@ -182,7 +182,7 @@ function functionLines(recording: Recording, event: number, name: string): strin
   const lines = traceCode(recording, event, { locals: true }).lines.filter(
     ({ call }) => call.name === name,
   );
-  if (lines.length === 0) refuse('function', `'${name}'`, `one that runs in #${event}`);
+  if (lines.length === 0) rejectArgument('function', `'${name}'`, `one that runs in #${event}`);
   const known = new Map<string, string>();
   return lines.flatMap((line) => {
     const changed = Object.entries(line.locals).flatMap(([variable, value]) => {

@@ -3,7 +3,7 @@ import { fakeRun, type FakeRun } from '../fake-run.ts';
 import { ROW } from '../model/rows.ts';
 import { diagramShapes, hitAt } from './diagram-shapes.ts';
 import { DIM } from './relation.ts';
-import { laneX, sceneOf, type Emphasis, type Scene } from './scene.ts';
+import { laneX, buildScene, type Emphasis, type Scene } from './scene.ts';
 import type { HeadShape, LabelShape, LineShape, MarkShape, Shape } from './shapes.ts';
 
 const WINDOW = { top: 0, width: 1000, height: 400 };
@@ -12,7 +12,7 @@ const CALM: Emphasis = { event: -1, message: -1, server: 0, causes: false };
 function shapesOf(
   given: FakeRun,
   emphasis: Partial<Emphasis> = {},
-  scene = sceneOf(fakeRun(given)),
+  scene = buildScene(fakeRun(given)),
 ): Shape[] {
   return diagramShapes(scene, WINDOW, { ...CALM, ...emphasis });
 }
@@ -50,7 +50,7 @@ describe('messages', () => {
     ['a whole message', 400, 8],
     ['a folded message', 100, 7],
   ])('names the sender of %s that was sent above the viewport', (_, height, arrival) => {
-    const scene = sceneOf(fakeRun(runWith({ arrivals: [arrival] })));
+    const scene = buildScene(fakeRun(runWith({ arrivals: [arrival] })));
     const textsAt = (top: number): string[] =>
       texts(diagramShapes(scene, { ...WINDOW, top, height }, CALM));
     expect(textsAt(4 * ROW)).toContain('from n1');
@@ -139,7 +139,7 @@ describe('messages', () => {
 
   test('those that begin above the window and end below it are counted, and drawn when selected', () => {
     const events = Array.from({ length: 300 }, (_, i) => ({ node: (i % 3) + 1 }));
-    const scene = sceneOf(
+    const scene = buildScene(
       fakeRun({ events, messages: [{ arrivals: [299] }, { sentIn: 1, arrivals: [2] }] }),
     );
     const shapes = diagramShapes(scene, { ...WINDOW, top: 2_000 }, CALM);
@@ -163,7 +163,7 @@ describe('messages', () => {
 
   test('under a filter, marks stand in the rows of the events found', () => {
     const given = runWith({ arrivals: [8] });
-    const scene = sceneOf(fakeRun({ ...given, events: given.events.with(8, { message: 0 }) }));
+    const scene = buildScene(fakeRun({ ...given, events: given.events.with(8, { message: 0 }) }));
     const rows = scene.rows.through({ pitch: ROW, only: [4, 8] });
     const shapes = diagramShapes({ ...scene, rows }, WINDOW, CALM);
     expect(shapes.filter(({ kind }) => kind === 'mark')).toMatchObject([
@@ -262,7 +262,7 @@ describe('lanes', () => {
 
 describe('the pointer', () => {
   const given = runWith({ arrivals: [8] });
-  const scene: Scene = sceneOf(fakeRun(given));
+  const scene: Scene = buildScene(fakeRun(given));
   const shapes = diagramShapes(scene, WINDOW, CALM);
   const at = (x: number, y: number): unknown => hitAt(scene, WINDOW, shapes, x, y);
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { fakeRun } from '../fake-run.ts';
 import { overviewShapes, Strip, stripLaneY, windowOnStrip } from './overview-shapes.ts';
-import { sceneOf } from './scene.ts';
+import { buildScene } from './scene.ts';
 import type { Shape } from './shapes.ts';
 
 const WIDTH = 800;
@@ -17,7 +17,7 @@ const run = fakeRun({
     node === 1 ? { role: roles[Math.min(3, Math.floor((position + 99) / 100))]!, term: 6 } : {},
   violation: { at: 399 },
 });
-const scene = sceneOf(run);
+const scene = buildScene(run);
 
 function bands(shapes: readonly Shape[], y: number): Shape[] {
   return shapes.filter((each) => each.kind === 'band' && each.y === y);

@@ -46,7 +46,7 @@ export interface Emphasis {
   readonly causes: boolean;
 }
 
-export function sceneOf(run: RunData): Scene {
+export function buildScene(run: RunData): Scene {
   const { times, nodes, joined } = run;
   const lanes = new Lanes(run);
   return {

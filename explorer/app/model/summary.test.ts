@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { sceneOf } from '../diagram/scene.ts';
+import { buildScene } from '../diagram/scene.ts';
 import { fakeRun } from '../fake-run.ts';
 import { outlineViolation, rangeStats } from './summary.ts';
 
 /** Event k elects n1 in term 8 (k + 1). Events 0 and 8 conflict; odd ones are in no past. */
-const { run, lanes, hueOf, landmarks } = sceneOf(
+const { run, lanes, hueOf, landmarks } = buildScene(
   fakeRun({
     servers: 1,
     events: Array.from({ length: 10 }, () => ({ node: 1 })),

@@ -4,7 +4,7 @@ import { sizeOf } from '../../../sim/node/blobs.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { TraceHash } from '../../../sim/engine/trace-hash.ts';
-import { reasonOf } from '../../format/events.ts';
+import { discardReason } from '../../format/events.ts';
 import type { Recording } from '../../recording.ts';
 import type { RunEvent, RunMessage } from '../../recorder/run-event.ts';
 import { encodeNote } from './notes.ts';
@@ -93,7 +93,7 @@ function eventOf<S, M extends PeerMessage>(
     message,
     what: truncate(what),
     body: event.arrived === null ? null : plainOf(event.arrived.message),
-    note: reasonOf(event),
+    note: discardReason(event),
     asides: notes.map((note) => truncate(encodeNote(note))),
     crashes: event.crashes.map(({ node: who, survival: { writes, torn }, cause }) => ({
       node: who,

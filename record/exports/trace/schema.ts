@@ -3,7 +3,7 @@
  * relations between lines.
  */
 import { z } from 'zod';
-import { UNWATCHED_WHY } from '../../../sim/check/disabled.ts';
+import { DISABLED_REASONS } from '../../../sim/check/disabled.ts';
 import { MAX_TIME_US } from '../../../sim/schedule/config.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
 import { EFFECTS } from './trace.ts';
@@ -70,7 +70,7 @@ export const headerSchema = z.strictObject({
     decisions: z.unknown(),
   }),
   walk: bool,
-  unwatched: z.array(z.strictObject({ name: words, why: oneOf(UNWATCHED_WHY) })).optional(),
+  unwatched: z.array(z.strictObject({ name: words, why: oneOf(DISABLED_REASONS) })).optional(),
   from: position,
   sends: z.array(send).optional(),
   digest: hash,

@@ -4,7 +4,7 @@ import { threshold } from '../../../sim/random/choose.ts';
 import { electorateOf } from '../../../sim/check/quorum.ts';
 import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
-import { takeOut } from '../../../lib/arrays.ts';
+import { removeAt } from '../../../lib/arrays.ts';
 import type { Step } from './script.ts';
 
 /** The probabilities that shape the exchanges of one walk. */
@@ -65,7 +65,7 @@ export class Director<S, M extends PeerMessage> {
     while (chosen.length < count && rest.length > 0) {
       const place = this.dice.below(rest.length);
       chosen.push(rest[place]!);
-      takeOut(rest, place);
+      removeAt(rest, place);
     }
     return chosen;
   }

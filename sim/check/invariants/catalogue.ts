@@ -124,7 +124,7 @@ export function skippedFor(why: Unwatched['why']): Skipped {
 }
 
 /** Returns one result per check. `whySkipped` may explain why a check was never evaluated. */
-export function resultsOf(
+export function buildCheckResults(
   { evaluations }: CheckCounts,
   whySkipped: (check: Check) => Skipped | null,
 ): readonly CheckResult[] {
@@ -147,7 +147,7 @@ export function checkResults(
   unwatched: readonly Unwatched[],
   without: readonly string[] = [],
 ): readonly CheckResult[] {
-  return resultsOf(counts, ({ name, group, judges, judgesService, readsView }) => {
+  return buildCheckResults(counts, ({ name, group, judges, judgesService, readsView }) => {
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (group === 'audit' && peer.isAudited !== true) {
       return ['not applicable', 'the peer must be the built-in Raft of scenario audit'];

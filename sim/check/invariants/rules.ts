@@ -109,7 +109,7 @@ function whyDisabled(
 }
 
 /** Lists the checks that apply to `peer` but are disabled in `checker`, for any reason. */
-export function unwatchedBy(
+export function disabledChecks(
   { invariants, unwatched }: Checker,
   peer: Pick<CheckedPeer, 'inputs' | 'service'>,
 ): readonly Unwatched[] {

@@ -13,7 +13,7 @@ import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { membersOf } from '../quorum.ts';
 import { violationOf, type Property, type Violation } from '../violation.ts';
-import { leaderOf, longestRoundUs, type RecoveringWorld } from './liveness.ts';
+import { findLeader, longestRoundUs, type RecoveringWorld } from './liveness.ts';
 
 /** A server's budget per heartbeat and per entry. A leader may send this much to each follower. */
 const ALLOWED = {
@@ -75,7 +75,7 @@ export class Meter {
   /** Starts a measurement. Returns null until every live member has applied the leader's log. */
   static start(world: MeteredWorld): Meter | null {
     const { nodes, nowUs: atUs } = world;
-    const leader = leaderOf(world);
+    const leader = findLeader(world);
     if (leader === 0) return null;
     const { configuration, view } = nodes[leader]!;
     const { lastIndex } = view.log;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration, LogEntry } from '../../../contract/index.ts';
-import { describeObstacle, whyNobodyCanLead } from './electability.ts';
+import { describeObstacle, electionObstacles } from './electability.ts';
 import { entry, FakeCluster, write } from '../testing.ts';
 
 function config(configuration: Partial<Configuration>): LogEntry {
@@ -9,7 +9,7 @@ function config(configuration: Partial<Configuration>): LogEntry {
 }
 
 function reasons({ nodes }: FakeCluster): readonly string[] | null {
-  return whyNobodyCanLead(nodes)?.map(describeObstacle) ?? null;
+  return electionObstacles(nodes)?.map(describeObstacle) ?? null;
 }
 
 test('the server with the newest log of a majority can lead', () => {

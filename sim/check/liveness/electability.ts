@@ -24,7 +24,7 @@ export interface Obstacle {
  * Returns what prevents each running server from winning, or null if one can win. `nodes` has a
  * placeholder in slot 0. `reach` says whether two servers can communicate.
  */
-export function whyNobodyCanLead(
+export function electionObstacles(
   nodes: readonly NodeFacts[],
   reach: (a: PeerId, b: PeerId) => boolean = () => true,
 ): readonly Obstacle[] | null {

@@ -7,7 +7,7 @@ import { drawSwarm, EVERYTHING } from '../../faults/swarm.ts';
 import { runSchedule, type RunResult } from '../../run.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../schedule/config.ts';
 import { simulate } from '../../simulate.ts';
-import { judgeLiveness, progressOf } from './liveness.ts';
+import { checkLiveness, recoveryProgress } from './liveness.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 const SECOND = 1_000_000;
@@ -111,9 +111,9 @@ test('a server whose log was completed in the last moment gets the time to hear 
   simulation.run();
   const { committedIndex } = simulation.ledger;
   simulation.nodes[2]!.service.appliedIndex = 0;
-  const now = progressOf(simulation);
+  const now = recoveryProgress(simulation);
   const closing = (stored: readonly number[]): unknown =>
-    judgeLiveness(simulation, committedIndex, { ...now, stored }, SECOND, 0).closing;
+    checkLiveness(simulation, committedIndex, { ...now, stored }, SECOND, 0).closing;
   expect(closing(now.stored)).toBe(false);
   expect(closing(now.stored.map((index) => index - 1))).toBe(true);
 });

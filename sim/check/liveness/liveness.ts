@@ -22,7 +22,7 @@ import { breach, type FindingOf } from '../finding.ts';
 import type { Ledger } from '../ledger.ts';
 import { isQuorum, membersOf } from '../quorum.ts';
 import { violationOf, type Violation, type Property } from '../violation.ts';
-import { describeObstacle, whyNobodyCanLead } from './electability.ts';
+import { describeObstacle, electionObstacles } from './electability.ts';
 
 /**
  * The number of leaders that may be elected in one heal phase. Correct clusters needed at most 4 in
@@ -62,7 +62,7 @@ export interface Progress {
   readonly stored: readonly number[];
 }
 
-export function progressOf(world: RecoveringWorld): Progress {
+export function recoveryProgress(world: RecoveringWorld): Progress {
   return {
     committed: world.ledger.committedIndex,
     leaderships: world.ledger.leaders.size,
@@ -84,7 +84,7 @@ function storedIndex({ durable, view }: NodeFacts): number {
  * @param healedUs When the faults stopped.
  * @param aftermathUs When the last effect of a fault wears off.
  */
-export function judgeLiveness(
+export function checkLiveness(
   world: RecoveringWorld,
   index: number,
   earlier: Progress,
@@ -93,9 +93,9 @@ export function judgeLiveness(
 ): LivenessReport {
   const { missing, closing } = whatIsMissing(world, index, earlier, healedUs);
   if (missing === null) return { verdict: 'recovered', reason: '', violation: null, closing };
-  const violation = violationOf(livenessAfterHeal, leaderOf(world) || 1, missing);
+  const violation = violationOf(livenessAfterHeal, findLeader(world) || 1, missing);
   const reason = violation.message;
-  const excuse = whatStandsInTheWay(world, aftermathUs);
+  const excuse = whyRecoveryIsImpossible(world, aftermathUs);
   return excuse === null
     ? { verdict: 'stuck', reason, violation, closing }
     : {
@@ -115,7 +115,7 @@ function whatIsMissing(
   const { nodes, ledger } = world;
   const ids = liveServers(world);
   const afterMs = Math.round((world.nowUs - healedUs) / 1000);
-  const leader = leaderOf(world);
+  const leader = findLeader(world);
   if (leader === 0) {
     const facts = { afterMs, servers: serverStates(world) };
     return { missing: { code: 'no-leader', facts }, closing: false };
@@ -170,9 +170,9 @@ function lacking(missing: Missing): ReturnType<typeof whatIsMissing> {
 }
 
 /** Explains why no Raft-like protocol could have recovered; null if it should have. */
-export function whatStandsInTheWay(world: RecoveringWorld, aftermathUs: Us): string | null {
+export function whyRecoveryIsImpossible(world: RecoveringWorld, aftermathUs: Us): string | null {
   const { size, nowUs, nodes } = world;
-  const obstacles = whyNobodyCanLead(nodes);
+  const obstacles = electionObstacles(nodes);
   if (obstacles !== null) {
     const up = nodes.filter((node) => node.up).length;
     if (2 * up <= size) return `${up} of ${size} servers are up, which is not a majority`;
@@ -218,7 +218,7 @@ function liveServers({ config, size }: RecoveringWorld): PeerId[] {
 }
 
 /** The leader of the highest term, or 0. */
-export function leaderOf(world: RecoveringWorld): number {
+export function findLeader(world: RecoveringWorld): number {
   let leader = 0;
   for (const id of liveServers(world)) {
     const { up, view } = world.nodes[id]!;

@@ -27,7 +27,7 @@ import { sized } from '../../../test/tier.ts';
 import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
-import { writeDown } from '../../to-decisions.ts';
+import { toDecisions } from '../../to-decisions.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 3_000 });
@@ -82,7 +82,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
         if (given !== (logShipping as never)) expect([low, violation]).toEqual([low, null]);
         expect([low, own.hash, own.tally]).toEqual([low, hash, tally]);
         if (strategy === 'timed' || low > SEEDS / 4) continue;
-        const { schedule: decided } = writeDown(peer, schedule);
+        const { schedule: decided } = toDecisions(peer, schedule);
         expect(runSchedule(twin, decided).hash).toBe(runSchedule(peer, decided).hash);
       }
     }

@@ -31,9 +31,9 @@ const MANY_STEPS = 4_096;
 export class Memento<S = unknown, M extends PeerMessage = PeerMessage> {
   readonly view: CapturedView;
   readonly moment: Moment<M>;
-  readonly #peer: RememberedPeer<S, M>;
+  readonly #peer: ReplayingPeer<S, M>;
 
-  constructor(peer: RememberedPeer<S, M>, view: CapturedView, moment: Moment<M>) {
+  constructor(peer: ReplayingPeer<S, M>, view: CapturedView, moment: Moment<M>) {
     this.#peer = peer;
     this.view = view;
     this.moment = moment;
@@ -62,7 +62,7 @@ interface LiveState<S, M extends PeerMessage> {
   readonly moment: Moment<M>;
 }
 
-export class RememberedPeer<S, M extends PeerMessage> extends DecoratedPeer<Memento<S, M>, M> {
+export class ReplayingPeer<S, M extends PeerMessage> extends DecoratedPeer<Memento<S, M>, M> {
   readonly #own: CompletePeer<S, M>;
   /** The live state of each server. It is null after a step threw, which leaves it undefined. */
   readonly #living: (LiveState<S, M> | null | undefined)[] = [];
@@ -260,7 +260,7 @@ export function withImmutableStates<S, M extends PeerMessage>(
   peer: CompletePeer<S, M>,
 ): CompletePeer<S, M> {
   if (peer.states === 'immutable') return peer;
-  return new RememberedPeer(peer) as unknown as CompletePeer<S, M>;
+  return new ReplayingPeer(peer) as unknown as CompletePeer<S, M>;
 }
 
 /** Returns the peer's real state. A mutable one is valid only until the run continues. */

@@ -11,10 +11,10 @@ import type {
   PeerRequest,
 } from '../../../contract/peer.ts';
 import type { Survival, Decision, MessageName } from '../../schedule/decision.ts';
-import { endsOf, EventKind } from '../../node/events.ts';
+import { disconnectEnds, EventKind } from '../../node/events.ts';
 import type { Happening, Observer, Note } from '../../world/observer.ts';
 import type { FaultName } from '../../coverage/tally.ts';
-import { messageName, type Described, type Envelope } from '../../node/envelope.ts';
+import { messageName, type MessageDescriber, type Envelope } from '../../node/envelope.ts';
 
 /** The part of the simulation that the recorder reads. */
 export interface RecorderSource {
@@ -32,7 +32,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   /** The number of the newest message: now, and when the heal phase started. */
   private lastSent = -1;
   private lastBeforeHeal = -1;
-  private readonly peer: Described<M>;
+  private readonly peer: MessageDescriber<M>;
   private source: RecorderSource | null = null;
   /** Indexed by message number. */
   private readonly names: MessageName[] = [];
@@ -44,7 +44,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
   /** The node that crashed between a durable write and its waiting messages, or 0. */
   private diedBeforeSending: PeerId = 0;
 
-  constructor(peer: Described<M>) {
+  constructor(peer: MessageDescriber<M>) {
     this.peer = peer;
   }
 
@@ -139,7 +139,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
       case EventKind.Compact:
         return { do: 'snapshot', node };
       case EventKind.Disconnect: {
-        const [one, other] = endsOf({ ordinal });
+        const [one, other] = disconnectEnds({ ordinal });
         return { do: 'disconnect', node: one, other };
       }
       default:

@@ -11,12 +11,12 @@ import { rescheduled, type SimEvent } from '../../node/events.ts';
 import type { World } from '../../world/world.ts';
 import type { Decision, MessageName } from '../../schedule/decision.ts';
 import { Origins, MessagePool, type Lineage, type Origin, type Sent } from './message-pool.ts';
-import { eventOf, type Arrival } from '../choice.ts';
+import { eventForChoice, type Arrival } from '../choice.ts';
 import { STEP_US, type Inapplicable, type Reason } from '../../world/scheduler.ts';
-import { refusal } from '../preconditions.ts';
+import { blockedReason } from '../preconditions.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
 
-export class DecisionOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
+export class DecisionScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
   /** The decisions executed so far, with the names that their messages have in this run. */
   applied: Decision[] = [];
   /** The decisions that were skipped. */
@@ -82,13 +82,13 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, 
   private eventForDecision(decision: Decision, timeUs: Us): SimEvent | Reason {
     const { world } = this;
     if (decision.do !== 'deliver') {
-      const reason = refusal(world, decision);
+      const reason = blockedReason(world, decision);
       if (reason !== null) return reason;
       this.markApplied(decision);
-      return eventOf(world, decision, timeUs);
+      return eventForChoice(world, decision, timeUs);
     }
     const sent = this.resolveMessage(decision);
-    const reason = refusal(world, decision, () => sent);
+    const reason = blockedReason(world, decision, () => sent);
     if (reason !== null || 'code' in sent) return reason ?? { code: 'not-on-its-way' };
     this.pool.arrive(sent);
     this.markApplied({ do: 'deliver', ...(sent.again ? { again: true } : {}), ...sent.name }, sent);
@@ -153,8 +153,8 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, 
     return spare;
   }
 
-  override clone(): DecisionOrder<S, M> {
-    const copy = new DecisionOrder<S, M>(this.world, this.decisions, this.given, this.replaces);
+  override clone(): DecisionScheduler<S, M> {
+    const copy = new DecisionScheduler<S, M>(this.world, this.decisions, this.given, this.replaces);
     copy.applied = this.applied.slice();
     copy.inapplicable = this.inapplicable.slice();
     this.copyInto(copy);
@@ -171,8 +171,8 @@ export class DecisionOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, 
 /** Returns the scheduler of a run that replays decisions, or null for any other run. */
 export function decisionsOf<S, M extends PeerMessage>(
   world: World<S, M>,
-): DecisionOrder<S, M> | null {
+): DecisionScheduler<S, M> | null {
   argumentsOf('decisionsOf').object('simulation', world, 'queue');
   const { queue } = world;
-  return queue instanceof DecisionOrder ? queue : null;
+  return queue instanceof DecisionScheduler ? queue : null;
 }

@@ -10,7 +10,7 @@ import { simulate } from '../../simulate.ts';
 import type { Decision } from '../../schedule/decision.ts';
 import { describeDecision, ordinal } from '../../../record/format/events.ts';
 import { AT_ONCE, deliver, drawn, timeout } from './testing.ts';
-import { withDecisions, writeDown } from '../../to-decisions.ts';
+import { withDecisions, toDecisions } from '../../to-decisions.ts';
 import { leading, sized } from '../../../test/tier.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
@@ -40,7 +40,7 @@ describe('a run is recorded as decisions', () => {
   test.each(leading(names, 1, 4))('%s: they take the same steps', (name) => {
     const scenario = scenarioNamed(name)!;
     for (let seed = 1; seed <= sized({ check: 1, nightly: 60 }); seed++) {
-      const { schedule, violation } = writeDown(scenario.peer, drawn(scenario, seed));
+      const { schedule, violation } = toDecisions(scenario.peer, drawn(scenario, seed));
       const simulation = simulate({ peer: scenario.peer, ...schedule });
       simulation.run();
       expect([seed, decisionsOf(simulation)!.inapplicable]).toEqual([seed, []]);
@@ -51,8 +51,8 @@ describe('a run is recorded as decisions', () => {
 
   test('writing down decisions gives them back', () => {
     const scenario = scenarioNamed('canary')!;
-    const first = writeDown(scenario.peer, drawn(scenario, 11)).schedule;
-    expect(writeDown(scenario.peer, first).schedule).toEqual(first);
+    const first = toDecisions(scenario.peer, drawn(scenario, 11)).schedule;
+    expect(toDecisions(scenario.peer, first).schedule).toEqual(first);
   });
 
   ciTest('whether disks and services take time or not', () => {
@@ -63,10 +63,10 @@ describe('a run is recorded as decisions', () => {
       disk: { ...disk, writeMinUs: 0, writeMaxUs: 0 },
       service: { ...service, applyMinUs: 0, applyMaxUs: 0 },
     };
-    const { schedule } = writeDown(raft, { ...chaos, config });
+    const { schedule } = toDecisions(raft, { ...chaos, config });
     expect(runSchedule(raft, schedule).inapplicable).toEqual([]);
     const atOnce = decided([...ELECT_N1, timeout(1, 'heartbeat'), timeout(1, 'none')]);
-    const again = writeDown(raft, atOnce).schedule;
+    const again = toDecisions(raft, atOnce).schedule;
     expect(again.decisions!.map((each) => each.do)).toEqual(
       atOnce.decisions!.slice(0, -1).map((each) => each.do),
     );
@@ -81,7 +81,7 @@ describe('a run is recorded as decisions', () => {
     original.run();
     const again = simulate({
       peer: raft,
-      ...writeDown(raft, { ...schedule, config }).schedule,
+      ...toDecisions(raft, { ...schedule, config }).schedule,
     });
     again.run();
     expect(again.nodes.map(({ view }) => view)).toEqual(original.nodes.map(({ view }) => view));
@@ -175,7 +175,7 @@ describe('decisions', () => {
 
   ciTest('a checkpoint goes back to before a decision, and to before the heal phase', () => {
     const scenario = scenarioNamed('chaos')!;
-    const { schedule } = writeDown(raft, drawn(scenario, 3));
+    const { schedule } = toDecisions(raft, drawn(scenario, 3));
     const whole = runSchedule(raft, schedule);
     const simulation = simulate({ peer: raft, ...schedule });
     simulation.runTo(500);

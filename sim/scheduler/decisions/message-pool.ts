@@ -3,22 +3,22 @@
  * in the pool forever, so it can arrive at any later time, more than once, or never.
  */
 import type { PeerMessage } from '../../../contract/peer.ts';
-import { messageName, type Described } from '../../node/envelope.ts';
+import { messageName, type MessageDescriber } from '../../node/envelope.ts';
 import type { SimEvent } from '../../node/events.ts';
 import type { MessageName, Decision } from '../../schedule/decision.ts';
-import type { Waiting } from '../../world/scheduler.ts';
+import type { PendingMessage } from '../../world/scheduler.ts';
 
 /** A message that was sent. */
-export interface Sent extends Waiting {
+export interface Sent extends PendingMessage {
   readonly name: Required<MessageName>;
 }
 
 export class MessagePool<M extends PeerMessage> {
-  private readonly peer: Described<M>;
+  private readonly peer: MessageDescriber<M>;
   /** By link and kind, in order of sending: the n-th message has index n - 1. */
   private streams = new Map<number, Sent[]>();
 
-  constructor(peer: Described<M>) {
+  constructor(peer: MessageDescriber<M>) {
     this.peer = peer;
   }
 

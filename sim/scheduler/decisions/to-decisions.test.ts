@@ -7,7 +7,7 @@ import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { shrink } from '../../../search/shrink/shrink.ts';
 import { signatureOf } from '../../check/signature.ts';
-import { writeDown } from '../../to-decisions.ts';
+import { toDecisions } from '../../to-decisions.ts';
 import { onConnections } from '../../../scenarios/recipes/connections.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
@@ -34,7 +34,7 @@ describe('what a peer throws', () => {
     'at an input of kind %s is written down, and shrunk',
     (type) => {
       const peer = throwingAt(type);
-      const { schedule, violation } = writeDown(peer, drawn('chaos', 1));
+      const { schedule, violation } = toDecisions(peer, drawn('chaos', 1));
       expect(violation!.message).toContain('threw Error: boom');
       expect(runSchedule(peer, schedule).violation).toEqual(violation);
       const { best } = shrink(peer, drawn('chaos', 1), 300)!;
@@ -48,7 +48,7 @@ ciTest('a violation in the heal phase after decisions is recorded as decisions',
   const { peer } = scenarioNamed('canary')!;
   let broken = 0;
   for (let seed = 2; seed <= 20; seed++) {
-    const whole = writeDown(peer, drawn('canary', seed, 5)).schedule;
+    const whole = toDecisions(peer, drawn('canary', seed, 5)).schedule;
     const { config, decisions = [] } = whole;
     const schedule = {
       ...whole,
@@ -58,7 +58,7 @@ ciTest('a violation in the heal phase after decisions is recorded as decisions',
     const { violation } = runSchedule(peer, schedule);
     if (violation === null || violation.kind === 'liveness') continue;
     broken++;
-    const written = writeDown(peer, schedule);
+    const written = toDecisions(peer, schedule);
     expect(runSchedule(peer, written.schedule).violation).toEqual(violation);
   }
   expect(broken).toBeGreaterThan(0);
@@ -68,7 +68,7 @@ test('a walk on connections that fails after its faults have stopped fails as de
   const { peer } = scenarioNamed('canary')!;
   const walks = [4, 5, 6].map((seed) => drawn('canary@uniform', seed));
   const { schedule } = walks
-    .map((walk) => writeDown(peer, { ...walk, ...onConnections(walk) }))
+    .map((walk) => toDecisions(peer, { ...walk, ...onConnections(walk) }))
     .find(({ violation }) => violation !== null)!;
   expect(runSchedule(peer, schedule)).toMatchObject({
     violation: { property: 'Vote Once' },

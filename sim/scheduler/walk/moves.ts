@@ -14,7 +14,7 @@ import type {
   Command,
   PeerRequest,
 } from '../../../contract/peer.ts';
-import { takeOut } from '../../../lib/arrays.ts';
+import { removeAt } from '../../../lib/arrays.ts';
 import { commandOf, requestOf } from '../../node/clients.ts';
 import {
   ANY_INCARNATION,
@@ -26,7 +26,7 @@ import {
 import type { Node } from '../../node/node.ts';
 import { below, draw, streamKey, another } from '../../random/choose.ts';
 import type { Intervention } from '../../world/interventions.ts';
-import { STEP_US, type Waiting } from '../../world/scheduler.ts';
+import { STEP_US, type PendingMessage } from '../../world/scheduler.ts';
 import type { World } from '../../world/world.ts';
 import {
   applyEvent,
@@ -35,7 +35,7 @@ import {
   writeFailureEvent,
   toInterventionEvent,
   persistEvent,
-  timeoutOf,
+  timeoutEvent,
 } from '../named-events.ts';
 import { requestsOf } from '../requests.ts';
 
@@ -82,7 +82,7 @@ export class Moves<S, M extends PeerMessage> {
   }
 
   /** Lists the messages in flight by link, followed by those that can be duplicated. */
-  messages(): readonly Waiting[] {
+  messages(): readonly PendingMessage[] {
     return [
       ...this.links.flat().map((event) => ({ event, again: false })),
       ...this.past.map((event) => ({ event, again: true })),
@@ -99,7 +99,7 @@ export class Moves<S, M extends PeerMessage> {
     const inFlight = this.world.network.connections?.inFlight;
     if (inFlight === undefined) return link;
     // Drop the messages that were lost when the connection broke.
-    while (link.length > 0 && !inFlight.isNext(link[0]!.envelope!)) takeOut(link, 0);
+    while (link.length > 0 && !inFlight.isNext(link[0]!.envelope!)) removeAt(link, 0);
     return link.slice(0, 1);
   }
 
@@ -117,7 +117,7 @@ export class Moves<S, M extends PeerMessage> {
   deliver(from: PeerId, to: PeerId, place: number): SimEvent | null {
     const event = this.onLink(from, to)[place];
     if (event === undefined || !this.node(to).up) return null;
-    takeOut(this.links[from * this.stride + to]!, place);
+    removeAt(this.links[from * this.stride + to]!, place);
     if (!this.isForIncarnation(event)) return null;
     // Connections never duplicate messages.
     if (this.world.network.connections === null)
@@ -144,7 +144,7 @@ export class Moves<S, M extends PeerMessage> {
    */
   lose(from: PeerId, to: PeerId, place: number): SimEvent | null {
     const { connections } = this.world.network;
-    if (connections === null) takeOut(this.links[from * this.stride + to]!, place);
+    if (connections === null) removeAt(this.links[from * this.stride + to]!, place);
     const breaks = connections?.inFlight.isUsed(from, to) === true;
     return breaks ? disconnectEvent(from, to, this.nextUs()) : null;
   }
@@ -158,7 +158,7 @@ export class Moves<S, M extends PeerMessage> {
   timeout(id: PeerId, slot: number): SimEvent | null {
     const node = this.node(id);
     if (!node.up || slot >= node.timers.names.length || !node.timers.isRunning(slot)) return null;
-    return timeoutOf(node, slot, this.nextUs());
+    return timeoutEvent(node, slot, this.nextUs());
   }
 
   /** Reissues a deferred event. Returns null for a timer that has been stopped since. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { hunt } from '../../../campaign/kinds/bugs/trial.ts';
+import { runTrial } from '../../../campaign/kinds/bugs/trial.ts';
 import type { Peer } from '../../../contract/index.ts';
 import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
@@ -47,6 +47,9 @@ ciTest('the Figure 8 bug is found despite an idle timer', () => {
   const name = 'commit-by-counting';
   const peer = wrapped(scenarioNamed(`bug-${name}`)!.peer, 'one idle timer');
   const conditions = { cap: 2_000_000, peersMin: 5, peersMax: 5, series: 0 };
-  const { caught } = hunt({ name, peer }, portfolio, conditions, { oracles: 'all', repetition: 0 });
+  const { caught } = runTrial({ name, peer }, portfolio, conditions, {
+    oracles: 'all',
+    repetition: 0,
+  });
   expect(caught?.property).toBe('Leader Completeness');
 });

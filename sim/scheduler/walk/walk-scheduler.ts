@@ -7,16 +7,16 @@ import { EventKind, type SimEvent } from '../../node/events.ts';
 import { streamKey, threshold } from '../../random/choose.ts';
 import type { WalkPlan } from '../../schedule/schedule.ts';
 import type { Intervention } from '../../world/interventions.ts';
-import type { Waiting } from '../../world/scheduler.ts';
+import type { PendingMessage } from '../../world/scheduler.ts';
 import type { World } from '../../world/world.ts';
 import { ChoiceScheduler } from '../choice-scheduler.ts';
 import { leaseBefore } from '../leases.ts';
-import { timeoutOf } from '../named-events.ts';
+import { timeoutEvent } from '../named-events.ts';
 import { Dice } from './dice.ts';
 import { Moves, type Takeover } from './moves.ts';
 import { createWalker, type Walker } from './walker.ts';
 
-export class WalkOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
+export class WalkScheduler<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
   private readonly plan: WalkPlan;
   private moves: Moves<S, M>;
   private walker: Walker;
@@ -69,10 +69,10 @@ export class WalkOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
     const slot = leaseBefore(node, event.kind === EventKind.Timer ? event.ordinal : -1);
     if (slot < 0) return event;
     this.deferred = event;
-    return timeoutOf(node, slot, event.timeUs);
+    return timeoutEvent(node, slot, event.timeUs);
   }
 
-  protected override waiting(): readonly Waiting[] {
+  protected override waiting(): readonly PendingMessage[] {
     return this.moves.messages();
   }
 
@@ -84,8 +84,8 @@ export class WalkOrder<S, M extends PeerMessage> extends ChoiceScheduler<S, M> {
     return this.moves.tick();
   }
 
-  override clone(): WalkOrder<S, M> {
-    const copy = new WalkOrder(this.world, this.plan);
+  override clone(): WalkScheduler<S, M> {
+    const copy = new WalkScheduler(this.world, this.plan);
     this.copyInto(copy);
     copy.moves = this.moves.clone();
     copy.walker = this.walker.clone();

@@ -7,7 +7,7 @@ import { onConnections } from '../../../scenarios/recipes/connections.ts';
 import { logStreaming } from '../../../test/peers/log-streaming.ts';
 import { told } from '../../../test/peers/told.ts';
 import { logShipping } from '../../../test/log-shipping-peer.ts';
-import { writeDown } from '../../to-decisions.ts';
+import { toDecisions } from '../../to-decisions.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { parseSeed } from '../../random/choose.ts';
 import { runSchedule, summarise } from '../../run.ts';
@@ -54,7 +54,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     fc.assert(
       fc.property(seeds, fc.constantFrom(...peers), (seed, peer) => {
         const schedule = withoutHeal(drawn(strategy, seed, 3));
-        const written = writeDown(peer, schedule).schedule;
+        const written = toDecisions(peer, schedule).schedule;
         const [walked, decided] = [runSchedule(peer, schedule), runSchedule(peer, written)];
         expect(decided.inapplicable).toEqual([]);
         expect([decided.hash, decided.violation]).toEqual([walked.hash, walked.violation]);
@@ -69,7 +69,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
       fc.property(seeds, fc.constantFrom<Peer>(raft, told, logStreaming), (seed, peer) => {
         const walk = drawn(strategy, seed, 3);
         const schedule = withoutHeal({ ...walk, ...onConnections(walk) });
-        const written = writeDown(peer, schedule).schedule;
+        const written = toDecisions(peer, schedule).schedule;
         const [walked, decided] = [runSchedule(peer, schedule), runSchedule(peer, written)];
         expect(decided.inapplicable).toEqual([]);
         expect([decided.hash, decided.violation]).toEqual([walked.hash, walked.violation]);

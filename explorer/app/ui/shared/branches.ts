@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Departure, Branched } from '../../../data/protocol.ts';
 import { unpackRun } from '../../../decode.ts';
-import { sceneOf, type Scene } from '../../diagram/scene.ts';
+import { buildScene, type Scene } from '../../diagram/scene.ts';
 import {
   CHECKING,
   errorMessage,
@@ -137,7 +137,7 @@ async function runBranch(ask: EngineCall, parent: Branch, departure: Departure):
   return {
     number,
     name: branchName(parent, departure),
-    scene: sceneOf(unpackRun(bytes)),
+    scene: buildScene(unpackRun(bytes)),
     origin: { ...rest, parent, leftAt: departure.position },
   };
 }

@@ -31,7 +31,7 @@ import {
   type Touch,
   type Aside,
 } from '../../../recorder/run-event.ts';
-import { Keeper } from '../../../recorder/run-recorder.ts';
+import { FullRecorder } from '../../../recorder/run-recorder.ts';
 import { Recording } from '../../../recording.ts';
 import { fromPlain, type Plain } from '../../format/plain.ts';
 import { leavesOf } from '../consistency.ts';
@@ -86,7 +86,7 @@ export function recordingOfTrace(trace: Trace, peer: Peer, source: string): Reco
   const asides = new StoredAsides(header.schedule.faults);
   const servers = keyframe.servers.map((state) => new StoredServer(state));
   const speaker = withMembers(peer, { describe: messages.describe });
-  const keeper = new Keeper(completePeer(speaker));
+  const keeper = new FullRecorder(completePeer(speaker));
   // Slot 0 belongs to no server and is never read.
   keeper.beginning = [servers[0]!, ...servers].map((server) => server.touch());
   for (const send of header.sent) messages.send(send);
