@@ -8,7 +8,7 @@ import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Seed } from '../sim/random/choose.ts';
-import type { Drawn, Schedule } from '../sim/schedule/schedule.ts';
+import type { GeneratedSchedule, Schedule } from '../sim/schedule/schedule.ts';
 import { LOAD, SEED } from './cases.ts';
 import { measure, type Case } from './measure.ts';
 
@@ -54,7 +54,7 @@ export function extensionsCost(): void {
 interface Kind {
   readonly name: string;
   readonly runs: number;
-  readonly draw: (seed: Seed) => Drawn;
+  readonly draw: (seed: Seed) => GeneratedSchedule;
 }
 
 const KINDS: readonly Kind[] = [

@@ -16,7 +16,7 @@ import type { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
 import type { Recording } from '../record/recording.ts';
 import { disconnectEnds } from '../sim/node/events.ts';
 import type { Decision } from '../sim/schedule/decision.ts';
-import type { StoryLine } from './data/run-data.ts';
+import type { CounterexampleLine } from './data/run-data.ts';
 
 /** For a run with more decisions than this, the page lists only key events. */
 const MAX_STEPS = 60;
@@ -28,7 +28,7 @@ const MAX_STEPS = 60;
 export function counterexampleLines<S, M extends PeerMessage>(
   recording: Recording<S, M>,
   known?: CounterexampleTrace,
-): StoryLine[] {
+): CounterexampleLine[] {
   const { violation, peer, schedule } = recording;
   // A counterexample consists of decisions, which a scripted run does not have.
   if (violation === null || !recording.canResume) return [];
@@ -40,7 +40,7 @@ export function counterexampleLines<S, M extends PeerMessage>(
     story.steps.map(({ decision }) => decision),
   );
   const areAllNeeded = story.steps.every(({ necessary }) => isNecessary(necessary));
-  const steps = story.steps.map((step, i): StoryLine => {
+  const steps = story.steps.map((step, i): CounterexampleLine => {
     const { number, node, what, necessary, inPast, state } = step;
     const asides = [lostWriteReason(step) ?? [], neededLosses(story, step)].flat();
     return {
@@ -69,7 +69,7 @@ function numberByEvent(text: string, events: readonly number[]): string {
   );
 }
 
-function remarks(event: number, texts: readonly string[]): StoryLine[] {
+function remarks(event: number, texts: readonly string[]): CounterexampleLine[] {
   return texts.map((text) => ({ event, step: '', node: NONE, text, state: '' }));
 }
 

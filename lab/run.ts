@@ -1,6 +1,6 @@
 /** Runs one lab test with a peer and a seed, and returns the report and the trace hash. */
 import type { PeerMessage, Us } from '../contract/peer.ts';
-import type { Unwatched } from '../sim/check/disabled.ts';
+import type { DisabledCheck } from '../sim/check/disabled.ts';
 import type { Violation } from '../sim/check/violation.ts';
 import type { LimitReached } from '../sim/engine/run-limits.ts';
 import type { TraceSource } from '../record/format/trace-lines.ts';
@@ -22,7 +22,7 @@ export interface LabRun {
   /** @deprecated The place where the peer threw, or empty. `violation.message` includes it. */
   readonly thrownAt?: string;
   /** The checks that were disabled, with reasons. */
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
   /** How often each check was evaluated. */
   readonly checkCounts?: CheckCounts;
   /** The handlers of lab-style servers that had not returned when the run ended. */

@@ -6,7 +6,7 @@ import { Sequence, type Seed } from '../sim/random/choose.ts';
 import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
 import { mixedVersions } from '../sim/peer/mixed-versions.ts';
-import type { Drawn } from '../sim/schedule/schedule.ts';
+import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
 import { audited } from './audit/audited.ts';
 import { drawPartial } from './partial/graphs.ts';
 import { onConnections } from './recipes/connections.ts';
@@ -56,7 +56,7 @@ export const modernChaos = modern({
 });
 
 /** Generates a chaos run. A quarter of the runs use connections, which report when they break. */
-function drawChaos(seed: Seed, peers: number): Drawn {
+function drawChaos(seed: Seed, peers: number): GeneratedSchedule {
   const drawn = drawSwarm(seed, peers, EVERYTHING);
   return new Sequence(seed, 'transport').chance(250_000) ? onConnections(drawn) : drawn;
 }

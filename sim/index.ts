@@ -38,7 +38,7 @@ export { allChecks } from './check/invariants/catalogue.ts';
 export type { Check, CheckResult } from './check/invariants/catalogue.ts';
 export { allRules, rulesFor } from './check/invariants/rules.ts';
 export type { RuleSet } from './check/invariants/rules.ts';
-export type { Unwatched } from './check/disabled.ts';
+export type { DisabledCheck as Unwatched } from './check/disabled.ts';
 export { breach } from './check/finding.ts';
 export type { Breach, Breaches, Facts, Finding, Reference } from './check/finding.ts';
 export { invariant } from './check/invariant.ts';
@@ -63,7 +63,7 @@ export type { MakeWalker } from './scheduler/walk/walker.ts';
 export { runSchedule } from './run.ts';
 export type { RunOptions, RunResult } from './run.ts';
 export type { Decision } from './schedule/decision.ts';
-export type { Drawn as GeneratedSchedule, Schedule, ScheduleLike } from './schedule/schedule.ts';
+export type { GeneratedSchedule, Schedule, ScheduleLike } from './schedule/schedule.ts';
 export type { WalkerPlan, WalkPlan } from './schedule/schedule.ts';
 export { signatureOf } from './check/signature.ts';
 export { simulate } from './simulate.ts';
@@ -85,7 +85,7 @@ export {
 } from './to-decisions.ts';
 export type {
   /** @deprecated Use `GeneratedSchedule`. */
-  Drawn,
+  GeneratedSchedule as Drawn,
 } from './schedule/schedule.ts';
 export type {
   /** @deprecated Use `Scheduler`. */

@@ -2,7 +2,7 @@
 import type { Peer, PeerMessage, StateMachine, Us } from '../contract/index.ts';
 import type { Inapplicable } from './world/scheduler.ts';
 import type { Violation } from './check/violation.ts';
-import type { Unwatched } from './check/disabled.ts';
+import type { DisabledCheck } from './check/disabled.ts';
 import { disabledChecks } from './check/invariants/rules.ts';
 import type { Invariant } from './check/invariant.ts';
 import type { Observer } from './world/observer.ts';
@@ -62,7 +62,7 @@ export interface RunResult extends RunOutcome {
   /** How often each invariant was evaluated, by name. */
   readonly evaluations: Readonly<Record<string, number>>;
   /** The invariants that were disabled, and why. */
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
   /** The result of every check. Absent if the run was read from a file and not executed. */
   readonly checks?: readonly CheckResult[];
 }

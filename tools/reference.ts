@@ -21,17 +21,8 @@ export function withSection(page: string, section: string): string {
 
 function printCommands(program: Command): string {
   const { commands } = program;
-  const optionRow = (option: Option): readonly string[] => {
-    const { flags, description } = option;
-    const value: unknown = option.defaultValueDescription ?? option.defaultValue;
-    const hasDefault = typeof value === 'string' || typeof value === 'number';
-    return [`\`${flags}\``, `${description}${hasDefault ? ` (default: ${value})` : ''}`];
-  };
-  const rowsOf = (command: Command): readonly (readonly string[])[] =>
-    command.options.filter(({ hidden }) => !hidden).map(optionRow);
-
   // An option that at least three commands describe in the same words is listed once.
-  const allRows = commands.flatMap(rowsOf);
+  const allRows = commands.flatMap(optionRows);
   const isShared = (row: readonly string[]): boolean =>
     allRows.filter((other) => other.join() === row.join()).length >= 3;
   const shared = new Map(allRows.filter(isShared).map((row) => [row.join(), row]));
@@ -39,7 +30,7 @@ function printCommands(program: Command): string {
     isShared(row) && [...shared.values()].filter(([flags]) => flags === row[0]).length === 1;
 
   const sections = commands.flatMap((command) => {
-    const rows = rowsOf(command);
+    const rows = optionRows(command);
     const argumentRows = command.registeredArguments.map((each) => [
       `\`${usage(each)}\``,
       each.description,
@@ -59,6 +50,17 @@ function printCommands(program: Command): string {
   });
   const sharedTable = table(['Option', 'Meaning'], [...shared.values()].filter(isUnambiguous));
   return [...sections, '### Shared options', sharedTable].filter(Boolean).join('\n\n');
+}
+
+function optionRows(command: Command): readonly (readonly string[])[] {
+  return command.options.filter(({ hidden }) => !hidden).map(optionRow);
+}
+
+function optionRow(option: Option): readonly string[] {
+  const { flags, description } = option;
+  const value: unknown = option.defaultValueDescription ?? option.defaultValue;
+  const hasDefault = typeof value === 'string' || typeof value === 'number';
+  return [`\`${flags}\``, `${description}${hasDefault ? ` (default: ${value})` : ''}`];
 }
 
 function usage(argument: Argument): string {

@@ -102,14 +102,18 @@ const EXPECTED = `a shard such as 3/16 (of up to ${MAX_SHARDS}), auto, or auto/1
 export function parseShard(text: string, environment: Environment = process.env): Shard {
   const match = /^(auto|[0-9]{1,7})(?:\/([0-9]{1,7}))?$/.exec(text);
   if (match === null) throw usage('--shard', text, EXPECTED);
-  const [, index = '', shards] = match;
+  const [, first = '', shards] = match;
   const shard =
-    part === 'auto'
+    first === 'auto'
       ? shardFromEnvironment(environment, shards)
-      : { index: Number(index), count: Number(shards ?? NaN) };
+      : { index: Number(first), count: Number(shards ?? NaN) };
   const { index, count } = shard;
   if (index >= 1 && index <= count && count <= MAX_SHARDS) return shard;
-  throw usage('--shard', part === 'auto' ? `${text} (shard ${index} of ${count})` : text, EXPECTED);
+  throw usage(
+    '--shard',
+    first === 'auto' ? `${text} (shard ${index} of ${count})` : text,
+    EXPECTED,
+  );
 }
 
 function shardFromEnvironment(environment: Environment, shards: string | undefined): Shard {

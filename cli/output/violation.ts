@@ -2,8 +2,8 @@
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
 import { describeCause, printSides, type Conflict } from '../../record/cause/conflict.ts';
-import { describeUnwatched } from '../../record/format/checks.ts';
-import type { Unwatched } from '../../sim/check/disabled.ts';
+import { describeDisabled } from '../../record/format/checks.ts';
+import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -17,8 +17,8 @@ export function printConflict(terminal: Terminal, conflict: Conflict | null): vo
 }
 
 /** Prints the disabled checks, unless there are none worth naming. */
-export function printDisabled(terminal: Terminal, unwatched: readonly Unwatched[]): void {
-  const text = printable(describeUnwatched(unwatched));
+export function printDisabled(terminal: Terminal, unwatched: readonly DisabledCheck[]): void {
+  const text = printable(describeDisabled(unwatched));
   if (text === '') return;
   for (const line of wrapRow(label('Disabled'), text)) terminal.out(line);
 }

@@ -3,7 +3,7 @@ import type { PeerMessage, PeerView, PeerId } from '../../contract/peer.ts';
 import { COLUMNS } from '../../lib/wrap.ts';
 import { describeCause, printSides, conflictOf } from '../../record/cause/conflict.ts';
 import { plural } from '../../record/format/format.ts';
-import { describeUnwatched } from '../../record/format/checks.ts';
+import { describeDisabled } from '../../record/format/checks.ts';
 import { sentenceOf } from '../../record/format/events.ts';
 import { fatesOf } from '../../record/message-fate.ts';
 import type { Path } from '../../record/paths.ts';
@@ -180,7 +180,7 @@ export const INSPECTING: readonly StepperCommand[] = [
         io.out(`  ${statement}`);
         io.out(`  ${message}`);
       }
-      const unwatched = describeUnwatched(result.unwatched);
+      const unwatched = describeDisabled(result.unwatched);
       if (unwatched !== '') io.out(`Disabled  ${unwatched}`);
     },
   },

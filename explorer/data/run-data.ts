@@ -3,7 +3,7 @@
  * and needs the peer's code only for branches. At position k, events 0 to k - 1 have been executed.
  */
 import type { Conflict } from '../../record/cause/conflict.ts';
-import type { Unwatched } from '../../record/format/checks.ts';
+import type { DisabledCheck } from '../../record/format/checks.ts';
 
 /** One event. Times are in virtual microseconds. */
 export interface EventData {
@@ -149,7 +149,7 @@ export interface InvariantData {
 }
 
 /** A step of a counterexample, or a remark between steps. */
-export interface StoryLine {
+export interface CounterexampleLine {
   /** -1 if the line is not about a single event. */
   readonly event: number;
   /** The number of the step with its marks, such as `3*`. Empty for a remark. */
@@ -178,9 +178,9 @@ export interface RunData {
   readonly timedFrom: number;
   readonly invariants: readonly InvariantData[];
   /** The invariants that were disabled, and why. */
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
   /** The counterexample. Empty if there is no violation or it is too long to list. */
-  readonly story: readonly StoryLine[];
+  readonly story: readonly CounterexampleLine[];
   /** Command lines that open the run elsewhere. `{at}` stands for the current position. */
   readonly commands: readonly { readonly label: string; readonly text: string }[];
   readonly messages: readonly MessageData[];

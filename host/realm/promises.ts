@@ -10,9 +10,9 @@ const unhandled = new Map<Promise<unknown>, unknown>();
 /** True while the tracking handler is attached, which does not count as handling. */
 let isWatching = false;
 
-class Watched<T> extends Native<T> {
+class TrackedPromise<T> extends Native<T> {
   static override get [Symbol.species](): PromiseConstructor {
-    return isWatching ? Native : Watched;
+    return isWatching ? Native : TrackedPromise;
   }
 
   #isHandled = false;
@@ -37,7 +37,7 @@ class Watched<T> extends Native<T> {
   }
 }
 
-globalThis.Promise = Watched;
+globalThis.Promise = TrackedPromise;
 
 /** Returns and clears the reasons of unhandled rejections. */
 export function takeUnhandled(): unknown[] {

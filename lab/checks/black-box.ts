@@ -4,7 +4,7 @@
  * subset of the simulator's invariants, plus Commit Own Term.
  */
 import type { PeerId } from '../../contract/peer.ts';
-import type { Unwatched } from '../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { electionSafety, voteOnce } from '../../sim/check/invariants/election.ts';
 import { allInvariants } from '../../sim/check/invariants/index.ts';
 import { monotoneTerm } from '../../sim/check/invariants/monotone.ts';
@@ -94,10 +94,10 @@ export class BlackBoxChecker {
   }
 
   /** Returns the invariants that were never evaluated, with reasons. */
-  unwatched(): readonly Unwatched[] {
+  unwatched(): readonly DisabledCheck[] {
     const { evaluations } = this.counts();
     return [...new Set([...MONITORED_INVARIANTS, ...allInvariants])].flatMap(
-      ({ name }): Unwatched[] => {
+      ({ name }): DisabledCheck[] => {
         if (this.without.includes(name)) return [{ name, why: 'left-out' }];
         if (Object.hasOwn(evaluations, name) || isAmong(TERM_AND_ROLE_INVARIANTS, name)) return [];
         const isHidden =

@@ -5,7 +5,7 @@
  */
 import { NONE, type PeerId, type PeerView, type Snapshot } from '../../contract/peer.ts';
 import type { ContractFinding } from '../../sim/check/contract.ts';
-import type { Unwatched } from '../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import type { LabEvent, LabEventListener, OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, LabRaft, MakeRaft, StateResult, LabKeyValue } from '../api/api.ts';
 import type { OwnKeyValue } from '../api/cluster.ts';
@@ -177,7 +177,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     this.simulation.interrupt();
   }
 
-  override unwatched(): readonly Unwatched[] {
+  override unwatched(): readonly DisabledCheck[] {
     return this.blackBox?.unwatched() ?? super.unwatched();
   }
 

@@ -8,7 +8,7 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import type { CheckCounts } from '../../sim/check/invariants/catalogue.ts';
 import { disabledChecks } from '../../sim/check/invariants/rules.ts';
-import type { Unwatched } from '../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { Simulation } from '../../sim/engine/simulation.ts';
 import { RpcNetwork } from '../../sim/network/rpc-network.ts';
 import { requestOf } from '../../sim/node/clients.ts';
@@ -224,7 +224,7 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
   }
 
   /** Returns the checks that were disabled in this run, with reasons. */
-  unwatched(): readonly Unwatched[] {
+  unwatched(): readonly DisabledCheck[] {
     return disabledChecks(this.simulation.checker, this.simulation.peer);
   }
 

@@ -10,7 +10,7 @@
 import { NONE, type PeerView } from '../../contract/peer.ts';
 import { jsonText, printable } from '../../lib/errors.ts';
 import { formatSeed } from '../../sim/random/choose.ts';
-import { describeUnwatched } from '../format/checks.ts';
+import { describeDisabled } from '../format/checks.ts';
 import { wordsOf } from '../format/events.ts';
 import { fatesOf } from '../message-fate.ts';
 import {
@@ -35,7 +35,7 @@ export function printPerfetto(recording: AnyRecording, options: ExportOptions = 
   const window = windowOf(recording, options);
   const timeline = new Timeline(recording, window, options.time ?? 'logical');
   const { schedule, size, result } = recording;
-  const unwatched = describeUnwatched(result.unwatched);
+  const unwatched = describeDisabled(result.unwatched);
   const entries: Entry[] = [
     ...eventEntries(recording, window, timeline),
     ...roleEntries(recording, window, timeline),

@@ -4,7 +4,7 @@ import {
   type CheckResult,
   DISABLED_BY_NAME,
 } from '../../sim/check/invariants/catalogue.ts';
-import type { Unwatched } from '../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { plural } from './format.ts';
 
@@ -29,10 +29,12 @@ export function describeSkipped({ status, reason }: CheckResult): string {
   return `${status}: ${reason}`;
 }
 
-export type { Unwatched };
+export type { DisabledCheck };
 
 /** Why a group of checks did not run, for the reasons that are reported as a count. */
-const REASONS: Readonly<Record<Exclude<Unwatched['why'], 'left-out' | 'not-asked-for'>, string>> = {
+const REASONS: Readonly<
+  Record<Exclude<DisabledCheck['why'], 'left-out' | 'not-asked-for'>, string>
+> = {
   'no-promise': 'not end-to-end',
   'nothing-claimed': 'the peer has no `claims`',
   'log-in-blobs': 'the log is stored in blobs',
@@ -48,7 +50,7 @@ const REASONS: Readonly<Record<Exclude<Unwatched['why'], 'left-out' | 'not-asked
  * Checks that were disabled by name are named. Those that cannot apply are counted by reason.
  * Opt-in checks that were not requested are omitted. Returns '' if nothing remains.
  */
-export function describeUnwatched(unwatched: readonly Unwatched[]): string {
+export function describeDisabled(unwatched: readonly DisabledCheck[]): string {
   const names = unwatched.filter(({ why }) => why === 'left-out').map(({ name }) => name);
   const groups = Object.entries(REASONS).flatMap(([reason, text]) => {
     const { length } = unwatched.filter(({ why }) => why === reason);

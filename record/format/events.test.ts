@@ -5,7 +5,7 @@ import { stepEvents } from '../counterexample/settle.ts';
 import { crash, decided, restart, timeout } from '../counterexample/testing.ts';
 import { traceOf } from '../exports/trace/from-recording.ts';
 import { Recording } from '../recording.ts';
-import { describeUnwatched } from './checks.ts';
+import { describeDisabled } from './checks.ts';
 import { wordsOf } from './events.ts';
 import { plural } from './format.ts';
 
@@ -41,9 +41,9 @@ test('a trace keeps its own wording of notes', () => {
 
 test('disabled checks are named, inapplicable ones counted, and opt-in ones omitted', () => {
   const optIn = { name: 'Write Economy', why: 'not-asked-for' } as const;
-  expect(describeUnwatched([optIn])).toBe('');
+  expect(describeDisabled([optIn])).toBe('');
   expect(
-    describeUnwatched([
+    describeDisabled([
       optIn,
       { name: 'Vote Once', why: 'nothing-claimed' },
       { name: 'Liveness After Heal', why: 'left-out' },

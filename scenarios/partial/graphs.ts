@@ -7,7 +7,7 @@ import type { PeerId } from '../../contract/peer.ts';
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import type { Link, Fault } from '../../sim/schedule/fault.ts';
-import type { Drawn } from '../../sim/schedule/schedule.ts';
+import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
 
 /**
  * - `quorum-loss`: all servers reach only one hub, which is not the leader.
@@ -36,7 +36,7 @@ const REACH: Readonly<Record<Graph, (i: number, j: number) => boolean>> = {
 const MS = 1_000;
 
 /** Generates a run that goes through random graphs, each lasting several election timeouts. */
-export function drawPartial(seed: Seed, peers: number): Drawn {
+export function drawPartial(seed: Seed, peers: number): GeneratedSchedule {
   const draw = new Sequence(seed, 'partial');
   const config = { ...CALM_CONFIG, peers };
   const faults: Fault[] = [];

@@ -6,7 +6,7 @@ import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import type { Fault } from '../../sim/schedule/fault.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
-import type { Drawn } from '../../sim/schedule/schedule.ts';
+import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
 
 const MS = 1_000;
 
@@ -18,7 +18,7 @@ const MS = 1_000;
  *
  * Chaos missed the planted figure 8 bug in 1,500 seeds; this finds it in one seed out of five.
  */
-export function drawFigure8(seed: Seed, peers: number): Drawn {
+export function drawFigure8(seed: Seed, peers: number): GeneratedSchedule {
   const config: SimulationConfig = {
     ...CALM_CONFIG,
     peers,
@@ -62,7 +62,7 @@ const TIMEOUT_MS = 1_000;
  * early: one has not heard from the leader for a while, the others have restarted, or leadership is
  * being transferred. Clients keep reading from all servers.
  */
-export function drawEarlySuccessors(seed: Seed, peers: number): Drawn {
+export function drawEarlySuccessors(seed: Seed, peers: number): GeneratedSchedule {
   const draw = new Sequence(seed, 'usurpers');
   const config: SimulationConfig = {
     ...CALM_CONFIG,
@@ -145,7 +145,7 @@ const LAST_MOMENTS_US: Us = 100 * MS;
  * some servers fail permanently. The remaining servers have to finish the operations. Chaos rarely
  * leaves a change half done at that moment.
  */
-export function drawLastMomentOperations(seed: Seed, peers: number): Drawn {
+export function drawLastMomentOperations(seed: Seed, peers: number): GeneratedSchedule {
   const healAtUs = 3_000 * MS;
   const config: SimulationConfig = {
     ...CALM_CONFIG,
@@ -194,7 +194,7 @@ function drawBlackout(draw: Sequence, orders: readonly Fault[], peers: number): 
  * Generates a run that repeatedly isolates a minority while many clients read, so that a leader in
  * the minority does not know of its successor.
  */
-export function drawMinorities(seed: Seed, peers: number): Drawn {
+export function drawMinorities(seed: Seed, peers: number): GeneratedSchedule {
   const config: SimulationConfig = {
     ...CALM_CONFIG,
     peers,

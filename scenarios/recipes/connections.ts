@@ -1,8 +1,8 @@
 /** Moves runs to a network of connections (see sim/network/connection-network.ts). */
 import type { FaultName } from '../../sim/coverage/tally.ts';
-import type { Drawn } from '../../sim/schedule/schedule.ts';
+import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
 
-export function onConnections({ config, ...rest }: Drawn): Drawn {
+export function onConnections({ config, ...rest }: GeneratedSchedule): GeneratedSchedule {
   return {
     ...rest,
     config: { ...config, network: { ...config.network, transport: 'connections' } },

@@ -4,7 +4,7 @@ import type { Peer } from '../../contract/peer.ts';
 import type { FaultName } from '../../sim/coverage/tally.ts';
 import type { Seed } from '../../sim/random/choose.ts';
 import { isDefaultChoice, withRules, type RuleChoice } from '../../sim/schedule/config.ts';
-import type { Drawn } from '../../sim/schedule/schedule.ts';
+import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
 
 /** An optional input, or log compaction. */
 export type ScenarioFeature = OptionalInput | 'snapshots';
@@ -30,7 +30,7 @@ export interface Scenario {
    */
   readonly features?: readonly ScenarioFeature[] | undefined;
   /** Generates the run for `seed` with `peers` servers. Must be pure. */
-  draw(seed: Seed, peers: number): Drawn;
+  draw(seed: Seed, peers: number): GeneratedSchedule;
 }
 
 /** Returns a scenario with the same runs and a different choice of checks. */

@@ -3,7 +3,7 @@ import { raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
-import type { Drawn } from '../../sim/schedule/schedule.ts';
+import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
 import type { SituationName } from '../../sim/coverage/tally.ts';
 import { links, type LinksPlan } from './links.ts';
 import { macros } from './macros.ts';
@@ -20,7 +20,7 @@ function runs(strategy: Strategy, count: number, peers = 3): RunResult[] {
   });
 }
 
-function kindOf({ walk }: Drawn): string {
+function kindOf({ walk }: GeneratedSchedule): string {
   return walk?.walker.kind ?? 'timed';
 }
 
@@ -116,7 +116,7 @@ function overtaken(results: readonly RunResult[]): number {
 }
 
 /** The same walk with priorities of this form, and without a heal phase or messages that arrive twice. */
-function withPriorities(drawn: Drawn, perMessage: boolean): Drawn {
+function withPriorities(drawn: GeneratedSchedule, perMessage: boolean): GeneratedSchedule {
   const { walk, config } = drawn;
   if (walk?.walker.kind !== 'links') return drawn;
   const { outside } = walk.walker as LinksPlan;

@@ -7,7 +7,7 @@ import { Sequence, seedOf, type SeedLike } from '../../sim/random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import { drawLost } from '../../sim/faults/swarm.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
-import type { Drawn, WalkerPlan, WalkPlan } from '../../sim/schedule/schedule.ts';
+import type { GeneratedSchedule, WalkerPlan, WalkPlan } from '../../sim/schedule/schedule.ts';
 import { STEP_US } from '../../sim/world/scheduler.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
@@ -85,7 +85,7 @@ export function drawWorld(givenSeed: SeedLike, peers: number): WalkWorld {
 }
 
 /** Combines an environment and a walker into a run. */
-export function walkOf(world: WalkWorld, walker: WalkerPlan): Drawn {
+export function walkOf(world: WalkWorld, walker: WalkerPlan): GeneratedSchedule {
   argumentsOf('walkOf').object('world', world, 'config', 'plan').object('walker', walker, 'kind');
   const { config, plan } = world;
   const { events, writesAtOnce, appliesAtOnce } = plan;

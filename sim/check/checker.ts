@@ -20,7 +20,7 @@ import type { Envelope } from '../node/envelope.ts';
 import type { NodeFacts, Read } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
-import type { Unwatched } from './disabled.ts';
+import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
@@ -55,7 +55,7 @@ export class Checker {
   readonly evaluations: Float64Array;
 
   readonly invariants: readonly Invariant[];
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
   private readonly world: InvariantContext;
   private readonly hooks: HooksByName;
   /** Whether peers have set lease timers in a run whose clocks leave their bounds. */
@@ -64,7 +64,7 @@ export class Checker {
   constructor(
     world: InvariantContext,
     invariants: readonly Invariant[],
-    unwatched: readonly Unwatched[] = [],
+    unwatched: readonly DisabledCheck[] = [],
     leasesAreUnsafe: () => boolean = () => false,
   ) {
     this.world = world;

@@ -22,7 +22,7 @@ export const DISABLED_REASONS = [
 ] as const;
 
 /** A check that was disabled in a run, and the reason. */
-export interface Unwatched {
+export interface DisabledCheck {
   readonly name: string;
   readonly why: (typeof DISABLED_REASONS)[number];
 }

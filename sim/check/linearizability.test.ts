@@ -11,7 +11,7 @@ import { sized } from '../../test/tier.ts';
 import { adaptToPeer } from '../faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import { runToEnd } from '../run.ts';
-import type { Drawn } from '../schedule/schedule.ts';
+import type { GeneratedSchedule } from '../schedule/schedule.ts';
 import type { Seed } from '../random/choose.ts';
 import { History } from './history.ts';
 import { linearizability } from './invariants/clients.ts';
@@ -19,14 +19,14 @@ import { ciTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 4, nightly: 5_000 });
 
-function run(peer: Peer, low: number, draw: (seed: Seed, peers: number) => Drawn) {
+function run(peer: Peer, low: number, draw: (seed: Seed, peers: number) => GeneratedSchedule) {
   const seed = { high: 0, low };
   const drawn = adaptToPeer(peer, seed, draw(seed, 3 + (low % 3)));
   const schedule = { scenario: 'clients', seed, ...drawn };
   return runToEnd(peer, schedule, { invariants: [linearizability] });
 }
 
-const chaos = (seed: Seed, peers: number): Drawn => drawSwarm(seed, peers, EVERYTHING);
+const chaos = (seed: Seed, peers: number): GeneratedSchedule => drawSwarm(seed, peers, EVERYTHING);
 
 const accounts: Service<Readonly<Record<string, number>>, readonly [string, string, number]> = {
   name: 'bank',

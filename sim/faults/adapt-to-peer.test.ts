@@ -4,7 +4,7 @@ import { modernRaft, raft } from '../../raft/index.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../../test/tier.ts';
 import { runSchedule } from '../run.ts';
-import type { Drawn } from '../schedule/schedule.ts';
+import type { GeneratedSchedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import type { Observer } from '../world/observer.ts';
 import { adaptToPeer } from './adapt-to-peer.ts';
@@ -18,7 +18,7 @@ const SEEDS = Array.from({ length: sized({ check: 10, nightly: 2_000 }) }, (_, i
 
 const chaos = SEEDS.map((seed) => adaptToPeer(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING)));
 
-function kinds({ faults }: Drawn): readonly string[] {
+function kinds({ faults }: GeneratedSchedule): readonly string[] {
   return faults.map(({ kind }) => kind);
 }
 

@@ -8,7 +8,7 @@ import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts'
 import type { AdversaryConfig, Bootstrap, SimulationConfig } from '../schedule/config.ts';
 import type { FaultKind } from '../schedule/fault.ts';
 import { lostProblem, withLost } from '../schedule/lost-for-good.ts';
-import type { Drawn } from '../schedule/schedule.ts';
+import type { GeneratedSchedule } from '../schedule/schedule.ts';
 import { drawMembers, drawTimeline } from './swarm.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
@@ -36,7 +36,11 @@ const KINDS: readonly (readonly [OptionalInput, FaultKind])[] = [
  * const generated = adaptToPeer(mine, seed, drawSwarm(seed, 5, EVERYTHING));
  * runSchedule(mine, { scenario: 'mine', seed, ...generated });
  */
-export function adaptToPeer(peer: PeerCapabilities, givenSeed: SeedLike, drawn: Drawn): Drawn {
+export function adaptToPeer(
+  peer: PeerCapabilities,
+  givenSeed: SeedLike,
+  drawn: GeneratedSchedule,
+): GeneratedSchedule {
   const seed = seedOf(givenSeed, 'adaptToPeer');
   argumentsOf('adaptToPeer').object('peer', peer).object('drawn', drawn, 'config');
   const { inputs = [], options } = peer;

@@ -8,7 +8,7 @@ import type { Decision } from './decision.ts';
 import type { Fault } from './fault.ts';
 
 /** The part of a schedule that is generated from a seed. */
-export interface Drawn {
+export interface GeneratedSchedule {
   readonly config: SimulationConfig;
   /** The fault timeline in order of time. Adversaries add their faults during the run. */
   readonly faults: readonly Fault[];
@@ -16,7 +16,7 @@ export interface Drawn {
   readonly walk?: WalkPlan | undefined;
 }
 
-export interface Schedule extends Drawn {
+export interface Schedule extends GeneratedSchedule {
   /** The name of the scenario that generated the schedule. It determines the peer. */
   readonly scenario: string;
   readonly seed: Seed;

@@ -5,7 +5,7 @@ import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { Recording } from '../../record/recording.ts';
 import { serverAt } from '../../record/server.ts';
 import { describeConsequences } from '../../record/format/events.ts';
-import { describeUnwatched } from '../../record/format/checks.ts';
+import { describeDisabled } from '../../record/format/checks.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import { Cluster } from '../../testkit/cluster/cluster.ts';
@@ -53,7 +53,7 @@ test('a forgotten vote is detected', () => {
 describe('the report lists the invariants that are disabled for it', () => {
   test('and why', () => {
     const [{ unwatched, evaluations }] = runs(inBlobs, 'timed', 1) as [RunResult];
-    expect(describeUnwatched(unwatched)).toBe('9 checks (the log is stored in blobs)');
+    expect(describeDisabled(unwatched)).toBe('9 checks (the log is stored in blobs)');
     // The report omits opt-in checks, but the result lists them.
     expect(unwatched).toHaveLength(11);
     expect(unwatched.map(({ name }) => name)).toEqual(

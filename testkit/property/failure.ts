@@ -9,7 +9,7 @@ import { printCounterexample } from '../../record/counterexample/print.ts';
 import { buildCounterexample } from '../../record/counterexample/counterexample.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeFault } from '../../record/format/notes.ts';
-import { describeUnwatched } from '../../record/format/checks.ts';
+import { describeDisabled } from '../../record/format/checks.ts';
 import { TraceLines } from '../../record/format/trace-lines.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import type { Failing } from '../../search/shrink/trial.ts';
@@ -180,7 +180,7 @@ const MAX_FAULTS_LISTED = 10;
 function describeRun(result: RunResult): string[] {
   const seconds = (result.simulatedUs / 1_000_000).toFixed(6);
   const when = row('When', `${seconds}s into the run, after ${result.events} events`);
-  const names = describeUnwatched(result.unwatched);
+  const names = describeDisabled(result.unwatched);
   const disabled = names === '' ? [] : row('Disabled', names);
   const schedule = origins.get(result)?.schedule;
   if (schedule === undefined) return [...when, ...disabled];

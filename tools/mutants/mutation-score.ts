@@ -12,7 +12,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { ARGUMENTS } from './arguments.ts';
-import { Hunter, type Outcome } from './hunter.ts';
+import { MutantRunner, type Outcome } from './runner.ts';
 import { listing, scoreTable, survivorLine } from './listing.ts';
 import { instrument, type Mutant } from './mutants.ts';
 import { isContradicted, type Result } from './score.ts';
@@ -47,14 +47,14 @@ const resultOf = (mutant: Mutant): Result => ({
 });
 
 const chosen = instrumented.mutants.filter((_, i) => i % Number(values.every) === 0);
-let hunter: Hunter | undefined;
+let hunter: MutantRunner | undefined;
 for (let group = 0; group < GROUPS; group++) {
   const mutants = chosen.filter(
     (mutant) =>
       instrumented.mutants.indexOf(mutant) % GROUPS === group && !known.has(keyOf(mutant)),
   );
   if (mutants.length === 0) continue;
-  hunter ??= new Hunter(board, events);
+  hunter ??= new MutantRunner(board, events);
   for (const [i, outcome] of hunter.hunt(mutants, isAudited).entries()) {
     const key = keyOf(mutants[i]!);
     known.set(key, outcome);

@@ -1,6 +1,6 @@
 /** Computes mutation scores. There are several, depending on which survivors are excluded. */
 import type { Argument } from './arguments.ts';
-import type { Outcome } from './hunter.ts';
+import type { Outcome } from './runner.ts';
 import type { Mutant } from './mutants.ts';
 
 export interface Result {

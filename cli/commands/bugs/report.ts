@@ -12,7 +12,7 @@ import { printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { thisEngine } from '../../../project/files/recorded-run.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
-import type { Unwatched } from '../../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { printCampaignError, printMissing } from '../../output/campaign.ts';
 import { printDisabled } from '../../output/violation.ts';
@@ -68,7 +68,7 @@ export function printBugs(
     );
   }
   const missed = missedBy(tables);
-  printDisabled(wrapping(terminal), unwatchedIn(request));
+  printDisabled(wrapping(terminal), disabledInTrials(request));
   const events = trials.reduce((sum, each) => sum + each.events, 0);
   const speed = `${perSecond(events, elapsedMs)} events/s`;
   out(
@@ -96,7 +96,7 @@ function printSeconds(
 }
 
 /** The checks that were disabled in all trials, apart from those that the oracle set omits. */
-export function unwatchedIn({ bugs, rules = {} }: TrialRequest): readonly Unwatched[] {
+export function disabledInTrials({ bugs, rules = {} }: TrialRequest): readonly DisabledCheck[] {
   return rulesFor(rules, completePeer(registeredBug(bugs[0]!).peer)).unwatched;
 }
 
@@ -259,7 +259,7 @@ function jsonOf(
     {
       engine: thisEngine(),
       request,
-      unwatched: unwatchedIn(request),
+      unwatched: disabledInTrials(request),
       isComplete,
       tables,
       hunts: trials,

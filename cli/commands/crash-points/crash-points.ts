@@ -14,7 +14,7 @@ import { searchCrashPoints } from '../../../campaign/kinds/crash-points/crash-po
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
-import type { Unwatched } from '../../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { nowMs } from '../../output/progress.ts';
 import { grouped, describeRate, invocation } from '../../output/format.ts';
@@ -194,16 +194,16 @@ async function crashPoints(
       const state = toCrashState(search);
       writeResult(results, crashPointsKind, { peer: scenario.peer, request, state });
     }
-    const unwatched = unwatchedIn({ scenario, schedule });
+    const unwatched = disabledInSearch({ scenario, schedule });
     const elapsedMs = nowMs() - startMs;
     return concludeCrashSearch(terminal, search, { source, unwatched, elapsedMs, missing: null });
   });
 }
 
 /** The checks that are disabled in the run. */
-export function unwatchedIn({
+export function disabledInSearch({
   scenario,
   schedule,
-}: Pick<TargetRun, 'scenario' | 'schedule'>): readonly Unwatched[] {
+}: Pick<TargetRun, 'scenario' | 'schedule'>): readonly DisabledCheck[] {
   return rulesFor(schedule.config, completePeer(scenario.peer)).unwatched;
 }

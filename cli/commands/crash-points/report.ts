@@ -14,7 +14,7 @@ import {
   printMissing,
 } from '../../output/campaign.ts';
 import { printDisabled } from '../../output/violation.ts';
-import type { Unwatched } from '../../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import {
   formatDuration,
@@ -42,8 +42,8 @@ export function printCrashFailure(
   terminal.out(
     `${title} (${violation.kind}) ${finding.beforeCrash ? 'before' : 'after'} a crash inserted into ${printable(source)}, ${place}`,
   );
-  line('Property', `${printable(violation.statement)} [${printable(violation.source)}]`);
-  line('Broken', terminal.style('bold', printable(violation.message)));
+  line('Invariant', `${printable(violation.statement)} [${printable(violation.source)}]`);
+  line('Violation', terminal.style('bold', printable(violation.message)));
   line('Crash', describeCrashPoint(point));
   line('Then', describeContinuation(point.node, continuation));
   if (finding.beforeCrash) {
@@ -63,7 +63,7 @@ export function printCrashFailure(
 
 export interface CrashSummaryOptions {
   readonly source: string;
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
   readonly elapsedMs: number;
   /** A description of the shards without a result; null if there are none. */
   readonly missing: string | null;

@@ -27,7 +27,7 @@ describe('raft-sim explore', () => {
     const { code, out, err } = printed;
     expect(err).toBe('');
     expect(out).toContain('VIOLATION of Vote Once (local): scenario canary, 5 servers');
-    expect(out).toMatch(/Broken +n4 voted for n1 in term 3/);
+    expect(out).toMatch(/Violation +n4 voted for n1 in term 3/);
     expect(out).toMatch(/Events +187, 99 messages, 1\.137412s of cluster time/);
     expect(out).toMatch(/Page +\S+two\.html, \d+ kB/);
     expect(code).toBe(0);

@@ -92,7 +92,7 @@ async function explore(terminal: Terminal, target: string, flags: ExploreFlags):
   writeArtefactTo(path, html, '--output');
   const line = (title: string, text: string): void => terminal.out(`${label(title)}${text}`);
   terminal.out(terminal.style('bold', describeRun(recording)));
-  if (recording.violation !== null) line('Broken', printable(recording.violation.message));
+  if (recording.violation !== null) line('Violation', printable(recording.violation.message));
   line('Events', describeSize(recording));
   printDisabled(terminal, recording.result.unwatched);
   for (const note of notes) terminal.out(note);

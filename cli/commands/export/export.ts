@@ -12,7 +12,7 @@ import { traceOf } from '../../../record/exports/trace/from-recording.ts';
 import { printTrace } from '../../../record/exports/trace/print.ts';
 import { recordingOfTrace } from '../../../record/exports/trace/stored/recording.ts';
 import type { Trace } from '../../../record/exports/trace/trace.ts';
-import { describeUnwatched } from '../../../record/format/checks.ts';
+import { describeDisabled } from '../../../record/format/checks.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { ownRaft } from '../../../scenarios/subject.ts';
@@ -107,7 +107,7 @@ async function exportRun(
   if (window.end - window.from < recording.length && from === undefined && to === undefined) {
     terminal.err(`Only ${range}; --from and --to select others.`);
   }
-  const disabled = describeUnwatched(recording.result.unwatched);
+  const disabled = describeDisabled(recording.result.unwatched);
   if (disabled !== '') terminal.err(`Disabled: ${printable(disabled)}`);
   if (output === undefined) {
     // The terminal appends the final newline.

@@ -10,7 +10,7 @@ import type { Violation } from '../../../sim/check/violation.ts';
 import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { describeFault } from '../../../record/format/notes.ts';
-import { describeUnwatched } from '../../../record/format/checks.ts';
+import { describeDisabled } from '../../../record/format/checks.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { grouped, isTimed, label, plural, shellQuote } from '../../output/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
@@ -39,7 +39,7 @@ export function printFailure(output: Terminal, report: FailureReport): void {
   const origin = `${describeOrigin(report)}, scenario ${report.scenario}, ${plural(report.peers, 'server')}`;
   terminal.out('');
   terminal.out(`${title} (${violation.kind}) in ${origin}`);
-  terminal.out(`${label('Broken')}${terminal.style('bold', printable(violation.message))}`);
+  terminal.out(`${label('Violation')}${terminal.style('bold', printable(violation.message))}`);
   terminal.out(
     `${label('When')}${describePosition(result.events, result.simulatedUs, violation.kind)}`,
   );
@@ -74,7 +74,7 @@ export async function printCounterexamples(
     if (verbose || 'problem' in shrunk) printOriginal(terminal, report, verbose);
     if ('problem' in shrunk) terminal.out(`${label('Not shrunk')}${printable(shrunk.problem)}`);
     else printShrunk(terminal, report, shrunk);
-    const disabled = describeUnwatched(report.result.unwatched);
+    const disabled = describeDisabled(report.result.unwatched);
     if (!listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);
     listedDisabled.add(disabled);
     printNextCommands(terminal, report, shrunk);
@@ -91,7 +91,7 @@ function printOriginal(terminal: Terminal, report: FailureReport, verbose: boole
   const row = (name: string, text: string): void => terminal.out(label(name) + printable(text));
   terminal.out('');
   terminal.out(terminal.style('bold', `Original run of ${describeOrigin(report)}`));
-  row('Property', `${violation.statement} [${violation.source}]`);
+  row('Invariant', `${violation.statement} [${violation.source}]`);
   row('Kind', `${violation.kind}: ${KINDS[violation.kind]}`);
   for (const line of violation.drawing ?? []) row('', line);
   printConflict(terminal, report.conflict);

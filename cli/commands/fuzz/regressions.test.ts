@@ -44,7 +44,7 @@ test('a regression is reported like any failure, by its name (exit code 1)', asy
   const text = lines.join('\n');
   const origin = 'regression two-votes-in-a-term, scenario chaos, 2 servers';
   expect(text.replaceAll(/\s+/g, ' ')).toContain(`VIOLATION of Vote Once (local) in ${origin}`);
-  expect(text).toContain('Broken     n1 voted for n2 in term 1 after it had voted for n1.');
+  expect(text).toContain('Violation  n1 voted for n2 in term 1 after it had voted for n1.');
   expect(text).toMatch(/Original +.* replay .*\/vote-once-[0-9a-f]{16}\.json\n\n/);
   expect(text).toContain('Scenario chaos, no seeds: ended by failures of the corpus');
   expect(text).toContain('VIOLATED: 1 regression violated an invariant');

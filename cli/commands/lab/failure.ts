@@ -31,7 +31,7 @@ export function printLabDetails(terminal: Terminal, report: LabFailureReport): v
   const out = (text: string): void => terminal.out(text);
   if (run.violation !== null) {
     const { statement, source } = run.violation;
-    out(`${label('Property')}${printable(statement)} [${printable(source)}]`);
+    out(`${label('Invariant')}${printable(statement)} [${printable(source)}]`);
   }
   out(`${label('Catches')}${test.catches}`);
   if (lines.length > 0) {

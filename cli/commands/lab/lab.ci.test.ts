@@ -71,7 +71,7 @@ describe('many seeds', () => {
     ]);
     expect(one.out).toContain('FAILED TestReElection2A with seed ');
     expect(one.out).toContain('Vote Once: ');
-    expect(unwrapped(one.out)).toContain('; ended by its failures');
+    expect(unwrapped(one.out)).toContain('; stopped at --max-failures');
     expect(timeless(two.out)).toBe(timeless(one.out));
     expect([one.code, two.code]).toEqual([1, 1]);
     expect(readdirSync(join(directory, 'traces'))).toHaveLength(1);

@@ -43,7 +43,7 @@ import { withProgress, type Display, type ProgressHost } from '../../output/watc
 import { checkPage } from '../bugs/page.ts';
 import { reportTrials } from '../bugs/report.ts';
 import { checkFiles, reportCoverage } from '../coverage/report.ts';
-import { unwatchedIn } from '../crash-points/crash-points.ts';
+import { disabledInSearch } from '../crash-points/crash-points.ts';
 import { concludeCrashSearch, printCrashFailure } from '../crash-points/report.ts';
 import { concludeFuzz, type FuzzConclusion } from '../fuzz/conclude.ts';
 import { loadCorpus, requireCorpus } from '../fuzz/fuzz.ts';
@@ -349,7 +349,7 @@ async function mergeCrashPoints(request: MergeRequest): Promise<ExitCode> {
   );
   return concludeCrashSearch(terminal, search, {
     source,
-    unwatched: unwatchedIn(resolveCrashRun(merged.request)),
+    unwatched: disabledInSearch(resolveCrashRun(merged.request)),
     elapsedMs: search.elapsedMs,
     missing: describeMissingShards(merged),
   });

@@ -180,7 +180,7 @@ function printResult(
   if (result.violation !== null) {
     const { statement, source, message } = result.violation;
     row('Invariant', `${printable(statement)} [${printable(source)}]`);
-    row('Broken', printable(message));
+    row('Violation', printable(message));
     row('When', describeWhen(result, time));
     printConflict(terminal, conflict);
   }

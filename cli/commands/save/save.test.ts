@@ -95,7 +95,7 @@ describe('raft-sim save', () => {
     const bare = { ...file, schedule: { ...file.schedule, decisions }, expect: null };
     const { code, out } = await save(write('x.json', bare), 'two-votes');
     expect(code).toBe(0);
-    expect(out).toContain('Broken     n1 voted for n2 in term 1 after it had voted for n1.');
+    expect(out).toContain('Violation  n1 voted for n2 in term 1 after it had voted for n1.');
     expect(parsed(join(corpus, 'two-votes.json'))).toEqual({ ...file, engine: thisEngine() });
   });
 

@@ -97,7 +97,7 @@ function print(terminal: Terminal, name: string, saved: SavedRegression): void {
   const servers = plural(file.schedule.config.peers, 'server');
   const title = `Saved ${name}: ${what}, ${servers}, ${plural(count, 'decision')}`;
   terminal.out(terminal.style('bold', title));
-  if (result.violation !== null) prose('Broken', printable(result.violation.message));
+  if (result.violation !== null) prose('Violation', printable(result.violation.message));
   line('Schedule', printable(schedulePath));
   line('Test', printable(testPath));
   const command = `${testCommand(dirname(testPath))} ${shellQuote(testPath)}`;

@@ -12,7 +12,7 @@ import {
   shellQuote,
 } from '../../output/format.ts';
 import { printDisabled } from '../../output/violation.ts';
-import type { Unwatched } from '../../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { commandLine } from '../../output/command-lines.ts';
 
@@ -33,7 +33,7 @@ export interface SearchReport extends SearchBounds {
   readonly progress: SearchProgress;
   /** The file that holds the failing schedule, or null if there is no violation. */
   readonly path: string | null;
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
   readonly elapsedMs: number;
 }
 
@@ -59,7 +59,7 @@ export function printSearch(given: Terminal, report: SearchReport): void {
   if (result?.violation === undefined || report.path === null) return;
   const { property, statement, source, message } = result.violation;
   line('Invariant', `${property}: ${printable(statement)} [${printable(source)}]`);
-  line('Broken', terminal.style('bold', printable(message)));
+  line('Violation', terminal.style('bold', printable(message)));
   line('Decisions', '');
   result.schedule?.decisions?.forEach((decision, i) => {
     terminal.out(`  ${String(i + 1).padStart(4)}  ${printable(describeDecision(decision))}`);

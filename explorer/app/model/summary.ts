@@ -1,5 +1,5 @@
 /** Summaries of a run: the events of the conflict, other key events, and statistics. */
-import type { RunData, StoryLine } from '../../data/run-data.ts';
+import type { RunData, CounterexampleLine } from '../../data/run-data.ts';
 import type { Lanes } from './lanes.ts';
 import { eventText } from './text.ts';
 import type { Range } from './view.ts';
@@ -35,7 +35,7 @@ const MAX_OUTLINE_EVENTS = 30;
  * Outlines a run whose counterexample is too long to list: the events of the conflict, and the last
  * landmarks in their causal past.
  */
-export function outlineViolation(run: RunData, landmarks: readonly number[]): StoryLine[] {
+export function outlineViolation(run: RunData, landmarks: readonly number[]): CounterexampleLine[] {
   const pins = [...conflictPins(run).keys()];
   // Keep faults, which are in no causal past, and everything if the whole run is the violation.
   const matters = (event: number): boolean =>

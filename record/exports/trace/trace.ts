@@ -3,7 +3,7 @@
  * docs/reference/formats.md). Reading it needs no peer code, and every other export can be derived
  * from it.
  */
-import type { Unwatched } from '../../../sim/check/disabled.ts';
+import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import type { Violation } from '../../../sim/check/violation.ts';
 import type { RunOutcome } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -26,7 +26,7 @@ export interface TraceHeader {
   readonly schedule: Schedule;
   readonly isWalk: boolean;
   /** The checks that did not run, and why. */
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
   /** The number of the first stored event. */
   readonly from: number;
   /** The messages sent at start-up, before event 0. */

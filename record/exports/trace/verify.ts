@@ -1,7 +1,7 @@
 /** Verifies a trace by running its schedule again: the same code must take the same steps. */
 import type { Peer, PeerMessage } from '../../../contract/peer.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
-import type { Drawn, Schedule } from '../../../sim/schedule/schedule.ts';
+import type { GeneratedSchedule, Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Seed } from '../../../sim/random/choose.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { Recording } from '../../recording.ts';
@@ -24,7 +24,7 @@ export interface TraceDifference {
  */
 export function scheduleOfTrace(
   { schedule, isWalk }: TraceHeader,
-  draw: (seed: Seed, peers: number) => Drawn,
+  draw: (seed: Seed, peers: number) => GeneratedSchedule,
 ): Schedule {
   if (!isWalk) return schedule;
   return { ...schedule, walk: draw(schedule.seed, schedule.config.peers).walk };

@@ -6,7 +6,7 @@ import { effectConsistency, peerContract } from '../contract.ts';
 import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
 import { livenessAfterHeal } from '../liveness/liveness.ts';
 import { economyAfterHeal } from '../liveness/economy.ts';
-import type { Unwatched } from '../disabled.ts';
+import type { DisabledCheck } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
 import type { CheckedPeer } from './rules.ts';
@@ -97,7 +97,7 @@ export type Skipped = readonly [status: CheckResult['status'], reason: string];
 export const DISABLED_BY_NAME: Skipped = ['disabled', 'disabled by name'];
 const NEVER_TRIGGERED: Skipped = ['never triggered', 'no run reached a state that it checks'];
 
-const SKIPPED: Readonly<Record<Unwatched['why'], Skipped>> = {
+const SKIPPED: Readonly<Record<DisabledCheck['why'], Skipped>> = {
   'left-out': DISABLED_BY_NAME,
   'no-promise': ['disabled', 'only end-to-end checks were asked for'],
   'not-asked-for': ['disabled', "it is optional: name it in the peer's `rules`, or use --with"],
@@ -119,7 +119,7 @@ export function lacking(lack: Lack): Skipped {
   return ['not applicable', LACKS[lack]];
 }
 
-export function skippedFor(why: Unwatched['why']): Skipped {
+export function skippedFor(why: DisabledCheck['why']): Skipped {
   return SKIPPED[why];
 }
 
@@ -144,7 +144,7 @@ export function buildCheckResults(
 export function checkResults(
   peer: CheckedPeer,
   counts: CheckCounts,
-  unwatched: readonly Unwatched[],
+  unwatched: readonly DisabledCheck[],
   without: readonly string[] = [],
 ): readonly CheckResult[] {
   return buildCheckResults(counts, ({ name, group, judges, judgesService, readsView }) => {

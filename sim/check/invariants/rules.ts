@@ -7,7 +7,7 @@ import type { OptionalInput, Service, Storage } from '../../../contract/index.ts
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import type { RuleChoice } from '../../schedule/config.ts';
 import type { Checker } from '../checker.ts';
-import type { Unwatched } from '../disabled.ts';
+import type { DisabledCheck } from '../disabled.ts';
 import { effectConsistency } from '../contract.ts';
 import type { Invariant } from '../invariant.ts';
 import { livenessAfterHeal } from '../liveness/liveness.ts';
@@ -21,7 +21,7 @@ import { argumentsOf } from '../../../lib/arguments.ts';
 export interface RuleSet {
   readonly invariants: readonly Invariant[];
   /** The disabled checks, including those that are not invariants. */
-  readonly unwatched: readonly Unwatched[];
+  readonly unwatched: readonly DisabledCheck[];
 }
 
 /** The members of a peer that determine which checks apply; see `CompletePeer`. */
@@ -75,7 +75,7 @@ export function rulesFor(choice: RuleChoice, peer: CheckedPeer): RuleSet {
 function choose(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   const unwatched = allRules()
     .filter((rule) => appliesTo(rule, peer))
-    .flatMap((rule): Unwatched[] => {
+    .flatMap((rule): DisabledCheck[] => {
       const why = whyDisabled(rule, choice, peer);
       return why === null ? [] : [{ name: rule.name, why }];
     });
@@ -97,7 +97,7 @@ function whyDisabled(
   { name, kind, bookkeeping, judgesClaims, readsDisk, readsLog }: Property,
   { checks, without = [], with: asked = [] }: RuleChoice,
   { rules, makesClaims, storage }: CheckedPeer,
-): Unwatched['why'] | null {
+): DisabledCheck['why'] | null {
   if (without.includes(name)) return 'left-out';
   if (judgesClaims === true && !makesClaims) return 'nothing-claimed';
   if (readsDisk === true && storage !== undefined && storage !== 'log') return 'log-in-blobs';
@@ -112,10 +112,10 @@ function whyDisabled(
 export function disabledChecks(
   { invariants, unwatched }: Checker,
   peer: Pick<CheckedPeer, 'inputs' | 'service'>,
-): readonly Unwatched[] {
+): readonly DisabledCheck[] {
   const names = new Set([...invariants, ...unwatched].map(({ name }) => name));
   const others = allInvariants.filter((rule) => appliesTo(rule, peer) && !names.has(rule.name));
-  return [...unwatched, ...others.map(({ name }): Unwatched => ({ name, why: 'not-listed' }))];
+  return [...unwatched, ...others.map(({ name }): DisabledCheck => ({ name, why: 'not-listed' }))];
 }
 
 /** An error in a selection of checks. */

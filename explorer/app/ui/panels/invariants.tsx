@@ -1,6 +1,6 @@
 /** The Invariants panel: the result of each enabled invariant, and why others were disabled. */
 import { plural } from '../../../../record/format/format.ts';
-import { describeUnwatched } from '../../../../record/format/checks.ts';
+import { describeDisabled } from '../../../../record/format/checks.ts';
 import type { InvariantData, RunData } from '../../../data/run-data.ts';
 import { EventLink } from '../shared/components.tsx';
 
@@ -12,7 +12,7 @@ export function InvariantsPanel({
   readonly go: (at: number) => void;
 }) {
   const { violation } = run;
-  const disabled = describeUnwatched(run.unwatched);
+  const disabled = describeDisabled(run.unwatched);
   const sorted = [...run.invariants].sort((a, b) => Number(b.violated) - Number(a.violated));
   return (
     <>

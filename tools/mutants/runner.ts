@@ -64,13 +64,13 @@ interface Run {
 }
 
 /** A mutant that is being tested. */
-type Hunt = { -readonly [Field in keyof Outcome]: Outcome[Field] } & {
+type MutantTrial = { -readonly [Field in keyof Outcome]: Outcome[Field] } & {
   readonly mutant: Mutant;
   readonly rafts: Rafts;
   readonly peers: Record<string, Peer>;
 };
 
-export class Hunter {
+export class MutantRunner {
   private readonly runs: Run[] = [];
   private readonly rafts: Rafts;
   private readonly board: Switchboard;
@@ -149,7 +149,7 @@ export class Hunter {
     }));
   }
 
-  private begin(mutant: Mutant, isAudited: boolean): Hunt {
+  private begin(mutant: Mutant, isAudited: boolean): MutantTrial {
     const hunt = { mutant, foundBy: null, events: 0, reached: 0, differed: 0 };
     try {
       const own = this.board.raftsOf(mutant);
@@ -165,8 +165,8 @@ export class Hunter {
    * together and then bisected. If one masks another, the score can only be too low, because only a
    * run with a single mutant counts as finding it.
    */
-  private differing(hunts: readonly Hunt[], tape: Tape): readonly Hunt[] {
-    const among = (some: readonly Hunt[]): readonly Hunt[] => {
+  private differing(hunts: readonly MutantTrial[], tape: Tape): readonly MutantTrial[] {
+    const among = (some: readonly MutantTrial[]): readonly MutantTrial[] => {
       this.board.switchTo(some.map(({ mutant }) => mutant));
       if (some.length === 0 || tape.fits(some[0]!.rafts)) return [];
       const half = some.length >> 1;
