@@ -14,12 +14,12 @@ import { ciTest } from '../test/tiered-test.ts';
 // @isolated: registers a scenario.
 
 describe('run', () => {
-  test('gives the run of replay', async () => {
+  test('returns the same run as replay', async () => {
     const { out } = await commandLine('replay', '42', '--peers', '5');
     expect(out).toContain(run(raft, { seed: 42, servers: 5 }).hash);
   });
 
-  ciTest('gives the run of replay --peer, adapted to that peer', async () => {
+  ciTest('returns the same run as replay --peer, adapted to that peer', async () => {
     const module = join(temporaryFolder(), 'peer.ts');
     writeFileSync(module, `export { modernRaft as default } from 'raft-sim';`);
     for (const scenario of ['portfolio', 'chaos', 'chaos@macros']) {

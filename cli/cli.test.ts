@@ -53,14 +53,14 @@ describe('raft-sim fuzz', () => {
     expect(lines.filter((line) => line.length > 80 && !line.includes('raft-sim'))).toEqual([]);
   });
 
-  test('breaks no word of its tables', async () => {
+  test('does not split words in its tables', async () => {
     const { out } = await fuzz('--seeds', '1..10', '--verbose');
     const tables = out.slice(out.indexOf('Faults'), out.indexOf('Not tested')).split('\n');
     expect(tables.length).toBeGreaterThan(50);
     expect(tables.filter((line) => line.length > 80)).toEqual([]);
   });
 
-  test('finds the canary (exit code 1), and says the same with workers as without', async () => {
+  test('finds the canary (exit code 1), with the same output with and without workers', async () => {
     const seeds = ['--seeds', '1..12', '--scenario', 'canary@macros', '--peers', '3..5'];
     const args = [...seeds, '--max-failures', '2'];
     const [one, two] = await Promise.all([
@@ -68,7 +68,7 @@ describe('raft-sim fuzz', () => {
       ended(start(['fuzz', ...args, '--jobs', '2'])),
     ]);
     expect(one.out).toContain('VIOLATION of ');
-    // A clone prints another command than the installed package.
+    // A clone prints a different command from the installed package.
     const printed = one.out
       .replaceAll(`${directory}/`, '')
       .replaceAll('npm run -s raft-sim -- ', 'npx --no -- raft-sim ')
@@ -138,7 +138,7 @@ describe('raft-sim list', () => {
     expect(code).toBe(0);
   });
 
-  test('lists planted bugs apart from the scenarios, except the canary', async () => {
+  test('lists planted bugs separately from the scenarios, except the canary', async () => {
     const [scenarios, bugs] = [await run('list', 'scenarios'), await run('list', 'bugs')];
     expect(scenarios.out).toMatch(/^ {2}chaos +(?!planted)\w/m);
     expect(scenarios.out).toMatch(/^ {2}canary +planted bug/m);
@@ -157,7 +157,7 @@ describe('raft-sim list', () => {
 });
 
 ciTest(
-  'raft-sim replay survives a reader that goes away, ends with its verdict, and writes no file',
+  'raft-sim replay survives a closed pipe, exits with its verdict, and writes no file',
   async () => {
     const child = start(['replay', '1', '--trace']);
     child.stdout.once('data', () => child.stdout.destroy());

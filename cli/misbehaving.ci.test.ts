@@ -60,7 +60,7 @@ test.each(PEERS)('a peer that %s', async (name, code, exit, words) => {
 
 test.each([
   ['without a pause', 'for (;;);', /.*\n.*It is at .*class\.mjs:5:/],
-  // Some versions of Node stop it between two rounds, where none of its code is.
+  // Some versions of Node stop the loop between two iterations, outside the peer's code.
   ['over promises that are kept', 'for (;;) await Promise.resolve();', /, expected steps/],
 ])('a class that loops %s', async (_, code, more) => {
   const peer = resolve('lab/examples/figure-2-raft.ts');

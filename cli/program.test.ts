@@ -79,13 +79,13 @@ describe('a usage error is reported (exit code 2)', () => {
     expect(code).toBe(2);
   });
 
-  test('and so is a RAFT_SIM_ variable', async () => {
+  test('also for an invalid RAFT_SIM_ variable', async () => {
     const { code, err } = await runIn({ PATH: '/bin', RAFT_SIM_SEED: '7' }, 'list');
     expect(err).toContain('the variable RAFT_SIM_SEED');
     expect(code).toBe(2);
   });
 
-  test('without leaving the terminal in a mess', async () => {
+  test('without corrupting the terminal', async () => {
     for (const args of [
       ['\u{1b}[31m'],
       ['fuzz', '--scenario', '\u{1b}[2J'],
@@ -122,13 +122,13 @@ describe('replaying', () => {
     ).toEqual(['#10 ', '#11 ', '#12 ']);
   });
 
-  test('a file without outcome says so', async () => {
+  test('a file without an outcome is reported as such', async () => {
     const { code, out } = await run('replay', write(printScheduleFile(file)));
     expect(out).toContain('records no outcome to compare with');
     expect(code).toBe(0);
   });
 
-  test('a file that reaches a limit leaves the verdict open (exit code 5)', async () => {
+  test('a file that reaches a limit is inconclusive (exit code 5)', async () => {
     const config = { ...file.schedule.config, limits: { maxEvents: 50, maxEventsPerInstant: 50 } };
     const { code, out } = await run(
       'replay',
@@ -138,7 +138,7 @@ describe('replaying', () => {
     expect(code).toBe(5);
   });
 
-  test('a file that recorded something else is a divergence (exit code 4)', async () => {
+  test('a file with a different recorded outcome is a divergence (exit code 4)', async () => {
     const outcome = {
       verdict: 'pass',
       property: null,
@@ -175,7 +175,7 @@ describe('replaying', () => {
 });
 
 describe('the lab', () => {
-  test('runs parts and tests in its own order, each once, and adds them up', async () => {
+  test('runs parts and tests in canonical order, each once, and prints totals', async () => {
     const { code, out } = await run('lab', 'TestBasicAgree2B', '2A', 'TestInitialElection2A');
     const lines = out.split('\n');
     expect(lines.filter((line) => line.startsWith('Test '))).toEqual([
@@ -191,7 +191,7 @@ describe('the lab', () => {
     expect(code).toBe(0);
   });
 
-  test('gives the same hash for the same seed, and to another for another', async () => {
+  test('gives the same hash for the same seed, and a different one for another', async () => {
     const hashes: string[] = [];
     for (const seeds of ['7', '7..7', '18446744073709551615']) {
       const { out } = await run('lab', 'TestReElection2A', '--seeds', seeds);
@@ -206,7 +206,7 @@ describe('the lab', () => {
     const events = out.split('\n').filter((line) => line.startsWith('#'));
     const [, hash, count] = /Hash +([0-9a-f]{16}), in two runs of ([0-9]+) events/.exec(out)!;
     expect(hash).toHaveLength(16);
-    // Cables that are plugged in at one moment share a line, and pauses of the test have none.
+    // Links that connect at the same moment share a line, and pauses of the test have none.
     const numbers = events.map((line) => Number(/^#(\d+)/.exec(line)![1]));
     expect(numbers).toEqual(numbers.toSorted((a, b) => a - b));
     expect(numbers.at(-1)).toBeGreaterThan(Number(count) - 5);
@@ -233,7 +233,7 @@ test('help and version are not errors', async () => {
   expect([help.code, version.code]).toEqual([0, 0]);
 });
 
-test('an internal error is not taken for a verdict (exit code 70)', async () => {
+test('an internal error is not reported as a verdict (exit code 70)', async () => {
   const broken: Terminal = {
     out: () => {
       throw new Error('boom');

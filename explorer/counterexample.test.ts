@@ -32,7 +32,7 @@ describe('decisions as events', () => {
     expect(decisions.some(({ do: what }) => what === 'deliver')).toBe(true);
   });
 
-  test('the run on the decisions of another has them in its own events', () => {
+  test('a run that replays the decisions of another maps them to its own events', () => {
     const drawn = recordScenario('canary', 2);
     const { schedule } = toDecisions(drawn.peer, drawn.schedule);
     const decided = new Recording(drawn.peer, schedule);
@@ -52,7 +52,7 @@ describe('the counterexample of a run', () => {
     expect(counterexampleLines(recordScenario('calm', 1, { maxEvents: 200 }))).toEqual([]);
   });
 
-  test('of a short run, step by step', () => {
+  test('lists the steps of a short run', () => {
     const { best } = shrink(peer, recordScenario('canary', 2).schedule, 300)!;
     const recording = new Recording(peer, best.schedule);
     const story = counterexampleLines(recording);
@@ -67,7 +67,7 @@ describe('the counterexample of a run', () => {
     expect(text).not.toMatch(/\(->\d|\(\d+->|step N/);
   });
 
-  test('none of a run that is too long to read', () => {
+  test('is omitted for a run that is too long to read', () => {
     expect(counterexampleLines(recordScenario('canary', 3))).toEqual([]);
   });
 });

@@ -158,7 +158,7 @@ describeInBrowser('the explorer', () => {
     expect(await page.locator('.row.selected').count()).toBe(0);
   });
 
-  test('goes anywhere by keyboard', async () => {
+  test('navigates anywhere by keyboard', async () => {
     const page = await open('bug.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
     expect((await press(page, 'Home')).at).toBe(0);
@@ -183,7 +183,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, 'v')).tab).toBe('message');
   });
 
-  test('follows a message from its arrival to its sending and back', async () => {
+  test('follows a message from its arrival to its send and back', async () => {
     const page = await open('bug.html');
     const arrival = await numberOf(
       page,
@@ -232,7 +232,7 @@ describeInBrowser('the explorer', () => {
     expect(narrow.y + narrow.height).toBeLessThan(844);
   });
 
-  test('filters, and steps through what it finds', async () => {
+  test('filters, and steps through the matches', async () => {
     const page = await open('bug.html', '#at=0');
     await press(page, '/');
     await page.keyboard.type('type:RequestVote -kind:deliver');
@@ -282,7 +282,7 @@ describeInBrowser('the explorer', () => {
     });
   });
 
-  test('shows what an event changed, its messages, the logs, the properties, the causes', async () => {
+  test('shows the changes, messages, logs, invariants and causes of an event', async () => {
     const page = await open('bug.html');
     const panel = page.locator('[role=tabpanel]');
     const leading = await numberOf(
@@ -324,7 +324,7 @@ describeInBrowser('the explorer', () => {
     expect(Math.abs((await press(page)).at / length - 0.5)).toBeLessThan(0.03);
   });
 
-  test('keeps few rows in the document, wherever one scrolls to', async () => {
+  test('keeps few rows in the document at any scroll position', async () => {
     const page = await open('long.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
     for (const at of [0, 5_000, length - 10]) {
@@ -353,7 +353,7 @@ describeInBrowser('the explorer', () => {
     expect(await page.textContent('.sought .index')).toBe('≠ 4');
   });
 
-  test('zooms by keys and wheel around what is looked at, and to a dragged range', async () => {
+  test('zooms by keys and wheel around the focus, and to a dragged range', async () => {
     const page = await open('long.html', '#at=5000');
     const middle = async (event: number): Promise<number> => {
       await press(page);
@@ -446,7 +446,7 @@ describeInBrowser('the explorer', () => {
     await check('dialog.help');
   });
 
-  test('the theme can be switched, and stays switched', async () => {
+  test('the theme can be switched, and persists', async () => {
     const page = await open('bug.html');
     await press(page, 'o');
     expect(await page.getAttribute('html', 'data-theme')).toBe('dark');
@@ -474,7 +474,7 @@ describeInBrowser('the explorer', () => {
     expect(dialogs).toEqual([]);
   });
 
-  test('one server is a cluster as well', async () => {
+  test('displays a single-server cluster', async () => {
     const page = await open('one.html');
     await press(page, 'j', 'j', 'End');
     expect(await page.locator('.lane-head').count()).toBe(1);

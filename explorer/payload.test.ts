@@ -108,7 +108,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
   });
   const run = runOf(recording);
 
-  test('says of the whole what the recording says', () => {
+  test('has the same summary as the recording', () => {
     const { result, violation, size, length } = recording;
     expect(length).toBeGreaterThan(100);
     expect(run).toMatchObject({
@@ -180,7 +180,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     expect(run.messages.map(({ answer }) => answer)).toEqual(classifyReplies(recording));
   });
 
-  ciTest('has every server anywhere', () => {
+  ciTest('has the state of every server at any position', () => {
     for (const position of positionsOf(recording, 150)) {
       for (let node = 1; node <= recording.size; node++) {
         const touch = recording.touchAt(node, position);
@@ -189,7 +189,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     }
   });
 
-  test('knows when roles and terms change', () => {
+  test('records when roles and terms change', () => {
     for (let node = 1; node <= recording.size; node++) {
       const stand = (position: number): unknown => {
         const view = recording.viewAt(node, position);
@@ -239,7 +239,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
     }
   });
 
-  ciTest('knows what could have had a part in what', () => {
+  ciTest('records the causal relation between events', () => {
     const causality = new Causality(recording);
     const some = positionsOf(recording, 40).slice(0, -1);
     for (const early of some) {
@@ -251,7 +251,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
 });
 
 describe('payload', () => {
-  test('comes back through gzip and base64, with its annotations', async () => {
+  test('round-trips through gzip and base64, with its annotations', async () => {
     const recording = recordScenario('canary', 2);
     const telling = {
       story: [{ event: 0, step: '1', node: 1, text: HOSTILE, state: '' }],
@@ -271,7 +271,7 @@ describe('payload', () => {
     expect(encodeRun(recordScenario('portfolio', 6), NOTHING)).not.toBe(first);
   });
 
-  ciTest('leaves hostile texts as they are', () => {
+  ciTest('preserves hostile text', () => {
     const recording = recordScenario('canary', 2, { peer: hostilePeer, maxEvents: 1_000 });
     const run = runOf(recording);
     expect(run.peer).toBe(`raft ${HOSTILE}`);
@@ -286,7 +286,7 @@ describe('payload', () => {
     }
   });
 
-  test('truncates very long texts, and says so', () => {
+  test('truncates very long text, with a note', () => {
     const long = 'x'.repeat(100_000);
     const peer = { ...hostilePeer, describe: () => long };
     const run = runOf(recordScenario('calm', 1, { peer, maxEvents: 200 }));

@@ -25,7 +25,7 @@ describe("the explorer's page", () => {
     html = await runPage(recording, { commands });
   });
 
-  test('lets its own program and style run, and nothing else', async () => {
+  test('allows only its own script and style', async () => {
     const { script, style } = await loadApp();
     expect(script.length).toBeGreaterThan(1_000);
     expect(style.length).toBeGreaterThan(100);
@@ -54,7 +54,7 @@ describe("the explorer's page", () => {
     expect(between(html, ' id="run">', '</script>')).toMatch(/^[A-Za-z0-9+/]+=*$/);
   });
 
-  test('holds its run', async () => {
+  test('embeds its run', async () => {
     const run = await decodeRun(between(html, ' id="run">', '</script>'));
     expect(run.commands).toEqual([{ label: HOSTILE, text: HOSTILE }]);
     expect(run.messages[0]!.says).toContain(HOSTILE);
@@ -87,7 +87,7 @@ describe("the explorer's page", () => {
   });
 
   test.each(['</script>', '</SCRIPT ', '<!-- x', 'a\rb', 'a\0b'])(
-    'refuses a program that is not what it seems in a page: %j',
+    'rejects a script that HTML parsing would alter: %j',
     (script) => {
       const page = { title: '', payload: '', app: { script, style: '' }, engine: { why: '' } };
       expect(() => explorerPage(page)).toThrow("in the script of the explorer's page");

@@ -15,7 +15,7 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 const folder = temporaryFolder();
 let browser: Browser;
 let page: Page;
-/** Requests, errors, and what the content security policy has refused. */
+/** Requests, errors, and anything that the content security policy blocked. */
 const wrong: string[] = [];
 
 function program(args: readonly string[], input = ''): string {
@@ -31,7 +31,7 @@ function program(args: readonly string[], input = ''): string {
 
 const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 
-/** Returns what the page says of its replay. */
+/** Returns the replay status that the page shows. */
 async function open(name: string, hash = ''): Promise<string | null> {
   await page.goto('about:blank');
   await page.goto(pathToFileURL(join(folder, name)).href + hash);
@@ -103,7 +103,7 @@ describeInBrowser('what if', () => {
     if (wrong.length > 0) throw new Error(wrong.splice(0).join('\n'));
   });
 
-  test('each departure gives the file that the stepper gives, byte for byte', async () => {
+  test('each branch gives the same file as the stepper, byte for byte', async () => {
     const target = ['2', '--scenario', 'canary'];
     expect(await explore(target)).toBe('✓ replay verified');
     expect(read('page.html')).not.toContain('wasm-unsafe-eval');
@@ -127,7 +127,7 @@ describeInBrowser('what if', () => {
     const commands = [...Object.values(turns), 'crash n4\nrestart n4'];
     expect(files).toEqual(stepped(target, ...commands.map((each) => `g 184\n${each}`)));
 
-    // The link makes the branch of a branch again.
+    // The link recreates a nested branch.
     await page.waitForURL(/restart/);
     await open('page.html', new URL(page.url()).hash);
     await page.waitForSelector('.pair.first:has-text("starts")');
@@ -149,7 +149,7 @@ describeInBrowser('what if', () => {
     expect([await saved()]).toEqual(stepped(target, 'g 7\nask n1 reconfigure n1 n2'));
   });
 
-  test("the user's peer runs, the user's invariants are checked, and a call into Node is no violation", async () => {
+  test("the user's peer runs, the user's invariants are checked, and a call into Node is not a violation", async () => {
     writeFileSync(join(folder, 'mine.ts'), CONFIG);
     await explore([...CALM, '--config', 'mine.ts'], '#at=60&sel=n1&tab=what-if');
     const script = gunzipSync(

@@ -13,8 +13,8 @@ const seed = { high: 0, low: 1 };
 const persist = labTestNamed('TestPersist12C')!;
 const agree = labTestNamed('TestBasicAgree2B')!;
 
-describe('a class', () => {
-  test('does the same when it is recorded', async () => {
+describe('a class-based peer', () => {
+  test('behaves the same when it is recorded', async () => {
     const { run, recording } = await recordLabClass(persist, { make: makeFigure2Raft, seed });
     const bare = await runLabClass(persist, { make: makeFigure2Raft, seed });
     expect([run.hash, run.violation?.message]).toEqual([bare.hash, bare.violation?.message]);
@@ -52,7 +52,7 @@ describe('a class', () => {
   });
 });
 
-test('a pure peer does the same when it is recorded', async () => {
+test('a pure peer behaves the same when it is recorded', async () => {
   const { run, recording } = await recordLab(agree, { peer: raft, seed });
   expect(run.hash).toBe((await runLab(agree, { peer: raft, seed })).hash);
   expect(recording.viewAt(1, recording.length)?.commitIndex).toBeGreaterThan(2);

@@ -1,9 +1,9 @@
 /**
- * Data first, words last: translates every sentence and checks that failures are still distinguished, shrunk, explained and
- * drawn as before. Fails if one module parses another one's sentences.
+ * Translates every sentence and checks that failures are still distinguished, shrunk, explained and
+ * drawn as before. Fails if one module parses the text of another.
  */
 import { beforeAll, describe, expect, test } from '@jest/globals';
-// Must be imported before the words that it replaces.
+// Must be imported before the text that it replaces.
 import { whileScrambled, scramble, scramblePeer, scrambleProperty } from './another-language.ts';
 import type { Peer } from '../contract/peer.ts';
 import { diagramShapes } from '../explorer/app/diagram/diagram-shapes.ts';
@@ -32,7 +32,7 @@ import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { leading, sized } from './tier.ts';
 
-/** A planted bug, a seed that shows it, and the property that breaks. */
+/** A planted bug, a seed that shows it, and the violated invariant. */
 const FAILURES = [
   ['double-vote', 'uniform', 1, 'Vote Once'],
   ['half-a-quorum', 'chaos', 3, 'Election Safety'],
@@ -151,7 +151,7 @@ describe('in another language', () => {
     },
   );
 
-  test('what a peer throws is the same failure', () => {
+  test('an exception from a peer is the same failure', () => {
     const peer = peerOf('double-vote');
     const throwing: Peer = {
       ...peer,
@@ -186,7 +186,7 @@ describe('in another language', () => {
     },
   );
 
-  test('faults begin, last and end as they did', () => {
+  test('faults start and end at the same times', () => {
     const schedule = scheduleOf('snapshot-past-applied', 'chaos', 18);
     const stretches = () => faultsOf(new Recording(peerOf('snapshot-past-applied'), schedule));
     const found = stretches();

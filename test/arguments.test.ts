@@ -33,26 +33,32 @@ describe('seeds', () => {
     runLab: async (seed) => (await lab.runLab(lab.LAB_TESTS[0]!, { peer: raft, seed })).hash,
   };
 
-  test.each(Object.entries(USES))('%s takes every form, and nothing else', async (_, use) => {
-    const four = await use({ high: 0, low: 4 });
-    for (const seed of [4, 4n, '4']) expect(await use(seed)).toEqual(four);
-    expect(await use(0)).not.toEqual(four);
-    for (const seed of [
-      undefined,
-      null,
-      -1,
-      1.5,
-      NaN,
-      2 ** 53,
-      1n << 64n,
-      '',
-      'x',
-      {},
-      { low: 4 },
-    ]) {
-      await expect(async () => use(seed)).rejects.toMatchObject({ code: 'E_USAGE', path: 'seed' });
-    }
-  });
+  test.each(Object.entries(USES))(
+    '%s accepts every valid form, and nothing else',
+    async (_, use) => {
+      const four = await use({ high: 0, low: 4 });
+      for (const seed of [4, 4n, '4']) expect(await use(seed)).toEqual(four);
+      expect(await use(0)).not.toEqual(four);
+      for (const seed of [
+        undefined,
+        null,
+        -1,
+        1.5,
+        NaN,
+        2 ** 53,
+        1n << 64n,
+        '',
+        'x',
+        {},
+        { low: 4 },
+      ]) {
+        await expect(async () => use(seed)).rejects.toMatchObject({
+          code: 'E_USAGE',
+          path: 'seed',
+        });
+      }
+    },
+  );
 
   test('may have 64 bits', () => {
     expect([2 ** 32 + 1, (1n << 64n) - 1n].map(root.formatSeed)).toEqual([

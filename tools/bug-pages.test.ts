@@ -85,7 +85,7 @@ describe('sources', () => {
     expect(linkSources(source)).toBe(linked);
   });
 
-  test('of the registry lead somewhere', () => {
+  test('of the registry resolve', () => {
     for (const { source } of PLANTED_BUGS) expect(linkSources(source)).toContain('](https://');
   });
 });

@@ -35,14 +35,14 @@ beforeEach(() => {
 });
 
 describe('a corpus', () => {
-  test('is all schedules of a directory, in order of their names', () => {
+  test('contains every schedule of a directory, sorted by name', () => {
     for (const name of ['b.json', 'a.json', '.hidden.json', 'a.test.ts', 'b.json.tmp']) {
       writeFileSync(join(directory, name), text);
     }
     expect(readRegressions(directory).map(({ name }) => name)).toEqual(['a', 'b']);
   });
 
-  test('need not be there, unless it was asked for', () => {
+  test('may be missing, unless it was requested', () => {
     const none = join(directory, 'none');
     expect(readRegressions(none, true)).toEqual([]);
     expect(errorOf(() => readRegressions(none)).code).toBe('E_FILE');
@@ -50,7 +50,7 @@ describe('a corpus', () => {
     expect(errorOf(() => readRegressions(none, true)).code).toBe('E_FILE');
   });
 
-  test('with a bad file is an error that names it', () => {
+  test('rejects an invalid file by name', () => {
     const path = join(directory, 'x.json');
     writeFileSync(path, text.slice(0, 300));
     expect(errorOf(() => readRegressions(directory)).message).toContain(path);
@@ -63,7 +63,7 @@ describe('a corpus', () => {
     expect(error.hint).toContain('raft-sim save');
   });
 
-  test('says something about the same peer, and about the planted bug that it shows', () => {
+  test('selects regressions by peer and by planted bug', () => {
     const names = (scenario: Scenario): string[] =>
       regressionsFor(scenario, corpus).map(({ name }) => name);
     expect(names(chaos)).toEqual(corpus.map(({ name }) => name));
@@ -90,7 +90,7 @@ describe('in a test', () => {
     expect([outcome, inapplicable.length]).toEqual(['pass', 2]);
   });
 
-  test('a limit is not taken for a pass', () => {
+  test('reaching a limit does not count as a pass', () => {
     const path = join(directory, 'x.json');
     writeFileSync(path, text.replace('"maxEvents": 10000000', '"maxEvents": 1'));
     expect(replayRegression(path, raft).outcome).toMatch(/^unknown, a limit was reached: /);
@@ -112,13 +112,13 @@ describe('a campaign', () => {
     return { ...outcome, told };
   }
 
-  test('of the correct peer passes', async () => {
+  test('passes with the correct peer', async () => {
     const { totals, failures, error } = await round(chaos);
     expect(totals).toMatchObject({ replayed: corpus.length, violations: 0, limits: 0, blind: [] });
     expect([failures, error]).toEqual([[], null]);
   });
 
-  test('of a peer with the bug fails, and leaves a file that replays with that peer', async () => {
+  test('fails with a buggy peer, and writes a file that replays with that peer', async () => {
     const { totals, failures, told } = await round(broken);
     expect(totals).toMatchObject({ replayed: corpus.length, violations: 1 });
     expect(told).toEqual(failures);
@@ -131,7 +131,7 @@ describe('a campaign', () => {
     expect(compare(file, run, 'x')).toEqual({ kind: 'same' });
   });
 
-  test('writes down the decisions that applied, and counts those that did not', async () => {
+  test('records the decisions that applied, and counts those that did not', async () => {
     const { file } = twoVotes;
     const [first, ...others] = file.schedule.decisions!;
     const decisions = [first!, { do: 'apply', node: 2 } as const, ...others];
@@ -144,13 +144,13 @@ describe('a campaign', () => {
     expect(kept.schedule.decisions).toEqual(file.schedule.decisions);
   });
 
-  test('looks into as many kinds of failure as it is asked for, and counts all', async () => {
+  test('triages the requested number of failure kinds, and counts all failures', async () => {
     const twice = [twoVotes, { ...twoVotes, name: 'again' }];
     const { totals, failures } = await round(broken, twice, 5);
     expect([totals.violations, failures.length]).toEqual([2, 1]);
   });
 
-  test('of a planted bug must still show it, which is no failure', async () => {
+  test('expects a planted bug to reproduce, and does not count that as a failure', async () => {
     const { totals, failures } = await round(canary);
     expect(totals).toMatchObject({ replayed: 1, violations: 0, blind: [] });
     expect(failures).toEqual([]);
@@ -161,7 +161,7 @@ describe('a campaign', () => {
     expect(hasGaps({ ...findGaps(scenarioNamed('calm')!, seen), invariants: [] })).toBe(false);
   });
 
-  test('counts limits, which say nothing', async () => {
+  test('counts runs that reach a limit as inconclusive', async () => {
     const limits = { maxEvents: 1, maxEventsPerInstant: 1 };
     const { file } = twoVotes;
     const config = { ...file.schedule.config, limits };
@@ -169,7 +169,7 @@ describe('a campaign', () => {
     expect((await round(chaos, [short])).totals).toMatchObject({ limits: 1, violations: 0 });
   });
 
-  test('ends at a regression that cannot be repeated', async () => {
+  test('stops at a regression that is not reproducible', async () => {
     let steps = 0;
     const moody: typeof raft = {
       ...raft,

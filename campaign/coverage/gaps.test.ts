@@ -21,7 +21,7 @@ import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
 const chaos = scenarioNamed('chaos')!;
 const CI_RUNS = 1_500;
-/** Enough runs to expect half of the situations. */
+/** Enough runs to expect half of the coverage points. */
 const RUNS = sized({ check: 42, nightly: 900 });
 const cells = catalogueOf(completePeer(chaos.peer)).cells;
 
@@ -37,7 +37,7 @@ function run(scenario: Scenario, runs: number, peers = 5): Totals {
 }
 
 describe('the rates', () => {
-  test('are those of everything that is declared, and say nothing of what cannot be', () => {
+  test('cover everything that is declared, and omit what is impossible', () => {
     const names = COVERAGE_RATES.map(([name]) => name);
     expect(names).toEqual([...situationsOf(raft), ...cells.map(({ name }) => name)]);
     const rates = new Map(COVERAGE_RATES);
@@ -47,7 +47,7 @@ describe('the rates', () => {
     for (const [, runs] of COVERAGE_RATES) expect(runs <= RATE_RUNS).toBe(true);
   });
 
-  test('ask more of a larger campaign, and of that in CI more than half of the cells', () => {
+  test('require more of a larger campaign, and over half of the cells in CI', () => {
     const expected = (runs: number): number =>
       cells.filter(({ name }) => isExpected(name, runs)).length;
     expect(expected(0)).toBe(0);
@@ -60,7 +60,7 @@ describe('the rates', () => {
 describe('the gate', () => {
   let totals = new RunningTotals().totals();
   ciTest(
-    'gives no alarm for runs as they are',
+    'passes for unmodified runs',
     () => {
       totals = run(chaos, RUNS);
       const gaps = findGaps(chaos, totals);
@@ -71,7 +71,7 @@ describe('the gate', () => {
   );
 
   nightlyTest(
-    'nor for other sizes of cluster',
+    'passes for other cluster sizes',
     () => {
       for (const peers of [3, 7])
         expect(findGaps(chaos, run(chaos, Math.ceil(RUNS / 3), peers)).cells).toEqual([]);
@@ -85,7 +85,7 @@ describe('the gate', () => {
   ] as const;
 
   ciTest.each(leading(holes, 1, 1))(
-    'notices a hole: %s',
+    'detects a gap: %s',
     (_name, changes, missing) => {
       const holed: Scenario = {
         ...chaos,
@@ -99,7 +99,7 @@ describe('the gate', () => {
     60_000,
   );
 
-  test('names every cell that is missing of those that are expected, and no other', () => {
+  test('names exactly the expected cells that are missing', () => {
     const emptied: Totals = { ...totals, tally: { ...totals.tally, cells: {} } };
     const expected = cells.map(({ name }) => name).filter((name) => isExpected(name, totals.runs));
     expect(findGaps(chaos, emptied).cells).toEqual(expected);
@@ -108,7 +108,7 @@ describe('the gate', () => {
     expect(findGaps(scenarioNamed('crashes')!, emptied).cells).toEqual([]);
   });
 
-  test('asks another Raft for none of the cells and situations of ours', () => {
+  test('does not require the built-in cells and coverage points of another Raft', () => {
     const theirs: Scenario = { ...chaos, peer: { ...chaos.peer, name: 'theirs' } };
     const emptied = { ...new RunningTotals().totals(), runs: CI_RUNS };
     const { cells: missing, situations, faults, invariants } = findGaps(theirs, emptied);

@@ -12,7 +12,7 @@ const runs = fc.uniqueArray(fc.tuple(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n })
   minLength: 1,
 });
 
-test('shards in any order add up to the whole', () => {
+test('shard digests combine to the full digest in any order', () => {
   fc.assert(
     fc.property(runs, fc.nat(), (all, cut) => {
       const at = cut % all.length;
@@ -23,7 +23,7 @@ test('shards in any order add up to the whole', () => {
   );
 });
 
-test('runs that trade their hashes show', () => {
+test('swapping the hashes of two runs changes the digest', () => {
   expect(
     digestOf([
       [1n, 'a'],

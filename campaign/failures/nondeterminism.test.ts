@@ -1,4 +1,4 @@
-/** Where runs diverge that should have been the same. */
+/** Locates the point at which runs that should be identical diverge. */
 import { randomInt } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { NONE } from '../../contract/peer.ts';
@@ -17,7 +17,7 @@ const schedule: Schedule = {
   faults: [],
 };
 
-/** Our Raft, whose leader draws its heartbeats from a source of chance that no tripwire knows. */
+/** The built-in Raft, with heartbeats timed by a source of randomness that no guard detects. */
 const moody: typeof raft = {
   ...raft,
   step(config, state, input) {
@@ -30,11 +30,11 @@ const moody: typeof raft = {
   },
 };
 
-test('a run that repeats has no divergence', () => {
+test('a deterministic run has no divergence', () => {
   expect(findDivergence(raft, schedule)).toBeNull();
 });
 
-test('the first answer that differs is named by event, server and field', () => {
+test('reports the first differing result by event, server and field', () => {
   const parting = findDivergence(moody, schedule)!;
   expect(parting.field).toBe('setTimer.maxUs');
   expect(parting.first).not.toBe(parting.second);

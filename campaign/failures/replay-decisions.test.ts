@@ -22,7 +22,7 @@ function decided(...decisions: readonly Decision[]): Schedule {
 }
 
 /**
- * n1 is elected and sends heartbeats. Then n3 and n2 stand for the next term, in which n2 votes
+ * n1 is elected and sends heartbeats. Then n3 and n2 campaign in the next term, in which n2 votes
  * twice.
  */
 const TWO_VOTES = decided(
@@ -80,7 +80,7 @@ function chatty(peer: RaftPeer): RaftPeer {
   };
 }
 
-/** Describes the same messages in other words. */
+/** Describes the same messages with different text. */
 function reworded(peer: RaftPeer): RaftPeer {
   return { ...peer, describe: (message) => `<${peer.describe(message)}>` };
 }
@@ -88,7 +88,7 @@ function reworded(peer: RaftPeer): RaftPeer {
 const doubleVoter = createRaftPeer({ mayVoteFor: () => true });
 
 describe('decisions replayed with the code that they were recorded with', () => {
-  test('come out the same', () => {
+  test('give the same result', () => {
     const file = recorded();
     expect(file.expect).toMatchObject({ property: 'Vote Once', peer: 2 });
     const run = replay(doubleVote, file.schedule, 'x');
@@ -123,7 +123,7 @@ describe('decisions replayed with code that has changed', () => {
     expect(compare(file, run, 'x')).toMatchObject({ kind: 'changed', outcome: 'gone' });
   });
 
-  test('show that another property breaks, or another server breaks it', () => {
+  test('report a violation of another invariant, or by another server', () => {
     const file = recorded();
     const run = recordRun(doubleVote, file.schedule);
     const changes = [{ property: 'Election Safety', kind: 'end-to-end' as const }, { peer: 3 }];
@@ -146,7 +146,7 @@ describe('decisions replayed with code that has changed', () => {
     expect(compare(passing, other, 'x')).toMatchObject({ kind: 'changed', outcome: 'same' });
   });
 
-  test('are not said to be fixed if a limit kept them from going on', () => {
+  test('are not reported as fixed if a limit stopped the run', () => {
     const file = recorded();
     const limits = { maxEvents: 3, maxEventsPerInstant: 3 };
     const short = { ...file.schedule, config: { ...file.schedule.config, limits } };
@@ -168,7 +168,7 @@ describe('a decision that does not apply', () => {
     expect(error.hint).toContain('--lenient');
   });
 
-  test('is reported with how many more there are', () => {
+  test('is reported with the number of further such decisions', () => {
     const never = [1, 2, 3].map((nth) => deliver('Heartbeat', 1, 2, nth));
     const { result } = recordRun(raft, decided(...never));
     const error = errorOf(() => requireApplicable(result, 'x.json'));
@@ -177,7 +177,7 @@ describe('a decision that does not apply', () => {
   });
 });
 
-ciTest('a drawn schedule that comes out differently is still a divergence', () => {
+ciTest('a generated schedule with a different result is still a divergence', () => {
   const seed = { high: 0, low: 2 };
   const schedule = { scenario: 'calm', seed, ...scenarioNamed('calm')!.draw(seed, 3) };
   const run = recordRun(raft, schedule);

@@ -43,12 +43,12 @@ function fileOf(changes: Partial<ScheduleFile> = {}): ScheduleFile {
 }
 
 describe('a replay', () => {
-  test('of what a file says gives the recorded outcome', () => {
+  test('of a file gives the recorded outcome', () => {
     const file = parseScheduleFile(printScheduleFile(fileOf()), 'x');
     expect(compare(file, replay(raft, file.schedule, 'x'), 'x')).toEqual({ kind: 'same' });
   });
 
-  test('that differs says from where on', () => {
+  test('reports where it starts to differ', () => {
     const file = fileOf();
     const checkpoints = file.expect!.checkpoints.map(
       ([position, hash], i) => [position, i < 2 ? hash : '0'.repeat(16)] as const,
@@ -60,7 +60,7 @@ describe('a replay', () => {
     expect(error.message).toContain('between events 2000 and 3000');
   });
 
-  test('with the same events and another verdict differs too', () => {
+  test('diverges if the events match but the verdict does not', () => {
     const file = fileOf();
     const expectation = {
       ...file.expect!,
@@ -139,7 +139,7 @@ test('two recordings diverge after the last checkpoint they share', () => {
   ).toEqual({ after: 1000, before: 2000 });
 });
 
-describe('whatever passes the reader can be run', () => {
+describe('every schedule that the reader accepts can be run', () => {
   const us = (max: number): fc.Arbitrary<number> =>
     fc.oneof(
       fc.constantFrom(0, 1),
@@ -262,7 +262,7 @@ describe('whatever passes the reader can be run', () => {
     );
   };
 
-  ciTest('to a verdict, the same one twice', () => {
+  ciTest('and gives the same verdict twice', () => {
     const files = config.chain((drawn) =>
       fc.array(fault(drawn.peers), { maxLength: 10 }).map((faults) => ({
         drawn,
@@ -283,13 +283,13 @@ describe('whatever passes the reader can be run', () => {
   });
 });
 
-describe('files of failures', () => {
+describe('failure files', () => {
   let directory: string;
   beforeEach(() => {
     directory = temporaryFolder();
   });
 
-  test('are whole, and leave nothing else behind', () => {
+  test('are complete, and leave no other files', () => {
     const path = writeArtefact(join(directory, 'a', 'b'), 'x.json', 'text');
     expect(readFileSync(path, 'utf8')).toBe('text');
     writeArtefact(join(directory, 'a', 'b'), 'x.json', 'other');
@@ -297,7 +297,7 @@ describe('files of failures', () => {
     expect(readdirSync(join(directory, 'a', 'b'))).toEqual(['x.json']);
   });
 
-  test('do not go where a symbolic link points', () => {
+  test('are not written through a symbolic link', () => {
     mkdirSync(join(directory, 'real'));
     symlinkSync(join(directory, 'real'), join(directory, 'link'));
     for (const link of [join(directory, 'link'), `${join(directory, 'link')}/`]) {
@@ -306,7 +306,7 @@ describe('files of failures', () => {
     expect(readdirSync(join(directory, 'real'))).toEqual([]);
   });
 
-  test('that cannot be written are a typed error', () => {
+  test('raise a typed error if they cannot be written', () => {
     writeFileSync(join(directory, 'file'), '');
     for (const bad of ['file', 'file/below', '\0']) {
       expect(errorOf(() => writeArtefact(join(directory, bad), 'x.json', 'text')).code).toBe(
@@ -351,7 +351,7 @@ describe('files of failures', () => {
     expect(error.message.startsWith(path)).toBe(true);
   });
 
-  test('must be files', () => {
+  test('must be regular files', () => {
     expect(errorOf(() => readSchedule(directory)).message).toContain('it is a directory');
     expect(errorOf(() => readSchedule('/dev/zero')).message).toContain('it is a device');
   });

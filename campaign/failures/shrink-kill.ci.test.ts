@@ -30,8 +30,8 @@ const signature = signatureOf(
 );
 
 /**
- * The number of decisions in the file, whose run must repeat its recorded outcome and the first
- * violation; null: no file.
+ * Returns the number of decisions in the file, or null if there is no file. The run must reproduce
+ * its recorded outcome and the first violation.
  */
 function examine(files: string): number | null {
   for (const each of readdirSync(files)) {
@@ -47,7 +47,7 @@ function examine(files: string): number | null {
   return file.schedule.decisions!.length;
 }
 
-test(`killed ${KILLS} times, a shrink loses nothing and is gone on with`, async () => {
+test(`a shrink that is killed ${KILLS} times loses nothing and resumes`, async () => {
   const counts = { killed: 0, ended: 0, nothing: 0, unfinished: 0, resumed: 0, temporaries: 0 };
   const kills = drawKills(KILLS, 2);
   let cwd = '';

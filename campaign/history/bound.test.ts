@@ -4,8 +4,8 @@ import { sized } from '../../test/tier.ts';
 import { ERROR, failureBound } from './bound.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-describe('what is known of it', () => {
-  test('without a failure it is a little above three in n', () => {
+describe('known values of the bound', () => {
+  test('is slightly above 3/n without a failure', () => {
     expect(failureBound(0, 3_200_000)).toBeLessThan(1e-6);
     for (const runs of [100, 10_000, 1e9]) {
       const fixed = 1 - ERROR ** (1 / runs);
@@ -14,7 +14,7 @@ describe('what is known of it', () => {
     }
   });
 
-  test('it lies above the share that failed, and comes closer to it', () => {
+  test('lies above the observed failure rate, and converges to it', () => {
     const above = [10, 1_000, 100_000].map((runs) => failureBound(runs / 10, runs) - 0.1);
     expect(above).toEqual(above.toSorted((a, b) => b - a));
     expect(above.at(-1)).toBeGreaterThan(0);
@@ -24,8 +24,8 @@ describe('what is known of it', () => {
 });
 
 /**
- * How many of `histories` have a moment at which `bound` lies below the true share, checked after
- * every run.
+ * Counts the `histories` in which `bound`, checked after every run, ever falls below the true
+ * failure rate.
  */
 function wrongOf(
   share: number,
@@ -56,15 +56,15 @@ function wrongOf(
 
 describe('checked after every run, the bound is wrong in at most 5 % of histories', () => {
   const histories = sized({ check: 100, nightly: 20_000 });
-  // Three standard errors above what may be.
+  // Three standard errors above the allowed rate.
   const most = ERROR + 3 * Math.sqrt((ERROR * (1 - ERROR)) / histories);
 
   ciTest.each([0.3, 0.05, 0.01, 0.002])('%d of all runs fail', (share) => {
     expect(wrongOf(share, 3_000, histories, failureBound)).toBeLessThan(most);
   });
 
-  test('which a bound for one look does not keep', () => {
-    // Wilson's, with one error in twenty on this side.
+  test('a fixed-sample bound does not have this guarantee', () => {
+    // Wilson's bound, one-sided at the 5 % level.
     const once = (failures: number, runs: number): number => {
       const [z, part] = [1.645, failures / runs];
       const middle = part + z ** 2 / (2 * runs);

@@ -12,7 +12,7 @@ beforeEach(() => {
   folder = temporaryFolder();
 });
 
-/** One campaign a day, from the 1st on. */
+/** One campaign a day, starting on the 1st. */
 function trendOfDays(...days: readonly Omit<FakeResult, 'date'>[]): Trend {
   days.forEach((made, i) => {
     writeFakeResult(folder, { date: `2026-03-${String(i + 1).padStart(2, '0')}`, ...made });
@@ -24,7 +24,7 @@ function trendOfDays(...days: readonly Omit<FakeResult, 'date'>[]): Trend {
 
 const [OLD, NEW, NEWEST] = ['aaaaaaa1', 'bbbbbbb2', 'ccccccc3'];
 
-test('days add up, and what was reached on them', () => {
+test('sums the runs and the coverage of each day', () => {
   const made = { date: '2026-03-01', runs: 100, missing: ['tail-lost'] };
   writeFakeResult(folder, { ...made, first: 1 });
   writeFakeResult(folder, { ...made, first: 101, missing: ['split-vote'] });
@@ -39,7 +39,7 @@ test('days add up, and what was reached on them', () => {
 });
 
 describe('the bound', () => {
-  test('is for the newest version alone', () => {
+  test('covers only the newest version', () => {
     const { versions } = trendOfDays(
       { first: 1, runs: 9_000, commit: OLD, failures: { 'Vote Once': 5 } },
       { first: 1, runs: 1_000, commit: NEW },
@@ -51,7 +51,7 @@ describe('the bound', () => {
     ]);
   });
 
-  test('takes each seed once, but all failures', () => {
+  test('counts each seed once, but every failure', () => {
     const { versions } = trendOfDays(
       { first: 1, runs: 1_000 },
       { first: 1, runs: 1_000 },
@@ -61,7 +61,7 @@ describe('the bound', () => {
     expect(versions.map(({ runs, violations }) => [runs, violations])).toEqual([[1_000, 1]]);
   });
 
-  test('is for the same sources, whatever else is committed', () => {
+  test('covers identical sources across different commits', () => {
     const code = 'f'.repeat(16);
     const { versions } = trendOfDays(
       { first: 1, runs: 10, commit: OLD, code },
@@ -74,12 +74,12 @@ describe('the bound', () => {
 describe('a failure', () => {
   const met = { first: 1, runs: 5_000, commit: OLD, failures: { 'Vote Once': 1_000 } };
 
-  test('is there as long as the newest version has it', () => {
+  test('stays open while the newest version has it', () => {
     const { failures } = trendOfDays(met, { first: 5_001, runs: 90_000, commit: OLD });
     expect(failures).toEqual([expect.objectContaining({ took: 91_000, gone: null })]);
   });
 
-  test('may be gone by luck', () => {
+  test('may be absent by chance', () => {
     const { failures } = trendOfDays(met, { first: 1, runs: 1_000, commit: NEW });
     const [{ gone, took }] = failures as [(typeof failures)[number]];
     expect([took, gone?.since.commit, gone?.luck, gone?.isMended]).toEqual([
@@ -90,7 +90,7 @@ describe('a failure', () => {
     ]);
   });
 
-  test('is fixed if luck is improbable, since the first version without it', () => {
+  test('is fixed as of the first version without it, once its absence is significant', () => {
     const { failures } = trendOfDays(
       met,
       { first: 1, runs: 10_000, commit: NEW },
@@ -100,7 +100,7 @@ describe('a failure', () => {
     expect([gone?.since.commit, gone?.runs, gone?.isMended]).toEqual([NEW, 19_000, true]);
   });
 
-  test('comes back with the version that had it', () => {
+  test('is reopened if the version that had it is tested again', () => {
     const { failures } = trendOfDays(
       met,
       { first: 1, runs: 90_000, commit: NEW },
@@ -109,7 +109,7 @@ describe('a failure', () => {
     expect(failures[0]!.gone).toBeNull();
   });
 
-  test('that was seen often is fixed sooner', () => {
+  test('is marked fixed sooner if it was frequent', () => {
     const nights = [0, 1, 2, 3].map((night) => ({
       ...met,
       first: 1 + night * 5_000,
@@ -121,14 +121,14 @@ describe('a failure', () => {
   });
 });
 
-test('scenarios are kept apart, the latest first', () => {
+test('lists scenarios separately, the latest first', () => {
   writeFakeResult(folder, { date: '2026-03-01', first: 1, runs: 1, scenario: 'chaos' });
   writeFakeResult(folder, { date: '2026-03-02', first: 1, runs: 1 });
   const { trends } = computeTrends(readHistory(folder));
   expect(trends.map(({ asked }) => asked.scenario)).toEqual(['portfolio', 'chaos']);
 });
 
-test('what cannot be read is reported, and journals of campaigns that are not kept are skipped', () => {
+test('reports unreadable files, and skips journals of campaigns that are not kept', () => {
   const path = writeFakeResult(folder, { date: '2026-03-01', first: 1, runs: 1 });
   writeFileSync(join(folder, 'a.journal'), '{"format":"raft-sim/campaign","kind":"fuzz"}');
   writeFileSync(

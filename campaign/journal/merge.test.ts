@@ -38,8 +38,8 @@ function asked(shard?: Shard): CampaignRequest {
 }
 
 /**
- * Does a shard and leaves its result in `directory`. `stopAfter`: it is killed after this many
- * chunks.
+ * Runs a shard and writes its result to `directory`. With `stopAfter`, the shard is killed after
+ * that many chunks.
  */
 async function run(
   request: CampaignRequest,
@@ -83,7 +83,7 @@ function fail(error: Error): never {
   throw error;
 }
 
-/** What must be the same, with nothing that depends on where files are. */
+/** The fields that must match, without those that depend on file locations. */
 function essence({ lastSeed, totals, hash, found, furtherFailures, limits }: FuzzOutcome): object {
   const failures = found.map(({ seed, property, signature }) => [seed, property, signature]);
   return { lastSeed, totals, hash, failures, furtherFailures, limits };
@@ -102,30 +102,36 @@ beforeAll(async () => {
   whole = essence(await run(asked(), temporaryFolder()));
 });
 
-nightlyTest('any split, in any order, killed and resumed, is the whole', async () => {
-  const parts = fc.integer({ min: 1, max: 32 });
-  const kills = fc.array(fc.option(fc.integer({ min: 1, max: 3 })), {
-    minLength: 32,
-    maxLength: 32,
-  });
-  await fc.assert(
-    fc.asyncProperty(parts, kills, fc.infiniteStream(fc.nat()), async (count, killed, order) => {
-      const directory = temporaryFolder();
-      for (let index = 1; index <= count; index++) {
-        await run(asked({ index, count }), directory, killed[index - 1] ?? Infinity);
-      }
-      const files = findResults([directory]).map((path) => ({ path, place: order.next().value! }));
-      const shuffled = files.toSorted((a, b) => a.place - b.place).map(({ path }) => path);
-      const merged = merge(shuffled);
-      expect(merged.missing).toEqual([]);
-      expect(mergedEssence(merged)).toEqual(whole);
-      rmSync(directory, { recursive: true });
-    }),
-    { numRuns: sized({ check: 1, nightly: 300 }) },
-  );
-});
+nightlyTest(
+  'any split merges to the unsharded result, in any order and after kill and resume',
+  async () => {
+    const parts = fc.integer({ min: 1, max: 32 });
+    const kills = fc.array(fc.option(fc.integer({ min: 1, max: 3 })), {
+      minLength: 32,
+      maxLength: 32,
+    });
+    await fc.assert(
+      fc.asyncProperty(parts, kills, fc.infiniteStream(fc.nat()), async (count, killed, order) => {
+        const directory = temporaryFolder();
+        for (let index = 1; index <= count; index++) {
+          await run(asked({ index, count }), directory, killed[index - 1] ?? Infinity);
+        }
+        const files = findResults([directory]).map((path) => ({
+          path,
+          place: order.next().value!,
+        }));
+        const shuffled = files.toSorted((a, b) => a.place - b.place).map(({ path }) => path);
+        const merged = merge(shuffled);
+        expect(merged.missing).toEqual([]);
+        expect(mergedEssence(merged)).toEqual(whole);
+        rmSync(directory, { recursive: true });
+      }),
+      { numRuns: sized({ check: 1, nightly: 300 }) },
+    );
+  },
+);
 
-describe('results that are not those of one campaign', () => {
+describe('results that do not form one campaign', () => {
   let directory: string;
   let files: readonly string[];
   beforeAll(async () => {
@@ -135,7 +141,7 @@ describe('results that are not those of one campaign', () => {
     files = findResults([directory]);
   });
 
-  /** The message about a copy of them after `change`. */
+  /** The error message for a copy of the results after `change`. */
   function refusal(change: (copies: readonly string[], folder: string) => void): string {
     const folder = temporaryFolder();
     const copies = files.map((file, i) => {
@@ -173,14 +179,14 @@ describe('results that are not those of one campaign', () => {
     expect(refusal(([, second]) => edit(second!, path, value))).toMatch(words);
   });
 
-  test('a shard that is there twice', () => {
+  test('rejects a duplicate shard', () => {
     const words = refusal(([first], folder) => copyFileSync(first!, join(folder, 'copy.journal')));
     expect(words).toMatch(
       /copy\.journal: at request\.shard\.index: found [123], expected a different shard than that of .*0\.journal/,
     );
   });
 
-  test('a missing shard, and one that was killed, are named', () => {
+  test('names a missing shard and a killed one', () => {
     const folder = temporaryFolder();
     mkdirSync(join(folder, 'one'));
     copyFileSync(files[0]!, join(folder, 'one', 'a.journal'));
@@ -190,7 +196,7 @@ describe('results that are not those of one campaign', () => {
     expect([missing, shards, state.lastSeed]).toEqual([[2, 3], 3, null]);
   });
 
-  test('a shard in which a run did not repeat has no result', () => {
+  test('a shard with a nondeterministic run has no result', () => {
     const [file] = files;
     const { state, request } = parseJournal(readFileSync(file!, 'utf8'), file!, fuzzKind);
     const folder = temporaryFolder();
@@ -201,7 +207,7 @@ describe('results that are not those of one campaign', () => {
     expect(merge(findResults([folder])).missing).toEqual([1, 2, 3]);
   });
 
-  test('a folder without any', () => {
+  test('rejects a folder without results', () => {
     expect(errorOf(() => findResults([temporaryFolder()])).message).toContain('found no journal');
     expect(readdirSync(directory)).toHaveLength(3);
   });

@@ -19,7 +19,7 @@ beforeEach(() => {
   path = join(temporaryFolder(), 'campaign-00000000.journal');
 });
 
-test('the first one claims it, the others learn who did', () => {
+test('the first process claims the campaign, and the others learn its owner', () => {
   const first = claimJournal(path, DEAD);
   expect(first.rival).toBeNull();
   expect(claimJournal(path, DEAD).rival).toEqual(thisProcess());
@@ -27,7 +27,7 @@ test('the first one claims it, the others learn who did', () => {
   expect(readdirSync(join(path, '..'))).toEqual([]);
 });
 
-test('a claim whose maker has died gives way, to one process again', () => {
+test('exactly one process takes over the claim of a dead owner', () => {
   claimJournal(path, DEAD);
   const [name] = readdirSync(join(path, '..'));
   const claim = join(path, '..', name!, 'maker.json');
@@ -48,7 +48,7 @@ ciTest('the process that opens a journal becomes its owner', async () => {
   expect(readdirSync(join(journal, '..'))).toContain(basename(journal));
 });
 
-ciTest('of several at once, one continues', async () => {
+ciTest('only one of several concurrent processes resumes', async () => {
   const directory = temporaryFolder();
   const corpusOfNone = createHash('sha256').digest('hex').slice(0, 16);
   const asked = {

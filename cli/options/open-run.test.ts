@@ -69,7 +69,7 @@ describe('a trace', () => {
     expect((await run('replay', inFolder('small.json'))).code).toBe(1);
   });
 
-  test('is blamed, with the answer first and the curve in a file', async () => {
+  test('is analysed by blame, which prints the answer first and writes the curve to a file', async () => {
     const { out } = await run('blame', path, '--futures', '5', '-o', inFolder('curve.json'));
     const { jump } = JSON.parse(readFileSync(inFolder('curve.json'), 'utf8')) as {
       jump: { event: number };

@@ -40,7 +40,7 @@ test('json has everything, and the terminal only the verdict and the files', () 
   expect(failure!.shrunk!.story.join('\n')).toContain('election timer fires');
 });
 
-/** Validates files against a schema, in a process of its own: the library is a module of its kind. */
+/** Validates files against a schema, in a separate process because the library is an ES module. */
 const VALIDATE = `
 import { readFileSync } from 'node:fs';
 import { XmlDocument, XsdValidator } from 'libxml2-wasm';
@@ -49,7 +49,7 @@ const validator = XsdValidator.fromDoc(XmlDocument.fromString(readFileSync(schem
 for (const file of files) validator.validate(XmlDocument.fromString(readFileSync(file, 'utf8')));`;
 
 ciTest.each(['JUnit.xsd', 'jenkins-junit.xsd'])(
-  'junit keeps to %s, whatever a peer says',
+  'junit conforms to %s for any text from a peer',
   (name) => {
     const hostile = { ...report.failures[0]!, message: 'a <b> & "c" \u0000\u001B[31m \uD800 ]]>' };
     const undecided = {
@@ -108,13 +108,13 @@ describe('github', () => {
     regression: null,
   };
 
-  test('annotates in its own grammar', () => {
+  test('writes annotations in the syntax of GitHub Actions', () => {
     expect(formatAnnotation(failure)).toBe(
       '::error title=Vote%3A Once%2C 100%25 (seed 7)::two%0Alines, 50%25',
     );
   });
 
-  test('sums up with the story and its diagram, and nothing gets out of its block', () => {
+  test('summarises with the counterexample and its diagram, and no text escapes its block', () => {
     const [first] = report.failures;
     const shrunk = { ...first!.shrunk!, story: ['```', '# not a heading'] };
     const summary = formatJobSummary({
@@ -156,7 +156,7 @@ describe('the choice of reporters', () => {
     expect(terminal.printed).toEqual([]);
   });
 
-  test('reports one that fails, and still calls the others', async () => {
+  test('reports a failing reporter, and still calls the others', async () => {
     const heard: string[] = [];
     const broken = { onEnd: () => Promise.reject(new Error('no route to host')) };
     const mine = { onEnd: ({ title }: CampaignReport): void => void heard.push(title) };
@@ -168,7 +168,7 @@ describe('the choice of reporters', () => {
   test.each([
     ['xml', 'expected one of console, json, junit, github'],
     ['junit=/proc/nowhere/x.xml', '--reporter'],
-  ])('%s is refused before anything is run', async (reporter, words) => {
+  ])('%s is rejected before anything is run', async (reporter, words) => {
     const { code, err } = await run(...CANARY, '--reporter', reporter);
     expect([code, err]).toEqual([2, expect.stringContaining(words)]);
   });

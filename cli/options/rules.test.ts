@@ -8,44 +8,41 @@ import { ciTest } from '../../test/tiered-test.ts';
 const CANARY = ['2', '--scenario', 'canary'];
 const DECIDED = join(import.meta.dirname, '../../test/fixtures/schedule-v2-decisions.json');
 
-describe('a rule that is left out', () => {
-  test('ends no run, and the report says that it did not watch', async () => {
+describe('a disabled invariant', () => {
+  test('ends no run, and is reported as disabled', async () => {
     const { printed } = await run('replay', ...CANARY, '--without', 'vote once');
     expect(printed).not.toContain('VIOLATION of Vote Once');
     expect(printed).toMatch(/ {2}Checks .* disabled \(Vote Once\)/);
     expect((await run('replay', ...CANARY)).printed).not.toContain('disabled');
   });
 
-  test('is left out of a file as well, whose outcome then means nothing', async () => {
+  test('is also disabled for a file, whose recorded outcome is then ignored', async () => {
     const { code, printed } = await run('replay', DECIDED, '--without', 'Vote Once');
     expect(code).toBe(0);
     expect(printed).toContain('not compared: it was recorded with other invariants enabled');
   });
 
-  ciTest(
-    'is part of a campaign: of its totals, its failures, and the commands that it prints',
-    async () => {
-      const folder = temporaryFolder();
-      const json = join(folder, 'coverage.json');
-      const rules = ['--without', 'Vote Once', '--failures', folder];
-      const canary = ['--scenario', 'canary', '--seeds', '1..6', ...rules];
-      const { out } = await run('coverage', ...canary, '--json', json);
-      expect(out).toMatch(/ {2}Checks .* disabled \(Vote Once\)/);
-      expect(out).not.toContain('Vote Once (local)');
-      const { unwatched } = JSON.parse(readFileSync(json, 'utf8')) as Record<string, unknown>;
-      expect(unwatched).toEqual([{ name: 'Vote Once', why: 'left-out' }]);
-      const fuzzed = await run('fuzz', ...canary);
-      expect(fuzzed.out).toContain("--without 'Vote Once'");
-      const failure = readdirSync(folder).find(
-        (name) => name.endsWith('.json') && name !== 'coverage.json',
-      )!;
-      const replayed = await run('replay', join(folder, failure), '--without', 'Vote Once');
-      expect(replayed.out).toContain('reproduced: the same events');
-    },
-  );
+  ciTest('is reflected in the totals, failures and printed commands of a campaign', async () => {
+    const folder = temporaryFolder();
+    const json = join(folder, 'coverage.json');
+    const rules = ['--without', 'Vote Once', '--failures', folder];
+    const canary = ['--scenario', 'canary', '--seeds', '1..6', ...rules];
+    const { out } = await run('coverage', ...canary, '--json', json);
+    expect(out).toMatch(/ {2}Checks .* disabled \(Vote Once\)/);
+    expect(out).not.toContain('Vote Once (local)');
+    const { unwatched } = JSON.parse(readFileSync(json, 'utf8')) as Record<string, unknown>;
+    expect(unwatched).toEqual([{ name: 'Vote Once', why: 'left-out' }]);
+    const fuzzed = await run('fuzz', ...canary);
+    expect(fuzzed.out).toContain("--without 'Vote Once'");
+    const failure = readdirSync(folder).find(
+      (name) => name.endsWith('.json') && name !== 'coverage.json',
+    )!;
+    const replayed = await run('replay', join(folder, failure), '--without', 'Vote Once');
+    expect(replayed.out).toContain('reproduced: the same events');
+  });
 });
 
-test('with promises only the report counts the other rules', async () => {
+test('with only end-to-end invariants, the report counts the disabled ones', async () => {
   const { printed } = await run('replay', ...CANARY, '--end-to-end');
   expect(printed).toMatch(/ {2}Checks .* 19 disabled/);
 });

@@ -1,4 +1,7 @@
-/** A user's own peer, in TypeScript, and the configuration file. Every command with it: test/installed/. */
+/**
+ * A user's TypeScript peer, and the configuration file. test/installed/ runs every command with
+ * such a peer.
+ */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -9,7 +12,7 @@ jest.setTimeout(300_000);
 
 const directory = temporaryFolder();
 
-/** Two votes in a term, in a language that no Node runs as it is. */
+/** Votes twice in a term, in syntax that Node cannot run without transpiling. */
 const FORGETFUL = `
 import { createRaftPeer } from 'raft-sim/raft';
 import { Verdict } from './verdict';
@@ -35,7 +38,8 @@ let file: string;
 beforeAll(async () => {
   writeFileSync(join(directory, 'verdict.ts'), 'export enum Verdict { No, Yes }\n');
   writeFileSync(join(directory, 'peer.ts'), FORGETFUL);
-  // From the sources, as whoever works on this project: both threads and the user's code are translated there.
+  // Runs from the sources, as contributors do, so both the workers and the user's code are
+  // transpiled.
   found = await runProgramAlone(['fuzz', '--seeds', '1..40', '--peer', 'peer.ts#forgetful'], {
     cwd: directory,
     fromSources: true,
@@ -53,13 +57,13 @@ test('a campaign finds its bug, in worker threads, and names it in every command
   for (const line of commands) expect(line).toContain("--peer 'peer.ts#forgetful'");
 });
 
-test('a correct one has no failure', async () => {
+test('a correct peer has no failure', async () => {
   const { out, code } = await run('fuzz', '--seeds', '1..40', '--peer', 'peer.ts');
   expect([code, out]).toEqual([0, expect.stringContaining('PASS')]);
 });
 
 describe('the file of a failure', () => {
-  test('says whose run it is', () => {
+  test('names its peer', () => {
     const { peer } = JSON.parse(readFileSync(join(directory, file), 'utf8')) as { peer: object };
     expect(peer).toEqual({
       name: 'forgetful',
@@ -75,7 +79,7 @@ describe('the file of a failure', () => {
   });
 });
 
-test('a server in the style of the lab is one for the lab only', async () => {
+test('a lab-style server is accepted only by the lab', async () => {
   writeFileSync(join(directory, 'server.ts'), 'export default class Server {}\n');
   const { err, code } = await run('fuzz', '--seeds', '1..2', '--peer', 'server.ts');
   expect(err).toContain("'fuzz' needs a pure peer");
@@ -106,7 +110,7 @@ describe('a configuration file', () => {
     writeFileSync(join(directory, 'configured', 'raft-sim.config.ts'), text);
   });
 
-  test('is found from a folder below, and says what is tested, how, and where failures go', async () => {
+  test('is found from a subfolder, and sets the peer, the options and the failure directory', async () => {
     const { out, code } = await runBelow('fuzz', '--seeds', '1..60', '--end-to-end');
     expect(out).toContain('VIOLATION of No Term Three');
     expect(out).toContain('Disabled   Election Safety, Log Matching, Vote Once;');
@@ -117,7 +121,7 @@ describe('a configuration file', () => {
     expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('reproduced: ')]);
   });
 
-  test('gives way to the command line, and adds what that may name', async () => {
+  test('is overridden by the command line, and adds names that flags can use', async () => {
     const { out, code } = await runBelow(
       'replay',
       '1',
@@ -129,7 +133,7 @@ describe('a configuration file', () => {
     expect([code, out]).toEqual([0, expect.stringContaining('scenario quiet')]);
   });
 
-  test('with an unknown field is refused', async () => {
+  test('with an unknown field is rejected', async () => {
     writeFileSync(join(folder, 'bad.ts'), 'export default { invariant: [] };\n');
     const { err, code } = await runBelow('list', '--config', 'bad.ts');
     expect(err).toContain('bad.ts: at invariant: found an unknown field');

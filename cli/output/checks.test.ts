@@ -80,7 +80,7 @@ test('every reporter has every check, and JUnit skips those that never ran', asy
   }
 });
 
-test('a scenario whose features the peer lacks says so, and fails --strict', async () => {
+test('a scenario whose features the peer lacks is reported, and fails --strict', async () => {
   useProject({ ...EMPTY_PROJECT, peer: wrapped(raft, 'no progress') });
   const flags = '--scenario modern --seeds 1..8 --peers 3';
   const { out, code } = await fuzz(flags);
@@ -90,7 +90,7 @@ test('a scenario whose features the peer lacks says so, and fails --strict', asy
   expect([code, (await fuzz(`${flags} --strict`)).code]).toEqual([0, 6]);
 });
 
-test('a check that is not applicable is no gap, but an undecided history is', () => {
+test('an inapplicable check is not a gap, but an undecided history is', () => {
   const chaos = scenarioNamed('chaos')!;
   const totals = { ...NO_RUNS, lacks: ['progress' as const], undecided: 2 };
   expect(findGaps(chaos, NO_RUNS).invariants).toContain('Match Truth');

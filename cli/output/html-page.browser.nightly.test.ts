@@ -1,4 +1,4 @@
-/** The pages of campaigns in a real browser; that of trends has a test of its own. */
+/** The campaign pages in a real browser. The trends page has a separate test. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, test } from '@jest/globals';
 import type { Browser } from 'playwright-core';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createProgress } from './progress.ts';
 
-/** When lines are printed, if there is news every second. */
+/** The times at which lines are printed, given an update every second. */
 function secondsOfLines(quietMs?: number): readonly number[] {
   const seconds: number[] = [];
   let ms = 0;
@@ -23,10 +23,10 @@ function secondsOfLines(quietMs?: number): readonly number[] {
   return seconds;
 }
 
-test('a line every five seconds', () => {
+test('prints a line every five seconds', () => {
   expect(secondsOfLines()).toEqual([5, 10]);
 });
 
-test('the first one sooner, or later, where that is asked for', () => {
+test('prints the first line sooner or later on request', () => {
   expect(secondsOfLines(2_000)).toEqual([2, 7, 12]);
 });

@@ -1,4 +1,4 @@
-/** What a terminal gets to see, and what files and pipes get. */
+/** The output sent to terminals, files and pipes. */
 import { PassThrough } from 'node:stream';
 import { styleText } from 'node:util';
 import { expect, test } from '@jest/globals';
@@ -15,7 +15,7 @@ function printedOn(isTTY: boolean, line: (styled: (text: string) => string) => s
   return String(stream.read());
 }
 
-test('a terminal obeys nothing but our own styles', () => {
+test('a terminal receives no control sequences except our styles', () => {
   const printed = printedOn(true, (red) => `a\tb ${red('bad')}\n${HOSTILE}`);
   // Colours may be off where the tests run.
   // oxlint-disable-next-line no-control-regex -- they are what must not get through
@@ -23,7 +23,7 @@ test('a terminal obeys nothing but our own styles', () => {
   expect(plain).toBe('a\tb bad\n\\u{1b}]0;owned\\u{7}\\u{9b}31m\\u{202e}txt.exe\\u{d}\\u{1b}[8m\n');
 });
 
-test('a pipe gets what there is', () => {
+test('a pipe receives the text unchanged', () => {
   expect(printedOn(false, () => HOSTILE)).toBe(`${HOSTILE}\n`);
 });
 
@@ -38,7 +38,7 @@ test.each([
 const EVENT =
   '#117       0.000118s  n2         heartbeat timer runs out                        | leader t3 vote n2 commit 1 last 4/3         -> n1,n3 append term 3, entries [t3 no-op, t3 c1.4], commit 1';
 
-test('what does not fit goes on below the last column', () => {
+test('overflowing text continues below the last column', () => {
   const row = '  Property   In each term a server grants its vote to one candidate at most.';
   expect(fitLines(row, 60).split('\n')).toEqual([
     '  Property   In each term a server grants its vote to one',
@@ -55,7 +55,7 @@ test.each([40, 80, 120, 200])('in %d columns no word of an event is broken or lo
   expect(lines.join(' ').split(/\s+/)).toEqual(EVENT.split(/\s+/));
 });
 
-test('styles take no room', () => {
+test('styles do not count towards the width', () => {
   const red = (text: string): string => styleText('red', text, { validateStream: false });
   const line = `${red('VIOLATION')} of Vote Once`;
   expect(line.length).toBeGreaterThan(22);
@@ -63,7 +63,7 @@ test('styles take no room', () => {
   expect(fitLines(line, 18)).toBe(`${red('VIOLATION')} of Vote\n  Once`);
 });
 
-test('what people copy stays whole: words of any length, and commands', () => {
+test('long words and commands are never split, so they can be copied', () => {
   const path = `failures/${'long-'.repeat(20)}.json`;
   expect(fitLines(`written to ${path}`, 40)).toContain(path);
   const command = `  Replay     ${invocation()} replay ${path} --trace`;

@@ -23,7 +23,7 @@ function textsBack(list: readonly (string | null)[]): (string | null)[] {
 }
 
 describe('columns', () => {
-  test('numbers come back, whatever they are', () => {
+  test('any numbers round-trip', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.double())), (list) => {
         expect(numbersBack(list)).toEqual(list);
@@ -33,18 +33,18 @@ describe('columns', () => {
     expect(numbersBack(odd)).toEqual(odd);
   });
 
-  test('the largest safe integers beside each other come back', () => {
+  test('adjacent extreme safe integers round-trip', () => {
     const list = [Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER];
     expect(numbersBack(list)).toEqual(list);
   });
 
-  test('numbers that rise by little take a byte each', () => {
+  test('slowly increasing numbers take one byte each', () => {
     const packer = new Packer();
     packer.numbers(Array.from({ length: 10_000 }, (_, i) => 1_000_000_000 + 7 * i));
     expect(packer.finish().length).toBeLessThan(10_020);
   });
 
-  test('texts come back, whatever is in them', () => {
+  test('any strings round-trip', () => {
     const text = fc.oneof(
       anyText(),
       fc.string({ unit: fc.constantFrom('0', '1', '9', ' ', 't', '\u0000') }),
@@ -57,19 +57,19 @@ describe('columns', () => {
     );
   });
 
-  test('half of a character comes back as it was', () => {
+  test('a lone surrogate round-trips', () => {
     const halves = ['\ud800', 'x\udc00y', '\udc00\ud800 1', '\u2028', '</script>', '\u202e1'];
     expect(textsBack(halves)).toEqual(halves);
   });
 
-  test('equal texts have equal ids, and others have not', () => {
+  test('strings have equal ids exactly if they are equal', () => {
     const packer = new Packer();
     packer.texts(['t1', 't2', null, 't1', 't2', 't3', 't1']);
     const { ids } = new Unpacker(packer.finish()).texts();
     expect([...ids]).toEqual([0, 1, -1, 0, 1, 2, 0]);
   });
 
-  test('texts that differ in numbers only take few bytes', () => {
+  test('strings that differ only in numbers take few bytes', () => {
     const packer = new Packer();
     const list = Array.from(
       { length: 5_000 },

@@ -3,7 +3,7 @@ import { Session } from '../../debugger/session.ts';
 import { recordScenario } from '../testing.ts';
 import { alignWithParent } from './engine.ts';
 
-test('the first difference is the departure, although an adversary struck before it', () => {
+test('the first difference is the branch point, even if an adversary acted earlier', () => {
   const parent = recordScenario('chaos', 4, { maxEvents: 300 });
   const { number, message } = parent.events.findLast(
     ({ name, discarded }) => name === 'deliver' && discarded === null,

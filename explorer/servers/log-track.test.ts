@@ -52,7 +52,7 @@ function expectSame(logs: readonly LogView[]): LogReader {
 }
 
 describe('log track', () => {
-  test('logs of any kind come back at any moment', () => {
+  test('reconstructs any log at any position', () => {
     const log = fc.record({
       snapshotIndex: fc.nat({ max: 6 }),
       terms: fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 8 }),
@@ -64,7 +64,7 @@ describe('log track', () => {
     );
   });
 
-  ciTest('a long log that grows costs what is added', () => {
+  ciTest('stores only the appended entries of a long log', () => {
     const terms: number[] = [];
     const logs = Array.from({ length: 120 }, (_, i) => {
       for (let k = 0; k < 10; k++) terms.push(1 + Math.floor(i / 20));
@@ -74,24 +74,21 @@ describe('log track', () => {
     expect(reader.keptBy(119)).toBe(1_190);
   });
 
-  ciTest(
-    'what changes far before the end is seen, also by a peer that writes nothing of it',
-    () => {
-      const terms = Array.from({ length: 1_000 }, () => 1);
-      const logs = Array.from({ length: 100 }, (_, i) => {
-        // The peer changes its third entry in place and then appends as usual.
-        if (i === 40) terms[2] = 9;
-        terms.push(2);
-        return logOf(0, terms.slice());
-      });
-      const reader = expectSame(logs);
-      expect(reader.keptBy(39)).toBe(1_039);
-      expect(reader.keptBy(40)).toBe(2);
-      expect(reader.keptBy(41)).toBe(1_041);
-    },
-  );
+  ciTest('detects a change far from the end of the log, even if the peer does not write it', () => {
+    const terms = Array.from({ length: 1_000 }, () => 1);
+    const logs = Array.from({ length: 100 }, (_, i) => {
+      // The peer changes its third entry in place and then appends as usual.
+      if (i === 40) terms[2] = 9;
+      terms.push(2);
+      return logOf(0, terms.slice());
+    });
+    const reader = expectSame(logs);
+    expect(reader.keptBy(39)).toBe(1_039);
+    expect(reader.keptBy(40)).toBe(2);
+    expect(reader.keptBy(41)).toBe(1_041);
+  });
 
-  test('a log that is replaced from its first entry on', () => {
+  test('handles a log that is replaced from its first entry', () => {
     const long = (term: number): LogView =>
       logOf(
         0,
@@ -100,7 +97,7 @@ describe('log track', () => {
     expectSame([long(1), long(2), logOf(0, []), long(3), logOf(2_999, [3, 4])]);
   });
 
-  ciTest('a log that has no entry where it says so, or an end beyond all reason', () => {
+  ciTest('handles a log with a missing entry or an implausibly large end', () => {
     const hollow = { ...logOf(0, [1, 1]), lastIndex: 4 };
     const reader = readBack([hollow]);
     const shown = reader.log(0).entries;

@@ -20,15 +20,15 @@ function changes(before: object, after: object, view: PeerView = VIEW): string[]
   );
 }
 
-describe('own changes', () => {
-  test('leaves that differ, by path', () => {
+describe('private state changes', () => {
+  test('lists differing leaves by path', () => {
     expect(changes({ a: { b: [1, 'x'] }, c: true }, { a: { b: [2, 'x'] }, c: false })).toEqual([
       'state.a.b.0: 1 -> 2',
       'state.c: "true" -> "false"',
     ]);
   });
 
-  test('what comes and what goes', () => {
+  test('lists added and removed fields', () => {
     expect(changes({ list: [{ token: 3 }] }, { list: [], more: 'here' })).toEqual([
       'state.list.0: "{token: 3}" -> null',
       'state.more: null -> "here"',
@@ -59,7 +59,7 @@ describe('own changes', () => {
     ]);
   });
 
-  test('values that JSON does not know', () => {
+  test('handles values that JSON cannot represent', () => {
     const before = {
       map: new Map([['k', 1]]),
       set: new Set([1]),
@@ -77,7 +77,7 @@ describe('own changes', () => {
     ]);
   });
 
-  test('names that mean something to JavaScript are names like others', () => {
+  test('treats special JavaScript property names as ordinary names', () => {
     const before = JSON.parse('{"__proto__": 1, "constructor": 1, "hasOwnProperty": 1}') as object;
     const after = JSON.parse('{"__proto__": 2, "constructor": 2, "hasOwnProperty": 2}') as object;
     expect(changes(before, after)).toEqual([
@@ -99,7 +99,7 @@ describe('own changes', () => {
     );
   });
 
-  test('a value that refers to itself, or that cannot be read, ends the search and not the page', () => {
+  test('a cyclic or unreadable value ends the search without breaking the page', () => {
     const loop = (value: number): object => {
       const state: Record<string, unknown> = { value };
       state['self'] = state;
@@ -115,7 +115,7 @@ describe('own changes', () => {
     expect(changes({ x: 1 }, throws)).toEqual(['state: null -> "not for you"']);
   });
 
-  test('long values are cut', () => {
+  test('long values are truncated', () => {
     const [change] = changes({ data: 'a' }, { data: 'b'.repeat(1_000) });
     expect(change).toMatch(/^state\.data: "a" -> "b{200}\.\.\."$/);
   });

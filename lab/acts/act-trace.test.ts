@@ -30,7 +30,7 @@ async function told(name: string, make: MakeRaft): Promise<Told> {
   return { run, lines, positions };
 }
 
-/** Looks every 10 ms, and stores what it holds each time. */
+/** Polls every 10 ms, and persists its state each time. */
 const polling: MakeRaft = (peers, me, persister, applyCh, env) => {
   env.go(async () => {
     for (;;) {
@@ -41,7 +41,7 @@ const polling: MakeRaft = (peers, me, persister, applyCh, env) => {
   return makeFigure2Raft(peers, me, persister, applyCh, env);
 };
 
-describe('a trace of servers in the lab’s own style', () => {
+describe('a trace of lab-style servers', () => {
   test('shows their actions, but not their polling', async () => {
     const { run, lines, positions } = await told('TestBasicAgree2B', polling);
     expect(run.report.passed).toBe(true);
@@ -56,7 +56,7 @@ describe('a trace of servers in the lab’s own style', () => {
     expect(positions).toEqual(positions.toSorted((a, b) => a - b));
   });
 
-  test('changes nothing', async () => {
+  test('does not affect the run', async () => {
     const { run } = await told('TestReElection2A', makeFigure2Raft);
     const seed = parseSeed('1')!;
     const alone = await runLabClass(labTestNamed('TestReElection2A')!, {
@@ -67,7 +67,7 @@ describe('a trace of servers in the lab’s own style', () => {
   });
 });
 
-test('a handler that never returns is known when the run ends', async () => {
+test('a handler that never returns is reported when the run ends', async () => {
   const stuck: MakeRaft = (...args): LabRaft => {
     const raft = makeFigure2Raft(...args) as Figure2Raft;
     return Object.assign(raft, { requestVote: () => new Promise(() => undefined) });

@@ -133,8 +133,8 @@ describe('votes', () => {
   });
 });
 
-describe('what is applied', () => {
-  test('again, or with a gap', () => {
+describe('applied entries', () => {
+  test('a repeat or a gap is a violation', () => {
     expect(watched().feed(applies(1, 1, 7), applies(1, 2, 8), applies(1, 2, 8))).toBe(
       'Apply Order: n1 gave index 2 to its service again, after index 2.',
     );
@@ -143,12 +143,12 @@ describe('what is applied', () => {
     );
   });
 
-  test('from the beginning after a restart', () => {
+  test('may start from the beginning after a restart', () => {
     const start: LabEvent = { kind: 'start', server: 1 };
     expect(watched().feed(applies(1, 1, 7), applies(1, 2, 8), start, applies(1, 1, 7))).toBeNull();
   });
 
-  test('differs from what another server applied', () => {
+  test('must match what other servers applied', () => {
     const { feed } = watched();
     const sent = leaves(appendEntries(1, 1, [0, 0], [1]));
     expect(feed(sent, applies(1, 1, 1), applies(2, 1, 9))).toBe(
@@ -158,7 +158,7 @@ describe('what is applied', () => {
 });
 
 describe('the logs of leaders', () => {
-  test('two entries of one term and index', () => {
+  test('must not have two different entries with the same term and index', () => {
     const { feed } = watched();
     const found = feed(
       leaves(appendEntries(1, 2, [0, 0], [1, 2])),
@@ -167,7 +167,7 @@ describe('the logs of leaders', () => {
     expect(found).toMatch(/^Log Matching: n2 wrote 2\/2 2 after term 2, but 2\/2 2 after term 1/);
   });
 
-  test('a leader that lacks what was committed before its term', () => {
+  test('must contain what was committed in earlier terms', () => {
     const { feed } = watched();
     const found = feed(
       sends(1, 5, [77]),
@@ -187,7 +187,7 @@ describe('the logs of leaders', () => {
     );
   });
 
-  test('nor if a deposed leader happened to send the command at its applied index', () => {
+  test('are not compared if a deposed leader happened to send the command at its applied index', () => {
     const { feed } = watched();
     const log = [undefined, 77];
     expect(
@@ -229,7 +229,7 @@ describe('a leader that counts replicas of an older entry (figure 8)', () => {
   });
 });
 
-test('checks that were never evaluated are listed, with those that cannot be', () => {
+test('checks that were never evaluated are listed, with those that cannot be evaluated', () => {
   const { feed, rules } = watched();
   expect(feed(applies(1, 1, 7), applies(1, 2, 7))).toBeNull();
   const why = new Map(rules.unwatched().map((each) => [each.name, each.why]));

@@ -35,7 +35,7 @@ describe('a lab-style peer', () => {
     }
   });
 
-  ciTest('takes the same steps each time, and others with another seed', async () => {
+  ciTest('takes the same steps for the same seed, and different ones for another', async () => {
     const unreliable = labTestNamed('TestUnreliableAgree2C')!;
     for (const each of leading([unreliable, agreement, ...elections], 2, 2)) {
       const first = await run(each, '7');

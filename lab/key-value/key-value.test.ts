@@ -11,7 +11,7 @@ import { ciTest } from '../../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 1, nightly: 200 });
 
-/** Short, and of each kind; the others take ten times as long together. */
+/** One short test of each kind. The others together take ten times as long. */
 const QUICK = [
   'TestUnreliableOneKey3A',
   'TestOnePartition3A',
@@ -41,7 +41,7 @@ describe('a correct Raft passes', () => {
   });
 
   ciTest.each(['TestOnePartition3A', 'TestUnreliableOneKey3A', 'TestSnapshotRPC3B'])(
-    'in the style of the lab: %s',
+    'with a lab-style Raft: %s',
     async (name) => {
       const { report } = await runLabClass(labTestNamed(name)!, {
         make,
@@ -74,13 +74,13 @@ ciTest.each(TESTS)('%s finds a planted bug without the invariants', async (name,
   expect(report.failure).toMatch(/^expected /);
 });
 
-ciTest('a Raft that stores nothing does not', async () => {
+ciTest('a Raft that stores nothing fails', async () => {
   const options = { make: makeFigure2, seed: { high: 0, low: 1 }, invariants: [] };
   const { report } = await runLabClass(labTestNamed('TestPersistOneClient3A')!, options);
   expect(report.failure).toMatch(/^expected /);
 });
 
-ciTest('a run is the same each time', async () => {
+ciTest('a run is deterministic', async () => {
   const run = (): ReturnType<typeof runLab> =>
     runLab(labTestNamed('TestPersistPartitionUnreliable3A')!, {
       peer: raft,

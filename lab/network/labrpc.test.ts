@@ -4,7 +4,7 @@ import type { ClientEnd, LabEnv, LabRaft } from '../api/api.ts';
 import { ClassCluster } from '../cluster/class-cluster.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-/** The junk server of labrpc's tests, as something to call. */
+/** The JunkServer of labrpc's tests, used as the callee. */
 class JunkServer implements LabRaft {
   readonly ends: readonly ClientEnd[];
   readonly log: number[] = [];
@@ -113,7 +113,7 @@ describe('labrpc', () => {
     });
   });
 
-  test('TestDisconnect: a disabled end gives nothing, and works again when it is enabled', async () => {
+  test('TestDisconnect: a disabled end returns no reply, and works again when it is enabled', async () => {
     await onNetwork(2, async ({ call, cluster, servers }) => {
       cluster.enable(0, 1, false);
       expect(await call('handler2', 111)).toBeNull();
@@ -321,7 +321,7 @@ describe('labrpc', () => {
     });
   });
 
-  ciTest('TestBenchmark: four thousand calls in line take no time', async () => {
+  ciTest('TestBenchmark: four thousand sequential calls take no time', async () => {
     await onNetwork(2, async ({ call, cluster }) => {
       for (let i = 0; i < 4_000; i++) expect(await call('handler2', 111)).toBe('handler2-111');
       expect(cluster.nowMs()).toBe(0);

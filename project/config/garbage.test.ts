@@ -1,4 +1,7 @@
-/** What modules may export in the place of a peer, and of each of its members: all of it is taken, or refused by name. */
+/**
+ * Arbitrary exports in place of a peer or of any of its members are either accepted or rejected by
+ * name.
+ */
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -30,7 +33,7 @@ const GARBAGE: Readonly<Record<string, unknown>> = {
   ),
 };
 
-/** What comes of it: `taken`, or the place that the refusal names. */
+/** The result: `taken`, or the location that the error names. */
 function outcomeOf(exported: unknown): string {
   try {
     toLabSubject(exported, 'peer.ts', 'export default');
@@ -40,7 +43,7 @@ function outcomeOf(exported: unknown): string {
   }
 }
 
-test.each(Object.entries(GARBAGE))('%s is no peer', (_, exported) => {
+test.each(Object.entries(GARBAGE))('%s is not a peer', (_, exported) => {
   expect(outcomeOf(exported)).toMatch(/^export default/);
 });
 
@@ -49,7 +52,7 @@ const MEMBERS =
     ' ',
   );
 
-/** Well-formed all the same: a name, and no options. */
+/** These are still well-formed: a name, and no options. */
 const LEGAL = [
   'name: text',
   'options: object without a prototype',
@@ -58,14 +61,14 @@ const LEGAL = [
   'options: throwing getters',
 ];
 
-test.each(MEMBERS)('%s that is garbage is refused', (member) => {
+test.each(MEMBERS)('an invalid %s is rejected', (member) => {
   const taken = Object.entries(GARBAGE)
     .filter(([, value]) => !outcomeOf({ ...raft, [member]: value }).startsWith('export default'))
     .map(([name]) => `${member}: ${name}`);
   expect(taken.filter((each) => !LEGAL.includes(each))).toEqual([]);
 });
 
-test('a getter that throws is told as such', () => {
+test('a getter that throws is reported as such', () => {
   const trapped = Object.defineProperty({ ...raft }, 'step', {
     get() {
       throw new Error('hands off');

@@ -114,13 +114,13 @@ describe('a file that is not a peer is rejected:', () => {
     expect(loaded[name]!.code).toBe(code);
   });
 
-  test('one that does not exist, and a directory', () => {
+  test('a missing file, and a directory', () => {
     expect(loaded['none.ts']).toMatchObject({ code: 'E_FILE' });
     expect(loaded['none.ts']!.message).toContain('no such file or directory');
     expect(loaded['.']!.message).toContain('it is a directory or device');
   });
 
-  test('with the place where it threw', () => {
+  test('with the location where it threw', () => {
     expect(loaded['throws.ts']!.hint).toMatch(/^It was thrown at .*throws\.ts:1:7\.$/);
     expect(loaded['lost.ts']!.hint).toBe('');
   });

@@ -1,4 +1,7 @@
-/** What is written where somebody said: files as a whole, everything else as it is, and nothing that was there gets lost. */
+/**
+ * Writing to user-specified paths: regular files are replaced atomically, other targets are written
+ * in place, and no existing data is lost.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import {
   chmodSync,
@@ -27,8 +30,8 @@ beforeEach(() => {
   directory = temporaryFolder();
 });
 
-describe('a path that somebody named', () => {
-  test('leads through links, of files and of directories, to the file behind them', () => {
+describe('a user-specified path', () => {
+  test('follows file and directory links to their target', () => {
     mkdirSync(join(directory, 'real'));
     writeFileSync(join(directory, 'real', 'x'), 'old');
     symlinkSync('real', join(directory, 'folder'));
@@ -39,7 +42,7 @@ describe('a path that somebody named', () => {
     expect(readdirSync(join(directory, 'real'))).toEqual(['x']);
   });
 
-  test('may be a link to what is not there yet', () => {
+  test('may be a link to a file that does not exist yet', () => {
     symlinkSync('later', join(directory, 'link'));
     writeArtefactTo(join(directory, 'link'), 'text', '-o');
     expect(readFileSync(join(directory, 'later'), 'utf8')).toBe('text');
@@ -53,7 +56,7 @@ describe('a path that somebody named', () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  test('may be a FIFO, which stays one', async () => {
+  test('may be a FIFO, which is not replaced', async () => {
     const fifo = join(directory, 'fifo');
     execFileSync('mkfifo', [fifo]);
     const reader = spawn('cat', [fifo], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -67,7 +70,7 @@ describe('a path that somebody named', () => {
     expect(statSync(fifo).isFIFO()).toBe(true);
   });
 
-  test('that leads in a circle is refused', () => {
+  test('is rejected if its links form a cycle', () => {
     symlinkSync('a', join(directory, 'b'));
     symlinkSync('b', join(directory, 'a'));
     const error = errorOf(() => writeArtefactTo(join(directory, 'a'), 'text', '-o'));
@@ -75,7 +78,7 @@ describe('a path that somebody named', () => {
   });
 });
 
-test('a name of our own is not written through what somebody put there', () => {
+test('a generated file name is not written through an existing link', () => {
   writeFileSync(join(directory, 'precious'), 'precious');
   symlinkSync('precious', join(directory, 'x.json'));
   const error = errorOf(() => writeArtefact(directory, 'x.json', 'text'));
@@ -83,8 +86,8 @@ test('a name of our own is not written through what somebody put there', () => {
   expect(readFileSync(join(directory, 'precious'), 'utf8')).toBe('precious');
 });
 
-describe('before the work', () => {
-  test('what can be written is tried without a trace', () => {
+describe('before the work starts', () => {
+  test('writability is checked without leaving files', () => {
     writeFileSync(join(directory, 'there'), 'kept');
     for (const name of ['there', 'new', 'a/b/new']) requireWritable(join(directory, name), '-o');
     requireWritableDirectory(join(directory, 'c/d'), '--failures');
@@ -94,7 +97,7 @@ describe('before the work', () => {
   });
 
   test.each(['file/below', 'file/far/below', 'x'.repeat(250), '\0', '.'])(
-    'what cannot is refused: %j',
+    'an unwritable path is rejected: %j',
     (name) => {
       writeFileSync(join(directory, 'file'), '');
       const error = errorOf(() => requireWritable(join(directory, name), '-o'));
@@ -104,7 +107,7 @@ describe('before the work', () => {
   );
 
   test.each(['file', 'file/below', '/proc/nowhere/below'])(
-    'nor can there be a directory at %s',
+    'a directory cannot be created at %s',
     (name) => {
       writeFileSync(join(directory, 'file'), '');
       const path = name.startsWith('/') ? name : join(directory, name);

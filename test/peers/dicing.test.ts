@@ -31,7 +31,7 @@ function draws(schedule: Schedule): ReadonlyMap<string, readonly number[]> {
   return found;
 }
 
-ciTest('runs repeat', () => {
+ciTest('runs are deterministic', () => {
   for (let low = 1; low <= sized({ check: 10, nightly: 2_000 }); low++) {
     const schedule = drawnFrom(low, low % 2 === 0 ? 'timed' : 'portfolio');
     const { hash, violation } = runSchedule(dicing, schedule);

@@ -51,7 +51,7 @@ test('a forgotten vote is detected', () => {
 });
 
 describe('the report lists the invariants that are disabled for it', () => {
-  test('and why', () => {
+  test('with the reasons', () => {
     const [{ unwatched, evaluations }] = runs(inBlobs, 'timed', 1) as [RunResult];
     expect(describeDisabled(unwatched)).toBe('9 checks (the log is stored in blobs)');
     // The report omits opt-in checks, but the result lists them.
@@ -63,14 +63,14 @@ describe('the report lists the invariants that are disabled for it', () => {
     expect(evaluations['State Machine Safety']).toBeGreaterThan(0);
   });
 
-  test('so a peer has to say where it keeps its log', () => {
+  test('a peer must declare where it keeps its log', () => {
     const { storage: _, ...undeclared } = inBlobs;
     const [{ violation }] = runs(undeclared, 'timed', 1) as [RunResult];
     expect(violation).toMatchObject({ property: 'Peer Contract', code: 'saved-undeclared-blob' });
   });
 });
 
-test('a crash in the middle of a write to the journal leaves its beginning', () => {
+test('a crash during a journal write leaves a prefix of the write', () => {
   const cluster = new Cluster(inBlobs);
   cluster.timeout(1);
   cluster.settle();

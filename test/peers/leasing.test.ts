@@ -89,7 +89,7 @@ describe('no answer is stale', () => {
     expect(count(careless)).toBeGreaterThan(0);
   });
 
-  test('in walks, whose walkers know nothing of leases', () => {
+  test('in walks, which are unaware of leases', () => {
     expect(firstAlarm(leasing, lonelyWalk, SEEDS)).toBeNull();
     expect(firstAlarm(careless, lonelyWalk, SEEDS)).not.toBeNull();
   });
@@ -177,12 +177,12 @@ describe('every order of events', () => {
   const bounds = { depth: 20, maxStates: 10_000, crashes: 0, proposals: 2, timeouts: 0 };
   const options = { ...bounds, interchangeable: false, invariants: [usedInTurn] };
 
-  test('never uses an old loan', () => {
+  test('never uses an expired loan', () => {
     const { verdict, levels } = searchExhaustively(lending, plainConfig(3), options);
     expect([verdict, levels.length]).toEqual(['exhausted', 13]);
   });
 
-  test('uses an old loan if the lease timer is an ordinary timer', () => {
+  test('uses an expired loan if the lease timer is an ordinary timer', () => {
     const late = { ...lending, timer: () => null };
     const { violation, schedule } = searchExhaustively(late, plainConfig(3), options);
     expect([violation?.code, schedule?.decisions?.length]).toEqual(['late', 9]);
@@ -218,7 +218,7 @@ describe('clocks beyond their bounds', () => {
     ]);
   });
 
-  test('alone are to blame', () => {
+  test('are required for a stale answer', () => {
     const found = runs((node) => [cutOff(node)]);
     expect(found.flatMap(({ verdict, expected }) => [verdict, expected])).toEqual([
       'pass',

@@ -84,7 +84,7 @@ describe('a peer that serves reads and hands its leadership over', () => {
   });
 
   ciTest.each(['timed', 'portfolio', 'uniform'])(
-    'is caught if it does, with the strategy %s',
+    'is caught if it serves stale reads, with the strategy %s',
     (name) => {
       const codes = Array.from({ length: 40 }, (_, i) => {
         const seed = { high: 0, low: i + 1 };

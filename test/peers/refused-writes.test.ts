@@ -72,7 +72,7 @@ ciTest('a run converted to decisions takes the same steps', () => {
   expect(refused).toBeGreaterThan(0);
 });
 
-test('peers that do not handle it never meet a disk error', () => {
+test('peers that do not handle disk errors never receive one', () => {
   const seed = { high: 0, low: 1 };
   const run = strategyNamed('timed')!.draw(seed, 3);
   expect(adaptToPeer(raft, seed, run)).toBe(run);
@@ -91,7 +91,7 @@ test('peers that do not handle it never meet a disk error', () => {
   expect(inapplicable[0]?.reason).toEqual({ code: 'not-handled', input: 'writeFailed' });
 });
 
-test('nor does a cluster with a version that does not handle it', () => {
+test('a cluster receives no disk errors if one of its versions does not handle them', () => {
   expect(mixedVersions([raft as Peer, careful], () => 0).inputs).toEqual([]);
   expect(mixedVersions([careful, careful], () => 0).inputs).toEqual(['writeFailed']);
 });
@@ -152,7 +152,7 @@ describe('a failed write is reported', () => {
     expect(trace.events.map(({ name }) => name)).toEqual(['timer', 'refused']);
   });
 
-  test('and can be asked for in the stepper', () => {
+  test('and can be injected in the stepper', () => {
     const session = new Session(careful, { ...schedule, decisions: [decisions[0]] });
     session.seek(1);
     const refuse = BRANCHING.find(({ names }) => names.includes('refuse'))!;

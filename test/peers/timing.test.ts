@@ -1,4 +1,7 @@
-/** A peer with a clock is told an interval that contains the time, in runs that repeat; where no clock decides it is refused. */
+/**
+ * A peer with a clock receives an interval that contains the true time, and its runs are
+ * deterministic. Untimed schedulers reject it.
+ */
 import { expect, test } from '@jest/globals';
 import { plainConfig } from '../../search/exhaustive/options.ts';
 import { searchExhaustively } from '../../search/exhaustive/search.ts';
@@ -22,7 +25,10 @@ function drawn(low: number, uncertaintyUs: number | undefined): Schedule {
   return { scenario: 'timing', seed, ...rest, config: { ...config, clocks } };
 }
 
-/** Where in its interval the time was, as parts of its width, in each event with a step. */
+/**
+ * For each event with a step, the position of the true time in its interval, as a fraction of the
+ * width.
+ */
 function placesOf(schedule: Schedule, widthUs: number): number[] {
   const places: number[] = [];
   let states: TimingState[] = [];
@@ -48,14 +54,14 @@ ciTest.each([undefined, 200, 2_000_000])('an uncertainty of %p', (uncertaintyUs)
   const widthUs = uncertaintyUs ?? 10_000;
   const places = placesOf(drawn(3, uncertaintyUs), widthUs);
   expect(places.length).toBeGreaterThan(500);
-  // Anywhere within, and nowhere else.
+  // Covers the whole interval, and never falls outside it.
   expect(Math.min(...places)).toBeGreaterThanOrEqual(0);
   expect(Math.min(...places)).toBeLessThan(0.05);
   expect(Math.max(...places)).toBeGreaterThan(0.95);
   expect(Math.max(...places)).toBeLessThanOrEqual(1);
 });
 
-ciTest('runs repeat', () => {
+ciTest('runs are deterministic', () => {
   for (let low = 1; low <= sized({ check: 3, nightly: 1_000 }); low++) {
     const { hash, violation } = runSchedule(timing, drawn(low, undefined));
     expect([low, violation]).toEqual([low, null]);
@@ -63,7 +69,7 @@ ciTest('runs repeat', () => {
   }
 });
 
-test('steps that are repeated to bring a state back are told the same', () => {
+test('steps that are replayed to restore a state receive the same interval', () => {
   const schedule = drawn(2, undefined);
   const values = simulate({ peer: timing, ...schedule });
   values.runTo(600);
@@ -77,7 +83,7 @@ test('steps that are repeated to bring a state back are told the same', () => {
   }
 });
 
-test('orders without a clock refuse it, and say what to do', () => {
+test('untimed schedulers reject the peer, and say what to do', () => {
   const seed = { high: 0, low: 1 };
   const walk = { scenario: 'timing', seed, ...strategyNamed('uniform')!.draw(seed, 3) };
   const bounds = { depth: 3, maxStates: 100, crashes: 0, proposals: 0, timeouts: 1 };

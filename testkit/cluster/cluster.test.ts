@@ -89,7 +89,7 @@ describe('a scripted cluster', () => {
     expect(cluster.view(3).log.lastIndex).toBe(1);
   });
 
-  test('lets single messages and writes through', () => {
+  test('delivers individual messages and completes individual writes', () => {
     const cluster = new Cluster(raft, { servers: 2 });
     cluster.timeout(1);
     expect(cluster.messages()).toEqual([]);
@@ -117,7 +117,7 @@ describe('a scripted cluster', () => {
     expect(cluster.view(1).role).toBe('leader');
   });
 
-  test('asks a peer for what it handles, in a run that can be repeated', () => {
+  test('sends a peer the requests that it handles, in a reproducible run', () => {
     const cluster = new Cluster(operated);
     cluster.timeout(1);
     cluster.settle();
@@ -151,7 +151,7 @@ describe('a scripted cluster', () => {
     expect([again.inapplicable, again.committed]).toEqual([[], 1]);
   });
 
-  test('says what can happen where something cannot', () => {
+  test('lists the possible actions when one is impossible', () => {
     const cluster = new Cluster(raft);
     expect(() => cluster.persist(2)).toThrow(
       'found n2 has no unfinished write, expected another decision: nothing can persist now',
@@ -176,13 +176,13 @@ describe('a scripted cluster', () => {
   });
 });
 
-describe('the rules of the contract', () => {
+describe('the peer contract checks', () => {
   ciTest.each<[string, Peer<never, never>]>([
     ['raft', raft as never],
     ['four members', terse as never],
     ['a pre-vote', preVoting as never],
     ['a Raft that changes in place', inPlace(raft, { saves: true }) as never],
-  ])('are kept by %s', (_, peer) => {
+  ])('pass for %s', (_, peer) => {
     for (const { check } of contractCases(peer, { runs: RUNS })) expect(check).not.toThrow();
   });
 
@@ -240,16 +240,16 @@ describe('the rules of the contract', () => {
       'hands each committed entry to its service once, in order',
       asking((effect) => (effect.type === 'apply' ? [effect, effect] : effect)),
     ],
-  ])('%s, or the case of this name fails', (name, peer) => {
+  ])('%s: a peer that breaks this fails the case', (name, peer) => {
     const { check } = contractCases(peer, { runs: 5 }).find((each) => each.name === name)!;
     expect(check).toThrow(/violated: n\d|gave another run/);
   });
 
-  test('are all proved able to fail', () => {
+  test('can each be made to fail', () => {
     expect(contractCases(raft)).toHaveLength(8);
   });
 
-  ciTest('say of a peer that changes in place whether it comes back as it was', () => {
+  ciTest('report whether a mutable peer is restored to the same state', () => {
     const changing = inPlace(raft, { saves: true });
     const forgetful: typeof changing = {
       ...changing,
@@ -263,7 +263,7 @@ describe('the rules of the contract', () => {
     expect(contractCases(unrepeatable)).toHaveLength(7);
   });
 
-  test('a state that changes in place is the object itself', () => {
+  test('a mutable state is the object itself', () => {
     const cluster = new Cluster(inPlace(raft, { saves: false }));
     const state = cluster.state(1);
     cluster.timeout(1);

@@ -1,4 +1,4 @@
-/** Correct peers pass, as far as they go, and the outcomes are true. */
+/** Correct peers pass every case that applies to them, and the outcomes are accurate. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -30,7 +30,7 @@ import {
 } from './index.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
 
-/** All that a modern Raft has, on a network that loses single messages. */
+/** Every feature of a modern Raft, on a network that loses individual messages. */
 const modern: typeof modernRaft = { ...modernRaft, inputs: ['read', 'transfer', 'reconfigure'] };
 
 const FACTS = new Set(
@@ -82,7 +82,7 @@ function count(
   return lines.filter((line) => line.outcome === outcome).length;
 }
 
-/** Peers, how many cases they pass at least, and where they differ. */
+/** Peers, the minimum number of cases that they pass, and their deviations. */
 const CORRECT: readonly (readonly [string, Peer, number, ConformanceOptions['deviations']?])[] = [
   ['the paper', raft, 85],
   ['four members', terse, 70],
@@ -130,7 +130,7 @@ nightlyTest.each(CORRECT)('a Raft with %s passes', (_, peer, atLeast, deviations
   expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
 });
 
-ciTest('a module in WebAssembly conforms, but for what it has not', async () => {
+ciTest('a WebAssembly module conforms, except for features that it lacks', async () => {
   const peer = await wasmPeer({ module: resolve('examples/wasm/raft.wasm') });
   const facts = conformanceCases(peer, { lacks: ['snapshots', 'pre-vote'] }).filter(
     ({ tier, expected }) => tier === 'facts' && expected === 'passes',
@@ -166,7 +166,7 @@ describe('the outcome', () => {
     ]);
   });
 
-  test('believes what a peer says that it lacks', () => {
+  test('trusts a peer that declares a feature missing', () => {
     const cases = conformanceCases(raft, { lacks: ['snapshots'] });
     const [first] = cases.filter(({ needs }) => needs.includes('snapshots'));
     expect(first).toMatchObject({
@@ -175,7 +175,7 @@ describe('the outcome', () => {
     });
   });
 
-  test('does not accept a deviation that there is not', () => {
+  test('rejects a declared deviation that does not occur', () => {
     const { name, check } = conformanceCases(raft, { deviations: { [title]: 'no time yet' } }).find(
       (each) => each.title === title,
     )!;
@@ -184,7 +184,7 @@ describe('the outcome', () => {
   });
 
   test.each(['a leader counts its own entries', 'a learner gets the log, and applies it'])(
-    'does not accept a deviation from what is not checked: %s',
+    'rejects a declared deviation from a case that is not checked: %s',
     (unchecked) => {
       const deviations = { [unchecked]: 'whatever' };
       expect(() => conformanceCases(raft, { deviations })).toThrow(
@@ -206,14 +206,14 @@ describe('the outcome', () => {
     ]);
   });
 
-  test('may deviate as the docs say', () => {
+  test('may deviate as documented', () => {
     const page = readFileSync('docs/testing.md', 'utf8');
     const [, fact, reason] = /deviations = \{\s*'([^']+)':\s*'([^']+)'/.exec(page)!;
     const cases = conformanceCases(raft, { deviations: { [fact!]: reason! } });
     expect(cases.filter(({ why }) => why === reason)).toHaveLength(1);
   });
 
-  test('has no two cases of one title', () => {
+  test('has no duplicate case titles', () => {
     const titles = conformanceCases(modern).map((each) => each.title);
     expect(titles).toHaveLength(new Set(titles).size);
   });

@@ -1,7 +1,4 @@
-/**
- * The suite can fail: each planted bug contradicts a case, and each case is contradicted by some
- * bug.
- */
+/** The suite can fail: each planted bug fails a case, and each case fails for some bug. */
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { CATALOGUE } from '../../scenarios/bugs/index.ts';
@@ -11,7 +8,7 @@ import { MISTAKES } from './testing.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
 
 /**
- * What each planted bug contradicts: cases that are there for it. Most contradict others as well.
+ * For each planted bug, the cases that are designed to catch it. Most bugs fail other cases too.
  */
 const CAUGHT: Readonly<Record<string, readonly string[]>> = {
   'double-vote': [
@@ -241,7 +238,7 @@ const CAUGHT: Readonly<Record<string, readonly string[]>> = {
   'transfer-without-end': ['a leader whose successor is gone goes on leading'],
 };
 
-/** The same for other mistakes. */
+/** The same for other bugs. */
 const CAUGHT_BESIDES: Readonly<Record<string, readonly string[]>> = {
   'term and vote are written in each step': ['nothing is written while nothing happens'],
   'heartbeats are sent twice': ['a heartbeat is one message to each follower'],
@@ -280,7 +277,7 @@ const ALLOWED: Readonly<Record<string, string>> = {
 };
 
 const planted = Object.fromEntries(CATALOGUE.map(({ name, peer }) => [name, peer]));
-/** On a network that loses single messages, where most cases can be played. */
+/** Uses a network that loses individual messages, on which most cases can run. */
 const peers = Object.fromEntries(
   Object.entries({ ...planted, ...MISTAKES }).map(([name, peer]) => [name, onDatagrams(peer)]),
 );
@@ -300,8 +297,8 @@ test('each planted bug is caught, or there is a reason', () => {
   expect(Object.keys(CAUGHT_BESIDES).toSorted()).toEqual(Object.keys(MISTAKES).toSorted());
 });
 
-test('each fact and each scenario catches somebody', () => {
-  // The rules of the contract are proved able to fail in workbench/.
+test('each fact and each scenario catches a bug', () => {
+  // testkit/cluster/cluster.test.ts shows that the peer contract checks can fail.
   const claims = conformanceCases(planted['double-vote']!).filter(
     ({ tier }) => tier !== 'contract',
   );
@@ -329,6 +326,6 @@ test.each(leading([...sample, ...others], 4, sample.length))('$bug: "$title"', (
   );
 });
 
-nightlyTest.each(Object.keys(ALLOWED))('%s contradicts nothing', (bug) => {
+nightlyTest.each(Object.keys(ALLOWED))('%s fails no case', (bug) => {
   for (const { check } of conformanceCases(peers[bug]!)) expect(check).not.toThrow();
 });

@@ -12,7 +12,7 @@ import { schedules } from './schedules/schedules.ts';
 import { simulate } from './simulate.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 
-/** Small schedules, because many run here. */
+/** Small schedules, because these tests run many of them. */
 const SHORT = schedules({ heal: false, durationUs: { max: 2_000_000 }, clients: { max: 1 } });
 
 /** The property, and all schedules it was called with. */

@@ -18,13 +18,13 @@ beforeEach(() => {
   directory = temporaryFolder();
 });
 
-test('files of the command line are read, whatever their scenario', () => {
+test('reads files written by the command line, for any scenario', () => {
   const [schedule] = schedulesFrom([FIXTURE]);
   expect(schedule).toEqual(parseScheduleFile(readFileSync(FIXTURE, 'utf8'), 'fixture').schedule);
   expect(schedulesFrom(FIXTURE)).toEqual([schedule]);
 });
 
-test('a directory gives its files in order of their names', () => {
+test('reads the files of a directory in name order', () => {
   for (const name of ['b.json', 'a.json', '.hidden.json', 'notes.md']) {
     recordSchedule(join(directory, name), logShipping, { ...SCHEDULE, scenario: name });
   }

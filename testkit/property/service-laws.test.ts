@@ -13,7 +13,7 @@ const queue: Service<number[], number> = {
   request: ({ word }) => word,
 };
 
-test('the key/value store keeps the laws, also if its sessions expire', () => {
+test('the key/value store satisfies the laws, even if its sessions expire', () => {
   const expiring = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
   for (const service of [keyValue, expiring])
     expect(fc.check(serviceLaws(service)).failed).toBe(false);
@@ -23,6 +23,6 @@ test.each<readonly [string, Service]>([
   ['capture all that answers depend on', sessionsNotCaptured.service!],
   ['return a new one', queue],
   ['expected plain data', { ...queue, initial: new Map() }],
-])('one that does not is told: %s', (words, service) => {
+])('a service that breaks a law is reported: %s', (words, service) => {
   expect(String(fc.check(serviceLaws(service), { seed: 1 }).errorInstance)).toContain(words);
 });

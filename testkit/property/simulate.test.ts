@@ -52,7 +52,7 @@ function caught(run: () => void): Error {
 }
 
 describe('simulate', () => {
-  ciTest('runs as runSchedule does, and gives plain data that has a story', () => {
+  ciTest('runs like runSchedule, and returns plain data with a counterexample', () => {
     const result = simulate(raft, CALM);
     expect({ ...result }).toEqual(runSchedule(raft, CALM));
     expect(structuredClone({ ...result })).toEqual({ ...result });
@@ -63,7 +63,7 @@ describe('simulate', () => {
     expect(result.story().length).toBeGreaterThan(30);
   });
 
-  test('with strict finds out a peer that changes its state in place', () => {
+  test('with strict, detects a peer that mutates its state', () => {
     const impure: Peer = {
       ...(raft as Peer),
       step(config, state, input) {
@@ -74,18 +74,18 @@ describe('simulate', () => {
     expect(simulate(impure, CALM).verdict).toBe('pass');
     const strict = simulate(impure, CALM, { strict: true });
     expect(strict.violation).toMatchObject({ property: 'Peer Contract', kind: 'contract' });
-    // The story must be that of the strict run.
+    // The counterexample must come from the strict run.
     expect(strict.story()[0]).toMatch(/^all \d+ events; /);
   });
 
-  test('checks the properties that are passed to it', () => {
+  test('checks the invariants that are passed to it', () => {
     const { evaluations } = simulate(raft, CALM, { invariants: endToEndInvariants });
     expect(Object.keys(evaluations)).toHaveLength(endToEndInvariants.length);
   });
 });
 
 describe('expectSafe', () => {
-  test('says nothing of a run that passed', () => {
+  test('accepts a run that passed', () => {
     expectSafe(simulate(raft, CALM));
     expectSafe(raft, CALM);
     expectSafe(runSchedule(raft, CALM));
@@ -120,7 +120,7 @@ describe('expectSafe', () => {
     expect(error.message).toContain(simulate(doubleVote, TWO_CANDIDATES).story().join('\n'));
   });
 
-  test('has the error that the peer threw as the cause of its own', () => {
+  test('uses the error that the peer threw as the cause', () => {
     const own = new Error('mine');
     const throwing: Peer = {
       ...raft,
@@ -139,7 +139,7 @@ describe('expectSafe', () => {
     expect(error.message).not.toMatch(/Shrunk|Saved/);
   });
 
-  test('does not take a run that was cut short for a pass', () => {
+  test('does not count a truncated run as a pass', () => {
     const limits = { ...CALM.config.limits, maxEvents: 20 };
     const error = caught(() => expectSafe(raft, { ...CALM, config: { ...CALM.config, limits } }));
     expect(error).toBeInstanceOf(NothingProven);
@@ -155,7 +155,7 @@ describe('expectSafe', () => {
     );
   });
 
-  test('prints nothing that a terminal would obey', () => {
+  test('prints no terminal control sequences', () => {
     const rude: Peer = { ...(doubleVote as Peer), describe: () => '\u{1b}[2J' };
     const error = caught(() => expectSafe(rude, TWO_CANDIDATES));
     expect(error.message).not.toContain('\u{1b}');
@@ -209,7 +209,7 @@ describe('the file of a failure', () => {
   });
 });
 
-describe('a protocol with messages of its own', () => {
+describe('a protocol with custom messages', () => {
   const calmish = schedules({ durationUs: { max: 3_000_000 }, clients: { min: 1, max: 3 } });
 
   ciTest('is safe under generated schedules', () => {

@@ -1,4 +1,4 @@
-/** The script that plants mistakes in raft/ and lets the fuzzer look for them. */
+/** The script that plants bugs in raft/ and runs the fuzzer to find them. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 
 const cwd = fileURLToPath(new URL('../..', import.meta.url));
 
-test('finds mistakes in the commit rule, and says which it does not find', async () => {
+test('finds bugs in the commit rule, and lists those that it misses', async () => {
   const script = ['--import', 'tsx', 'tools/mutants/mutation-score.ts'];
   const args = ['--file', 'raft/replication/commit.ts', '--every', '3', '--events', '10000'];
   const { stdout } = await promisify(execFile)(process.execPath, [...script, ...args], { cwd });

@@ -12,7 +12,7 @@ function choices(ranks: readonly number[], size: number): number[][] {
   );
 }
 
-/** The definition, spelled out. */
+/** A direct implementation of the definition. */
 function bruteForce(a: readonly number[], b: readonly number[]): number {
   const all = [...a, ...b];
   const ranks = all.map(
@@ -27,25 +27,25 @@ function bruteForce(a: readonly number[], b: readonly number[]): number {
 }
 
 describe('the Mann-Whitney test', () => {
-  test('of the textbook: permeability of membranes (Hollander & Wolfe, table 4.1)', () => {
+  test('matches the textbook: permeability of membranes (Hollander & Wolfe, table 4.1)', () => {
     const term = [0.8, 0.83, 1.89, 1.04, 1.45, 1.38, 1.91, 1.64, 0.73, 1.46];
     const weeks = [1.15, 0.88, 0.9, 0.74, 1.21];
     // The book gives a one-sided p of 0.1272; without ties the two-sided p is twice that.
     expect(mannWhitney(term, weeks)).toBeCloseTo(0.2544122544122544, 12);
   });
 
-  test('of ten values below ten others: 2 of 184,756 ways', () => {
+  test('gives 2 of 184,756 arrangements for ten values below ten others', () => {
     const small = Array.from({ length: 10 }, (_, i) => i);
     const large = small.map((value) => value + 10);
     expect(mannWhitney(small, large)).toBeCloseTo(2 / 184_756, 15);
   });
 
-  test('with ties, as counted out elsewhere: 1,036 of 12,870 ways', () => {
+  test('matches an independent count with ties: 1,036 of 12,870 arrangements', () => {
     const c = [3, 7, 7, 20, 50, 50, 50, 50];
     expect(mannWhitney(c, [1, 2, 2, 3, 7, 9, 30, 50])).toBeCloseTo(1_036 / 12_870, 12);
   });
 
-  test('with trials that were given up', () => {
+  test('handles abandoned trials', () => {
     expect(mannWhitney([Infinity, Infinity], [Infinity, Infinity])).toBe(1);
     expect(mannWhitney([1, 2, Infinity], [3, Infinity, Infinity])).toBeCloseTo(
       mannWhitney([1, 2, 9], [3, 9, 9]),
@@ -53,7 +53,7 @@ describe('the Mann-Whitney test', () => {
     );
   });
 
-  test('is what counting out all choices gives, both ways round', () => {
+  test('matches full enumeration, in both argument orders', () => {
     fc.assert(
       fc.property(few, few, (a, b) => {
         const p = mannWhitney(a, b);
@@ -63,7 +63,7 @@ describe('the Mann-Whitney test', () => {
     );
   });
 
-  test('of many values, as scipy.stats.mannwhitneyu approximates it, with ties', () => {
+  test('matches the approximation of scipy.stats.mannwhitneyu for large samples with ties', () => {
     const a = Array.from({ length: 40 }, (_, i) => 2 * i);
     // round(1.3 a + 5), with halves rounded to even, as in Python.
     const b = a.map((value) => {
@@ -76,7 +76,7 @@ describe('the Mann-Whitney test', () => {
     expect(mannWhitney(same, same)).toBe(1);
   });
 
-  test('approximates what it would have counted out', () => {
+  test('approximates the exact value closely', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 500 }), { minLength: 30, maxLength: 30 }),
@@ -93,13 +93,13 @@ describe('the Mann-Whitney test', () => {
 });
 
 describe('A12', () => {
-  test('a worked example', () => {
+  test('matches a worked example', () => {
     expect(varghaDelaney([1, 2], [3, 4])).toBe(1);
     expect(varghaDelaney([3], [1, 2, 3, 4])).toBe(1.5 / 4);
     expect(varghaDelaney([Infinity], [Infinity])).toBe(0.5);
   });
 
-  test('of one and the other make 1', () => {
+  test('sums to 1 over both argument orders', () => {
     fc.assert(
       fc.property(few, few, (a, b) => {
         expect(varghaDelaney(a, b) + varghaDelaney(b, a)).toBeCloseTo(1, 12);
@@ -109,13 +109,13 @@ describe('A12', () => {
 });
 
 describe("Holm's correction", () => {
-  test('a worked example', () => {
+  test('matches a worked example', () => {
     expect(holm([0.01, 0.04, 0.03, 0.005])).toEqual([0.03, 0.06, 0.06, 0.02]);
     expect(holm([0.5, 0.9])).toEqual([1, 1]);
     expect(holm([])).toEqual([]);
   });
 
-  test('never lowers a value, keeps their order, and Bonferroni is no stricter', () => {
+  test('never lowers a value, preserves order, and is no stricter than Bonferroni', () => {
     const values = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 20 });
     fc.assert(
       fc.property(values, (ps) => {

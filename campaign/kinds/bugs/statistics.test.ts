@@ -12,12 +12,12 @@ import {
 const events = fc.array(fc.integer({ min: 1, max: 300_000 }), { minLength: 1, maxLength: 40 });
 
 describe('means', () => {
-  test('of a few numbers, a worked example', () => {
+  test('match a worked example', () => {
     expect(mean([1, 2, 6])).toBe(3);
     expect(geometricMean([1, 10, 100])).toBeCloseTo(10, 12);
   });
 
-  test('the geometric one never exceeds the other', () => {
+  test('the geometric mean never exceeds the arithmetic mean', () => {
     fc.assert(
       fc.property(events, (values) => {
         expect(geometricMean(values)).toBeLessThanOrEqual(mean(values) * (1 + 1e-12));
@@ -27,7 +27,7 @@ describe('means', () => {
 });
 
 describe('the median', () => {
-  test('is the number of events by which half of the trials had found it', () => {
+  test('is the number of events by which half of the trials had found the bug', () => {
     expect(censoredMedian([50, 10, 30], 3)).toBe(30);
     expect(censoredMedian([10, 20, 30, 40], 4)).toBe(20);
     expect(censoredMedian([10, 20], 4)).toBe(20);
@@ -63,7 +63,7 @@ describe("Wilson's interval", () => {
     expect(interval.high).toBeCloseTo(high, 10);
   });
 
-  test('holds the share, and is mirrored', () => {
+  test('contains the proportion, and is symmetric', () => {
     fc.assert(
       fc.property(fc.nat(100), fc.nat(100), (found, lost) => {
         fc.pre(found + lost > 0);
@@ -78,28 +78,28 @@ describe("Wilson's interval", () => {
   });
 });
 
-describe("the bootstrap's interval", () => {
-  test('of values that are all alike is that value', () => {
+describe('the bootstrap interval', () => {
+  test('is a single point for identical values', () => {
     expect(meanInterval([7, 7, 7])).toEqual({ low: 7, high: 7 });
     expect(geometricMeanInterval([4, 4]).low).toBeCloseTo(4, 12);
     expect(geometricMeanInterval([4, 4]).high).toBeCloseTo(4, 12);
   });
 
-  test('of two values is known: each resample is one of three, a quarter at each end', () => {
+  test('is exact for two values: three possible resamples, a quarter at each end', () => {
     expect(meanInterval([0, 1])).toEqual({ low: 0, high: 1 });
     const { low, high } = geometricMeanInterval([1, 100]);
     expect(low).toBeCloseTo(1, 12);
     expect(high).toBeCloseTo(100, 9);
   });
 
-  test('is about as wide as the normal one where that applies', () => {
+  test('is about as wide as the normal interval where that applies', () => {
     // 0..99: mean 49.5, standard error of the mean sqrt((100^2 - 1) / 12) / 10 = 2.887.
     const { low, high } = meanInterval(Array.from({ length: 100 }, (_, i) => i));
     expect(Math.abs(low - (49.5 - 1.96 * 2.887))).toBeLessThan(0.5);
     expect(Math.abs(high - (49.5 + 1.96 * 2.887))).toBeLessThan(0.5);
   });
 
-  test('lies within the values, around their mean mostly, and is always the same', () => {
+  test('lies within the values, usually contains their mean, and is deterministic', () => {
     fc.assert(
       fc.property(events, (values) => {
         const { low, high } = meanInterval(values);

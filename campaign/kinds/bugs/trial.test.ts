@@ -24,7 +24,7 @@ import {
 import { DIFFICULT, isHeldOut } from './summary.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
-/** Chaos, for a second and a half. */
+/** A chaos phase of 1.5 seconds. */
 const brief: Strategy = {
   name: 'brief',
   description: 'short runs for tests',
@@ -76,7 +76,7 @@ describe('a trial', () => {
     }
   });
 
-  test('comes out the same each time, and differently the next', () => {
+  test('is deterministic, and differs between repetitions', () => {
     const all = [0, 1, 2, 3].map((repetition) =>
       runTrial(doubleVote, brief, conditions, { oracles: 'all', repetition }),
     );
@@ -88,7 +88,7 @@ describe('a trial', () => {
     expect(caughtOf(other).seed).not.toBe(caughtOf(all[0]!).seed);
   });
 
-  test('is given up at the cap, and not one event before', () => {
+  test('is abandoned at the cap, and not one event earlier', () => {
     const { events } = runTrial(doubleVote, brief, conditions, first);
     const enough = runTrial(doubleVote, brief, { ...conditions, cap: events }, first);
     expect(enough.caught).not.toBeNull();
@@ -120,7 +120,7 @@ describe('a trial', () => {
     expect(result.events).toBeGreaterThan(runTrial(doubleVote, brief, conditions, first).events);
   });
 
-  ciTest('knows nothing of recipes, but keeps to the size that a bug calls for', () => {
+  ciTest('ignores recipes, but uses the cluster size that a bug requires', () => {
     const sized = PLANTED_BUGS.filter(({ peers }) => peers !== undefined);
     expect(sized.length).toBeGreaterThan(0);
     for (const bug of sized) {
@@ -137,7 +137,7 @@ describe('a trial', () => {
     }
   });
 
-  test('pays for runs that are cut short, and for those in which nothing happens', () => {
+  test('is charged for truncated runs and for empty runs', () => {
     const limited: Strategy = {
       ...brief,
       draw(seed, peers): ReturnType<Strategy['draw']> {
@@ -181,7 +181,7 @@ describe('the seeds of trials', () => {
   }: typeof id extends fc.Arbitrary<infer T> ? T : never): string =>
     formatSeed(trialSeed(series, repetition, bug, run));
 
-  test('are ordinary ones, and no two trials for a bug share any, in whatever series', () => {
+  test('are ordinary seeds, never shared by two trials for a bug in any series', () => {
     fc.assert(
       fc.property(id, id, (a, b) => {
         expect(parseSeed(seedOf(a))).toBeDefined();
@@ -199,21 +199,21 @@ describe('the seeds of trials', () => {
     );
   });
 
-  test('hold the series and the repetition in certain bits', () => {
+  test('encode the series and the repetition in fixed bits', () => {
     const seed = BigInt(formatSeed(trialSeed(1_000, 999, 'early-ack', 4_294_967_295)));
     expect(seed >> 54n).toBe(1_000n);
     expect((seed >> 44n) & 1023n).toBe(999n);
     expect(seed & 0xffffffffn).toBe(4_294_967_295n);
   });
 
-  test('are others for most other bugs', () => {
+  test('differ between most bugs', () => {
     const seeds = PLANTED_BUGS.map(({ name }) => formatSeed(trialSeed(1, 0, name, 0)));
     // Twelve bits of the name, which two bugs may share.
     expect(new Set(seeds).size).toBeGreaterThan(PLANTED_BUGS.length - 3);
   });
 });
 
-test('a request is every bug with every strategy and set of properties, one repetition after the other', () => {
+test('a request covers every bug, strategy and invariant set, ordered by repetition', () => {
   const request: TrialRequest = {
     ...conditions,
     bugs: ['a', 'b', 'c'],
@@ -277,18 +277,18 @@ const TUNING = [
 ];
 
 describe('the catalogue', () => {
-  test('is held out by about a half', () => {
+  test('has about half of its bugs held out', () => {
     const share = PLANTED_BUGS.filter(isHeldOut).length / PLANTED_BUGS.length;
     expect(share).toBeGreaterThan(0.35);
     expect(share).toBeLessThan(0.65);
   });
 
-  test('keeps its halves: what was tuned with must not become held out', () => {
+  test('keeps its split: a bug used for tuning never becomes held out', () => {
     expect(HELD_OUT.filter((name) => !isHeldOut({ name }))).toEqual([]);
     expect(TUNING.filter((name) => isHeldOut({ name }))).toEqual([]);
   });
 
-  test('holds the bugs that are said to be difficult', () => {
+  test('contains the bugs that are listed as difficult', () => {
     for (const name of DIFFICULT) expect(registeredBug(name).name).toBe(name);
     expect(() => registeredBug('toString')).toThrow("no planted bug 'toString'");
   });

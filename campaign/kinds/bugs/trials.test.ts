@@ -50,7 +50,7 @@ function hunts(events: (id: TrialId) => number, jobs = 1, host: Host = {}): Prom
 }
 
 /**
- * 100, 200, ... events by repetition; half as many with uniform. End-to-end properties never find
+ * 100, 200, ... events by repetition; half as many with uniform. End-to-end invariants never find
  * one of the bugs.
  */
 function eventsOf({ bug, strategy, oracles, repetition }: TrialId): number {
@@ -68,7 +68,7 @@ describe('trials', () => {
     expect(outcomes[2]).toEqual(outcomes[0]);
   });
 
-  test('end when interrupted, with what there is, without a gap', async () => {
+  test('stop when interrupted, with gapless partial results', async () => {
     const controller = new AbortController();
     const all = await hunts(eventsOf);
     const some = await hunts(eventsOf, 2, {
@@ -87,7 +87,7 @@ describe('trials', () => {
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
   });
 
-  test('end where a worker gives up, with those before', async () => {
+  test('stop where a worker fails, keeping earlier results', async () => {
     const error = new RaftSimError('E_WORKER_LIMIT', { source: 'x', found: 'y', expected: 'z' });
     const outcome = await hunts((id) => {
       if (id.repetition === 1) throw error;
@@ -113,10 +113,10 @@ describe('trials', () => {
 });
 
 describe('the summary', () => {
-  test('of each bug with each strategy, a worked example', async () => {
+  test('matches a worked example for each bug and strategy', async () => {
     const [all, endToEnd] = summariseTrials(request, (await hunts(eventsOf)).trials);
     const [slow, uniform] = all!.bugs[0]!.cells;
-    // Found once, with 200 events; given up three times.
+    // Found once, with 200 events; abandoned three times.
     expect(slow).toMatchObject({ hunts: 4, found: 1, medianEvents: null, restrictedMean: 800 });
     expect(slow!.comparison).toMatchObject({ ratio: 800 / 250 });
     // Of the 16 pairs, 200 is below two and equal to one.
@@ -135,7 +135,7 @@ describe('the summary', () => {
     expect(endToEnd!.neverFound).toEqual(['vote-of-any-term']);
   });
 
-  test('of each strategy: a bug that neither finds counts with ratio 1', async () => {
+  test('of a strategy counts a bug that neither finds with ratio 1', async () => {
     const [all, endToEnd] = summariseTrials(request, (await hunts(eventsOf)).trials);
     const [slow, uniform] = endToEnd!.strategies;
     // The ratios are 800/250, 500/250 and 1000/1000.
@@ -165,13 +165,13 @@ describe('the summary', () => {
     const [table] = summariseTrials(many, await measured((bug) => factors[bug] ?? 1));
     expect(table!.strategies[0]!.worse).toEqual(['double-vote']);
     expect(table!.strategies[0]!.better).toEqual(['vote-of-any-term']);
-    // Two of 184,756 ways, times three bugs, and times two for the second.
+    // Two of 184,756 arrangements, times three bugs, and times two for the second.
     const { comparison } = table!.bugs[0]!.cells[0]!;
     expect(comparison!.p).toBeCloseTo(2 / 184_756, 12);
     expect(comparison!.pCorrected).toBeCloseTo(6 / 184_756, 12);
   });
 
-  test('of nothing is empty, and without uniform nothing is compared', async () => {
+  test('is empty without trials, and has no comparison without uniform', async () => {
     const [empty] = summariseTrials(request, []);
     expect(empty).toMatchObject({ bestPerBug: null, neverFound: [] });
     expect(empty!.strategies[0]).toMatchObject({ hunts: 0, geometricMean: null, ratio: null });

@@ -49,7 +49,7 @@ describe('a search of crash points', () => {
     expect(result.events).toBeGreaterThan(result.runs);
   });
 
-  test('writes each different failure to a file that replays', async () => {
+  test('writes each distinct failure to a file that replays', async () => {
     const seen: CrashFailure[] = [];
     const interrupt = new AbortController();
     const result = await search('bug-early-ack', 1, {}, interrupt, (each) => seen.push(each));
@@ -67,7 +67,7 @@ describe('a search of crash points', () => {
     expect(readdirSync(failuresDirectory)).toHaveLength(seen.length);
   });
 
-  ciTest('stops at the number of failures asked for, and at the limit', async () => {
+  ciTest('stops at the requested number of failures, and at the limit', async () => {
     const first = await search('bug-wiped-disk', 1, { maxFailures: 1 });
     expect(first.failures).toHaveLength(1);
     expect(first.endedBy).toBe('failures');
@@ -77,7 +77,7 @@ describe('a search of crash points', () => {
     expect(cut.different).toBeGreaterThan(7);
   });
 
-  ciTest('what the run breaks by itself is no finding', async () => {
+  ciTest('does not count a violation of the base run as a finding', async () => {
     const schedule = drawn(scenarioNamed('canary')!, 2, 5);
     const changes = { schedule, maxDecisions: undefined, limit: 10 };
     const result = await search('canary', 2, changes);

@@ -98,17 +98,17 @@ describe('the seeds of a campaign', () => {
     }
   };
 
-  test('are dealt out in chunks without gap or overlap', () => {
+  test('are divided into chunks without gap or overlap', () => {
     const chunks = chunksOf(spec(3n, 21n));
     expect(chunks.flat()).toEqual(Array.from({ length: 19 }, (_, i) => 3n + BigInt(i)));
     expect(chunks.map(({ length }) => length)).toEqual([4, 4, 4, 4, 3]);
   });
 
-  test('reach up to the largest there is', () => {
+  test('extend to the largest valid seed', () => {
     expect(chunksOf(spec(MAX_SEED, MAX_SEED))).toEqual([[18446744073709551615n]]);
   });
 
-  test('have cluster sizes of their own, from the whole range', () => {
+  test('each have a cluster size, covering the whole range', () => {
     const sizes = new Set<number>();
     for (let seed = 1n; seed < 100n; seed++) {
       const size = peersOf(spec(1n, 100n), toSeed(seed));
@@ -118,7 +118,7 @@ describe('the seeds of a campaign', () => {
     expect(sizes).toEqual(new Set([3, 4, 5]));
   });
 
-  test('are run twice one in twenty, the first one always', () => {
+  test('are repeated at a rate of one in twenty, always including the first', () => {
     const request = spec(1n, 4000n);
     let repeated = 0;
     for (let seed = 1n; seed <= 4000n; seed++) if (isRepeated(request, seed)) repeated++;
@@ -143,7 +143,7 @@ describe('a campaign', () => {
     },
   );
 
-  test('ends after its first failure, and covers what came before without a gap', async () => {
+  test('stops after its first failure, and covers all earlier seeds', async () => {
     const scenario = short('bug-double-vote');
     const outcome = await campaign({ scenario, spec: spec(1n, 400n), jobs: 3 });
     expect(outcome.endedBy).toBe('failures');
@@ -152,7 +152,7 @@ describe('a campaign', () => {
     expect(outcome.totals.runs).toBeLessThan(400);
   });
 
-  test('writes what it found to a file that can be read', async () => {
+  test('writes its failure to a readable file', async () => {
     const directory = join(temporaryFolder(), 'new', 'directory');
     const outcome = await campaign({
       scenario: short('bug-double-vote'),
@@ -169,18 +169,21 @@ describe('a campaign', () => {
     });
   });
 
-  ciTest('says whether a local finding leads to an end-to-end one in the same run', async () => {
-    const outcome = await campaign({
-      scenario: short('bug-double-vote'),
-      spec: spec(1n, 60n),
-      maxFailures: 3,
-    });
-    const local = outcome.failures.filter(({ violation }) => violation.kind === 'local');
-    expect(local.length).toBeGreaterThan(0);
-    for (const { endToEnd } of local) expect(endToEnd?.violation?.kind).not.toBe('local');
-  });
+  ciTest(
+    'reports whether a local violation leads to an end-to-end one in the same run',
+    async () => {
+      const outcome = await campaign({
+        scenario: short('bug-double-vote'),
+        spec: spec(1n, 60n),
+        maxFailures: 3,
+      });
+      const local = outcome.failures.filter(({ violation }) => violation.kind === 'local');
+      expect(local.length).toBeGreaterThan(0);
+      for (const { endToEnd } of local) expect(endToEnd?.violation?.kind).not.toBe('local');
+    },
+  );
 
-  test('keeps failures of the same kind apart from new ones', async () => {
+  test('distinguishes repeated failure kinds from new ones', async () => {
     const outcome = await campaign({
       scenario: short('bug-double-vote'),
       spec: spec(1n, 60n),
@@ -191,7 +194,7 @@ describe('a campaign', () => {
     expect(outcome.failures.length + outcome.furtherFailures).toBe(outcome.totals.violations);
   });
 
-  ciTest('begins nothing new once its time is up', async () => {
+  ciTest('starts no new work after its time limit', async () => {
     const outcome = await campaign({
       scenario: short('calm'),
       spec: spec(1n, 1_000_000n),
@@ -212,7 +215,7 @@ describe('a campaign', () => {
     expect(outcome.lastSeed).toBeNull();
   });
 
-  test('notices a peer that keeps state between runs', async () => {
+  test('detects a peer that keeps state between runs', async () => {
     let steps = 0;
     const leaky: typeof raft = {
       ...raft,
@@ -245,7 +248,7 @@ describe('a campaign', () => {
     expect(outcome.totals.violations).toBe(1);
   });
 
-  test('notices a failure that does not come back', async () => {
+  test('detects a failure that does not reproduce', async () => {
     const scenario = short('bug-double-vote');
     const request = spec(1n, 40n);
     const workers = localWorkers(scenario, request);
@@ -265,7 +268,7 @@ describe('a campaign', () => {
     expect(outcome.endedBy).toBe('error');
   });
 
-  test('stops where a worker gave up, keeping what came before', async () => {
+  test('stops where a worker fails, keeping earlier results', async () => {
     const scenario = short('calm');
     const request = spec(1n, 40n);
     const workers = localWorkers(scenario, request, ({ runs }) => {
@@ -290,7 +293,7 @@ describe('a campaign', () => {
 });
 
 describe('what a campaign has not tested', () => {
-  test('is reported: faults, situations, invariants', async () => {
+  test('is reported: faults, coverage points, invariants', async () => {
     const scenario = short('chaos');
     const { totals } = await campaign({ scenario, spec: spec(1n, 1n) });
     const gaps = findGaps(scenario, totals);
@@ -299,7 +302,7 @@ describe('what a campaign has not tested', () => {
     expect(gaps.plantedBugMissed).toBe(false);
   });
 
-  test('is what the scenario provides for, no more', async () => {
+  test('is limited to what the scenario enables', async () => {
     const scenario = scenarioNamed('calm')!;
     const { totals } = await campaign({ scenario, spec: spec(1n, 4n) });
     expect(findGaps(scenario, totals)).toEqual({

@@ -67,7 +67,7 @@ describe('an interrupted campaign', () => {
     }
   });
 
-  ciTest('with the time that it has left', async () => {
+  ciTest('resumes with its remaining time', async () => {
     const timed = { ...request, timeMs: 40 };
     const states: FuzzState[] = [];
     await campaign((state) => states.push(state), directory, undefined, timed);
@@ -79,7 +79,7 @@ describe('an interrupted campaign', () => {
     expect([rest.endedBy, rest.lastSeed]).toEqual(['time', state.lastSeed]);
   });
 
-  ciTest('when all was found, is over at once', async () => {
+  ciTest('ends immediately if all failures were already found', async () => {
     const asked = { ...request, maxFailures: 1 };
     const states: FuzzState[] = [];
     const whole = await campaign((state) => states.push(state), directory, undefined, asked);
@@ -124,12 +124,12 @@ describe('a journal', () => {
     expect(exitCodeFor(errorOf(() => openJournal(path)))).toBe(2);
     expect(errorOf(() => findJournal(directory)).found).toContain('running');
     if (owner.started === '') return;
-    // Another process may have got the same id.
+    // Another process may have been given the same id.
     edit(path, ['owner'], { ...owner, started: '1' });
     expect(openJournal(path).state.lastSeed).toBe(state.lastSeed);
   });
 
-  test('is found if there is one; of several one must be named', () => {
+  test('is found automatically if it is the only one, and must be named otherwise', () => {
     expect(errorOf(() => findJournal(directory)).code).toBe('E_FILE');
     expect(errorOf(() => findJournal(join(directory, 'nowhere'))).code).toBe('E_FILE');
     const one = cutOff(directory, state);
@@ -167,7 +167,7 @@ describe('a journal', () => {
     expect(read).toBeLessThan(MUTANTS / 2);
   });
 
-  test('is begun after two seconds or with the first failure, and leaves nothing behind', () => {
+  test('is created after two seconds or at the first failure, and leaves no files', () => {
     const place = join(directory, 'new');
     let clock = 0;
     const options = { scenario, request, corpus, resumed: null, onError: () => undefined };
@@ -200,7 +200,7 @@ describe('a journal', () => {
     expect(errors).toEqual(['E_WRITE']);
   });
 
-  ciTest('is resumed without what its process left half written', () => {
+  ciTest('is resumed without the partial writes of its process', () => {
     const path = cutOff(directory, state);
     const temporary = (pid: number, name = 'vote-once-0123456789abcdef.json'): string =>
       join(directory, `.${name}.${pid}.tmp`);

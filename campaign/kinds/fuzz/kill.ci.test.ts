@@ -63,7 +63,7 @@ function examine(failures: string): boolean {
   return hasJournal;
 }
 
-test(`killed ${KILLS} times, campaigns end as if nothing had happened`, async () => {
+test(`campaigns that are killed ${KILLS} times end with the same result`, async () => {
   const quiet = newDirectory();
   const expected = await runKilled({ args: REQUEST, cwd: quiet });
   expect(expected.code).toBe(1);

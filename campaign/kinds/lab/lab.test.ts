@@ -76,7 +76,7 @@ async function campaign(
   );
 }
 
-/** Our Raft with another `step`. */
+/** The built-in Raft with a different `step`. */
 function meddling(meddle: Peer['step']): LabSubject {
   return pureSubject({ ...(raft as Peer), step: meddle });
 }
@@ -99,13 +99,13 @@ describe('the runs of a campaign', () => {
     expect([3, 100].map((limit) => workersFor(15n, limit))).toEqual([3, 4]);
   });
 
-  test('reach up to the largest seed there is', () => {
+  test('extend to the largest valid seed', () => {
     const request = spec(MAX_SEED, MAX_SEED);
     expect(all(request).map(({ seed }) => seed)).toEqual([MAX_SEED, MAX_SEED, MAX_SEED]);
   });
 });
 
-describe('a campaign of the lab', () => {
+describe('a lab campaign', () => {
   ciTest(
     'gives the same result with any number of workers, in whatever order they answer',
     async () => {
@@ -152,7 +152,7 @@ describe('a campaign of the lab', () => {
     expect(failures.length + furtherFailures).toBe(failed);
   });
 
-  test('finds a peer that changes what it was given', async () => {
+  test('detects a peer that mutates its input', async () => {
     const impure = meddling((config, state, input) => {
       Object.assign(input, { seen: true });
       return (raft as Peer).step(config, state, input);
@@ -162,7 +162,7 @@ describe('a campaign of the lab', () => {
     expect(outcome.failed).toBeGreaterThan(0);
   });
 
-  test('notices a peer that keeps state between runs', async () => {
+  test('detects a peer that keeps state between runs', async () => {
     let steps = 0;
     const leaky = meddling((config, state, input) => {
       const { state: next, effects } = (raft as Peer).step(config, state, input);
@@ -179,7 +179,7 @@ describe('a campaign of the lab', () => {
     expect(outcome.divergences.length).toBeGreaterThan(0);
   });
 
-  test('notices a failure that does not come back', async () => {
+  test('detects a failure that does not reproduce', async () => {
     const request = spec(1n, 200n, ['TestReElection2A']);
     const workers = localWorkers(doubleVote, request);
     const lying: LabWorkers = {
@@ -198,7 +198,7 @@ describe('a campaign of the lab', () => {
     expect(endedBy).toBe('error');
   });
 
-  ciTest('keeps runs that reach a limit apart from failures', async () => {
+  ciTest('counts runs that reach a limit separately from failures', async () => {
     const zeno = meddling((config, state, input) => {
       const { state: next, effects } = (raft as Peer).step(config, state, input);
       return {
@@ -214,7 +214,7 @@ describe('a campaign of the lab', () => {
     expect(outcome.tests[0]!.seconds).toBeNull();
   });
 
-  test('stops where a worker gave up, keeping what came before', async () => {
+  test('stops where a worker fails, keeping earlier results', async () => {
     const request = spec(1n, 9n);
     const workers = localWorkers(pureSubject(raft), request, ({ runs }) => {
       if (runs[0]!.seed > 4n)
@@ -231,7 +231,7 @@ describe('a campaign of the lab', () => {
   });
 });
 
-describe('a failure of the lab', () => {
+describe('a lab failure', () => {
   const mute = pureSubject(createRaftPeer({ addVote: () => 0 }));
   const initial = labTestNamed('TestInitialElection2A')!;
   const finding = async (
@@ -244,7 +244,7 @@ describe('a failure of the lab', () => {
   });
 
   ciTest(
-    'is reported with the last events before it, and written as a schedule that replays',
+    'is reported with the preceding events, and written as a schedule that replays',
     async () => {
       const directory = join(temporaryFolder(), 'new', 'directory');
       const doubleVotes = await finding(doubleVote, 'TestFigure8Unreliable2C');
@@ -266,7 +266,7 @@ describe('a failure of the lab', () => {
     },
   );
 
-  test('of servers in the lab’s own style is written as its test and seed', async () => {
+  test('of lab-style servers is recorded as its test and seed', async () => {
     const directory = temporaryFolder();
     const subject = classSubject(makeFigure2Raft);
     const found = await finding(subject, 'TestPersist12C');
@@ -280,7 +280,7 @@ describe('a failure of the lab', () => {
     expect(recording.result.hash).toBe(run.hash);
   });
 
-  test('that a later check noticed is reported with the events before it happened', async () => {
+  test('that is detected late is reported with the events that led to it', async () => {
     const found = await finding(mute);
     const report = { ...found.run.report, failedAtMs: 1_000 };
     const { lines } = await triageLabRun(mute, { ...found, run: { ...found.run, report } }, null);
@@ -289,14 +289,14 @@ describe('a failure of the lab', () => {
     expect(Math.max(...times)).toBeGreaterThan(0.5);
   });
 
-  test('does not get lost because its trace cannot be written', async () => {
+  test('is still reported if its trace cannot be written', async () => {
     const report = await triageLabRun(mute, await finding(mute), '/dev/null/x');
     expect(report.artefact).toBeNull();
     expect(report.artefactError?.code).toBe('E_WRITE');
     expect(report.lines.length).toBeGreaterThan(0);
   });
 
-  test('is of the same kind whatever its numbers, but not whatever the test', async () => {
+  test('has a kind that depends on its test, but not on its numbers', async () => {
     const found = await finding(mute);
     const saying = (failure: string, name = found.test): string =>
       labSignatureOf({
@@ -312,7 +312,7 @@ describe('a failure of the lab', () => {
   });
 });
 
-test('a trace shows what happens to servers, cables in one line, and changes nothing', async () => {
+test('a trace shows server events, groups link changes in one line, and does not affect the run', async () => {
   const subject = pureSubject(raft);
   const labTest = labTestNamed('TestPersist12C')!;
   const numbers: number[] = [];
@@ -330,7 +330,7 @@ test('a trace shows what happens to servers, cables in one line, and changes not
   expect(text.join('\n')).toMatch(/!! n[1-3] was (leader|follower) of t/);
 });
 
-test('a spread knows the middle of what it is given', () => {
+test('a spread computes the median of its values', () => {
   expect(spreadOf([])).toBeNull();
   expect(spreadOf([7])).toEqual({ min: 7, median: 7, max: 7 });
   expect(spreadOf([10, 9, 1, 100])).toEqual({ min: 1, median: 9, max: 100 });

@@ -24,7 +24,7 @@ test('shows the first match, and the command that steps into it', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('Cut short  1 run')]);
 });
 
-ciTest('a query and its opposite divide the runs', async () => {
+ciTest('a query and its negation partition the runs', async () => {
   const some = await count('truncate');
   expect(some).toBeGreaterThan(0);
   expect(await count('no truncate')).toBe(25 - some);
@@ -40,7 +40,7 @@ ciTest('says that walks have no clock', async () => {
 test.each([
   ['electd', "Did you mean 'elected'?"],
   ['n1.state.nonsense == 1', 'no single value in any of the events'],
-])('a mistake is no answer: %s', async (query, says) => {
+])('rejects invalid input: %s', async (query, says) => {
   expect(await run('ask', query, ...WALKS)).toMatchObject({
     code: 2,
     out: '',

@@ -1,4 +1,4 @@
-/** git itself searches a little repository, some of whose commits cannot be judged. */
+/** Runs git bisect on a small repository in which some commits cannot be tested. */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -44,7 +44,7 @@ beforeAll(async () => {
   );
 });
 
-test('git bisect run finds the commit that brought the bug', () => {
+test('git bisect run finds the commit that introduced the bug', () => {
   git('bisect', 'start', 'HEAD', 'HEAD~7');
   git('bisect', 'run', process.execPath, MAIN, 'bisect', 'small.json', '--peer', 'raft.ts');
   expect(git('bisect', 'log')).toMatch(/# skip: [^]*# first bad commit: \[\w+\] version 6/);
@@ -55,7 +55,7 @@ test.each([
   ['a peer that ends the process', 'process.exit(1);', 'small.json', 125],
   ['a file that is missing', RIGHT, 'nowhere.json', 128],
   ['an unknown option', RIGHT, 'small.json --nonsense', 128],
-])('%s is no bad commit', async (_, text, args, code) => {
+])('%s does not count as a bad commit', async (_, text, args, code) => {
   writeFileSync(join(cwd, 'other.ts'), text);
   expect(
     await runProgramAlone(['bisect', ...args.split(' '), '--peer', 'other.ts'], { cwd }),

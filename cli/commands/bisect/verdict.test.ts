@@ -19,7 +19,7 @@ function verdict(bug: string, peer: Peer): string {
   return `${commit}: ${because}`;
 }
 
-/** Its mistake is the first decision, and all others depend on it. */
+/** Its bug is triggered by the first decision, and all others depend on it. */
 const AT_ONCE = 'learner-campaigns';
 
 test.each(
@@ -32,11 +32,11 @@ test.each(
   expect(verdict(name, peer.options === undefined ? raft : modernRaft)).toMatch(/^good/);
 });
 
-test('a fix that leaves nothing of the schedule looks like another protocol', () => {
+test('a fix that invalidates the whole schedule looks like another protocol', () => {
   expect(verdict(AT_ONCE, modernRaft)).toBe('skip: only 1 of 3 decisions apply');
 });
 
-test('a schedule of another protocol says nothing', () => {
+test('a schedule of another protocol is inconclusive', () => {
   expect(verdict('pre-vote-counted', raft)).toBe('skip: the peer has no message PreVote');
   expect(verdict('double-vote', modernRaft)).toBe('skip: only 2 of 6 decisions apply');
 });

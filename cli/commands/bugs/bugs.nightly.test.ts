@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { ended, startProgram } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 
-test('ends in order when it is interrupted (exit code 130), with what there is', async () => {
+test('stops cleanly when interrupted (exit code 130), with partial results', async () => {
   const json = join(temporaryFolder(), 'some.json');
   // Takes long to find, so the signal arrives in time.
   const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1000', '--jobs', '1'];

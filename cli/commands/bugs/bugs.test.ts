@@ -45,7 +45,7 @@ function bugs(...args: string[]): Promise<Outcome> {
   return run('bugs', ...args);
 }
 
-/** A terminal that keeps the lines. */
+/** A terminal that records its lines. */
 function keeping(lines: string[]): Terminal {
   return {
     out: (text) => lines.push(...text.split('\n')),
@@ -76,37 +76,40 @@ function readJson(name: string): Written {
 }
 
 describe('raft-sim bugs', () => {
-  ciTest('finds easy bugs (exit code 0), and says the same with workers as without', async () => {
-    const args = ['early-vote', 'bug-double-vote', '--strategy', 'uniform', '--repeat', '3'];
-    const [one, two] = await Promise.all([
-      bugs(...args, '--jobs', '1', '--json', 'one.json'),
-      runProgramAlone(['bugs', ...args, '--jobs', '2', '--json', 'new/two.json']),
-    ]);
-    expect(one.out).toContain(
-      'Planted bugs, all invariants\n2 bugs, 3 trials each, up to 300,000 events per trial, 3..5 servers, series 1\n',
-    );
-    expect(one.out).toMatch(
-      /^ {4}double-vote +[0-9,]+ \(3\/3\)\n {4}early-vote +[0-9,]+ \(3\/3\)$/m,
-    );
-    expect(one.out).toMatch(/^ {2}Successful trials +6\/6$/m);
-    expect(one.out).toContain('Verdict    uniform found 2 of 2 bugs');
-    expect(timeless(two.out).trimEnd()).toBe(timeless(one.out).trimEnd());
-    expect([one.code, two.code]).toEqual([0, 0]);
-    // Each trial reports a seed that repeats its run.
-    const { hunts, isComplete } = readJson('one.json');
-    expect({ isComplete, hunts: hunts.length }).toEqual({ isComplete: true, hunts: 6 });
-    for (const { bug, strategy, caught } of hunts) {
-      const seed = parseSeed(caught.seed)!;
-      const drawn = strategyNamed(strategy)!.draw(seed, caught.peers);
-      const schedule = { scenario: `bug-${bug}`, seed, ...drawn };
-      const { violation, events } = runSchedule(registeredBug(bug).peer, schedule);
-      expect(violation).not.toBeNull();
-      expect(events).toBe(caught.position);
-    }
-    expect(readdirSync(join(directory, 'new'))).toEqual(['two.json']);
-  });
+  ciTest(
+    'finds easy bugs (exit code 0), with the same output with and without workers',
+    async () => {
+      const args = ['early-vote', 'bug-double-vote', '--strategy', 'uniform', '--repeat', '3'];
+      const [one, two] = await Promise.all([
+        bugs(...args, '--jobs', '1', '--json', 'one.json'),
+        runProgramAlone(['bugs', ...args, '--jobs', '2', '--json', 'new/two.json']),
+      ]);
+      expect(one.out).toContain(
+        'Planted bugs, all invariants\n2 bugs, 3 trials each, up to 300,000 events per trial, 3..5 servers, series 1\n',
+      );
+      expect(one.out).toMatch(
+        /^ {4}double-vote +[0-9,]+ \(3\/3\)\n {4}early-vote +[0-9,]+ \(3\/3\)$/m,
+      );
+      expect(one.out).toMatch(/^ {2}Successful trials +6\/6$/m);
+      expect(one.out).toContain('Verdict    uniform found 2 of 2 bugs');
+      expect(timeless(two.out).trimEnd()).toBe(timeless(one.out).trimEnd());
+      expect([one.code, two.code]).toEqual([0, 0]);
+      // Each trial reports a seed that repeats its run.
+      const { hunts, isComplete } = readJson('one.json');
+      expect({ isComplete, hunts: hunts.length }).toEqual({ isComplete: true, hunts: 6 });
+      for (const { bug, strategy, caught } of hunts) {
+        const seed = parseSeed(caught.seed)!;
+        const drawn = strategyNamed(strategy)!.draw(seed, caught.peers);
+        const schedule = { scenario: `bug-${bug}`, seed, ...drawn };
+        const { violation, events } = runSchedule(registeredBug(bug).peer, schedule);
+        expect(violation).not.toBeNull();
+        expect(events).toBe(caught.position);
+      }
+      expect(readdirSync(join(directory, 'new'))).toEqual(['two.json']);
+    },
+  );
 
-  test('reports which bugs are missed (exit code 6), with both sets of properties', async () => {
+  test('reports which bugs are missed (exit code 6), with both sets of invariants', async () => {
     const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1', '--cap', '40'];
     const { code, out } = await bugs(...args, '--oracles', 'both', '--peers', '3', '--series', '9');
     expect(out).toContain(
@@ -119,7 +122,7 @@ describe('raft-sim bugs', () => {
     expect(code).toBe(6);
   });
 
-  ciTest('ends in order when it is interrupted (exit code 130), with what there is', async () => {
+  ciTest('stops cleanly when interrupted (exit code 130), with partial results', async () => {
     // Many short trials, so the signal arrives in time.
     const args = ['commit-by-counting', '--strategy', 'uniform', '--repeat', '1000'];
     const outcome = bugs(...args, '--cap', '999', '--jobs', '1', '--json', 'some.json');
@@ -175,7 +178,7 @@ describe('raft-sim bugs', () => {
   });
 });
 
-describe('what is wrong on the command line is reported (exit code 2)', () => {
+describe('reports usage errors (exit code 2)', () => {
   test.each([
     [['doubel-vote'], "Did you mean 'double-vote'?"],
     [['bug-doubel-vote'], "Did you mean 'double-vote'?"],
@@ -199,7 +202,7 @@ describe('what is wrong on the command line is reported (exit code 2)', () => {
     expect(code).toBe(2);
   });
 
-  test('and so is a page without a place for tables, before anything is measured (exit code 3)', async () => {
+  test('rejects a page without a place for tables before measuring (exit code 3)', async () => {
     mkdirSync(join(directory, 'docs'));
     const none = await bugs('--update');
     expect(none.err).toMatch(/docs\/bug-finding\.md: cannot read the page with the tables.*ENOENT/);
@@ -234,7 +237,7 @@ describe('the tables', () => {
     tables = summariseTrials(request, hunts);
   });
 
-  ciTest('mark the least median, then the least mean, and nothing where there is no choice', () => {
+  ciTest('mark the lowest median, then the lowest mean, and nothing if there is no choice', () => {
     const cell = (medianEvents: number | null, restrictedMean: number, found = 1): Cell => ({
       ...tables[0]!.bugs[0]!.cells[0]!,
       medianEvents,
@@ -249,7 +252,7 @@ describe('the tables', () => {
     expect(bestOf([cell(10, 10)])).toEqual([false]);
   });
 
-  ciTest('fit on a terminal: with many strategies there are several', () => {
+  ciTest('are split to fit a terminal when there are many strategies', () => {
     const lines: string[] = [];
     const outcome = { request, trials: hunts, isComplete: true, error: null, elapsedMs: 1_000 };
     const end = { work: '2 workers', missing: null };
@@ -265,7 +268,7 @@ describe('the tables', () => {
   });
 
   ciTest(
-    'of the page hold each bug, the difficult ones apart, and the command that repeats them',
+    'on the page list each bug, the difficult ones separately, and the command to repeat them',
     async () => {
       const text = printTables(request, tables);
       expect(text).toContain(

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 
 const folder = temporaryFolder();
 
-/** A history in JSON: who, what, and how it ended; `undefined`: not at all. */
+/** A JSON history: client, operation and result. `undefined` means that it never completed. */
 function historyOf(
   events: readonly (readonly [process: number, type: string, f: string, value?: unknown])[],
 ): string {
@@ -18,7 +18,7 @@ function historyOf(
   return path;
 }
 
-test('a history that is linearizable (exit code 0)', async () => {
+test('accepts a linearizable history (exit code 0)', async () => {
   const path = historyOf([
     [1, 'invoke', 'write', 1],
     [2, 'invoke', 'read'],
@@ -33,7 +33,7 @@ test('a history that is linearizable (exit code 0)', async () => {
   expect(code).toBe(0);
 });
 
-test('one that is not, as a picture too (exit code 1)', async () => {
+test('reports and draws a non-linearizable history (exit code 1)', async () => {
   const html = join(folder, 'history.html');
   const path = historyOf([
     [1, 'invoke', 'write', '<b>'],
@@ -49,7 +49,7 @@ test('one that is not, as a picture too (exit code 1)', async () => {
   expect(page.match(/<rect class="bad"/g)).toHaveLength(1);
 });
 
-test('one that takes longer than allowed (exit code 5)', async () => {
+test('stops a check that exceeds its limit (exit code 5)', async () => {
   const events = Array.from({ length: 2_000 }, () => [
     [1, 'invoke', 'write', 7] as const,
     [1, 'ok', 'write', 7] as const,

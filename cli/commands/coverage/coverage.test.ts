@@ -59,7 +59,7 @@ describe('raft-sim coverage', () => {
     first = await coverage('--scenario', 'chaos', '--seeds', SEEDS, '--html', html, '--json', json);
   }, 300_000);
 
-  test('prints every kind of message, event, situation and the faults, in 80 columns', () => {
+  test('prints every message kind, event, coverage point and fault, in 80 columns', () => {
     expect(first.code).toBe(0);
     for (const name of [
       ...Object.keys(chaos.peer.kinds!),
@@ -86,7 +86,7 @@ describe('raft-sim coverage', () => {
     300_000,
   );
 
-  test('writes one file of HTML that runs nothing and loads nothing', () => {
+  test('writes one HTML file without scripts or external resources', () => {
     const page = readFileSync(html, 'utf8');
     expect(page).not.toMatch(/<script|<link|<img|<iframe|javascript:|https?:|url\(|\son\w+=/i);
     const [, style] = /<style>([\s\S]*?)<\/style>/.exec(page)!;
@@ -114,7 +114,7 @@ describe('raft-sim coverage', () => {
   });
 
   ciTest(
-    'with --strict fails on what was not reached (exit code 6)',
+    'with --strict, fails on coverage gaps (exit code 6)',
     async () => {
       const { code, out } = await coverage('--scenario', 'chaos', '--seeds', '1..2', '--strict');
       expect(code).toBe(6);
@@ -156,7 +156,7 @@ describe('raft-sim coverage', () => {
 });
 
 describe('names that a peer chose', () => {
-  test('are text in HTML', () => {
+  test('are escaped in HTML', () => {
     const page = coverageHtml({ headline: '<i>', reached: '', scenario: hostile, totals: NO_RUNS });
     expect(page).not.toMatch(/<img|<i>|<b>/);
     // oxlint-disable-next-line no-control-regex -- they are what must not get through
@@ -173,7 +173,7 @@ describe('names that a peer chose', () => {
     expect(escapeHtml(`"'&<>`)).toBe('&quot;&#39;&amp;&lt;&gt;');
   });
 
-  test('are printable and cut short on a terminal', () => {
+  test('are printable and truncated on a terminal', () => {
     const lines: string[] = [];
     printCoverage(keeping(lines), NO_RUNS, hostile);
     // oxlint-disable-next-line no-control-regex -- they are what must not get through

@@ -16,7 +16,7 @@ function crash(line: string): Promise<Outcome> {
 }
 
 describe('raft-sim crash-points', () => {
-  ciTest('of correct servers says how many there are, and passes', async () => {
+  ciTest('reports the number of crash points and passes for correct servers', async () => {
     const { code, out } = await crash('1 --scenario calm --peers 3 --decisions 60');
     expect(out).toContain('Crash points of seed 1, scenario calm: 60 decisions, 3 servers');
     expect(out).toMatch(/Points +[0-9]+ ways to crash, [0-9]+ of them different; all tried/);
@@ -47,7 +47,7 @@ describe('raft-sim crash-points', () => {
     expect(twice.code).toBe(1);
   });
 
-  ciTest('a long run is cut, which it says', async () => {
+  ciTest('truncates a long run, and reports that', async () => {
     const { code, out } = await crash('1 --scenario chaos --peers 3 --decisions 300 --limit 10');
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
       'of them different; --limit leaves 10, spread evenly; 10 tried Runs',
@@ -55,7 +55,7 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
-  test('rejects what it does not understand', async () => {
+  test('rejects invalid arguments', async () => {
     for (const line of ['007', '1 --limit 0', '1 --decisions x', 'x.json --peers 3']) {
       expect({ line, ...(await crash(line)) }).toMatchObject({ line, code: 2, out: '' });
     }

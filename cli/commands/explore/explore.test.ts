@@ -23,7 +23,7 @@ describe('raft-sim explore', () => {
     printed = await run('explore', '2', '--scenario', 'canary', '-o', page);
   });
 
-  test('says what it wrote, and that it did', () => {
+  test('reports what it wrote', () => {
     const { code, out, err } = printed;
     expect(err).toBe('');
     expect(out).toContain('VIOLATION of Vote Once (local): scenario canary, 5 servers');
@@ -39,7 +39,7 @@ describe('raft-sim explore', () => {
     expect(data.violation).toMatchObject({ property: 'Vote Once', at: 186 });
   });
 
-  test('opens at the cause and holds code, unless it is told otherwise', async () => {
+  test('opens at the cause and embeds the code by default', async () => {
     expect((await runIn(page)).opensAt).toBe('cause');
     expect(readFileSync(page, 'utf8')).toContain('id="engine">H4sI');
     const bare = join(directory, 'bare.html');
@@ -58,7 +58,7 @@ describe('raft-sim explore', () => {
     expect(readFileSync(bare, 'utf8')).toContain('without code."></script>');
   });
 
-  test('says how to get to the same position elsewhere', async () => {
+  test('prints how to reach the same position in other tools', async () => {
     const { commands } = await runIn(page);
     const target = '2 --scenario canary --peers 5';
     expect(commands.map(({ text }) => text.replace(/^.*?(?=step|replay)/, ''))).toEqual([
@@ -69,7 +69,7 @@ describe('raft-sim explore', () => {
     for (const { text } of commands) expect(text).not.toContain('undefined');
   });
 
-  test('writes the same file again, and leaves nothing else behind', async () => {
+  test('writes an identical file when repeated, and leaves no other files', async () => {
     const before = readFileSync(page);
     const place = join(directory, 'again');
     mkdirSync(place);
@@ -78,7 +78,7 @@ describe('raft-sim explore', () => {
     expect(readdirSync(place)).toEqual(['two.html']);
   });
 
-  ciTest('a run of a schedule file, under a name of its own', async () => {
+  ciTest('writes the run of a schedule file under a separate name', async () => {
     const place = temporaryFolder();
     const failures = join(place, 'failures');
     await run(
@@ -140,7 +140,7 @@ describe('raft-sim explore', () => {
     expect(code).toBe(expected);
   });
 
-  ciTest('does not write over its schedule', async () => {
+  ciTest('does not overwrite its schedule', async () => {
     const path = join(directory, 'kept.json');
     await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', path);
     const before = readFileSync(path, 'utf8');

@@ -20,7 +20,7 @@ beforeEach(() => {
 
 const CANARY = ['2', '--scenario', 'canary'];
 
-test('to stdout by default, and nothing else goes there', async () => {
+test('writes only the export to stdout by default', async () => {
   const { code, out, err } = await run('export', 'trace', ...CANARY);
   expect([code, err]).toEqual([0, '']);
   const { events, violation } = parseTrace(`${out}\n`, 'stdout');
@@ -43,14 +43,14 @@ test('a trace is read back, compared with the run, and written in other formats'
   ]);
 });
 
-test('a trace of a walk as well, whose plan follows from its seed', async () => {
+test('reads back the trace of a walk, whose plan is derived from its seed', async () => {
   await run('export', 'trace', '3', '--peers', '4', '-o', path);
   const { code, out } = await run('export', 'shiviz', path, '--from', '10', '--to', '29');
   expect(code).toBe(0);
   expect(readShiviz(`${out}\n`).filter(({ host }) => host !== 'net').length).toBe(20);
 });
 
-test('a schedule file of decisions', async () => {
+test('exports a schedule file of decisions', async () => {
   const file = resolve('scenarios/regressions/figure-8.json');
   const { code, out } = await run('export', 'mermaid', file);
   expect(code).toBe(0);
@@ -75,7 +75,7 @@ ciTest('a truncated export is reported on stderr', async () => {
   expect(readShiviz(`${out}\n`).length).toBe(5_000);
 });
 
-describe('is refused with a typed error', () => {
+describe('rejects with a typed error', () => {
   const CASES: readonly (readonly [string, readonly string[], number, RegExp])[] = [
     ['an unknown format', ['export', 'shivis', '1'], 2, /Did you mean 'shiviz'/],
     ['an unknown time', ['export', 'perfetto', '1', '--time', 'real'], 2, /logical or virtual/],
@@ -103,7 +103,7 @@ describe('is refused with a typed error', () => {
     expect(outcome.out).toBe('');
   });
 
-  test('a trace that was changed, with the line', async () => {
+  test('a modified trace, naming the line', async () => {
     await run('export', 'trace', ...CANARY, '-o', path);
     const lines = readFileSync(path, 'utf8').split('\n');
     lines[49] = lines[49]!.replace('"t":', '"t":1');
@@ -113,14 +113,14 @@ describe('is refused with a typed error', () => {
     expect(err).toContain('at line 50.digest');
   });
 
-  test('the file that is read as the one to write', async () => {
+  test('an output file that is also the input', async () => {
     await run('export', 'trace', ...CANARY, '-o', path);
     const { code, err } = await run('export', 'trace', path, '-o', path);
     expect([code, err]).toEqual([2, expect.stringContaining('another file')]);
   });
 });
 
-ciTest('-o /dev/stdout is the same as none', async () => {
+ciTest('-o /dev/stdout is the same as the default', async () => {
   const args = ['export', 'trace', ...CANARY];
   const [plain, named] = await Promise.all([
     runProgramAlone(args),
@@ -130,7 +130,7 @@ ciTest('-o /dev/stdout is the same as none', async () => {
   expect(named.err).toContain('Written');
 });
 
-test('-o never writes over its schedule, by whatever name', async () => {
+test('-o never overwrites its schedule, under any name', async () => {
   const kept = join(directory, 'kept.json');
   copyFileSync('scenarios/regressions/figure-8.json', kept);
   symlinkSync('kept.json', join(directory, 'link'));
@@ -138,7 +138,7 @@ test('-o never writes over its schedule, by whatever name', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('another file')]);
 });
 
-ciTest('a reader that goes away is no error', async () => {
+ciTest('a closed pipe is not an error', async () => {
   const child = startProgram(['export', 'trace', '1', '--scenario', 'calm', '--peers', '3']);
   const outcome = ended(child);
   child.stdout.once('data', () => child.stdout.destroy());

@@ -60,7 +60,7 @@ ciTest('prints the same when the shrunk file already exists', async () => {
   expect(withoutSpeed(second.out)).toBe(withoutSpeed(first.out));
 });
 
-test('--verbose adds the last events, and --no-shrink keeps to the original run', async () => {
+test('--verbose adds the last events, and --no-shrink keeps the original run', async () => {
   const { code, out } = await fuzz('--verbose', '--no-shrink');
   expect(code).toBe(1);
   expect(out).toMatch(/^ {2}Events .*\n(?: {13}.*\n)* {4}#\d+ /m);

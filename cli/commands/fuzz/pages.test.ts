@@ -71,7 +71,7 @@ describe('raft-sim fuzz --report', () => {
     expect(told[0]!.shrunk).toMatchObject({ decisions: 3, file: join(failures, name) });
   });
 
-  test('says so if nothing fails', async () => {
+  test('reports that nothing failed', async () => {
     const report = join(directory, 'passed');
     const { out } = await fuzz(report, '--scenario', 'calm', '--seeds', '1..1', '--peers', '3');
     expect(out).toContain('PASS');
@@ -80,7 +80,7 @@ describe('raft-sim fuzz --report', () => {
     expect(index).toContain('<p class="verdict good">PASS: no invariant was violated</p>');
   });
 
-  test('refuses a file for a directory before it begins', async () => {
+  test('rejects a file in place of a directory before it starts', async () => {
     const file = join(directory, 'file');
     writeFileSync(file, '');
     const { code, err } = await fuzz(file, '--scenario', 'canary', '--seeds', '1..5');
@@ -88,7 +88,7 @@ describe('raft-sim fuzz --report', () => {
     expect(err).toContain('--report: found');
   });
 
-  test('shows hostile texts as texts', () => {
+  test('escapes hostile text', () => {
     const entry = {
       property: HOSTILE,
       kind: 'local',

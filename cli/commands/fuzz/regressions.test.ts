@@ -1,4 +1,4 @@
-/** The report of a campaign in which an old bug has come back. */
+/** The report of a campaign in which an old bug has recurred. */
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { replayRegressions, type RegressionOutcome } from '../../../campaign/corpus/round.ts';

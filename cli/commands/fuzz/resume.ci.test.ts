@@ -1,4 +1,7 @@
-/** `raft-sim fuzz --resume`: the journals and options it accepts. campaign/journal/kill.ci.test.ts tests the results. */
+/**
+ * `raft-sim fuzz --resume`: the journals and options it accepts.
+ * campaign/kinds/fuzz/kill.ci.test.ts tests the results.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
@@ -39,7 +42,7 @@ async function resume(...args: string[]): Promise<Outcome> {
   return { code, err: err.join('\n') };
 }
 
-describe('a campaign cannot be resumed as another one (exit code 2)', () => {
+describe('a campaign cannot be resumed with different options (exit code 2)', () => {
   test.each([
     ['--scenario', 'chaos', '"canary"'],
     ['--peers', '3..5', '"3..4"'],
@@ -55,7 +58,7 @@ describe('a campaign cannot be resumed as another one (exit code 2)', () => {
     expect(code).toBe(2);
   });
 
-  test('nor with other regressions', async () => {
+  test('rejects different regressions', async () => {
     const { code, err } = await resume(journal, '--peers', '3..4', '--seeds', '1..30');
     expect(err).toContain('does not hold the regressions that the campaign started with');
     expect(code).toBe(2);
@@ -63,13 +66,13 @@ describe('a campaign cannot be resumed as another one (exit code 2)', () => {
 });
 
 describe('a campaign that cannot be resumed says why', () => {
-  test('none in the directory (exit code 3)', async () => {
+  test('no journal in the directory (exit code 3)', async () => {
     const { code, err } = await resume('--failures', join(directory, 'x'));
     expect(err).toContain('the journal of an interrupted campaign');
     expect(code).toBe(3);
   });
 
-  test('several of them (exit code 2)', async () => {
+  test('several journals (exit code 2)', async () => {
     writeFileSync(join(directory, 'campaign-0.journal'), '{');
     const { code, err } = await resume('--failures', directory);
     expect(err).toContain('found 2 journals, expected one');
@@ -87,7 +90,7 @@ describe('a campaign that cannot be resumed says why', () => {
     expect(code).toBe(3);
   });
 
-  test('runs that come out differently (exit code 4)', async () => {
+  test('runs with different results (exit code 4)', async () => {
     edit(journal, ['done', 'lastHash'], '0'.repeat(16));
     const { code, err } = await resume(journal);
     expect(err).toContain('of seed 8, expected 0000000000000000, as in the journal');

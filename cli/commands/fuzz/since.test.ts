@@ -1,4 +1,4 @@
-/** `raft-sim fuzz --since`: what runs each night with the same command, and what may have happened in between. */
+/** `raft-sim fuzz --since`: nightly runs of the same command, and changes between them. */
 import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
@@ -27,7 +27,7 @@ const night = (...args: readonly string[]): Promise<Outcome> =>
     ...args,
   );
 
-/** The seeds that a campaign says it has run. */
+/** The seeds that a campaign reports as run. */
 function seedsOf({ out }: Outcome): readonly [first: number, last: number] {
   const [, first, last] = /seeds (\d+)\.\.(\d+)/.exec(out)!;
   return [Number(first), Number(last)];
@@ -38,7 +38,7 @@ const journals = (): string[] =>
     .filter((name) => name.endsWith('.journal'))
     .map((name) => join(results, name));
 
-test('each night has new seeds, with known failures as well', async () => {
+test('each night runs new seeds, even with known failures', async () => {
   const first = await night();
   expect(first.err).toContain(`${results}: starting from seed 1 (there is no result yet)`);
   const [begin, end] = seedsOf(first);
@@ -52,7 +52,7 @@ test('each night has new seeds, with known failures as well', async () => {
   expect(third.out).toMatch(/and \d+ further runs/);
 });
 
-ciTest('other runs have seeds of their own', async () => {
+ciTest('different run settings have separate seeds', async () => {
   await night();
   expect(seedsOf(await night('--peers', '3'))[0]).toBe(1);
   expect(seedsOf(await night('--end-to-end'))[0]).toBe(1);
@@ -65,13 +65,13 @@ describe('a history', () => {
     [, end] = seedsOf(await night());
   });
 
-  ciTest('may have been moved, as artefacts are', async () => {
+  ciTest('can be moved, as CI artefacts are', async () => {
     renameSync(results, join(folder, 'moved'));
     cpSync(join(folder, 'moved'), join(results, 'night-1'), { recursive: true });
     expect(seedsOf(await night())[0]).toBe(end + 1);
   });
 
-  ciTest('counts what a killed campaign has done, and lets it lie', async () => {
+  ciTest('counts the progress of a killed campaign without resuming it', async () => {
     const [file] = journals();
     edit(file!, ['ended'], false);
     edit(file!, ['owner', 'pid'], 2 ** 31);
@@ -80,7 +80,7 @@ describe('a history', () => {
     expect(readFileSync(file!, 'utf8')).toBe(before);
   });
 
-  test('has one campaign at a time', async () => {
+  test('allows one campaign at a time', async () => {
     edit(journals()[0]!, ['ended'], false);
     const { code, err } = await night();
     expect([code, err]).toEqual([
@@ -99,7 +99,7 @@ describe('a history', () => {
     expect(journals()).toHaveLength(3);
   });
 
-  test('is read past a bad file, which is named', async () => {
+  test('skips an invalid file and names it', async () => {
     const bad = join(results, 'campaign-bad.journal');
     writeFileSync(bad, readFileSync(journals()[0]!, 'utf8').slice(0, 1_000));
     const outcome = await night();

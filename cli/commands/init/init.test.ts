@@ -55,7 +55,7 @@ test('replaces no file: names all conflicts, and writes nothing', async () => {
 });
 
 describe('an existing package.json', () => {
-  test('keeps what it says, and gets the rest', async () => {
+  test('keeps its fields, and gains the missing ones', async () => {
     const folder = temporaryFolder();
     const theirs = {
       name: 'theirs',

@@ -109,7 +109,7 @@ test('one seed explains a failure once, and refers to it when it recurs', async 
   );
 });
 
-test('one seed shows what a test expected, and the last events before (exit code 1)', async () => {
+test('one seed shows what a test expected, and the preceding events (exit code 1)', async () => {
   const { code, out } = await run('TestInitialElection2A', '--seeds', '3', '--peer', 'mute.ts');
   expect(out).toMatch(/^ {6}expected a leader, found none in 10 rounds \(at 5\.[0-9]+ s\)$/m);
   expect(out.split('\n').filter((line) => line.startsWith('    #'))).toHaveLength(12);

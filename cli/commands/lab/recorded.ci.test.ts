@@ -1,4 +1,4 @@
-/** A failure of a class in the lab, opened by the commands that its report prints. */
+/** A lab failure of a class-based peer, opened by the commands that its report prints. */
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
@@ -21,7 +21,7 @@ beforeAll(async () => {
   file = join('failures', readdirSync(join(cwd, 'failures'))[0]!);
 });
 
-test('the report prints them', () => {
+test('the report prints the commands', () => {
   expect(report.code).toBe(1);
   for (const command of ['replay', 'step', 'explore']) {
     expect(report.out).toContain(`${command} ${file}`);

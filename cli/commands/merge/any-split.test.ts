@@ -17,7 +17,7 @@ interface Campaign {
   readonly command: string;
   /** Options that make one machine run as long as all shards together. */
   readonly alone?: string;
-  /** What both write; FOLDER is a folder of their own. */
+  /** The output files of both commands. FOLDER stands for a separate folder for each. */
   readonly files?: string;
 }
 
@@ -58,7 +58,7 @@ const parts = fc.integer({ min: 1, max: MOST_PARTS });
 const places = fc.array(fc.nat(), { minLength: MOST_PARTS, maxLength: MOST_PARTS });
 const BACKWARDS = Array.from({ length: MOST_PARTS }, (_, i) => 90 - i);
 
-/** After how many turns of the event loop each shard is stopped, if it is not over by then. */
+/** The number of event loop turns after which each unfinished shard is stopped. */
 const turns = fc.array(fc.nat(20), { minLength: MOST_PARTS, maxLength: MOST_PARTS });
 const STOPS = Array.from({ length: MOST_PARTS }, (_, i) => i);
 
@@ -89,7 +89,7 @@ interface Told extends Pick<Outcome, 'code'> {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** What a command prints and writes, but for times, and for where its files and its results are. */
+/** What a command prints and writes, without times and file locations. */
 async function told(words: string, results: string, written = ''): Promise<Told> {
   const folder = temporaryFolder();
   const args = [...words.split(' '), ...written.split(' ')].filter((word) => word !== '');
@@ -108,7 +108,7 @@ async function told(words: string, results: string, written = ''): Promise<Told>
 
 describe.each(Object.entries(CAMPAIGNS))('%s', (_, { command, alone = '', files }) => {
   ciTest(
-    'in any number of shards, in any order, stopped and started again, is the whole',
+    'matches one machine for any number and order of shards, even if they are restarted',
     async () => {
       const unsplit = temporaryFolder();
       const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);

@@ -25,7 +25,7 @@ test('a missing shard is named', async () => {
   expect(code).toBe(1);
 });
 
-test('the report is that of one machine', async () => {
+test('the report matches that of a single machine', async () => {
   await part(2);
   const merged = await run('merge', results);
   const failures = join(folder, 'failures');
@@ -35,7 +35,7 @@ test('the report is that of one machine', async () => {
   expect([merged.code, alone.code]).toEqual([1, 1]);
 });
 
-test('a shard that is done again reports its result', async () => {
+test('rerunning a finished shard reports its result', async () => {
   const { code, out, err } = await part(2);
   expect(err).toContain('resuming campaign-');
   expect(out).toContain('seeds 11..20 (shard 2 of 3): 10 runs');

@@ -1,4 +1,4 @@
-/** What merge says of results that it cannot add up, for every kind of campaign. */
+/** How merge reports results that it cannot combine, for every kind of campaign. */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
@@ -13,7 +13,7 @@ const MUTANTS = sized({ check: 25, nightly: 2_000 });
 
 const results = temporaryFolder();
 
-/** None of them finds anything wrong, so what merge says of the shards decides the exit code. */
+/** None of these campaigns finds a failure, so the shard checks determine the exit code. */
 const CAMPAIGNS: Readonly<Record<string, string>> = {
   fuzz: 'fuzz --scenario calm --seeds 1..3 --peers 3',
   coverage: 'coverage --scenario calm --seeds 1..3 --peers 3',
@@ -31,7 +31,7 @@ beforeAll(async () => {
   }
 });
 
-/** Copies of some shards, in a folder of their own. */
+/** Copies of some shards, in a separate folder. */
 function copiesOf(kind: string, parts: readonly number[] = [1, 2, 3]): readonly string[] {
   const folder = temporaryFolder();
   const paths = readdirSync(join(results, kind))
@@ -85,7 +85,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(code).toBe(3);
   });
 
-  test('a shard that is there twice is rejected (exit code 3)', async () => {
+  test('a duplicate shard is rejected (exit code 3)', async () => {
     const [first, ...others] = copiesOf(kind);
     const folder = join(first!, '..', 'again');
     mkdirSync(folder);
@@ -115,7 +115,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
       const mutant = mutantOf([text], 0, number);
       writeFileSync(path!, mutant);
       const { code, err } = await merge([path!]);
-      // 2: the regressions are others than those that the file names.
+      // Exit code 2: the regressions differ from those that the file names.
       const isKnown = [0, 1, 2, 3, 4, 5, 6].includes(code);
       expect({ isKnown, mutant, code, err }).toEqual({ isKnown: true, mutant, code, err });
       codes.add(code);

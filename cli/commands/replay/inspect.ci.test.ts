@@ -122,7 +122,7 @@ describe('--inspect-at', () => {
 });
 
 describe('--break-at-violation', () => {
-  test('stops before the event that breaks the property', async () => {
+  test('stops before the event that violates the invariant', async () => {
     const { out } = await run('replay', ...DOUBLE_VOTE);
     const number = Number(/at event #([0-9]+)/.exec(out)![1]);
     const { url, ended } = await start(...DOUBLE_VOTE, '--break-at-violation');
@@ -139,28 +139,25 @@ describe('--break-at-violation', () => {
   });
 });
 
-nightlyTest(
-  'from the sources, which are translated as they are loaded, it is the same',
-  async () => {
-    const debuggee = await startDebuggee([...SOURCES, ...CANARY, '--inspect-at', '114'], root);
-    started.push(debuggee);
-    const tool = await JsDebugger.attach(debuggee.url);
-    const frames = (await tool.stop())!;
-    expect(tool.placeOf(frames)).toMatchObject({ file: 'peer/inspectable.ts' });
-    expect(await tool.evaluate(frames, 'event.number')).toBe(114);
-    const inside = (await tool.stepInto())!;
-    expect(tool.placeOf(inside)).toEqual({
-      functionName: 'step',
-      file: 'raft/peer.ts',
-      line: 'const turn = beginTurn(config, rules, state);',
-    });
-    expect(await tool.resume()).toBeNull();
-    expect((await debuggee.ended).code).toBe(1);
-  },
-);
+nightlyTest('behaves the same from the sources, which are transpiled on load', async () => {
+  const debuggee = await startDebuggee([...SOURCES, ...CANARY, '--inspect-at', '114'], root);
+  started.push(debuggee);
+  const tool = await JsDebugger.attach(debuggee.url);
+  const frames = (await tool.stop())!;
+  expect(tool.placeOf(frames)).toMatchObject({ file: 'peer/inspectable.ts' });
+  expect(await tool.evaluate(frames, 'event.number')).toBe(114);
+  const inside = (await tool.stepInto())!;
+  expect(tool.placeOf(inside)).toEqual({
+    functionName: 'step',
+    file: 'raft/peer.ts',
+    line: 'const turn = beginTurn(config, rules, state);',
+  });
+  expect(await tool.resume()).toBeNull();
+  expect((await debuggee.ended).code).toBe(1);
+});
 
 describe('--break-on', () => {
-  test('stops before each event that matches, and in a run that passes ends with 0', async () => {
+  test('stops before each matching event, and exits with 0 if the run passes', async () => {
     const args = ['3', '--scenario', 'calm', '--peers', '3'];
     const expected = await traced(args, / election timer fires | RequestVote(Reply)? t\S+ [^|]*\|/);
     expect(expected.length).toBeGreaterThan(3);
@@ -205,7 +202,7 @@ describe('--break-on', () => {
   });
 });
 
-describe('the commands of docs/debugging.md stop where they say', () => {
+describe('the commands of docs/debugging.md stop where documented', () => {
   test.each([
     ['npm run -s raft-sim -- replay 2 --scenario canary --inspect-at 114', [114]],
     ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-cause', [184]],
@@ -225,7 +222,7 @@ describe('the commands of docs/debugging.md stop where they say', () => {
   });
 });
 
-test('an inspector that is open already is used, and nobody is waited for', async () => {
+test('reuses an open inspector without waiting for a client', async () => {
   const node = ['--inspect-brk=0', MAIN, 'replay', ...CANARY, '--inspect-at', '100'];
   const child = spawn(process.execPath, node, { stdio: ['ignore', 'ignore', 'pipe'] });
   try {
@@ -247,8 +244,8 @@ test('an inspector that is open already is used, and nobody is waited for', asyn
   }
 });
 
-describe('whoever is at the debugger', () => {
-  test('may ask for the time and print in the midst of a step', async () => {
+describe('the user of the debugger', () => {
+  test('may read the clock and print during a step', async () => {
     const { url, ended } = await start(...CANARY, '--inspect-at', '100');
     const tool = await JsDebugger.attach(url);
     const frames = (await tool.stop())!;
@@ -261,7 +258,7 @@ describe('whoever is at the debugger', () => {
     expect([code, out]).toEqual([1, `printed\n${(await run('replay', ...CANARY)).out}\n`]);
   });
 
-  test('is told if the run comes out differently, and the peer may still not', async () => {
+  test('is notified if the run diverges, and the peer still may not read the clock', async () => {
     const { url, ended } = await start(...CANARY, '--inspect-at', '100');
     const tool = await JsDebugger.attach(url);
     const frames = (await tool.stop())!;
@@ -274,7 +271,7 @@ describe('whoever is at the debugger', () => {
     expect(err).toContain('Something was changed during a stop.');
   });
 
-  test('may close the window: the run goes on to its end', async () => {
+  test('may close the window, and the run continues to its end', async () => {
     const { url, ended } = await start(...CANARY, '--break-on', 'deliver');
     const tool = await JsDebugger.attach(url);
     await tool.stop();
@@ -285,7 +282,7 @@ describe('whoever is at the debugger', () => {
     });
   });
 
-  test('may give up: SIGINT ends the wait', async () => {
+  test('may cancel the wait with SIGINT', async () => {
     const { child, ended } = await start(...CANARY, '--inspect-at', '100');
     child.kill('SIGINT');
     expect(await ended).toMatchObject({ signal: 'SIGINT', out: '' });

@@ -12,7 +12,7 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
   const fixture = (name: string): string =>
     join(import.meta.dirname, '../../../test/fixtures', name);
 
-  test('runs by the clock all the same, and says that the steps may differ', async () => {
+  test('still replays a timed run, and warns that the steps may differ', async () => {
     const { code, printed } = await run('replay', fixture('schedule-v2.json'));
     expect(code).toBe(0);
     expect(printed).not.toContain('3a7e1d2cfba199d0');
@@ -28,21 +28,21 @@ describe('raft-sim replay of a file from an engine with other semantics', () => 
   });
 });
 
-describe('raft-sim replay says how the recovery went', () => {
+describe('raft-sim replay reports the recovery', () => {
   test('of a cluster that recovers without some servers', async () => {
     const { code, printed: out } = await run('replay', '15', '--scenario', 'chaos', '--peers', '3');
     expect(code).toBe(0);
     expect(out).toMatch(/Recovery {3}recovered \(live: n\d, n\d; permanently failed: n\d\)/);
   });
 
-  test('of one that gets stuck, which is the fault of its servers', async () => {
+  test('of a cluster that is stuck because of its servers', async () => {
     const { code, printed: out } = await run('replay', '14', '--scenario', 'bug-vector-comparison');
     expect(code).toBe(1);
     expect(out).toMatch(/Recovery {3}stuck \(live: n\d, n\d, n\d; permanently failed: n\d, n\d\)/);
     expect(out.match(/n\d lost for good[;)]/g)).toHaveLength(2);
   });
 
-  test('of one that its configuration keeps from recovering', async () => {
+  test('of a cluster whose configuration prevents recovery', async () => {
     const { peer, draw } = scenarioNamed('calm')!;
     const seed = parseSeed('1')!;
     const { config } = draw(seed, 3);

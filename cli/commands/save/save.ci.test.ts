@@ -30,7 +30,7 @@ test('the test that raft-sim save writes runs in a package that depends on this 
   await run('save', TWO_VOTES, '--as', 'two-votes', '--directory', corpus);
   const tsx = pathToFileURL(createRequire(resolve('package.json')).resolve('tsx')).href;
   const file = relative(directory, join(corpus, 'two-votes.test.ts'));
-  // Otherwise this test's runner would make the other one report to it.
+  // Otherwise the child test runner would report to this one.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
   const report = execFileSync(
     process.execPath,

@@ -87,7 +87,7 @@ describe('raft-sim save', () => {
     },
   );
 
-  test('writes decisions, which gain what their messages say', async () => {
+  test('writes decisions, annotated with descriptions of their messages', async () => {
     const file = parsed(TWO_VOTES);
     const decisions = file.schedule.decisions!.map((each): Decision => {
       return each.do === 'deliver' ? { ...each, says: undefined } : each;
@@ -99,7 +99,7 @@ describe('raft-sim save', () => {
     expect(parsed(join(corpus, 'two-votes.json'))).toEqual({ ...file, engine: thisEngine() });
   });
 
-  test('keeps what was recorded of a bug that is fixed already', async () => {
+  test('keeps the recorded outcome of a bug that is already fixed', async () => {
     const source = write('x.json', fixed(FIGURE_8));
     const { code, out } = await save(source, 'figure-8');
     expect(code).toBe(0);
@@ -126,7 +126,7 @@ describe('raft-sim save', () => {
   });
 
   test.each(['X', 'two votes', '../x', '.', '', '-x', 'x-', 'a--b', 'a'.repeat(61), 'x.json', 'ä'])(
-    'refuses the name %j (exit code 2)',
+    'rejects the name %j (exit code 2)',
     async (name) => {
       const { code, err } = await run('save', TWO_VOTES, `--as=${name}`, '--directory', corpus);
       expect(code).toBe(2);
@@ -135,12 +135,12 @@ describe('raft-sim save', () => {
     },
   );
 
-  test('completes what a killed one has left', async () => {
+  test('completes the work of a killed save', async () => {
     const both = ['x.json', 'x.test.ts'];
     for (const missing of both) {
       await save(TWO_VOTES, 'x', '--force');
       rmSync(join(corpus, missing));
-      // No process has this number.
+      // No process has this id.
       writeFileSync(join(corpus, `.${missing}.${2 ** 22 + 1}.tmp`), 'half');
       expect((await save(TWO_VOTES, 'x')).code).toBe(0);
       expect(readdirSync(corpus).sort((a, b) => (a < b ? -1 : 1))).toEqual(both);
@@ -169,7 +169,7 @@ describe('raft-sim save', () => {
     expect(existsSync(corpus)).toBe(false);
   });
 
-  test('does not write where a symbolic link leads', async () => {
+  test('does not write through a symbolic link', async () => {
     mkdirSync(join(directory, 'real'));
     symlinkSync(join(directory, 'real'), corpus);
     const { code, err } = await save(TWO_VOTES, 'x');
@@ -180,7 +180,7 @@ describe('raft-sim save', () => {
   });
 });
 
-describe('the test that it writes', () => {
+describe('the generated test', () => {
   const request = {
     name: 'x',
     property: 'Vote Once',
@@ -192,7 +192,7 @@ describe('the test that it writes', () => {
   };
 
   test.each(readdirSync(CORPUS).filter((name) => name.endsWith('.json')))(
-    'is what is beside %s',
+    'matches the test stored next to %s',
     (file) => {
       const path = join(CORPUS, file);
       const { schedule, expect: recorded } = parsed(path);
@@ -253,14 +253,14 @@ describe('the test that it writes', () => {
     expect(config).toContain(`import tested from '${up}/raft-sim.config.ts';`);
   });
 
-  test('names what the package exports', () => {
+  test('imports only names that the package exports', () => {
     const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as {
       exports: Record<string, unknown>;
     };
     expect(Object.keys(exports)).toEqual(expect.arrayContaining(['./regression', './raft']));
   });
 
-  test('holds nothing of a file but comments and literals', () => {
+  test('includes file content only in comments and literals', () => {
     const evil = "*/ '); process.exit(1); //\n\u2028process.exit(2); ${x} \\";
     const text = regressionTest({
       ...request,
@@ -281,7 +281,7 @@ describe('the test that it writes', () => {
 });
 
 describe('replaying decisions when the code has changed', () => {
-  test('says that the recorded violation is gone (exit code 0)', async () => {
+  test('reports that the recorded violation is gone (exit code 0)', async () => {
     const { code, out } = await run('replay', write('x.json', fixed(TWO_VOTES)));
     expect(out).toContain('PASS');
     expect(out).toContain(
@@ -290,7 +290,7 @@ describe('replaying decisions when the code has changed', () => {
     expect(code).toBe(0);
   });
 
-  test('says that it is still there in other steps (exit code 1)', async () => {
+  test('reports the same violation in different steps (exit code 1)', async () => {
     const file = parsed(TWO_VOTES);
     const expectation = { ...file.expect!, hash: '0'.repeat(16) };
     const { code, out } = await run('replay', write('x.json', { ...file, expect: expectation }));
@@ -298,7 +298,7 @@ describe('replaying decisions when the code has changed', () => {
     expect(code).toBe(1);
   });
 
-  test('says that it is another one (exit code 1)', async () => {
+  test('reports a different violation (exit code 1)', async () => {
     const file = parsed(TWO_VOTES);
     const expectation = {
       ...file.expect!,
@@ -328,7 +328,7 @@ describe('replaying decisions when the code has changed', () => {
     expect([code, out]).toEqual([4, '']);
   });
 
-  test('skips them with --lenient, and lists ten', async () => {
+  test('skips such decisions with --lenient, and lists ten', async () => {
     const { code, out } = await run('replay', write('x.json', missing(12)), '--lenient');
     expect(out).toContain('Skipped    12 of 15 decisions, which no longer applied:');
     expect(out.match(/^ {4}decisions\[/gm)).toHaveLength(10);

@@ -12,7 +12,7 @@ describe('raft-sim search', () => {
     expect(out).toContain('States     100; by depth: 1 2 7 15 27 48');
   });
 
-  test('writes the shortest path to a violation to a file that replay takes', async () => {
+  test('writes the shortest path to a violation to a file that replays', async () => {
     const file = join(temporaryFolder(), 'found.json');
     const args = ['--scenario', 'canary', '--end-to-end', '--peers', '2', '-o', file];
     const { code, printed: out } = await run('search', ...args);
@@ -25,7 +25,7 @@ describe('raft-sim search', () => {
     expect(replayed.printed).toContain('reproduced');
   });
 
-  test('gives up at its limit', async () => {
+  test('stops at its limit', async () => {
     const { code, printed: out } = await run('search', '--limit', '90');
     expect(code).toBe(5);
     expect(out).toContain('no violation within 3 decisions');

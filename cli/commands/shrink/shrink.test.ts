@@ -12,7 +12,7 @@ function runLine(line: string): Promise<Outcome> {
 const directory = temporaryFolder();
 
 describe('raft-sim shrink', () => {
-  test('makes a failing seed small, writes it, and what it writes replays', async () => {
+  test('shrinks a failing seed and writes a file that replays', async () => {
     const file = join(directory, 'seed', 'small.json');
     const { code, out } = await run('shrink', '11', '--scenario', 'canary', '--output', file);
     expect(code).toBe(0);
@@ -28,7 +28,7 @@ describe('raft-sim shrink', () => {
     expect(again.out).toContain('reproduced');
   });
 
-  ciTest('of what breaks end to end only, if that is asked for', async () => {
+  ciTest('shrinks to an end-to-end violation on request', async () => {
     const file = join(directory, 'seed', 'end-to-end.json');
     const line = `shrink 2 --scenario canary --runs 600 --end-to-end --output ${file}`;
     const { code, out } = await runLine(line);
@@ -40,7 +40,7 @@ describe('raft-sim shrink', () => {
   });
 
   ciTest(
-    'takes the file of a failure, and leaves the result beside it',
+    'accepts a failure file, and writes the result next to it',
     async () => {
       const failures = join(directory, 'failures');
       // Stands in for a file written by `fuzz`, whose worker threads do not run under Jest.
@@ -62,7 +62,7 @@ describe('raft-sim shrink', () => {
     300_000,
   );
 
-  test('says so if the budget was over before the end', async () => {
+  test('reports that the budget ran out', async () => {
     const file = join(directory, 'budget.json');
     const { code, out } = await runLine(`shrink 2 --scenario canary --runs 5 --output ${file}`);
     expect(code).toBe(0);
@@ -70,7 +70,7 @@ describe('raft-sim shrink', () => {
     expect(existsSync(file)).toBe(true);
   });
 
-  test('refuses what does not fail, and what it does not understand', async () => {
+  test('rejects a passing run and invalid arguments', async () => {
     const file = join(directory, 'none.json');
     expect(await run('shrink', '1', '--output', file)).toMatchObject({
       code: 2,
@@ -85,7 +85,7 @@ describe('raft-sim shrink', () => {
     expect((await run('shrink', file, '--peers', '3')).code).toBe(2);
   });
 
-  test('a result that cannot be written is an error of its own', async () => {
+  test('reports a distinct error if the result cannot be written', async () => {
     const blocked = join(directory, 'file');
     writeFileSync(blocked, '');
     const { code, err } = await runLine(
@@ -104,13 +104,13 @@ describe('raft-sim shrink', () => {
     expect(readFileSync(file, 'utf8')).toBe(small);
     expect(code).toBe(0);
     expect(out).toMatch(/After +3 decisions[^]*Kept +the result of an earlier shrink/);
-    // Another violation is another matter: what is asked for is written.
+    // For a different violation, the requested file is written.
     const other = ['shrink', '2', '--scenario', 'bug-double-vote', '--output', file, '--runs', '1'];
     expect((await run(...other)).out).not.toContain('Kept');
     expect(readFileSync(file, 'utf8')).toContain('"scenario": "bug-double-vote"');
   });
 
-  test('writes the story as Markdown, but never over a schedule', async () => {
+  test('writes the counterexample as Markdown, but never overwrites a schedule', async () => {
     const file = join(directory, 'told.json');
     const story = join(directory, 'told.md');
     const told = ['shrink', '2', '--scenario', 'canary', '--runs', '300', '--output', file];
@@ -127,7 +127,7 @@ describe('raft-sim shrink', () => {
     expect((await run('replay', file)).out).toContain('reproduced');
   });
 
-  ciTest('goes on from an earlier result of the same failure, and from no other', async () => {
+  ciTest('resumes only from an earlier result of the same failure', async () => {
     const file = join(directory, 'resumed.json');
     const told = ['shrink', '2', '--scenario', 'canary', '--output', file];
     await run(...told, '--runs', '2');

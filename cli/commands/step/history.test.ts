@@ -11,7 +11,7 @@ import { readCommands } from './step.ts';
 import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { leading } from '../../../test/tier.ts';
 
-test('is where the system keeps such files', () => {
+test('is stored in the standard location of the platform', () => {
   const home = { HOME: '/home/ann' };
   expect(historyFile(home, 'linux')).toBe('/home/ann/.local/state/raft-sim/step-history');
   const moved = { ...home, XDG_STATE_HOME: '/state' };
@@ -21,7 +21,7 @@ test('is where the system keeps such files', () => {
   expect(historyFile({}, 'linux')).toBeNull();
 });
 
-test('keeps the newest lines, each once, and nothing that a terminal would obey', () => {
+test('keeps the newest lines, without duplicates or control sequences', () => {
   const path = join(temporaryFolder(), 'state', 'raft-sim', 'step-history');
   expect(readHistory(path)).toEqual([]);
   for (const line of ['n', 'log', 'n', 'why n1.term', 'log']) appendHistory(path, line);
@@ -35,41 +35,44 @@ test('keeps the newest lines, each once, and nothing that a terminal would obey'
   expect(readHistory(path)).toEqual(['n']);
 });
 
-test('a place where nothing can be written ends no session', () => {
+test('an unwritable location does not end the session', () => {
   const path = join(temporaryFolder(), 'a-file', 'step-history');
   writeFileSync(dirname(path), '');
   expect(() => appendHistory(path, 'n')).not.toThrow();
   expect(readHistory(path)).toEqual([]);
 });
 
-test.each(leading([true, false], 1))('is written if a person types: %s', async (isPerson) => {
-  const history = join(temporaryFolder(), 'step-history');
-  mkdirSync(dirname(history), { recursive: true });
-  const { peer, schedule } = drawn('calm', 1, 3);
-  const out: string[] = [];
-  const terminal = {
-    out: (line: string) => void out.push(line),
-    data: () => undefined,
-    err: () => undefined,
-    style: (_: string, text: string) => text,
-    styleErr: (_: string, text: string) => text,
-  };
-  const io = {
-    out: (line: string) => void out.push(line),
-    save: () => '',
-    export: () => '',
-    exportFormats: [],
-    width: 80,
-  };
-  const screen = isPerson ? new PassThrough() : null;
-  const stream = Readable.from(['bogus\n', 'n\n', '\n', 'q\n']);
-  const code = await readCommands(terminal, new Stepper(new Session(peer, schedule), io), {
-    stream,
-    screen,
-    history,
-  });
-  expect(out.join('\n')).toContain('#1 ');
-  expect(code).toBe(isPerson ? ExitCode.Pass : ExitCode.Usage);
-  expect(statSync(history, { throwIfNoEntry: false }) !== undefined).toBe(isPerson);
-  if (isPerson) expect(readFileSync(history, 'utf8')).toBe('bogus\nn\nq\n');
-});
+test.each(leading([true, false], 1))(
+  'is written only in interactive sessions: %s',
+  async (isPerson) => {
+    const history = join(temporaryFolder(), 'step-history');
+    mkdirSync(dirname(history), { recursive: true });
+    const { peer, schedule } = drawn('calm', 1, 3);
+    const out: string[] = [];
+    const terminal = {
+      out: (line: string) => void out.push(line),
+      data: () => undefined,
+      err: () => undefined,
+      style: (_: string, text: string) => text,
+      styleErr: (_: string, text: string) => text,
+    };
+    const io = {
+      out: (line: string) => void out.push(line),
+      save: () => '',
+      export: () => '',
+      exportFormats: [],
+      width: 80,
+    };
+    const screen = isPerson ? new PassThrough() : null;
+    const stream = Readable.from(['bogus\n', 'n\n', '\n', 'q\n']);
+    const code = await readCommands(terminal, new Stepper(new Session(peer, schedule), io), {
+      stream,
+      screen,
+      history,
+    });
+    expect(out.join('\n')).toContain('#1 ');
+    expect(code).toBe(isPerson ? ExitCode.Pass : ExitCode.Usage);
+    expect(statSync(history, { throwIfNoEntry: false }) !== undefined).toBe(isPerson);
+    if (isPerson) expect(readFileSync(history, 'utf8')).toBe('bogus\nn\nq\n');
+  },
+);

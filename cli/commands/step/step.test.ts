@@ -17,7 +17,7 @@ function stepped(
   return stepThrough(of, commands, options);
 }
 
-/** What is said of the mistakes in these commands. */
+/** The error messages for these commands. */
 async function mistakes(
   commands: readonly string[],
   of: Parameters<typeof stepThrough>[0] = ['bug-double-vote', 3, 5],
@@ -33,8 +33,8 @@ function answer(lines: readonly string[]): string[] {
   return lines.slice(at + 1);
 }
 
-describe('moving', () => {
-  test('forwards, backwards, and to places', async () => {
+describe('navigation', () => {
+  test('moves forwards, backwards and to given positions', async () => {
     expect(answer(await stepped(['n']))[0]).toContain('#0');
     expect(answer(await stepped(['n 3', 'b 2']))).toEqual([
       '   back to before #1',
@@ -48,7 +48,7 @@ describe('moving', () => {
     expect(answer(await stepped(['rx m3', 'tx m3'])).at(-1)).toMatch(/^=> +#15 /);
   });
 
-  test('to the cause, below the conflict', async () => {
+  test('moves to the cause, shown below the conflict', async () => {
     const card = [
       expect.stringMatching(/^ {2}#\d+ +\| #1491$/),
       '  n4 voted for n4 in term 13 | n4 voted for n3 in term 13',
@@ -67,7 +67,7 @@ describe('moving', () => {
     ]);
   });
 
-  test('to the violation, which is told', async () => {
+  test('moves to the violation and reports it', async () => {
     const [, told, ...rest] = await stepped([], { atViolation: true });
     expect(told).toMatch(/^VIOLATION of Vote Once in #1493: n4 voted for n3 in term 13/);
     expect(rest.at(-1)).toBe(
@@ -91,8 +91,8 @@ describe('moving', () => {
   });
 });
 
-describe('looking', () => {
-  test('what an event changed, and where a value comes from', async () => {
+describe('inspection', () => {
+  test('shows what an event changed, and where a value comes from', async () => {
     const diff = answer(await stepped(['g 17', 'd']));
     expect(diff).toContain('  M n5.term: 0 -> 1');
     expect(diff).toContain('  M n5.votedFor: 0 -> 2');
@@ -105,7 +105,7 @@ describe('looking', () => {
     ]);
   });
 
-  ciTest('servers, logs, messages, pasts', async () => {
+  ciTest('shows servers, logs, messages and causal pasts', async () => {
     expect(answer(await stepped(['g 400', 's']))).toHaveLength(5);
     const logs = answer(await stepped(['g 108', 'log 4'])).join('\n');
     expect(logs).toMatch(/n4 L1 +1 +1 +1 +\(1\) +commit 4/);
@@ -122,7 +122,7 @@ describe('looking', () => {
     );
   });
 
-  ciTest('a configuration is told where not all servers vote', async () => {
+  ciTest('shows the configuration if not all servers vote', async () => {
     const modern = answer(await stepThrough(['modern-chaos', 3, 5], ['g 406', 's'])).join('\n');
     expect(modern).toMatch(/^n4 .*; config n1 n4 -> n3 \(joint\) with learners n1 n5;/m);
     expect(answer(await stepThrough(['calm', 1, 3], ['g 100', 's'])).join()).not.toContain(
@@ -137,12 +137,12 @@ describe('looking', () => {
     expect(answer(await stepThrough(canary, ['i'], {}, rules)).at(-1)).toBe('Disabled  Vote Once');
   });
 
-  test('what is watched is printed after each move', async () => {
+  test('prints watched values after each move', async () => {
     expect(answer(await stepped(['w n5.term', 'g 17']))).toContain('   n5.term: 1');
     expect(answer(await stepped(['w n5.term', 'w n5.term']))).toEqual(['nothing is watched']);
   });
 
-  test('the help of one command', async () => {
+  test('shows the help of one command', async () => {
     expect(answer(await stepped(['help why']))).toEqual([
       '  why n2.FIELD                     the event that last changed the field, and',
       '                                   the messages that led to it',
@@ -150,7 +150,7 @@ describe('looking', () => {
     expect(await mistakes(['help wy'])).toContain("Unknown command 'wy'");
   });
 
-  test('everything fits into 80 columns, with no word broken', async () => {
+  test('everything fits in 80 columns without splitting words', async () => {
     const commands = [
       'help',
       'help all',
@@ -187,8 +187,8 @@ describe('looking', () => {
   });
 });
 
-describe('what if', () => {
-  test('a message that is dropped, and the way back', async () => {
+describe('branching', () => {
+  test('drops a message, and returns to the original run', async () => {
     const lines = await stepped(['g 16', 'drop m3', 'br', 'br 0']);
     expect(lines).toContain('branch 1: m3 is dropped (before #16 of branch 0)');
     expect(
@@ -197,7 +197,7 @@ describe('what if', () => {
     expect(answer(lines).at(-1)).toMatch(/^=> +#1[0-9] /);
   });
 
-  test('a pending event that is chosen comes next', async () => {
+  test('runs the chosen pending event next', async () => {
     const all = answer(await stepped(['g 14', 'ls']));
     expect(all[0]).toContain("0  #14    n2's election timer fires (due at 328983 us)");
     const place = all.findIndex((line) => line.includes("n1's election timer fires"));
@@ -206,7 +206,7 @@ describe('what if', () => {
     expect(lines.at(-1)).toContain('n1        election timer fires: becomes candidate in t1');
   });
 
-  test('what happens next is listed first, also in a branch where a message has arrived twice', async () => {
+  test('lists the next event first, also in a branch with a duplicated message', async () => {
     const lines = await stepped(['g 20', 'dup 0', 'ls'], {}, ['canary', 2, 5]);
     const all = answer(lines);
     const here = Number(/^branch 1 before #(\d+)/.exec(lines[lines.length - all.length - 1]!)![1]);
@@ -216,7 +216,7 @@ describe('what if', () => {
     expect(all.some((line) => line.includes('a client proposes c2.1 to n2'))).toBe(true);
   });
 
-  test('a connection that breaks, with all that it carries', async () => {
+  test('breaks a connection, with all its messages in flight', async () => {
     const of = ['connections@portfolio', 7, 3] as const;
     const lines = await stepped(['g 100', 'disconnect n1 n2', 'b'], {}, of);
     expect(lines).toContain(
@@ -240,7 +240,7 @@ describe('what if', () => {
     expect([0, 1]).toContain(code);
   });
 
-  test('what is not possible is refused, and changes nothing', async () => {
+  test('rejects an impossible action, and changes nothing', async () => {
     const { lines, code } = await stepSession(['bug-double-vote', 3, 5], ['g 5', 'restart n2']);
     expect(code).toBe(ExitCode.Divergence);
     expect(lines).toContainEqual(
@@ -249,7 +249,7 @@ describe('what if', () => {
   });
 });
 
-describe('mistakes', () => {
+describe('invalid commands', () => {
   test.each([
     ['bogus', "line 1: Unknown command 'bogus'"],
     ['n x', "line 1: next: found 'x', expected a number of events"],
@@ -275,7 +275,7 @@ describe('mistakes', () => {
     expect(await mistakes([command])).toContain(`E_USAGE: ${message}`);
   });
 
-  test('one does not keep a script from continuing', async () => {
+  test('an error does not stop a script', async () => {
     const { lines, code } = await stepSession(['calm', 1, 3], ['n', 'bogus', 'n', 'drop', 's']);
     expect(lines.filter((line) => line.startsWith('raft-sim: '))).toHaveLength(2);
     expect(answer(lines)).toHaveLength(3);
@@ -287,7 +287,7 @@ describe('mistakes', () => {
     expect(lines.slice(0, 2)).toEqual(['a note', expect.stringMatching(/^calm: 3 servers/)]);
   });
 
-  test('positions outside the run, and violations that there are not', async () => {
+  test('rejects positions outside the run, and violations that do not exist', async () => {
     await expect(stepped([], { at: 1_495 })).rejects.toThrow(
       '--at: found "1495", expected an event from #0 to #1493',
     );

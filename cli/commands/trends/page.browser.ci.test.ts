@@ -1,4 +1,4 @@
-/** The page of trends in a real browser: whole on every screen, and for everybody. */
+/** Checks in a real browser that the trends page fits every screen and is accessible. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser } from 'playwright-core';

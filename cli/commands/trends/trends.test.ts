@@ -15,7 +15,7 @@ beforeEach(() => {
 
 const COMMIT = '4f2a91c0'.repeat(5);
 
-test('nights without a violation', async () => {
+test('reports nights without a violation', async () => {
   writeFakeResult(history, { date: '2026-03-01', first: 1, runs: 1_200_000, commit: COMMIT });
   writeFakeResult(history, {
     date: '2026-03-02',
@@ -45,7 +45,7 @@ test('excused violations are shown, and do not count as failures', async () => {
     expect(text).toContain('2 violations excused');
 });
 
-test('failures, as page and as data too', async () => {
+test('reports failures, also as a page and as data', async () => {
   const failures = { '<b>Vote</b>': 40 };
   writeFakeResult(history, { date: '2026-03-01', first: 1, runs: 100, commit: COMMIT, failures });
   writeFakeResult(history, { date: '2026-03-02', first: 1, runs: 100, commit: 'bbbbbbb2' });

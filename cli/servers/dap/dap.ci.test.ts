@@ -36,7 +36,7 @@ async function value(expression: string, context = 'watch', depth = 0): Promise<
   return (await editor.evaluateRequest({ expression, context, frameId })).body.result;
 }
 
-/** Without the capabilities, which list every rule. */
+/** Without the capabilities, which list every invariant. */
 const transcript = (): string =>
   editor.messages
     .map(({ type, command, event, body }) =>

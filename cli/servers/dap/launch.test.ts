@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { Launch } from './debuggee.ts';
 
-test('the extension for VS Code describes the options that the adapter takes', () => {
+test('the VS Code extension describes the options that the adapter accepts', () => {
   const { required, properties } = Launch.toJSONSchema();
   const manifest: unknown = JSON.parse(readFileSync('editors/vscode/package.json', 'utf8'));
   expect(manifest).toHaveProperty('contributes.debuggers.0.configurationAttributes.launch', {

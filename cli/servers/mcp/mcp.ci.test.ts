@@ -44,7 +44,7 @@ const OTHER_HANDLERS: Readonly<Record<string, string>> = {
   'read-at-follower': 'step',
 };
 
-/** The function of our Raft that handles the marked event. */
+/** The function of the built-in Raft that handles the marked event. */
 function handlerFor(bug: string): string {
   const { name, arrived, asides } = recordingOfBug(bug).events[MARKS[bug]![2]]!;
   if (name === 'restart') return 'init';
@@ -53,7 +53,7 @@ function handlerFor(bug: string): string {
   return `on${capitalise(input)}`;
 }
 
-// The mistake of the last one is in the service, which no step of a peer calls.
+// The last bug is in the service, which no step of a peer calls.
 const BUGS = Object.keys(MARKS)
   .filter((name) => ![...HIDDEN_MISTAKES, 'answer-not-kept'].includes(name))
   .filter((_, i) => i % sized({ check: 16, nightly: 1 }) === 0);
@@ -106,7 +106,7 @@ test('no tool writes a file or loads code', async () => {
   await expect(call('open', { run: 2, peer: 'x.ts' })).rejects.toThrow('peer');
 });
 
-test('a long answer is cut, and says so', () => {
+test('a long answer is truncated, with a note', () => {
   const text = joinBounded(Array.from({ length: 100 }, () => 'é'.repeat(9_000)));
   expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MAX_BYTES);
   expect(text).toMatch(/\[95 more lines: ask for less\]$/);

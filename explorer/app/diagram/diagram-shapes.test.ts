@@ -57,7 +57,7 @@ describe('messages', () => {
     expect(textsAt(0)).not.toContain('from n1');
   });
 
-  test('a request is a solid arrow from its sending to its arrival, in the colour of its term', () => {
+  test('a request is a solid arrow from send to arrival, in the colour of its term', () => {
     const shapes = shapesOf(runWith({ arrivals: [8] }));
     const [line, ...others] = messageLines(shapes);
     expect(others).toEqual([]);
@@ -68,7 +68,7 @@ describe('messages', () => {
     expect(texts(shapes)).toContain('RequestVote t1 last 0/0');
   });
 
-  test('a reply has a hollow head, and says yes or no where there is room for little else', () => {
+  test('a reply has a hollow head, and shows only yes or no when space is tight', () => {
     const events = Array.from({ length: 12 }, () => ({ node: 2 }));
     const shapes = shapesOf({
       servers: 9,
@@ -103,7 +103,7 @@ describe('messages', () => {
     ['lost', 'lost'],
     ['cut', 'cut'],
     ['held-back', 'held back'],
-  ] as const)('one that was %s ends half-way, in a cross, and says so', (outcome, words) => {
+  ] as const)('one that was %s ends half-way in a labelled cross', (outcome, words) => {
     const shapes = shapesOf(runWith({ outcome }));
     const [line] = messageLines(shapes);
     expect(line!.x2).toBeCloseTo((n1 + n2) / 2);
@@ -154,14 +154,14 @@ describe('messages', () => {
   test.each([
     [1, 2],
     [2, 1],
-  ])('the words stand clear above an arrow from n%d to n%d', (from, to) => {
+  ])('the label stays clear above an arrow from n%d to n%d', (from, to) => {
     const shapes = shapesOf(runWith({ from, to, arrivals: [8] }));
     const { x1, y1, x2, y2 } = messageLines(shapes)[0]!;
     const { x, y } = shapes.find((each) => each.kind === 'label' && each.angle !== 0) as LabelShape;
     expect(y1 + ((y2 - y1) * (x - x1)) / (x2 - x1) - y).toBeGreaterThan(7);
   });
 
-  test('under a filter, marks stand in the rows of the events found', () => {
+  test('under a filter, marks are in the rows of the matching events', () => {
     const given = runWith({ arrivals: [8] });
     const scene = buildScene(fakeRun({ ...given, events: given.events.with(8, { message: 0 }) }));
     const rows = scene.rows.through({ pitch: ROW, only: [4, 8] });
@@ -173,7 +173,7 @@ describe('messages', () => {
     expect(messageLines(shapes)).toMatchObject([{ y1: 0, y2: middleOf(1) }]);
   });
 
-  test('among more than 300, only those of the selected event have words', () => {
+  test('among more than 300, only those of the selected event have labels', () => {
     const events = Array.from({ length: 18 }, (_, i) => ({ node: i === 0 ? 1 : 2 }));
     const others = Array.from({ length: 301 }, () => ({ sentIn: 1, arrivals: [17] }));
     const given = {
@@ -214,7 +214,7 @@ describe('the selected event', () => {
     }
   });
 
-  test('has a ring and a row of its own', () => {
+  test('has a ring and its own row', () => {
     const shapes = shapesOf(given, { event: 2 });
     expect(shapes).toContainEqual(
       expect.objectContaining({ form: 'ring', ink: 'accent', x: n2, y: middleOf(2) }),
@@ -251,7 +251,7 @@ describe('lanes', () => {
     expect(shapes.filter((each) => each.kind === 'band' && each.hatched)).toHaveLength(1);
   });
 
-  test('no two labels of messages are on top of each other', () => {
+  test('message labels never overlap', () => {
     const events = Array.from({ length: 18 }, (_, i) => ({ node: (i % 3) + 1 }));
     const messages = Array.from({ length: 12 }, () => ({ sentIn: 0, arrivals: [12] }));
     const labels = texts(shapesOf({ events, messages })).filter((text) => text.startsWith('R'));

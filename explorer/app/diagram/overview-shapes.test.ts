@@ -24,7 +24,7 @@ function bands(shapes: readonly Shape[], y: number): Shape[] {
 }
 
 describe('the strip', () => {
-  test('positions and places lead to each other', () => {
+  test('converts between run positions and coordinates in both directions', () => {
     const strip = new Strip(WIDTH, 400);
     for (const position of [0, 1, 200, 400]) {
       expect(strip.positionAt(strip.xOf(position))).toBe(position);
@@ -44,7 +44,7 @@ describe('the strip', () => {
     expect(shapes).toContainEqual(expect.objectContaining({ kind: 'label', text: '6' }));
   });
 
-  test('has bars for what was sent and for what was lost, or for what the filter finds', () => {
+  test('has bars for sent and lost messages, or for filter matches', () => {
     const inks = (found: number[] | null): unknown[] =>
       overviewShapes(scene, WIDTH, found).flatMap((each) =>
         each.kind === 'band' && each.y < stripLaneY(1) - 1 ? [each.ink] : [],
@@ -61,7 +61,7 @@ describe('the strip', () => {
     );
   });
 
-  test('knows where the window is', () => {
+  test('tracks the position of the window', () => {
     const strip = new Strip(WIDTH, 400);
     expect(windowOnStrip(scene, strip, 0, 200)).toEqual([strip.xOf(0), strip.xOf(11)]);
     expect(windowOnStrip(scene, strip, 7_900, 500)[1]).toBe(strip.xOf(400));

@@ -18,7 +18,7 @@ function luminance(colour: string): number {
 const themes: [name: string, theme: Theme][] = Object.entries(THEMES);
 
 describe.each(themes)('the %s theme', (_, theme) => {
-  test('has texts that can be read', () => {
+  test('has readable text', () => {
     const { panel, page, raised, selected, text, muted, accent, violation, violationWash } = theme;
     for (const background of [panel, page, raised, selected]) {
       expect(contrastOf(text, background)).toBeGreaterThanOrEqual(4.5);
@@ -33,7 +33,7 @@ describe.each(themes)('the %s theme', (_, theme) => {
     expect(contrastOf(violation, violationWash)).toBeGreaterThanOrEqual(4.5);
   });
 
-  test('has eight terms, which can be seen, with numbers on them that can be read', () => {
+  test('has eight visible term colours with readable numbers', () => {
     expect(new Set(theme.terms).size).toBe(8);
     theme.terms.forEach((colour, i) => {
       expect(contrastOf(colour, theme.panel)).toBeGreaterThanOrEqual(3);

@@ -85,7 +85,7 @@ function found(text: string): number[] {
 }
 
 describe('filters', () => {
-  test('nothing asks for everything', () => {
+  test('an empty filter matches everything', () => {
     expect(parseFilter('  ', 3)).toEqual({ kind: 'all' });
   });
 
@@ -132,11 +132,11 @@ describe('filters', () => {
     expect(parseFilter(text, 3)).toEqual({ kind: 'wrong', why: expect.stringContaining(why) });
   });
 
-  test('the examples of the help page are right', () => {
+  test('the examples on the help page are valid', () => {
     for (const [example] of FIELDS) expect(parseFilter(example, 3).kind).toBe('some');
   });
 
-  test('whatever is typed, an answer comes back', () => {
+  test('any input gives a result', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(['all', 'some', 'wrong']).toContain(parseFilter(text, 3).kind);
@@ -145,7 +145,7 @@ describe('filters', () => {
   });
 });
 
-test.each(['node:n9', 'from:n9'])('%s is wrong in a cluster of five', (text) => {
+test.each(['node:n9', 'from:n9'])('%s is invalid in a cluster of five', (text) => {
   expect(parseFilter(text, 5)).toEqual({
     kind: 'wrong',
     why: 'there is no n9: the servers are n1 to n5',

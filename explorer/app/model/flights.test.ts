@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { Flights, STUB } from './flights.ts';
 
-describe('messages on their way', () => {
-  test('are found wherever they pass, in the order of their sending', () => {
+describe('messages in flight', () => {
+  test('are found in every range that they cross, in send order', () => {
     const message = fc.record({
       sentIn: fc.integer({ min: -1, max: 60 }),
       delays: fc.array(fc.integer({ min: 1, max: 50 }), { maxLength: 2 }),

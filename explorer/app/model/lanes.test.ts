@@ -9,7 +9,7 @@ const run = fakeRun({
 });
 const plain = { configuration: { voters: [1, 2], outgoing: [], learners: [] } };
 
-test('what a server is to its cluster', () => {
+test('describes the membership of a server in its cluster', () => {
   const servers = [1, 2, 3, 4, 5].map((id) => run.serverAt(id, 0));
   expect(servers.map(membershipOf)).toEqual(['joining', 'joint', 'leaving', 'learner', 'outside']);
   const members = servers.slice(1, 3).map((server) => membershipOf({ ...server, ...plain }));

@@ -40,8 +40,8 @@ const servers: Readonly<Record<number, Partial<ServerData>>> = {
 const run = fakeRun({ events: [], serverAt: (node) => servers[node]! });
 const matrix = logMatrix(run, 0);
 
-describe('the matrix of logs', () => {
-  test('spans all that anybody holds, and belongs to the newest leader', () => {
+describe('the log matrix', () => {
+  test('spans the entries of all servers, and follows the newest leader', () => {
     expect(matrix).toMatchObject({ leader: 1, first: 1, last: 6 });
   });
 
@@ -69,7 +69,7 @@ describe('the matrix of logs', () => {
   });
 });
 
-test('disagreements are found in both directions, round the ends', () => {
+test('finds disagreements in both directions, wrapping at the ends', () => {
   const serverAt = (node: number): Partial<ServerData> => {
     const entries = [1, node, 3, 3 + node].map((term) => ({ term, command: '' }));
     return { log: { snapshotIndex: 0, snapshotTerm: 0, entries } };

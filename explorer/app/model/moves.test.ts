@@ -42,7 +42,7 @@ const run = fakeRun({
 const lanes = new Lanes(run);
 
 describe('moves', () => {
-  test('by one, not beyond the ends', () => {
+  test('by one event, stopping at the ends', () => {
     expect(step(run, 0, 1)).toBe(1);
     expect(step(run, 5, 1)).toBeNull();
     expect(step(run, 0, -1)).toBeNull();
@@ -75,7 +75,7 @@ describe('moves', () => {
     expect(stepViolation(run, 5)).toBeNull();
   });
 
-  test('from an arrival to the sending and on to the same arrival', () => {
+  test('from an arrival to its send and back to the same arrival', () => {
     expect(followBack(run, 4)).toEqual({ at: 1, message: 0 });
     expect(followForward(run, 1, 0)).toEqual({ at: 4, message: 0 });
     // Without a preference, the first one.

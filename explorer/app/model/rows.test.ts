@@ -36,7 +36,7 @@ describe('rows', () => {
     expect(rows.eventAt(5.5 * ROW)).toBe(7);
   });
 
-  test('what is under the pointer is the event of the row, or the one below a fold', () => {
+  test('the pointer selects the event of the row, or the one below a fold', () => {
     const rows = new Rows(5, folds);
     expect(rows.eventAt(1.5 * ROW)).toBe(1);
     expect(rows.eventAt(2.5 * ROW)).toBe(2);
@@ -45,7 +45,7 @@ describe('rows', () => {
     expect(rows.eventAt(-5)).toBe(0);
   });
 
-  test('events and rows lead to each other, wherever the folds are', () => {
+  test('converts between events and rows in both directions, for any folds', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: 40 })), (places) => {
         const sorted = places.sort((a, b) => a - b).map((before) => ({ before, gapUs: 1 }));
@@ -62,7 +62,7 @@ describe('rows', () => {
 });
 
 describe('silences', () => {
-  test('are gaps far above the mean, and above what anybody would notice', () => {
+  test('are gaps far above the mean and long enough to notice', () => {
     const times = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].map((i) => i * 1_000);
     expect(findFolds([...times, 9_000 + 400_000])).toEqual([]);
     const many = Array.from({ length: 200 }, (_, i) => i * 1_000 + (i >= 150 ? 400_000 : 0));
@@ -78,11 +78,11 @@ describe('silences', () => {
 });
 
 describe('scrolling to the selection', () => {
-  test('leaves alone what can be seen', () => {
+  test('does not scroll if the row is visible', () => {
     expect(topToShow(500, 300, 400, 10_000)).toBe(300);
   });
 
-  test('moves a little for what is near, and to the middle of things for what is far', () => {
+  test('scrolls minimally to a near row, and centres a distant one', () => {
     expect(topToShow(700, 300, 400, 10_000)).toBe(700 + 5 * ROW - 400);
     expect(topToShow(5_000, 300, 400, 10_000)).toBe(5_000 - 160);
   });

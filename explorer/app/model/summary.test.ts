@@ -3,7 +3,9 @@ import { buildScene } from '../diagram/scene.ts';
 import { fakeRun } from '../fake-run.ts';
 import { outlineViolation, rangeStats } from './summary.ts';
 
-/** Event k elects n1 in term 8 (k + 1). Events 0 and 8 conflict; odd ones are in no past. */
+/**
+ * Event k elects n1 in term 8 (k + 1). Events 0 and 8 conflict; odd events are in no causal past.
+ */
 const { run, lanes, hueOf, landmarks } = buildScene(
   fakeRun({
     servers: 1,
@@ -31,7 +33,7 @@ test('the outline has the landmarks that led to the conflict, and no others', ()
   expect(outlineViolation(run, landmarks).map(({ event }) => event)).toEqual([0, 2, 4, 6, 8]);
 });
 
-test('a range is counted with both its ends', () => {
+test('a range includes both its ends', () => {
   expect(rangeStats(run, lanes, [2, 3])).toMatchObject({
     leaders: [{ event: 2 }, { event: 3 }],
     sent: 2,

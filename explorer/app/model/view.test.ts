@@ -30,7 +30,7 @@ describe('the link', () => {
     ).toBe('#event=811&sel=n2&msg=77&f=type:AppendEntries%20a%26b%3Dc&tab=log&causes=1');
   });
 
-  test('leads back to any view', () => {
+  test('round-trips any view', () => {
     const views = fc.record({
       at: fc.integer({ min: 0, max: 999_999_999 }),
       server: fc.integer({ min: 0, max: 9 }),

@@ -8,7 +8,7 @@ import { cutFromLinks, cutLinks, cutShape } from './cut.ts';
 const sorted = (links: readonly Link[]): string[] =>
   links.map(([from, to]) => `${from}>${to}`).toSorted();
 
-test('a cut has the links that it was made of', () => {
+test('a cut contains the links that it was built from', () => {
   fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 9 }), (low, peers) => {
       const { links } = drawPartition(new Sequence({ high: 0, low }, 'test'), peers);
@@ -33,7 +33,7 @@ test('recognises the servers that are cut off', () => {
   expect(cutShape(single, 3)).toBe('links');
 });
 
-test('a smaller cluster has what is left of a cut', () => {
+test('a smaller cluster keeps the remaining links of a cut', () => {
   expect(cutLinks({ by: 'side', side: [2, 5], oneWay: true }, 3)).toEqual([
     [2, 1],
     [2, 3],

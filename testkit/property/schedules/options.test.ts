@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { resolveOptions, type ScheduleOptions } from './options.ts';
 import { schedules } from './schedules.ts';
 
-describe('options of schedules', () => {
+describe('schedule options', () => {
   test.each<[unknown, string]>([
     [{ peers: { min: 0 } }, 'schedules: peers.min is 0, expected an integer from 1 to 15'],
     [{ peers: { max: 16 } }, 'schedules: peers.max is 16, expected an integer from 1 to 15'],
@@ -30,7 +30,7 @@ describe('options of schedules', () => {
       { raft: { electionTimeoutMinUs: 400_000 } },
       'schedules: raft.electionTimeoutMaxUs is 300000, expected 400000 or more, as electionTimeoutMinUs',
     ],
-  ])('%j is refused', (options, message) => {
+  ])('%j is rejected', (options, message) => {
     let error: unknown = null;
     try {
       schedules(options as ScheduleOptions);
@@ -41,7 +41,7 @@ describe('options of schedules', () => {
     expect(String(error)).toContain(message);
   });
 
-  test('an end of a range that is not given gives way to the one that is', () => {
+  test('an omitted range bound adjusts to the given one', () => {
     expect(resolveOptions({ peers: { min: 7 } }).peers).toEqual({ min: 7, max: 7 });
     expect(resolveOptions({ durationUs: { max: 10 } }).durationUs).toEqual({ min: 10, max: 10 });
     expect(resolveOptions({ clients: { max: 0 } }).clients).toEqual({ min: 0, max: 0 });

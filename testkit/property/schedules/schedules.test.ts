@@ -23,7 +23,7 @@ const OPTIONS: readonly ScheduleOptions[] = [
   { raft: { electionTimeoutMinUs: 1_000, electionTimeoutMaxUs: 2_000, heartbeatUs: 100 } },
 ];
 
-/** Throws what reading the schedule as a file throws. */
+/** Throws if the schedule would be rejected as a file. */
 function throughFile(schedule: Schedule): Schedule {
   const file = {
     engine: { name: 'raft-sim', version: '0', semantics: ENGINE_SEMANTICS },
@@ -97,7 +97,7 @@ describe('a generated schedule', () => {
     }
   });
 
-  test('has nothing that they do not', () => {
+  test('has nothing that the options forbid', () => {
     const faults: FaultKind[] = ['crash', 'partition'];
     const drawn = sample(
       {
@@ -137,7 +137,7 @@ describe('a generated schedule', () => {
   });
 });
 
-describe('what it shrinks to', () => {
+describe('the shrunk schedule', () => {
   test.each(OPTIONS)('is the empty schedule, if everything fails: %j', (options) => {
     for (let seed = 0; seed < 10; seed++) {
       const result = fc.check(
@@ -150,7 +150,7 @@ describe('what it shrinks to', () => {
 
   ciTest.each(OPTIONS)('is valid and plain at every step: %j', (options) => {
     const seen: Schedule[] = [];
-    // Chance decides which values fail, so shrinking takes many paths.
+    // Values fail at random, so shrinking takes many paths.
     let random = 1;
     const isFine = (schedule: Schedule): boolean => {
       seen.push(schedule);
@@ -208,7 +208,7 @@ describe('examples', () => {
     }
   });
 
-  test('which cannot be made simpler stay as they are', () => {
+  test('that cannot be simplified stay unchanged', () => {
     const empty = emptySchedule();
     const decided: Schedule = {
       ...empty,
