@@ -21,11 +21,11 @@ function predicate(session: Session, text: string): ReturnType<typeof parsePredi
   return parsePredicate(text, vocabularyOf(session.recording), 'test');
 }
 
-describe.each(sessions)('laws of a session: $name', ({ session, peer, schedule }) => {
+describe.each(sessions)('session properties: $name', ({ session, peer, schedule }) => {
   const { recording } = session;
   const position = fc.nat({ max: recording.length });
 
-  test('what is recorded is the run', () => {
+  test('the recording matches the run', () => {
     const run = runToEnd(peer, schedule);
     expect(recording.result.hash).toBe(run.hash.digest());
     expect(recording.length).toBe(run.position);
@@ -33,7 +33,7 @@ describe.each(sessions)('laws of a session: $name', ({ session, peer, schedule }
     expect(recording.length).toBeGreaterThan(50);
   });
 
-  test('n steps and n steps back are none', () => {
+  test('n steps forward and n steps back return to the same position', () => {
     fc.assert(
       fc.property(position, fc.nat({ max: 500 }), (at, by) => {
         session.seek(at);
@@ -63,7 +63,7 @@ describe.each(sessions)('laws of a session: $name', ({ session, peer, schedule }
     );
   });
 
-  test('the steps of one server lead from one of its events to the next, and back', () => {
+  test('stepping one server moves between its events in both directions', () => {
     fc.assert(
       fc.property(position, fc.integer({ min: 1, max: recording.size }), (at, node) => {
         session.seek(at);
@@ -120,7 +120,7 @@ function turns(session: Session): fc.Arbitrary<WhatIf> {
   );
 }
 
-/** The branch; null if the decision is not possible, which must change nothing. */
+/** Returns the branch, or null if the decision is not possible, which must change nothing. */
 function possible(
   session: Session,
   make: () => Line<unknown, PeerMessage>,
@@ -137,42 +137,45 @@ function possible(
   }
 }
 
-describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
-  ciTest('a branch leaves its parent as it was, shares its past, and replays from a file', () => {
-    const { recording } = session;
-    const { hash } = recording.result;
-    const hashes = recording.events.map((event) => event.hash);
-    const moment = fc.nat({ max: recording.length });
-    fc.assert(
-      fc.property(moment, turns(session), (at, turn) => {
-        session.switchTo(0);
-        session.seek(at);
-        const branch = possible(session, () => session.inject(turn));
-        if (branch === null) return;
-        const { here } = branch.origin!;
-        // Both share the past: every server's state at the fork is the same.
-        for (let id = 1; id <= recording.size; id++) {
-          const then = recording.touchAt(id, at);
-          const now = branch.recording.touchAt(id, here);
-          expect(now.up).toBe(then.up);
-          expect(peer.view(now.state)).toEqual(peer.view(then.state));
-        }
-        // The parent is unchanged.
-        expect(recording.events.map((event) => event.hash)).toEqual(hashes);
-        expect(recording.result.hash).toBe(hash);
-        // The saved run is the one that was shown.
-        const { schedule, result } = branch.recording;
-        const text = printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
-        const again = recordRun(peer, parseScheduleFile(text, 'branch').schedule);
-        expect(again.result.inapplicable).toEqual([]);
-        expect(again.result.hash).toBe(result.hash);
-        expect(again.result.violation).toEqual(result.violation);
-      }),
-      { numRuns: sized({ check: 4, nightly: 40 }) },
-    );
-  });
+describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
+  ciTest(
+    'a branch leaves its parent unchanged, shares its history, and replays from a file',
+    () => {
+      const { recording } = session;
+      const { hash } = recording.result;
+      const hashes = recording.events.map((event) => event.hash);
+      const moment = fc.nat({ max: recording.length });
+      fc.assert(
+        fc.property(moment, turns(session), (at, turn) => {
+          session.switchTo(0);
+          session.seek(at);
+          const branch = possible(session, () => session.inject(turn));
+          if (branch === null) return;
+          const { here } = branch.origin!;
+          // Both share the past: every server's state at the fork is the same.
+          for (let id = 1; id <= recording.size; id++) {
+            const then = recording.touchAt(id, at);
+            const now = branch.recording.touchAt(id, here);
+            expect(now.up).toBe(then.up);
+            expect(peer.view(now.state)).toEqual(peer.view(then.state));
+          }
+          // The parent is unchanged.
+          expect(recording.events.map((event) => event.hash)).toEqual(hashes);
+          expect(recording.result.hash).toBe(hash);
+          // The saved run is the one that was shown.
+          const { schedule, result } = branch.recording;
+          const text = printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule)));
+          const again = recordRun(peer, parseScheduleFile(text, 'branch').schedule);
+          expect(again.result.inapplicable).toEqual([]);
+          expect(again.result.hash).toBe(result.hash);
+          expect(again.result.violation).toEqual(result.violation);
+        }),
+        { numRuns: sized({ check: 4, nightly: 40 }) },
+      );
+    },
+  );
 
-  ciTest('choosing what happens anyway changes nothing but time', () => {
+  ciTest('choosing the default next event changes only the time', () => {
     session.switchTo(0);
     const { recording } = session;
     fc.assert(
@@ -193,7 +196,7 @@ describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
     );
   });
 
-  ciTest('whatever is said to be possible can be chosen', () => {
+  ciTest('every listed choice can be chosen', () => {
     const { recording } = session;
     fc.assert(
       fc.property(fc.nat({ max: recording.length - 1 }), fc.nat(), (at, which) => {
@@ -207,10 +210,10 @@ describe.each(sessions)('laws of branches: $name', ({ session, peer }) => {
   });
 });
 
-describe('where things come from', () => {
+describe('provenance', () => {
   const { session } = sessions.find(({ name }) => name.startsWith('bug-double-vote'))!;
 
-  test('the term of a server comes from the event that changed it, and from the message that caused it', () => {
+  test("a server's term is traced to the event that changed it and the message that caused it", () => {
     session.switchTo(0);
     session.seek(17);
     const { event, before, after, cause } = session.why(5, ['term']);
@@ -222,7 +225,7 @@ describe('where things come from', () => {
     expect(session.recording.events[cause]!.sent.map((sent) => sent.number)).toContain(message);
   });
 
-  test('so does what lies on its disk', () => {
+  test("a server's disk contents are traced in the same way", () => {
     session.switchTo(0);
     session.seek(400);
     const { event } = session.why(5, ['disk', 'term']);
@@ -235,7 +238,7 @@ describe('where things come from', () => {
     });
   });
 
-  test('what has never changed comes from the beginning', () => {
+  test('a value that never changed is traced to the start of the run', () => {
     session.seek(5);
     expect(session.why(3, ['role'])).toEqual({
       event: -1,
@@ -245,7 +248,7 @@ describe('where things come from', () => {
     });
   });
 
-  test('the past of an event is closed, and the future its mirror', () => {
+  test('the causal past of an event is transitively closed, and the causal future is its inverse', () => {
     const { causality, recording } = session;
     const past = new Set(causality.pastOf(900));
     for (const event of past) {
@@ -259,10 +262,10 @@ describe('where things come from', () => {
   });
 });
 
-describe('places to go to', () => {
+describe('navigation', () => {
   const { session } = sessions.find(({ name }) => name.startsWith('bug-double-vote'))!;
 
-  test('the violation', () => {
+  test('goes to the violation', () => {
     session.switchTo(0);
     session.seek(10);
     expect(session.toViolation()).toBe(true);
@@ -272,7 +275,7 @@ describe('places to go to', () => {
     expect(session.toViolation(-1)).toBe(true);
   });
 
-  test('changes of role and term', () => {
+  test('goes to changes of role and term', () => {
     session.seek(0);
     const roles: string[] = [];
     while (session.toRoleChange()) {
@@ -290,7 +293,7 @@ describe('places to go to', () => {
     expect(session.toTerm(-1)).toBe(false);
   });
 
-  test('the receipt of a message, and its sending', () => {
+  test('goes to the receipt and the sending of a message', () => {
     session.seek(0);
     const message = session.recording.messages.find(({ arrivals }) => arrivals.length > 0)!;
     expect(session.toReceipt(message.number)).toBe(true);
@@ -320,7 +323,7 @@ const LISTED: readonly (readonly [string, number, number])[] = [
 ];
 
 test.each(leading(LISTED, 1, 1))(
-  'what happens next is the first that is listed: %s seed %i',
+  'the next event is listed first: %s seed %i',
   (name, seed, servers) => {
     const { peer, schedule } = drawn(name, seed, servers);
     const session = new Session(peer, schedule);

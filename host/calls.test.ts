@@ -5,7 +5,7 @@ import { hostRaft } from './host-raft.ts';
 import { leading } from '../test/tier.ts';
 
 test.each(leading(['node', 'quickjs'] as const, 1))(
-  'a hosted guest calls others, and hears of calls that fail: %s',
+  'a hosted guest calls other servers and is notified of failed calls: %s',
   async (engine) => {
     const entry = new URL('../test/guests/calling-glue.ts', import.meta.url);
     const peer = await hostRaft({ entry, engine });

@@ -1,4 +1,4 @@
-/** A class on timers and promises that knows nothing of a simulator, in the simulator. */
+/** Simulates a class that uses timers and promises and is unaware of the simulator. */
 import { describe, expect, test } from '@jest/globals';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,9 +32,9 @@ function runs(peer: Peer, strategy: string): RunResult[] {
   return Array.from({ length: SEEDS }, (_, i) => runSchedule(peer, drawn(strategy, i + 1)));
 }
 
-describe('a class on timers and promises', () => {
+describe('a class that uses timers and promises', () => {
   ciTest.each(['timed', 'portfolio'])(
-    'elects, commits and recovers: %s, no alarm',
+    'elects, commits and recovers without a violation: %s',
     async (strategy) => {
       const results = runs(await hosted('glue'), strategy);
       expect(results.map(({ violation }) => violation?.message ?? null)).toEqual(
@@ -45,7 +45,7 @@ describe('a class on timers and promises', () => {
     },
   );
 
-  test('does the same again, and as decisions', async () => {
+  test('is deterministic and replays as decisions', async () => {
     const peer = await hosted('glue');
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
@@ -53,7 +53,7 @@ describe('a class on timers and promises', () => {
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  ciTest('goes back in time, and branches', async () => {
+  ciTest('can be rewound and branched', async () => {
     const peer = await hosted('glue');
     const schedule = drawn('uniform', 3);
     const simulation = simulate({ peer, ...schedule });
@@ -72,7 +72,7 @@ describe('a class on timers and promises', () => {
     expect(recording.length).toBeGreaterThan(40);
   });
 
-  test('draws other random numbers each time the same timer fires', async () => {
+  test('draws different random numbers each time the same timer fires', async () => {
     const entry = join(temporaryFolder(), 'glue.ts');
     writeFileSync(
       entry,
@@ -88,7 +88,7 @@ describe('a class on timers and promises', () => {
     expect(simulation.nodes[1]!.view.term).toBeGreaterThan(20);
   });
 
-  ciTest('may show a term before it has stored one', async () => {
+  ciTest('may expose a term before it has persisted one', async () => {
     const peer = await hosted('standing-glue');
     expect(runSchedule(peer, drawn('timed', 1)).violation).toBeNull();
   });
@@ -115,7 +115,7 @@ describe('a class on timers and promises', () => {
     });
   });
 
-  test('gets files, or nothing, in the place of modules', async () => {
+  test('can have modules replaced by files or by nothing', async () => {
     const directory = temporaryFolder();
     writeFileSync(join(directory, 'no-fs.ts'), 'export const readFileSync = () => 7;');
     writeFileSync(

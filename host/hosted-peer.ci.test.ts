@@ -1,4 +1,4 @@
-/** A hosted class as a user runs it: a file for `--peer`, in worker threads. */
+/** Runs a hosted class as a user would: from a `--peer` file, in worker threads. */
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

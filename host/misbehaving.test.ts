@@ -11,7 +11,7 @@ import { ciTest } from '../test/tiered-test.ts';
 
 const folder = temporaryFolder();
 
-/** What a run comes to in which a timer of the guest does `code`, which is in line 3. */
+/** Returns the result of a run in which a guest timer executes `code`, which is on line 3. */
 async function outcome(engine: 'node' | 'quickjs', name: string, code: string): Promise<string> {
   const entry = join(folder, `${name}.js`);
   const text = `export default () => {
@@ -76,7 +76,7 @@ describe.each(['node', 'quickjs'] as const)('in %s, a guest that', (engine) => {
   });
 });
 
-ciTest('QuickJS ends a step that never ends, at the same event each time', async () => {
+ciTest('QuickJS interrupts an infinite step at the same event each time', async () => {
   const told = await outcome('quickjs', 'loops', 'for (;;);');
   expect(told).toContain('still running after millions of operations in one step');
 });

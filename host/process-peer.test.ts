@@ -1,4 +1,4 @@
-/** Programs as servers: a Raft in Python, and programs that misbehave in every way. */
+/** Tests subprocesses as servers: a Raft in Python, and programs that misbehave in various ways. */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../contract/index.ts';
 import { shrink } from '../search/shrink/shrink.ts';
@@ -27,23 +27,26 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 (hasPython ? describe : describe.skip)('a Raft in Python', () => {
-  ciTest.each(['timed', 'portfolio'])('commits and recovers: %s, no alarm', (strategy) => {
-    const peer = python();
-    let committed = 0;
-    for (let low = 1; low <= SEEDS; low++) {
-      const result = runSchedule(peer, drawn(strategy, low));
-      expect([low, result.violation?.message ?? null]).toEqual([low, null]);
-      committed += result.committed;
-    }
-    expect(committed).toBeGreaterThan(SEEDS);
-  });
+  ciTest.each(['timed', 'portfolio'])(
+    'commits and recovers without a violation: %s',
+    (strategy) => {
+      const peer = python();
+      let committed = 0;
+      for (let low = 1; low <= SEEDS; low++) {
+        const result = runSchedule(peer, drawn(strategy, low));
+        expect([low, result.violation?.message ?? null]).toEqual([low, null]);
+        committed += result.committed;
+      }
+      expect(committed).toBeGreaterThan(SEEDS);
+    },
+  );
 
   test('leads a single-server cluster', () => {
     const alone = { ...drawn('timed', 1), config: { ...CALM_CONFIG, peers: 1 }, faults: [] };
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });
 
-  ciTest('does the same again, as decisions, and in other processes', () => {
+  ciTest('is deterministic, also as decisions and in other processes', () => {
     const peer = python();
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
@@ -51,7 +54,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  ciTest('goes back in time, while another run needs its processes', () => {
+  ciTest('can be rewound while another run needs its processes', () => {
     const peer = python();
     const simulation = simulate({ peer, ...drawn('timed', 1) });
     simulation.runTo(100);
@@ -64,7 +67,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(simulation.hash.digest()).toBe(hash);
   });
 
-  ciTest('is found to vote twice, if it does, in a few events', () => {
+  ciTest('a double vote is found within a few events', () => {
     const peer = python({ MISTAKE: 'votes-twice' });
     const seeds = Array.from({ length: 200 }, (_, i) => i + 1);
     const failing = seeds.find((low) => runSchedule(peer, drawn('portfolio', low)).violation);
@@ -74,14 +77,14 @@ function drawn(strategy: string, low: number): Schedule {
   });
 });
 
-/** Answers each line by `answer`, a body in JavaScript that is given the number of the line. */
+/** Answers each line with `answer`, a JavaScript function body that receives the line number. */
 function program(answer: string, patienceS = 10): Peer {
   const code = `require('readline').createInterface({ input: process.stdin }).on('line',
     ((n) => () => { n++; ${answer} })(0))`;
   return processPeer({ command: [process.execPath, '-e', code], name: 'program', patienceS });
 }
 
-describe('a program is blamed that', () => {
+describe('blames a program that', () => {
   test.each(
     leading(
       [
@@ -144,13 +147,13 @@ describe('a shell script', () => {
     });
   }
 
-  test('need not number its writes of blobs', () => {
+  test('need not number its blob writes', () => {
     const save = '{"effects":[{"type":"saveBlob","key":"commit","data":1}]}';
     const { violation, events } = run(`read l; echo '${save}'; while read l; do echo '{}'; done`);
     expect([violation, events]).toEqual([null, 1]);
   });
 
-  test('is quoted from its panic on, between long logs and a long stack', () => {
+  test('is quoted starting at its panic, despite long logs and a long stack trace', () => {
     const stderr = "seq -f 'log %g' 3000; echo 'panic: THE REASON'; seq -f 'frame %g' 3000";
     const { violation } = run(`read l; { ${stderr}; } >&2; exit 2`);
     expect(violation?.message).toMatch(

@@ -15,13 +15,13 @@ class Named extends Counter {
   }
 }
 
-test('methods keep their object, those of a superclass too', () => {
+test('methods stay bound to their object, including inherited ones', () => {
   const changed = withMembers(new Named(), { name: 'other' });
   expect([changed.name, changed.tell(), changed.add()]).toEqual(['other', 'counter 1', 2]);
   expect(Object.hasOwn(changed, 'toString')).toBe(false);
 });
 
-test('what was given stays as it was', () => {
+test('does not modify the original object', () => {
   const given = { a: 1, b: (): number => 2 };
   expect(withMembers(given, { a: 3 })).toEqual({ a: 3, b: expect.any(Function) });
   expect(given.a).toBe(1);

@@ -4,7 +4,7 @@ import { wrap, wrapRow } from './wrap.ts';
 
 const words = fc.array(fc.stringMatching(/^[a-z]{1,20}$/), { minLength: 1, maxLength: 40 });
 
-test('no word is broken that fits, and none is lost', () => {
+test('never breaks a word that fits, and loses no words', () => {
   fc.assert(
     fc.property(words, fc.integer({ min: 70, max: 120 }), (given, width) => {
       const lines = wrap(given.join(' '), width);
@@ -14,7 +14,7 @@ test('no word is broken that fits, and none is lost', () => {
   );
 });
 
-test('a word longer than a line is', () => {
+test('breaks a word that is longer than a line', () => {
   expect(wrap('a'.repeat(25), 10)).toEqual(['a'.repeat(10), 'a'.repeat(10), 'a'.repeat(5)]);
 });
 
@@ -26,7 +26,7 @@ describe('a row', () => {
     ]);
   });
 
-  test('holds every word, within the width', () => {
+  test('contains every word and fits the width', () => {
     fc.assert(
       fc.property(words, fc.integer({ min: 1, max: 40 }), (given, column) => {
         const lines = wrapRow('x'.repeat(column), given.join(' '));

@@ -14,7 +14,7 @@ import {
 
 const RUNS = { numRuns: sized({ check: 1_000, nightly: 1_000_000 }) };
 
-/** Without the way that avoids a search. */
+/** Disables the fast path that avoids a search. */
 const searched: Model<unknown, RegisterInput> = { ...register, judge: () => null };
 
 function isLinearizable(
@@ -27,7 +27,7 @@ function isLinearizable(
 }
 
 describe('the verdict', () => {
-  test('is that of trying every order', () => {
+  test('matches a brute-force search', () => {
     let fitting = 0;
     fc.assert(
       fc.property(registerHistories, (history) => {
@@ -41,7 +41,7 @@ describe('the verdict', () => {
     expect(fitting / RUNS.numRuns).toBeLessThan(0.9);
   });
 
-  test('on a store, checked key by key in either order, is that of trying every order of the whole', () => {
+  test('for a store, checked key by key in either order, matches a brute-force search of the whole', () => {
     const numRuns = RUNS.numRuns / 10;
     let fitting = 0;
     fc.assert(
@@ -58,7 +58,7 @@ describe('the verdict', () => {
     expect(fitting / numRuns).toBeLessThan(0.9);
   });
 
-  test('is the same without a search, where that is possible', () => {
+  test('is the same on the fast path, where that applies', () => {
     const verdicts = { true: 0, false: 0 };
     fc.assert(
       fc.property(uniqueHistories, (history) => {
@@ -84,7 +84,7 @@ describe('the verdict', () => {
   });
 });
 
-describe('fifty clients at once', () => {
+describe('fifty concurrent clients', () => {
   test.each(Object.entries(HARD_HISTORIES))('stop at the step limit: %s', (_name, history) => {
     expect(check(register, history, { ...LIMITS, steps: 10_240 })).toMatchObject({
       verdict: 'unknown',
@@ -92,7 +92,7 @@ describe('fifty clients at once', () => {
     });
   });
 
-  test('are given up before their states fill the memory', () => {
+  test('abort the search before it exhausts memory', () => {
     const history = HARD_HISTORIES['appends, of which each order leaves another text'];
     const { verdict, steps } = check(register, history, {
       ...LIMITS,

@@ -34,7 +34,7 @@ describe('a history', () => {
     expect(readHistory(text, 'file')).toEqual(OPERATIONS);
   });
 
-  test('of several keys, as those of jepsen.independent', () => {
+  test('may have several keys, as in jepsen.independent', () => {
     const text = `{:process 0, :type :invoke, :f :write, :value [7 3]}
       {:process 0, :type :ok, :f :write, :value [7 3]}
       {:process 0, :type :invoke, :f :cas, :value [7 [3 4]]}
@@ -98,6 +98,6 @@ test.each([
     'E_SCHEMA',
     'file: at line 1: found "dequeue", expected read, write, append or cas',
   ],
-])('refuses %j', (text, code, message) => {
+])('rejects %j', (text, code, message) => {
   expect(() => readHistory(text, 'file')).toThrow(expect.objectContaining({ code, message }));
 });

@@ -27,7 +27,7 @@ function read(
   return { process, input: { f: 'read' }, output, began, ended };
 }
 
-test('of a long history with one stale read, the read and two writes are left', () => {
+test('reduces a long history with one stale read to the read and two writes', () => {
   const history = Array.from({ length: 500 }, (_, i) => [
     write('a', i, 4 * i, 4 * i + 1),
     read('b', i === 400 ? 398 : i, 4 * i + 2, 4 * i + 3),
@@ -43,7 +43,7 @@ test('of a long history with one stale read, the read and two writes are left', 
   });
 });
 
-test('whatever is left cannot be explained, by any order', () => {
+test('the reduced history is not linearizable in any order', () => {
   const isWrong = (history: readonly Operation[]): boolean => !checkByBruteForce(model, history);
   fc.assert(
     fc.property(fc.oneof(registerHistories, textHistories).filter(isWrong), (history) => {
@@ -54,7 +54,7 @@ test('whatever is left cannot be explained, by any order', () => {
   );
 });
 
-test('what explains the others stays with them: of a true history and one lie, the lie is left', () => {
+test('reduces a valid history with one wrong response to that response', () => {
   fc.assert(
     fc.property(
       fc
@@ -70,7 +70,7 @@ test('what explains the others stays with them: of a true history and one lie, t
   expect(findReason([read('liar', 99, 0, 1)])).toMatchObject({ code: 'not-written' });
 });
 
-test('appends that no read shows are left out', () => {
+test('removes appends that no read observes', () => {
   const history: Operation<RegisterInput>[] = ['a', 'b', 'c'].map((value, i) => ({
     process: value,
     input: { f: 'append', value },

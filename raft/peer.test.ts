@@ -23,7 +23,7 @@ function deepFreeze<T>(value: T): T {
   return value;
 }
 
-/** The state with its log's entries, which the log itself hides. */
+/** Returns the state with its log entries, which the log object hides. */
 function spelledOut(state: RaftState) {
   return { ...state, entries: state.log.slice(0, Infinity) };
 }
@@ -56,7 +56,10 @@ const input: fc.Arbitrary<Input<RaftMessage>> = fc.oneof(
   fc.record({ type: fc.constant('snapshot'), index: small, data: fc.constant('s') }),
 );
 
-/** Other servers may send anything. The host keeps the contract: it reports only what was written, committed and applied. */
+/**
+ * Other servers may send anything. The host follows the contract: it reports only what was written,
+ * committed and applied.
+ */
 function kept(item: Input<RaftMessage>, state: RaftState): Input<RaftMessage> {
   if (item.type === 'persisted') return { ...item, token: Math.min(item.token, state.lastToken) };
   if (item.type === 'applied') return { ...item, index: Math.min(item.index, state.commitIndex) };
@@ -64,7 +67,7 @@ function kept(item: Input<RaftMessage>, state: RaftState): Input<RaftMessage> {
 }
 
 describe('a step', () => {
-  test('is a pure function: it changes nothing that it is given, and repeats itself exactly', () => {
+  test('is a pure function: it does not mutate its arguments and is deterministic', () => {
     const config = deepFreeze(configOf(3));
     fc.assert(
       fc.property(fc.array(input, { maxLength: 60 }), (drawn) => {
@@ -106,7 +109,7 @@ describe('a step', () => {
     expect(state.role).toBe('leader');
   });
 
-  test('refuses what is not part of the contract', () => {
+  test('rejects input that is not part of the contract', () => {
     const config = configOf(3);
     const { state } = raft.init(config, diskWith([]));
     const foreign = { type: 'teleport' } as unknown as Input<RaftMessage>;

@@ -19,7 +19,7 @@ const asks = (from: number, to: number): Decision => ({
   nth: 1,
 });
 
-test('a run by the clock is the same as its decisions', () => {
+test('a timed run aligns with its decisions', () => {
   const { rows, first } = align(
     recordingOf(['canary', 2, 5]),
     decidedRecordingOf(['canary', 2, 5]),
@@ -28,13 +28,13 @@ test('a run by the clock is the same as its decisions', () => {
   expect(first).toBe(-1);
 });
 
-test('the order of events at different servers is no difference', () => {
+test('ignores the order of events at different servers', () => {
   const { rows, first } = align(runOf(stands(1), stands(2)), runOf(stands(2), stands(1)));
   expect(rows.map(({ b }) => b)).toEqual([2, 3, 0, 1]);
   expect(first).toBe(-1);
 });
 
-test('the order of events at one server is', () => {
+test('detects a different order of events at one server', () => {
   const start = [stands(1), stands(2)];
   const { rows, first } = align(
     runOf(...start, asks(1, 3), asks(2, 3)),
@@ -43,7 +43,7 @@ test('the order of events at one server is', () => {
   expect(rows[first]).toEqual({ a: 4, b: 6, same: false });
 });
 
-test('one more event shifts no other', () => {
+test('an extra event does not shift the others', () => {
   const { rows, first } = align(
     runOf(stands(1), asks(1, 3)),
     runOf(stands(2), stands(1), asks(1, 3)),
@@ -56,7 +56,7 @@ test('one more event shifts no other', () => {
 });
 
 test.each(['double-vote', 'truncates-always', 'commit-by-counting', 'early-ack'])(
-  '%s parts from the correct Raft at its mistake',
+  '%s diverges from the correct Raft at its bug',
   (name) => {
     const wrong = recordingOfBug(name);
     const right = new Recording(raft, wrong.schedule);

@@ -37,7 +37,7 @@ function reachable(steps: readonly CausalStep[], from: number): Set<number> {
 }
 
 describe('the causal past', () => {
-  test('is what chains of sending and order at one server lead back to', () => {
+  test('is the transitive closure of message delivery and per-server order', () => {
     fc.assert(
       fc.property(histories, (steps) => {
         const clocks = clocksOf(steps, SERVERS);
@@ -56,7 +56,7 @@ describe('the causal past', () => {
     );
   });
 
-  test('of several steps is the union of theirs; of none it is empty', () => {
+  test('of several steps is the union of their pasts, and of no steps is empty', () => {
     const steps = [1, 2, 1, 3].map((node) => ({ node, cause: -1 }));
     const clocks = clocksOf(steps, SERVERS);
     expect(clocks.coneOf([1, 2]).outside).toEqual([3]);
@@ -95,7 +95,7 @@ describe('the causal past', () => {
       ],
       1,
     ),
-  )('%s: what lies outside the past of a violation can go', (name, seeds) => {
+  )('%s: events outside the causal past of a violation can be removed', (name, seeds) => {
     const scenario = scenarioNamed(name)!;
     let left = 0;
     for (const seed of seeds) {

@@ -14,7 +14,7 @@ function paths(before: unknown, after: unknown, options?: DiffOptions): string[]
 }
 
 describe('diff', () => {
-  test('finds the leaves that differ, in the order of the fields', () => {
+  test('finds the differing leaves in field order', () => {
     const before = { a: 1, b: { c: [1, 2], d: null }, e: 'x' };
     const after = { a: 1, b: { c: [1, 3], d: { f: 1 } }, g: 'y' };
     expect(textDiff(before, after)).toEqual([
@@ -25,7 +25,7 @@ describe('diff', () => {
     ]);
   });
 
-  test('compares logs by their entries, and those by what they say', () => {
+  test('compares logs by their entries, and entries by their content', () => {
     expect(paths({ log: logOf(0, [1, 1, 2]) }, { log: logOf(0, [1, 3]) })).toEqual([
       'log.lastIndex',
       'log.lastTerm',
@@ -35,13 +35,13 @@ describe('diff', () => {
     expect(paths(logOf(0, [1, 2]), logOf(0, [1, 2]))).toEqual([]);
   });
 
-  test('entries that a snapshot took the place of have not gone, unless one asks', () => {
+  test('does not report compacted entries as removed unless requested', () => {
     const [before, after] = [logOf(0, [1, 1, 2]), logOf(2, [2])];
     expect(paths(before, after)).toEqual(['snapshotIndex']);
     expect(paths(before, after, { compacted: true })).toEqual(['snapshotIndex', '1', '2']);
   });
 
-  test('stops at its limit, and says so', () => {
+  test('stops at its limit and reports that', () => {
     const of = (value: number): object => ({ list: Array.from({ length: 9 }, () => value) });
     expect(diff(of(1), of(2), { most: 4 })).toMatchObject({ more: 5, isCut: false });
     expect(diff(of(1), of(2), { mostVisits: 4 })).toMatchObject({ more: 0, isCut: true });

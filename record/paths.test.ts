@@ -50,7 +50,7 @@ describe('paths', () => {
     ['log.9', false],
     ['none.x', false],
     ['list.1.match.x', true],
-  ])('whether %s can be nothing', (path, expected) => {
+  ])('determines whether %s can be absent', (path, expected) => {
     expect(lacks(VALUE, path.split('.'))).toBe(expected);
   });
 
@@ -83,7 +83,7 @@ describe('paths', () => {
     });
   });
 
-  test('a number has no parts', () => {
+  test('a number has no fields', () => {
     expect(placeOf(['term', 'x'])).toEqual({ below: ['term'], names: [] });
   });
 });

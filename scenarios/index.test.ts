@@ -23,7 +23,7 @@ function seedOf(number: number): Seed {
   return parseSeed(String(number))!;
 }
 
-/** The property that a run breaks. */
+/** Returns the invariant that a run violates. */
 function violated(
   peer: Peer,
   scenario: string,
@@ -34,7 +34,7 @@ function violated(
   return runSchedule(peer, schedule).violation?.property ?? null;
 }
 
-/** The properties broken with these seeds, up to the first run that breaks `wanted`. */
+/** Returns the invariants violated with these seeds, up to the first run that violates `wanted`. */
 function broken(name: string, seeds: number, peers = 5, wanted = ''): string[] {
   const { peer, draw } = scenarioNamed(name)!;
   const properties: string[] = [];
@@ -45,7 +45,7 @@ function broken(name: string, seeds: number, peers = 5, wanted = ''): string[] {
   return properties;
 }
 
-test('names are unique, plain, and lead back to their scenario', () => {
+test('names are unique, simple, and resolve to their scenario', () => {
   expect(new Set(scenarios.map(({ name }) => name)).size).toBe(scenarios.length);
   for (const scenario of scenarios) {
     expect(scenario.name).toMatch(/^[a-z][a-z0-9-]*$/);
@@ -55,7 +55,7 @@ test('names are unique, plain, and lead back to their scenario', () => {
     expect(scenarioNamed(name)).toBeUndefined();
 });
 
-test('drawing is a pure function of seed and size', () => {
+test('generation is a pure function of seed and size', () => {
   const seed = parseSeed('77')!;
   for (const scenario of scenarios) expect(scenario.draw(seed, 3)).toEqual(scenario.draw(seed, 3));
 });
@@ -65,11 +65,11 @@ test.each(
     scenarios.filter(({ planted }) => !planted),
     1,
   ),
-)('$name: a correct peer keeps its promises', ({ name }) => {
+)('$name: a correct peer violates no invariant', ({ name }) => {
   expect([...broken(name, RUNS), ...broken(name, RUNS, 3)]).toEqual([]);
 });
 
-test('names of planted bugs say which scenarios are theirs', () => {
+test('planted bug names identify their scenarios', () => {
   const planted = scenarios.filter((scenario) => scenario.planted).map(({ name }) => name);
   expect(planted).toEqual([
     'canary',
@@ -93,7 +93,7 @@ describe('a planted bug is found', () => {
 });
 
 nightlyTest.each(RECIPES)(
-  'runs $where know nothing of the bugs: a correct peer keeps its promises',
+  'runs $where are independent of the bugs: a correct peer violates no invariant',
   (recipe) => {
     for (const peers of [3, 4, 5])
       for (let number = 1; number <= RECIPE_RUNS; number++)

@@ -1,4 +1,4 @@
-/** LeaseGuard (arXiv 2512.15659) keeps its promise in the runs that find its planted bugs. */
+/** LeaseGuard (arXiv 2512.15659) stays correct in the runs that find its planted bugs. */
 import { expect } from '@jest/globals';
 import { guardedRaft } from '../raft/index.ts';
 import { runSchedule } from '../sim/run.ts';
@@ -12,7 +12,7 @@ import { ciTest } from '../test/tiered-test.ts';
 ciTest.each([
   ['the same', guardedRaft],
   ['different', withUnevenLeases(guardedRaft)],
-])('no read is stale where servers have %s leases', (_, peer) => {
+])('no read is stale when servers have %s leases', (_, peer) => {
   for (let low = 1; low <= sized({ check: 3, nightly: 2_500 }); low++) {
     const seed = { high: 0, low };
     const { violation } = runSchedule(peer, {
@@ -25,7 +25,7 @@ ciTest.each([
 });
 
 ciTest(
-  'a report names the size of the scenario, and does not offer to shrink a run that needs a clock',
+  "a report gives the scenario's size and does not offer to shrink a run that must be timed",
   async () => {
     const args = [
       '--scenario',

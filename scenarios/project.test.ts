@@ -39,7 +39,7 @@ test("a copy of a built-in scenario runs the project's peer", () => {
   ]);
 });
 
-test('a project that takes a built-in name leaves nothing behind', () => {
+test('a project that uses a built-in name leaves no registrations behind', () => {
   const bad = { ...project(), scenarios: [{ ...scenarioNamed('calm')! }] };
   expect(() => useProject(bad)).toThrow('another scenario of this name');
   expect(inUse()).toEqual([raft.name, false, false, false]);

@@ -6,7 +6,7 @@ import { drawn } from '../../record/testing.ts';
 import { Session } from '../session.ts';
 import { Stepper } from './stepper.ts';
 
-/** Everything that the commands print, in a walk of a peer that takes more than proposals. */
+/** Returns the output of the commands in a walk of a peer that handles more than proposals. */
 function printed(...commands: readonly string[]): string {
   const seed = { high: 0, low: 4 };
   const session = new Session(operated, { scenario: 'reads', seed, ...uniform.draw(seed, 3) });
@@ -22,7 +22,7 @@ function printed(...commands: readonly string[]): string {
   return lines.join('\n');
 }
 
-test('a client reads, and an operator moves the leadership', () => {
+test('a client reads, and an operator transfers leadership', () => {
   expect(printed('g 20', 'ask n2 read')).toContain('n2 receives a request: read asked.');
   expect(printed('g 20', 'ask n2 transfer n3')).toContain('n2 receives a request: transfer to n3');
 });

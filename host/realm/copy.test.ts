@@ -5,7 +5,7 @@ import { copyJson } from './copy.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-/** What JSON makes of it, or the name of what it throws. */
+/** Returns the result of a JSON round trip, or the name of the error that it throws. */
 function outcome(copy: () => unknown): unknown {
   try {
     return copy();
@@ -16,7 +16,7 @@ function outcome(copy: () => unknown): unknown {
 
 const roundTrip = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-ciTest('is the round trip through JSON, for anything', () => {
+ciTest('matches a JSON round trip for any value', () => {
   const anything = fc.anything({
     withBigInt: true,
     withDate: true,
@@ -59,7 +59,7 @@ test.each([
   expect(copyJson(value)).toStrictEqual(roundTrip(value));
 });
 
-test('what holds itself is an error, as ever', () => {
+test('rejects a circular value', () => {
   const ring: Record<string, unknown> = {};
   ring['next'] = { ring };
   expect(() => copyJson(ring)).toThrow(/circular/i);

@@ -21,7 +21,7 @@ function drawn(strategy: string, low: number, peers: number): Schedule {
   return { scenario: 'hosted', seed, ...strategyNamed(strategy)!.draw(seed, peers) };
 }
 
-ciTest('runs take the same steps as in a realm of Node', async () => {
+ciTest('runs take the same steps as in a Node realm', async () => {
   const node = await hosted('glue', 'node');
   const quickjs = await hosted('glue', 'quickjs');
   for (let low = 1; low <= SEEDS; low++) {
@@ -40,13 +40,13 @@ ciTest("a guest that imports Node's modules takes the same steps too", async () 
   expect(runSchedule(quickjs, schedule).hash).toBe(result.hash);
 });
 
-ciTest('more servers than machines take turns', async () => {
+ciTest('servers share machines when there are more servers than machines', async () => {
   const schedule = drawn('uniform', 2, 9);
   const [node, quickjs] = [await hosted('glue', 'node'), await hosted('glue', 'quickjs')];
   expect(runSchedule(quickjs, schedule).hash).toBe(runSchedule(node, schedule).hash);
 });
 
-ciTest('a copied state goes on as the original did', async () => {
+ciTest('a copied state continues like the original', async () => {
   const peer = await hosted('glue', 'quickjs');
   const simulation = simulate({ peer, ...drawn('uniform', 2, 3) });
   simulation.runTo(400);
@@ -59,7 +59,7 @@ ciTest('a copied state goes on as the original did', async () => {
   expect(simulation.hash.digest()).toBe(hash);
 });
 
-ciTest('a step without end is the fault of its server, at the same event each time', async () => {
+ciTest('an infinite step is blamed on its server, at the same event each time', async () => {
   const peer = await hosted('spinning-glue', 'quickjs');
   const schedule = drawn('timed', 1, 3);
   const { violation, hash } = runSchedule(peer, schedule);

@@ -1,4 +1,4 @@
-/** A Raft in C, in the simulator. */
+/** Simulates a Raft written in C. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
@@ -27,18 +27,21 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 describe('a Raft in C', () => {
-  ciTest.each(['timed', 'portfolio'])('commits and recovers: %s, no alarm', async (strategy) => {
-    const peer = await load('raft');
-    let committed = 0;
-    for (let low = 1; low <= SEEDS; low++) {
-      const result = runSchedule(peer, drawn(strategy, low));
-      expect([low, result.violation?.message ?? null]).toEqual([low, null]);
-      committed += result.committed;
-    }
-    expect(committed).toBeGreaterThan(5 * SEEDS);
-  });
+  ciTest.each(['timed', 'portfolio'])(
+    'commits and recovers without a violation: %s',
+    async (strategy) => {
+      const peer = await load('raft');
+      let committed = 0;
+      for (let low = 1; low <= SEEDS; low++) {
+        const result = runSchedule(peer, drawn(strategy, low));
+        expect([low, result.violation?.message ?? null]).toEqual([low, null]);
+        committed += result.committed;
+      }
+      expect(committed).toBeGreaterThan(5 * SEEDS);
+    },
+  );
 
-  test('does the same again, strictly, as decisions, and in another process', async () => {
+  test('is deterministic, also in strict mode, as decisions and in another process', async () => {
     const peer = await load('raft');
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
@@ -46,7 +49,7 @@ describe('a Raft in C', () => {
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  ciTest('goes back in time, while others run', async () => {
+  ciTest('can be rewound while other runs are active', async () => {
     const peer = await load('raft');
     const schedules = Array.from({ length: 4 }, (_, i) => drawn('timed', 10 + i));
     const expected = schedules.map((schedule) => runSchedule(peer, schedule).hash);
@@ -66,7 +69,7 @@ describe('a Raft in C', () => {
   });
 });
 
-describe('a mistake in C', () => {
+describe('a bug in C', () => {
   /** Server that votes twice. */
   async function failing(): Promise<[Peer, Schedule]> {
     const peer = await load('votes-twice');
@@ -79,7 +82,7 @@ describe('a mistake in C', () => {
     }
   }
 
-  test('is found, shrinks to a few events, and can be walked through', async () => {
+  test('is found, shrinks to a few events, and can be stepped through', async () => {
     const [peer, schedule] = await failing();
     const { best } = shrink(peer, schedule, 200)!;
     expect(best.decisions.length).toBeLessThan(10);
@@ -96,7 +99,7 @@ describe('a mistake in C', () => {
   });
 });
 
-test('the header has the numbers of the host', () => {
+test("the header's constants match the host's", () => {
   const header = readFileSync('examples/wasm/raft_sim.h', 'utf8');
   const [, kinds] = /enum message \{([^}]*)\}/.exec(header)!;
   expect(kinds!.split(',').length - 1).toBe(KIND_NAMES.length);

@@ -10,6 +10,6 @@ test.each<[string, RegisterInput, unknown]>([
   ['cas 1 to 2', { f: 'cas', from: 1, to: 2 }, true],
   ['cas 1 to 2 -> refused', { f: 'cas', from: 1, to: 2 }, false],
   ['cas 1 to 2 -> nothing', { f: 'cas', from: 1, to: 2 }, null],
-])('the words show even an answer that makes no sense: %s', (words, input, output) => {
+])('describes even a nonsensical response: %s', (words, input, output) => {
   expect(register.describe!(input, output)).toBe(words);
 });

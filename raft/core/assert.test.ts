@@ -92,7 +92,7 @@ test.each<[string, () => unknown]>([
   expect(impossible).toThrow(new RaftAssertionError(`Raft ${rule}`));
 });
 
-test('in a run it is a breach of the contract that cites the rule', () => {
+test('in a run, a failed assertion is a contract violation that cites the rule', () => {
   const hasty: Peer = {
     ...(raft as Peer),
     step: (own, state, input) =>

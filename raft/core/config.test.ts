@@ -4,7 +4,7 @@ import { votersOnly, type PeerConfig } from '../../contract/index.ts';
 import { raft } from '../peer.ts';
 import { configOf, diskWith } from '../testing/driven.ts';
 
-test('a sensible configuration is accepted', () => {
+test('accepts a valid configuration', () => {
   expect(() => checkConfig(configOf(3))).not.toThrow();
   expect(() => checkConfig(configOf(1, { electionTimeoutMaxUs: 150 }))).not.toThrow();
 });
@@ -29,7 +29,7 @@ test.each<[Partial<PeerConfig>, string]>([
   [{ maxEntriesPerMessage: 0 }, 'maxEntriesPerMessage is 0, expected an integer of at least 1'],
   [{ noopOnElection: 1 as unknown as boolean }, 'noopOnElection is 1, expected true or false'],
   [{ maxInflight: 0 }, 'maxInflight is 0, expected an integer of at least 1'],
-])('%j is refused', (changes, message) => {
+])('rejects %j', (changes, message) => {
   const start = () => raft.init(configOf(3, changes), diskWith([]));
   expect(start).toThrow(PeerConfigError);
   expect(start).toThrow(message);

@@ -11,11 +11,16 @@ import {
   type RaftEffect,
 } from '../testing/driven.ts';
 
-/** Clocks stray by 10 %: a promise of 150 may last 136 at the fastest, and a lease of 122 as long at the slowest. */
+/**
+ * Clocks drift by 10 %: a promise of 150 may last only 136 on the fastest clock, and a lease of 122
+ * just as long on the slowest.
+ */
 const config = modernConfig(3, { leaseReads: true }, { clockDriftPpm: 100_000 });
 const LEASE = 122;
 
-/** A leader that has committed an entry of its term; it asked for a lease when it was elected, in round 1. */
+/**
+ * A leader that has committed an entry of its term. It requested a lease on election, in round 1.
+ */
 function leader(): Driven {
   const peer = elected({ ...config, noopOnElection: true });
   peer.persist();
@@ -30,7 +35,7 @@ function read(peer: Driven): readonly RaftEffect[] {
 const ANSWERED = [{ type: 'readReady', id: 'c1.1', index: 1 }];
 const ROUND_FIRST = [{ type: 'setTimer', timer: 'flush', minUs: 0, maxUs: 0 }];
 
-test('a leader answers by itself from the grant to the end of the lease, and renews it in time', () => {
+test('a leader serves reads locally until its lease expires, and renews the lease in time', () => {
   const peer = leader();
   expect(read(peer)).toEqual(ROUND_FIRST);
   peer.fire('flush');
@@ -68,12 +73,12 @@ test('a lease that is not granted in time is requested again', () => {
   expect(peer.fire('heartbeat').filter(({ type }) => type === 'setTimer')).toHaveLength(2);
 });
 
-test('a leader that hands over has no lease for the rest of its term', () => {
+test('a leader that transfers leadership has no lease for the rest of its term', () => {
   const peer = leader();
   peer.receive(3, appendAccepted(1, 1, 1, true));
   expect(sent(peer.step({ type: 'transfer', to: 3 }))).toContain('3 TimeoutNow t1');
   expect(read(peer)).toEqual(ROUND_FIRST);
-  // The successor may hear of it much later.
+  // The successor may receive the message much later.
   peer.fire('transfer');
   peer.fire('heartbeat');
   peer.receive(2, appendAccepted(1, 1, 9, true));
@@ -86,7 +91,7 @@ test('a server that granted a lease casts no vote for the minimum election timeo
   expect(sent(follower.receive(2, appendEntries(1, 1, 1, [], 0, 1)))).toHaveLength(1);
   expect(follower.state.hasPromised).toBe(true);
   expect(follower.receive(3, requestVote(2, 1, 1))).toEqual([]);
-  // A newer term that it learns in another way does not free it.
+  // Learning of a newer term in another way does not release it from the promise.
   follower.receive(3, appendAccepted(2, 1));
   expect(follower.state.leader).toBe(NONE);
   expect(sent(follower.receive(3, requestVote(2, 1, 1)))).toEqual(['3 RequestVoteReply t2 denied']);
@@ -96,7 +101,7 @@ test('a server that granted a lease casts no vote for the minimum election timeo
   ]);
 });
 
-test('a promise is kept across a restart, and yields to a transfer', () => {
+test('a promise survives a restart, but a leadership transfer overrides it', () => {
   const restarted = new Driven(config, diskWith([1]));
   expect(restarted.state.hasPromised).toBe(true);
   expect(restarted.receive(3, requestVote(2, 1, 1))).toEqual([]);

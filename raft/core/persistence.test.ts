@@ -8,7 +8,7 @@ import { configOf, diskWith, elected } from '../testing/driven.ts';
 import { beginTurn } from './turn.ts';
 
 describe('stableIndex', () => {
-  test('an overwritten write does not count for what replaced it', () => {
+  test('an overwritten write does not count for its replacement', () => {
     const turn = freshTurn();
     writeEntries(turn, 0, [entry('a'), entry('b'), entry('c')]);
     writeEntries(turn, 1, [entry('B'), entry('C')]);
@@ -30,7 +30,7 @@ describe('stableIndex', () => {
     expect(leader.state.pendingWrites).toEqual([]);
   });
 
-  test('is how far the disk agrees with the log, whatever was written and cut', () => {
+  test('is the last index at which disk and log agree, after any writes and truncations', () => {
     const write = fc.record({ after: fc.nat(), count: fc.integer({ min: 1, max: 3 }) });
     const done = fc.record({ upTo: fc.nat() });
     fc.assert(

@@ -16,7 +16,7 @@ function logOf(terms: readonly number[]): RaftLog {
 }
 
 describe('majorities', () => {
-  test('two quorums of one cluster always share a member; one vote less would not do', () => {
+  test('two quorums of one cluster always intersect, but would not with one vote less', () => {
     for (let peers = 1; peers <= 31; peers++) {
       const quorum = standardRules.quorumSize(peers);
       expect(2 * quorum).toBeGreaterThan(peers);
@@ -48,7 +48,7 @@ describe('majorities', () => {
 });
 
 describe('backtracking', () => {
-  test('ends at the last place where both logs agree, and skips a term at a time', () => {
+  test('ends at the last index where both logs agree, and skips a term at a time', () => {
     fc.assert(
       fc.property(ascendingTerms, ascendingTerms, (leaderTerms, followerTerms) => {
         const leader = logOf(leaderTerms);
@@ -78,7 +78,7 @@ describe('backtracking', () => {
 });
 
 describe('a replaced rule', () => {
-  test('changes the peer that it is given to, and no other', () => {
+  test('affects only the peer that it is given to', () => {
     const stubborn = createRaftPeer({ mayVoteFor: () => false });
     const config = configOf(3);
     const input = {

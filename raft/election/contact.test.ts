@@ -5,7 +5,7 @@ import { Driven, elected, modernConfig, sent } from '../testing/driven.ts';
 
 const config = modernConfig(5, { checkQuorum: true });
 
-test('a leader that hears from no majority steps down', () => {
+test('a leader steps down when it loses contact with a majority', () => {
   const leader = elected(config);
   leader.receive(2, appendAccepted(1, 0));
   leader.receive(3, appendAccepted(1, 0));
@@ -16,7 +16,7 @@ test('a leader that hears from no majority steps down', () => {
   expect(leader.state).toMatchObject({ role: 'follower', term: 1, leader: 0 });
 });
 
-test('who hears from a leader ignores a candidate, and does not even adopt its term', () => {
+test('a server in contact with a leader ignores a candidate and does not adopt its term', () => {
   const peer = new Driven(config);
   peer.receive(2, appendEntries(1, 0, 0, [], 0));
   expect(peer.receive(3, requestVote(9, 9, 9))).toEqual([]);

@@ -19,7 +19,7 @@ describe('campaigning', () => {
     expect(state).toMatchObject({ commitIndex: 0, lastApplied: 0, stableIndex: 2 });
   });
 
-  test('a candidate asks for votes once its new term and its own vote are durable', () => {
+  test('a candidate requests votes once its new term and its own vote are durable', () => {
     const peer = new Driven(configOf(3), diskWith([1, 2]));
     const message = requestVote(3, 2, 2);
     expect(peer.fire('election')).toEqual([
@@ -40,7 +40,7 @@ describe('campaigning', () => {
     expect(peer.state.role).toBe('leader');
   });
 
-  test('an old write becoming durable is not taken for the vote', () => {
+  test('an earlier write becoming durable is not mistaken for the vote', () => {
     const peer = new Driven(configOf(3));
     peer.fire('election');
     peer.fire('election');
@@ -71,7 +71,7 @@ describe('campaigning', () => {
     expect(peer.state).toMatchObject({ role: 'candidate', term: 2 });
   });
 
-  test('a refusal does not count', () => {
+  test('a denied vote does not count', () => {
     const peer = new Driven(configOf(3));
     peer.fire('election');
     peer.persist();
@@ -79,7 +79,7 @@ describe('campaigning', () => {
     expect(peer.state.role).toBe('candidate');
   });
 
-  test('half of the servers are no majority', () => {
+  test('half of the servers are not a majority', () => {
     const peer = new Driven(configOf(4));
     peer.fire('election');
     peer.persist();
@@ -89,7 +89,7 @@ describe('campaigning', () => {
     expect(peer.state.role).toBe('leader');
   });
 
-  test('only the voters of the bootstrap configuration stand, are asked and count', () => {
+  test('only voters of the bootstrap configuration campaign, receive vote requests and count', () => {
     const bootstrap = { voters: [1, 2, 3], outgoing: [], learners: [4] };
     const learner = new Driven(configOf(5, { id: 4, bootstrap }));
     expect(learner.fire('election')).toEqual([]);
@@ -103,7 +103,7 @@ describe('campaigning', () => {
     expect(voter.state.role).toBe('leader');
   });
 
-  test('a candidate without an answer tries again in the next term', () => {
+  test('a candidate that gets no reply retries in the next term', () => {
     const peer = new Driven(configOf(3));
     peer.fire('election');
     expect(sent(peer.fire('election'))).toEqual([
@@ -114,7 +114,7 @@ describe('campaigning', () => {
 });
 
 describe('voting', () => {
-  test('a new term and a vote cost one write, and the answer waits for it', () => {
+  test('a new term and a vote take one write, and the reply waits for it', () => {
     const peer = new Driven(configOf(3), diskWith([1]));
     expect(peer.receive(2, requestVote(5, 1, 1))).toEqual([
       electionTimer,
@@ -131,12 +131,12 @@ describe('voting', () => {
     ]);
   });
 
-  test('a refused request leaves the election timer alone', () => {
+  test('a denied request does not reset the election timer', () => {
     const peer = new Driven(configOf(3), diskWith([1, 1]));
     expect(unsent(peer.receive(2, requestVote(1, 1, 1)))).toEqual([]);
   });
 
-  test('one vote a term: the second candidate is refused, the first may ask again', () => {
+  test('one vote per term: a second candidate is denied, and the first may ask again', () => {
     const peer = new Driven(configOf(3));
     peer.receive(2, requestVote(1, 0, 0));
     peer.persist();
@@ -149,7 +149,7 @@ describe('voting', () => {
     ]);
   });
 
-  test('a vote asked for again before it is durable is answered when it is', () => {
+  test('a repeated vote request is answered only once the vote is durable', () => {
     const peer = new Driven(configOf(3));
     peer.receive(2, requestVote(1, 0, 0));
     expect(peer.receive(2, requestVote(1, 0, 0))).toContainEqual({
@@ -178,7 +178,7 @@ describe('voting', () => {
     { title: 'shorter log of the same term', last: [1, 3], granted: false },
     { title: 'shorter log of a later term', last: [1, 4], granted: true },
     { title: 'longer log of an earlier term', last: [9, 2], granted: false },
-  ])('a log that ends with 2/3 against a $title: $granted', ({ last, granted }) => {
+  ])('a log ending at 2/3 versus a $title: $granted', ({ last, granted }) => {
     const peer = new Driven(configOf(3), diskWith([1, 3]));
     peer.receive(2, requestVote(9, last[0]!, last[1]!));
     expect(peer.state.votedFor).toBe(granted ? 2 : 0);
@@ -206,7 +206,7 @@ describe('leading', () => {
     ]);
   });
 
-  test('if asked to, a new leader appends an empty entry of its term (Raft §8)', () => {
+  test('if configured, a new leader appends an empty entry of its term (Raft §8)', () => {
     const peer = new Driven(configOf(3, { noopOnElection: true }), diskWith([1]));
     peer.fire('election');
     peer.persist();
@@ -226,7 +226,7 @@ describe('leading', () => {
     expect(peer.receive(5, requestVoteReply(1, true))).toEqual([]);
   });
 
-  test('a leader that hears of a newer term steps down, whatever the message', () => {
+  test('a leader steps down on any message with a newer term', () => {
     const peer = elected(configOf(3));
     peer.propose('x');
     expect(peer.receive(2, appendAccepted(7, 0))).toEqual([
@@ -259,7 +259,7 @@ describe('leading', () => {
     expect(elected(configOf(3)).fire('election')).toEqual([]);
   });
 
-  test('a cluster of one elects itself and commits, each when the disk is done', () => {
+  test('a single-server cluster elects itself and commits, each after its write is durable', () => {
     const peer = new Driven(configOf(1));
     peer.fire('election');
     expect(peer.state.role).toBe('candidate');

@@ -5,7 +5,7 @@ import { diskWith, Driven, modernConfig, sent } from '../testing/driven.ts';
 
 const config = modernConfig(3, { preVote: true });
 
-test('a server asks before it raises its term, and stands for election if it would win', () => {
+test('a server requests pre-votes before raising its term, and campaigns if it would win', () => {
   const peer = new Driven(config, diskWith([1, 2]));
   expect(sent(peer.fire('election'))).toEqual(['2 PreVote t2 last 2/2', '3 PreVote t2 last 2/2']);
   expect(peer.state).toMatchObject({ role: 'follower', term: 2 });
@@ -45,7 +45,7 @@ test('both sides of a pre-vote adopt a newer term', () => {
   expect(behind.state.term).toBe(7);
 });
 
-test('a log that is too old gets no support', () => {
+test('a server with an outdated log gets no pre-vote', () => {
   const peer = new Driven(config, diskWith([1, 2]));
   expect(sent(peer.receive(2, preVote(2, 9, 1)))).toEqual(['2 PreVoteReply t2 denied']);
 });

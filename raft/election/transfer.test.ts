@@ -5,8 +5,8 @@ import { diskWith, Driven, elected, modernConfig, sent } from '../testing/driven
 
 const config = modernConfig(3, { preVote: true, checkQuorum: true });
 
-describe('a leader that is to hand over', () => {
-  test('brings its successor up to date before it tells it to stand', () => {
+describe('a leader that transfers leadership', () => {
+  test('brings its successor up to date before asking it to campaign', () => {
     const leader = elected(modernConfig(3, {}), diskWith([1, 1]));
     expect(sent(leader.step({ type: 'transfer', to: 2 }))).toEqual([]);
     expect(sent(leader.receive(2, appendAccepted(2, 1)))).toEqual([
@@ -15,7 +15,7 @@ describe('a leader that is to hand over', () => {
     expect(sent(leader.receive(2, appendAccepted(2, 2)))).toEqual(['2 TimeoutNow t2']);
   });
 
-  test('takes no commands meanwhile, and says who will', () => {
+  test('rejects commands during the transfer and names its successor', () => {
     const leader = elected(modernConfig(3, {}));
     leader.step({ type: 'transfer', to: 3 });
     expect(leader.propose('x')).toEqual([{ type: 'requestDropped', id: 'x', leader: 3 }]);
@@ -28,7 +28,7 @@ describe('a leader that is to hand over', () => {
     });
   });
 
-  test('hands over to a voter only', () => {
+  test('transfers only to a voter', () => {
     const bootstrap = { ...votersOnly([1, 2]), learners: [3] };
     const leader = elected(modernConfig(3, {}, { bootstrap }));
     for (const to of [1, 3]) expect(leader.step({ type: 'transfer', to })).toEqual([]);
@@ -36,7 +36,7 @@ describe('a leader that is to hand over', () => {
   });
 });
 
-test('the successor stands for election at once, without asking first', () => {
+test('the successor campaigns at once, without a pre-vote', () => {
   const peer = new Driven(config, diskWith([3]));
   expect(sent(peer.receive(2, timeoutNow(3)))).toEqual([
     '2 RequestVote t4 last 1/3 for a transfer',
@@ -44,7 +44,7 @@ test('the successor stands for election at once, without asking first', () => {
   ]);
 });
 
-test('it does not if the leadership is over, or if it has no leader', () => {
+test('the successor does not campaign if the leadership has ended or it has no leader', () => {
   const peer = new Driven(config, diskWith([3]));
   expect(peer.receive(2, timeoutNow(2))).toEqual([]);
   const follower = new Driven(config);

@@ -15,8 +15,8 @@ function logOf(terms: readonly number[]): RaftLog {
 }
 
 /**
- * Where leader and follower find out that they agree, from the leader's end on, and after how many rejections. 0: the leader has to
- * send its snapshot.
+ * Returns the index at which leader and follower agree, probing from the end of the leader's log,
+ * and the number of rejections. Index 0 means that the leader must send its snapshot.
  */
 function probe(leader: RaftLog, follower: RaftLog, hints: boolean): readonly [number, number] {
   let next = leader.lastIndex + 1;
@@ -39,14 +39,14 @@ const TWENTY = Array.from({ length: 20 }, (_, i) => i + 2);
 test.each([
   ['earlier', 50],
   ['later', 1],
-])('terms that the leader does not know cost one rejection in all, be they %s', (_, term) => {
+])('terms unknown to the leader cost one rejection in total when they are %s', (_, term) => {
   const leader = logOf([1, ...TWENTY.map(() => term)]);
   const follower = logOf([1, ...TWENTY]);
   expect(probe(leader, follower, true)).toEqual([1, 1]);
   expect(probe(leader, follower, false)).toEqual([1, 20]);
 });
 
-/** Ascending terms after `last`: even ones, or odd ones. */
+/** Ascending terms after `last`, either all even or all odd. */
 function termsAfter(last: number, steps: readonly number[], parity: number): number[] {
   let term = 2 * last + parity;
   return steps.map((step) => (term += 2 * step));
@@ -54,7 +54,10 @@ function termsAfter(last: number, steps: readonly number[], parity: number): num
 
 const steps = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 8 });
 
-/** Two logs as Raft leaves them: alike up to some place, without a common term after it, and compacted before it. */
+/**
+ * Two logs that Raft could produce: equal up to some index, with no common term after it, and
+ * compacted before it.
+ */
 const parted = fc
   .tuple(steps, steps, steps, fc.nat(8), fc.nat(8))
   .map(([shared, ours, theirs, ...compacted]) => {
@@ -67,7 +70,7 @@ const parted = fc
     return logs.map((log, i) => log.compactTo(Math.min(compacted[i]!, common.length)));
   });
 
-test('probing ends where the logs agree, with hints or without', () => {
+test('probing ends where the logs agree, with or without hints', () => {
   fc.assert(
     fc.property(parted, fc.boolean(), ([leader, follower], hints) => {
       const [index] = probe(leader!, follower!, hints);

@@ -4,7 +4,7 @@ import type { LogEntry } from '../../contract/peer.ts';
 import { NO_TERM, RaftLog } from './log.ts';
 import { entriesOf } from '../testing/driven.ts';
 
-/** The obvious log: an array of entries after a base. */
+/** The reference implementation: an array of entries after a base. */
 interface Model {
   readonly base: number;
   readonly baseTerm: number;
@@ -57,7 +57,7 @@ function grow(family: [RaftLog, Model][], [kind, branch, amount]: Change, term: 
 }
 
 describe('RaftLog', () => {
-  test('every log of a family of branches stays what it was', () => {
+  test('branching never modifies an existing log', () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 25 }), fc.nat(5), (changes, base) => {
         const empty = RaftLog.startingAfter(base, base > 0 ? 1 : 0);
@@ -70,7 +70,7 @@ describe('RaftLog', () => {
     );
   });
 
-  test('any slice is that of the array, as far as the log reaches', () => {
+  test('every slice matches the reference array, within the bounds of the log', () => {
     fc.assert(
       fc.property(fc.nat(800), fc.nat(300), fc.nat(900), fc.nat(900), (length, base, a, b) => {
         const entries = entriesOf(Array.from({ length: length + base }, () => 1));
@@ -80,7 +80,7 @@ describe('RaftLog', () => {
     );
   });
 
-  test('two branches from one log do not see each other', () => {
+  test('two branches of one log are independent', () => {
     const trunk = RaftLog.startingAfter(0, 0).append(entriesOf([1]));
     const left = trunk.append(entriesOf([2, 2]));
     const right = trunk.append(entriesOf([3]));
@@ -89,7 +89,7 @@ describe('RaftLog', () => {
     expect(trunk.lastIndex).toBe(1);
   });
 
-  test('position 0 has term 0, also when it is far below the snapshot', () => {
+  test('index 0 has term 0, even far below the snapshot', () => {
     expect(RaftLog.startingAfter(7, 3).termAt(0)).toBe(0);
     expect(RaftLog.startingAfter(7, 3).termAt(6)).toBe(NO_TERM);
   });

@@ -48,7 +48,7 @@ function entryWith(configuration: Configuration, term = 1): LogEntry {
 }
 
 describe('a change', () => {
-  test('of one voter takes one step, and is in effect at once', () => {
+  test('of one voter takes one step and takes effect at once', () => {
     const leader = settled(3);
     expect(change(leader, [1, 2], [3])).toContainEqual({
       type: 'proposalAccepted',
@@ -63,7 +63,7 @@ describe('a change', () => {
     });
   });
 
-  test('of several goes through a joint configuration, which ends by itself', () => {
+  test('of several voters uses a joint configuration, which ends automatically', () => {
     const leader = settled(5);
     change(leader, [1, 2, 3]);
     expect(leader.state.configuration.outgoing).toEqual([1, 2, 3, 4, 5]);
@@ -73,7 +73,7 @@ describe('a change', () => {
     expect(leader.state).toMatchObject({ configurationIndex: 3, commitIndex: 3 });
   });
 
-  test('of one voter does so too where all changes are joint', () => {
+  test('of one voter uses a joint configuration if all changes are configured to', () => {
     const leader = settled(3, { alwaysJoint: true });
     change(leader, [1, 2]);
     expect(leader.state.configuration).toEqual({
@@ -83,7 +83,7 @@ describe('a change', () => {
     });
   });
 
-  test('waits until the one before is committed', () => {
+  test('waits until the previous change is committed', () => {
     const leader = settled(3);
     change(leader, [1, 2]);
     expect(change(leader, [1, 2, 3])).toEqual([REFUSED]);
@@ -123,7 +123,7 @@ describe('a joint configuration', () => {
   });
 });
 
-describe('a leader that is removed', () => {
+describe('a removed leader', () => {
   test('does not count itself, and steps down once its removal is committed', () => {
     const leader = settled(3);
     change(leader, [2, 3]);
@@ -136,7 +136,7 @@ describe('a leader that is removed', () => {
     expect(sent(leader.fire('election'))).toEqual([]);
   });
 
-  test('may stand again as long as its removal is not committed', () => {
+  test('may campaign again while its removal is uncommitted', () => {
     const removal = [entryWith(votersOnly([2, 3]))];
     const peer = new Driven(modernConfig(3, {}), {
       ...diskWith([], { term: 1 }),
@@ -152,7 +152,7 @@ describe('a leader that is removed', () => {
 describe('a follower', () => {
   const two = votersOnly([1, 2]);
 
-  test('takes a configuration back when its entry is overwritten', () => {
+  test('reverts a configuration when its entry is overwritten', () => {
     const peer = new Driven(modernConfig(3, {}));
     peer.receive(2, appendEntries(1, 0, 0, [entryWith(two)], 0));
     expect(peer.state.configuration).toEqual(two);
@@ -160,7 +160,7 @@ describe('a follower', () => {
     expect(peer.state.configuration).toEqual(votersOnly([1, 2, 3]));
   });
 
-  test('finds it on its disk, in the log or in the snapshot', () => {
+  test('restores the configuration from the log or the snapshot on its disk', () => {
     const entries = [entryWith(two), ...entriesOf([1], 2)];
     const config = modernConfig(3, {});
     expect(new Driven(config, { ...diskWith([]), entries }).state.configuration).toEqual(two);
@@ -169,7 +169,7 @@ describe('a follower', () => {
     expect(restarted.state.configuration).toEqual(two);
   });
 
-  test("takes it from a leader's snapshot, and puts it into its own", () => {
+  test("adopts the configuration of a leader's snapshot and includes it in its own", () => {
     const peer = new Driven(modernConfig(3, {}));
     const snapshot = { index: 4, term: 1, configuration: two, data: 's' };
     peer.receive(2, installSnapshot(1, snapshot));

@@ -14,7 +14,7 @@ import {
 import { raft } from '../peer.ts';
 import { entriesOf } from '../testing/driven.ts';
 
-/** All different. */
+/** The samples are all distinct. */
 const samples: readonly RaftMessage[] = [
   requestVote(3, 2, 1),
   requestVote(3, 1, 2),
@@ -40,7 +40,7 @@ function digestOf(command: unknown): number {
 }
 
 describe('messages', () => {
-  test('are written on one line each', () => {
+  test('are formatted on one line each', () => {
     expect(samples.map((message) => raft.describe(message)).join('\n')).toMatchInlineSnapshot(`
 "RequestVote t3 last 2/1
 RequestVote t3 last 1/2
@@ -62,13 +62,13 @@ InstallSnapshotReply t3 match 9"
 `);
   });
 
-  test('are counted by kind, a heartbeat on its own', () => {
+  test('are counted by kind, with heartbeats as a separate kind', () => {
     expect(samples.map((message) => raft.kind(message))).toEqual(
       samples.map((message) => raft.describe(message).split(' ')[0]),
     );
   });
 
-  test('have digests that differ where their content does, and are 32-bit integers', () => {
+  test('have 32-bit integer digests that differ when their content differs', () => {
     const digests = samples.map((message) => raft.digest(message));
     expect(new Set(digests).size).toBe(samples.length);
     for (const digest of digests) expect(digest | 0).toBe(digest);
@@ -91,18 +91,18 @@ InstallSnapshotReply t3 match 9"
     [{ a: 1 }, { a: 2 }],
     [{}, []],
     [2 ** 40, 2 ** 41],
-  ])('the digest tells command %j from %j', (one, other) => {
+  ])('the digest distinguishes command %j from %j', (one, other) => {
     expect(digestOf(one)).not.toBe(digestOf(other));
   });
 
-  test('claim a vote by asking for votes and by granting one', () => {
+  test('claim a vote when they request or grant one', () => {
     expect(raft.claims(requestVote(1, 0, 0), 2, 3)).toMatchObject({ term: 1, vote: 2 });
     expect(raft.claims(requestVoteReply(1, true), 2, 3)).toMatchObject({ term: 1, vote: 3 });
     expect(raft.claims(requestVoteReply(1, false), 2, 3)).toMatchObject({ term: 1, vote: NONE });
     expect(raft.claims(appendAccepted(1, 4), 2, 3)).toMatchObject({ term: 1, vote: NONE });
   });
 
-  test('vouch for a log by acknowledging it only', () => {
+  test('claim a log only when they acknowledge it', () => {
     const match = (message: RaftMessage): unknown => raft.claims(message, 2, 3)?.match;
     expect(match(appendAccepted(1, 4))).toBe(4);
     expect(match(installSnapshotReply(1, 4))).toBe(4);

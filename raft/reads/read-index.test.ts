@@ -22,19 +22,19 @@ function read(leader: Driven, id: string): readonly RaftEffect[] {
   return leader.step({ type: 'read', id });
 }
 
-test('a read is allowed when a majority has confirmed that the leader leads', () => {
+test('a read is allowed once a majority has confirmed the leadership', () => {
   const leader = settled();
   expect(read(leader, 'c1.1')).toEqual([{ type: 'setTimer', timer: 'flush', minUs: 0, maxUs: 0 }]);
   expect(sent(leader.fire('flush'))).toContain('2 Heartbeat t2 prev 3/2 c3 round 1');
   expect(leader.receive(2, appendAccepted(2, 3, 1))).toEqual([]);
-  // Who cannot take the entries knows the leader all the same.
+  // A follower that rejects the entries still recognizes the leader.
   const rejection = appendConflict(2, 3, 1, 0, 1);
   expect(unsent(leader.receive(4, rejection))).toEqual([
     { type: 'readReady', id: 'c1.1', index: 3 },
   ]);
 });
 
-test('answers from before the read say nothing about it', () => {
+test('replies from before the read do not confirm it', () => {
   const leader = settled();
   read(leader, 'c1.1');
   leader.fire('flush');
@@ -53,7 +53,7 @@ test('answers from before the read say nothing about it', () => {
   ]);
 });
 
-test('clients who ask in one instant share a round', () => {
+test('simultaneous reads share a round', () => {
   const leader = settled();
   read(leader, 'c1.1');
   expect(read(leader, 'c2.1')).toEqual([]);
@@ -62,12 +62,12 @@ test('clients who ask in one instant share a round', () => {
   expect(unsent(leader.receive(3, appendAccepted(2, 3, 1)))).toHaveLength(2);
 });
 
-test('a new leader cannot tell before it has committed an entry of its own', () => {
+test('a new leader cannot confirm a read before committing an entry of its own term', () => {
   const leader = elected(modernConfig(3, {}), diskWith([1, 1]));
   expect(read(leader, 'c1.1')).toEqual([{ type: 'requestDropped', id: 'c1.1', leader: 1 }]);
 });
 
-test('who does not lead any more, or never did, names the leader', () => {
+test('a former leader or a follower redirects to the leader', () => {
   const leader = settled();
   read(leader, 'c1.1');
   expect(leader.receive(2, appendEntries(3, 0, 0, [], 0))).toContainEqual({

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { appendAccepted } from '../messages/messages.ts';
 import { elected, modernConfig, sent, type Driven } from '../testing/driven.ts';
 
-/** A leader that knows its one follower to be up to date, and has these commands for it. */
+/** A leader with one up-to-date follower and these commands to send to it. */
 function leaderWith(
   commands: readonly unknown[],
   options: Parameters<typeof modernConfig>[1],
@@ -13,7 +13,7 @@ function leaderWith(
   return leader;
 }
 
-test('a message takes as many bytes of commands as it may', () => {
+test('a message is filled with commands up to the byte limit', () => {
   const leader = leaderWith(['aa', 'bb', 'cc', 'dd'], { maxBytesPerMessage: 8 });
   expect(sent(leader.fire('flush'))).toEqual([
     '2 AppendEntries t1 prev 0/0 [1-2/1] c0',
@@ -21,7 +21,7 @@ test('a message takes as many bytes of commands as it may', () => {
   ]);
 });
 
-test('a command that is larger travels alone', () => {
+test('a command above the limit is sent alone', () => {
   const leader = leaderWith(['aa', 'x'.repeat(99), 'cc'], { maxBytesPerMessage: 8 });
   expect(sent(leader.fire('flush'))).toEqual([
     '2 AppendEntries t1 prev 0/0 [1/1] c0',
@@ -29,7 +29,7 @@ test('a command that is larger travels alone', () => {
   ]);
 });
 
-test('nothing more leaves while too many bytes are on their way', () => {
+test('nothing more is sent while too many bytes are in flight', () => {
   const leader = leaderWith(['aa', 'bb'], { maxInflightBytes: 8 });
   expect(sent(leader.fire('flush'))).toHaveLength(1);
   leader.propose('cc');
@@ -37,7 +37,7 @@ test('nothing more leaves while too many bytes are on their way', () => {
   expect(sent(leader.receive(2, appendAccepted(1, 1)))).toHaveLength(1);
 });
 
-test('what is not bounded leaves at once', () => {
+test('without a limit, everything is sent at once', () => {
   const leader = leaderWith(['aa', 'x'.repeat(99), 'cc'], {});
   expect(sent(leader.fire('flush'))).toEqual(['2 AppendEntries t1 prev 0/0 [1-3/1] c0']);
 });

@@ -46,7 +46,7 @@ describe('appending', () => {
     ]);
   });
 
-  test('entries that are there already are not written again', () => {
+  test('existing entries are not written again', () => {
     const peer = follower([1, 1]);
     expect(peer.receive(2, appendEntries(1, 0, 0, entriesOf([1, 1]), 0))).toEqual([
       electionTimer,
@@ -78,7 +78,7 @@ describe('appending', () => {
     expect(peer.terms).toEqual([1, 1, 1]);
   });
 
-  test('what conflicts is cut from the first conflicting entry on', () => {
+  test('the log is truncated from the first conflicting entry', () => {
     const peer = follower([1, 2, 2, 2]);
     const entries = [...entriesOf([1, 2]), { term: 3, command: 'new' }];
     expect(unsent(peer.receive(3, appendEntries(3, 0, 0, entries, 0)))).toEqual([
@@ -90,7 +90,7 @@ describe('appending', () => {
     expect(peer.state.stableIndex).toBe(2);
   });
 
-  test('after a torn write, what was kept is completed', () => {
+  test('after a torn write, the missing entries are appended', () => {
     const peer = new Driven(configOf(3), diskWith([1, 1]));
     const request = appendEntries(1, 0, 0, entriesOf([1, 1, 1, 1]), 0);
     expect(peer.receive(2, request)).toContainEqual({
@@ -102,7 +102,7 @@ describe('appending', () => {
   });
 });
 
-describe('refusing', () => {
+describe('rejecting', () => {
   test('a leader of an earlier term is rejected and not followed', () => {
     const peer = follower([1], 3);
     expect(peer.receive(2, appendEntries(2, 1, 1, entriesOf([2], 2), 1))).toEqual([
@@ -112,14 +112,14 @@ describe('refusing', () => {
     expect(peer.terms).toEqual([1]);
   });
 
-  test('a log that is too short asks for its end', () => {
+  test('a follower whose log is too short reports where it ends', () => {
     expect(follower([1]).receive(2, appendEntries(1, 5, 1, [], 0))).toEqual([
       electionTimer,
       { type: 'send', to: 2, message: appendConflict(1, 5, 2, 0), requires: 0 },
     ]);
   });
 
-  test('a conflicting term is named with the place where it begins', () => {
+  test('a conflicting term is reported with its first index', () => {
     expect(sent(follower([1, 2, 2, 2], 4).receive(2, appendEntries(4, 4, 3, [], 0)))).toEqual([
       '2 AppendEntriesReply t4 rejects 4, conflict 2/2',
     ]);
@@ -135,7 +135,7 @@ describe('refusing', () => {
 });
 
 describe('committing', () => {
-  test('a follower commits what the request covers, no further', () => {
+  test('a follower commits no further than the request covers', () => {
     const peer = follower([1, 1, 1]);
     expect(peer.receive(2, appendEntries(1, 1, 1, entriesOf([1], 2), 9))).toContainEqual({
       type: 'apply',
@@ -145,7 +145,7 @@ describe('committing', () => {
     expect(peer.state.commitIndex).toBe(2);
   });
 
-  test('each index is handed over once, and commit never regresses', () => {
+  test('each index is delivered once, and the commit index never decreases', () => {
     const peer = follower([1, 1, 1]);
     peer.receive(2, appendEntries(1, 3, 1, [], 2));
     expect(unsent(peer.receive(2, appendEntries(1, 3, 1, [], 1)))).toEqual([electionTimer]);
@@ -155,7 +155,7 @@ describe('committing', () => {
     ]);
   });
 
-  test('what the service reports as applied only grows', () => {
+  test('the applied index reported by the service only increases', () => {
     const peer = follower([1, 1]);
     peer.receive(2, appendEntries(1, 2, 1, [], 2));
     peer.applied(2);
@@ -167,7 +167,7 @@ describe('committing', () => {
 describe('below the snapshot', () => {
   const disk = diskWith([1], { snapshot: { index: 3, term: 1, data: null } });
 
-  test('a late request with old predecessor loses nothing', () => {
+  test('a late request with an old previous index loses no entries', () => {
     const peer = new Driven(configOf(3), disk);
     expect(peer.receive(2, appendEntries(1, 0, 0, entriesOf([1, 1]), 0))).toEqual([
       electionTimer,
@@ -176,7 +176,7 @@ describe('below the snapshot', () => {
     expect(peer.terms).toEqual([1]);
   });
 
-  test('a request that reaches beyond it contributes the rest', () => {
+  test('a request that extends beyond the snapshot appends the remaining entries', () => {
     const peer = new Driven(configOf(3), disk);
     const request = appendEntries(1, 1, 1, entriesOf([1, 1, 1, 1], 2), 0);
     expect(unsent(peer.receive(2, request))).toEqual([

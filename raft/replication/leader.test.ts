@@ -9,7 +9,7 @@ import {
 import { configOf, diskWith, elected, entriesOf, sent, unsent } from '../testing/driven.ts';
 
 describe('proposals', () => {
-  test('what is proposed in one instant is written at once and sent in one message', () => {
+  test('simultaneous proposals are written together and sent in one message', () => {
     const leader = elected(configOf(2));
     expect(leader.propose('a')).toEqual([
       { type: 'appendEntries', token: 2, after: 0, entries: [{ term: 1, command: 'a' }] },
@@ -34,7 +34,7 @@ describe('proposals', () => {
     });
   });
 
-  test('a follower names the leader instead', () => {
+  test('a follower redirects to the leader', () => {
     const peer = elected(configOf(3));
     peer.receive(3, appendEntries(2, 0, 0, [], 0));
     expect(peer.propose('x')).toEqual([{ type: 'requestDropped', id: 'x', leader: 3 }]);
@@ -44,7 +44,7 @@ describe('proposals', () => {
 });
 
 describe('commit', () => {
-  test('an entry is committed once a majority holds it durably, and handed to the service', () => {
+  test('an entry is committed and delivered to the service once it is durable on a majority', () => {
     const leader = elected(configOf(5));
     leader.propose('a');
     leader.fire('flush');
@@ -67,7 +67,7 @@ describe('commit', () => {
     expect(leader.state.commitIndex).toBe(1);
   });
 
-  test('but it may commit by the copies of others', () => {
+  test("the leader may commit on the followers' copies alone", () => {
     const leader = elected(configOf(3));
     leader.propose('a');
     leader.receive(2, appendAccepted(1, 1));
@@ -107,8 +107,8 @@ describe('commit', () => {
   });
 });
 
-describe('answers', () => {
-  test('match is taken from the answer, never from the log, and never regresses', () => {
+describe('replies', () => {
+  test('the match index comes from the reply, not from the log, and never decreases', () => {
     const leader = elected(configOf(3));
     for (const command of ['a', 'b', 'c']) leader.propose(command);
     leader.receive(2, appendAccepted(1, 2));
@@ -126,7 +126,7 @@ describe('answers', () => {
     expect(leader.state.progress).toEqual(before);
   });
 
-  test('a hint is no proof: a rejection leaves match alone', () => {
+  test('a rejection with a hint does not change the match index', () => {
     const leader = elected(configOf(3), diskWith([1, 1, 1]));
     leader.receive(2, appendConflict(2, 3, 3, 0));
     expect(leader.state.progress?.[2]).toMatchObject({ matchIndex: 0, nextIndex: 3 });
@@ -139,21 +139,21 @@ describe('answers', () => {
     ]);
   });
 
-  test('a conflicting term that the leader has too is probed at its end there', () => {
+  test("a conflicting term that the leader also has is probed at the leader's last entry of it", () => {
     const leader = elected(configOf(2), diskWith([1, 2, 2, 4, 4]));
     expect(sent(leader.receive(2, appendConflict(5, 5, 2, 2)))).toEqual([
       '2 AppendEntries t5 prev 3/2 [4-5/4] c0',
     ]);
   });
 
-  test('a conflicting term that the leader lacks is skipped as a whole', () => {
+  test('a conflicting term that the leader lacks is skipped entirely', () => {
     const leader = elected(configOf(2), diskWith([1, 2, 2, 4, 4]));
     expect(sent(leader.receive(2, appendConflict(5, 5, 3, 3)))).toEqual([
       '2 AppendEntries t5 prev 2/2 [3/2 4-5/4] c0',
     ]);
   });
 
-  test('a rejection that an earlier probe or an acknowledgement has overtaken is ignored', () => {
+  test('a rejection is ignored if a probe or an acknowledgement has already superseded it', () => {
     const leader = elected(configOf(2), diskWith([1, 1, 1, 1]));
     leader.receive(2, appendConflict(2, 4, 2, 0));
     expect(leader.receive(2, appendConflict(2, 4, 2, 0))).toEqual([]);
@@ -162,14 +162,14 @@ describe('answers', () => {
     expect(leader.state.progress?.[2]).toMatchObject({ matchIndex: 4, nextIndex: 5 });
   });
 
-  test('an answer to an outdated request says nothing about the log', () => {
+  test('a reply to an outdated request gives no information about the log', () => {
     const leader = elected(configOf(2), diskWith([1]));
     expect(leader.receive(2, appendConflict(2, 0, 0, 0))).toEqual([]);
   });
 });
 
 describe('flow control', () => {
-  test('until the match is known, one message is under way', () => {
+  test('only one message is in flight until the match index is known', () => {
     const leader = elected(configOf(2));
     leader.propose('a');
     expect(sent(leader.fire('flush'))).toEqual(['2 AppendEntries t1 prev 0/0 [1/1] c0']);
@@ -190,7 +190,7 @@ describe('flow control', () => {
     ]);
   });
 
-  test('afterwards entries are sent ahead, in up to maxInflight messages of maxEntriesPerMessage', () => {
+  test('after a match, entries are pipelined in up to maxInflight messages of maxEntriesPerMessage', () => {
     const leader = elected(configOf(2, { maxInflight: 2, maxEntriesPerMessage: 2 }));
     leader.receive(2, appendAccepted(1, 0));
     for (const command of ['a', 'b', 'c', 'd', 'e', 'f']) leader.propose(command);
@@ -205,7 +205,7 @@ describe('flow control', () => {
     expect(sent(leader.fire('flush'))).toEqual([]);
   });
 
-  test('a lost message shows at the next heartbeat and is sent again', () => {
+  test('a lost message is detected at the next heartbeat and resent', () => {
     const leader = elected(configOf(2));
     leader.receive(2, appendAccepted(1, 0));
     leader.propose('a');
@@ -216,7 +216,7 @@ describe('flow control', () => {
     ]);
   });
 
-  test('lost replies stop the flow until the next heartbeat is answered, not longer', () => {
+  test('lost replies stall replication only until the next heartbeat is answered', () => {
     const leader = elected(configOf(2, { maxInflight: 2 }));
     leader.receive(2, appendAccepted(1, 0));
     for (const command of ['a', 'b']) {
@@ -249,7 +249,7 @@ describe('snapshots to followers', () => {
   const disk = diskWith([1], { snapshot });
   const message = installSnapshot(2, snapshot);
 
-  test('a follower whose next entry is gone gets the snapshot', () => {
+  test('a follower whose next entry was compacted gets the snapshot', () => {
     const leader = elected(configOf(2), disk);
     expect(leader.receive(2, appendConflict(2, 3, 2, 0))).toEqual([
       { type: 'send', to: 2, message, requires: 0 },
@@ -264,7 +264,7 @@ describe('snapshots to followers', () => {
     ]);
   });
 
-  test('nothing but heartbeats leaves until the snapshot is answered', () => {
+  test('only heartbeats are sent until the snapshot is acknowledged', () => {
     const leader = elected(configOf(2), disk);
     leader.receive(2, appendConflict(2, 3, 1, 0));
     leader.propose('x');
@@ -285,7 +285,7 @@ describe('snapshots to followers', () => {
     expect(sent(leader.fire('heartbeat'))).toEqual(['2 Heartbeat t2 prev 2/1 c2']);
   });
 
-  test('a lost answer is made up for by that to a heartbeat', () => {
+  test('a heartbeat reply compensates for a lost snapshot reply', () => {
     const leader = elected(configOf(2), disk);
     leader.receive(2, appendConflict(2, 3, 1, 0));
     leader.fire('heartbeat');
@@ -307,7 +307,7 @@ describe('snapshots to followers', () => {
     ]);
   });
 
-  test('a probe that compaction overtook becomes a snapshot at the next heartbeat', () => {
+  test('a probe of a compacted index becomes a snapshot at the next heartbeat', () => {
     const leader = elected(configOf(3));
     leader.propose('x');
     leader.fire('flush');

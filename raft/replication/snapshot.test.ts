@@ -44,7 +44,7 @@ describe('installing', () => {
   const snapshot = { index: 3, term: 2, data: 'remote' };
   const reply = installSnapshotReply(2, 3);
 
-  test('a snapshot replaces a log that ends before it; the answer waits for the disk', () => {
+  test('a snapshot replaces a log that ends before it, and the reply waits for the disk', () => {
     const peer = follower([1, 1], 1);
     expect(peer.receive(2, installSnapshot(2, snapshot))).toEqual([
       electionTimer,
@@ -59,7 +59,7 @@ describe('installing', () => {
     expect(peer.state.stableIndex).toBe(3);
   });
 
-  test('entries after a matching last entry stay (figure 13, rule 6)', () => {
+  test('entries after a matching last entry are kept (figure 13, rule 6)', () => {
     const peer = follower([1, 2, 2, 2, 2], 1);
     expect(unsent(peer.receive(2, installSnapshot(2, snapshot)))).toEqual([
       electionTimer,
@@ -70,14 +70,14 @@ describe('installing', () => {
     expect(peer.state).toMatchObject({ commitIndex: 3, stableIndex: 5 });
   });
 
-  test('entries after a different last entry go', () => {
+  test('entries after a mismatched last entry are discarded', () => {
     const peer = follower([1, 1, 1, 1, 1], 1);
     peer.receive(2, installSnapshot(2, snapshot));
     expect(peer.terms).toEqual([]);
     expect(peer.state.log).toMatchObject({ lastIndex: 3, lastTerm: 2 });
   });
 
-  test('a snapshot of what is committed here already is refused with our commit index', () => {
+  test("a snapshot of already committed entries is rejected with the follower's commit index", () => {
     const peer = follower([1, 2, 2, 2], 4);
     expect(peer.receive(2, installSnapshot(2, snapshot))).toEqual([
       electionTimer,
@@ -93,7 +93,7 @@ describe('installing', () => {
     ]);
   });
 
-  test('the term stays that of the message, not that of the snapshot', () => {
+  test('the term comes from the message, not from the snapshot', () => {
     const peer = follower([1], 1);
     peer.receive(2, installSnapshot(9, snapshot));
     expect(peer.state.term).toBe(9);

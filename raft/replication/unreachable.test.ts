@@ -4,7 +4,7 @@ import { diskWith, elected, modernConfig, sent, type Driven } from '../testing/d
 
 const snapshot = { index: 4, term: 1, data: 'state' };
 
-/** A leader whose log begins after entry 4, and whose follower says that it has nothing. */
+/** A leader whose log begins after entry 4, and whose follower reports an empty log. */
 function leaderAhead(options: Parameters<typeof modernConfig>[1]): Driven {
   const leader = elected(modernConfig(2, options), diskWith([1], { snapshot }));
   leader.fire('heartbeat');
@@ -13,7 +13,7 @@ function leaderAhead(options: Parameters<typeof modernConfig>[1]): Driven {
 
 const NOTHING = appendConflict(2, 5, 1, 0);
 
-test('who has not answered lately gets heartbeats, but no snapshot', () => {
+test('a follower that has not replied recently gets heartbeats but no snapshot', () => {
   const leader = leaderAhead({ checkQuorum: true });
   expect(sent(leader.receive(2, NOTHING))).toEqual(['2 InstallSnapshot t2 last 4/1']);
   leader.fire('quorum');
@@ -24,7 +24,7 @@ test('who has not answered lately gets heartbeats, but no snapshot', () => {
   expect(sent(leader.fire('heartbeat'))).toEqual(['2 InstallSnapshot t2 last 4/1']);
 });
 
-test('a broken connection ends sending ahead until the follower answers', () => {
+test('a broken connection stops pipelining until the follower replies', () => {
   const leader = elected(modernConfig(2, {}, { maxEntriesPerMessage: 1 }));
   leader.receive(2, appendAccepted(1, 0));
   leader.propose('a');
@@ -39,7 +39,7 @@ test('a broken connection ends sending ahead until the follower answers', () => 
   ]);
 });
 
-test('a broken connection of an earlier term says nothing', () => {
+test('a broken connection from an earlier term is ignored', () => {
   const leader = elected(modernConfig(2, {}));
   leader.receive(2, appendAccepted(1, 0));
   const before = leader.state.progress;

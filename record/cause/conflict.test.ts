@@ -14,7 +14,7 @@ const ALL_MARKS = { ...MARKS, ...HELD_OUT_MARKS };
 
 describe('the catalogue', () => {
   test.each(leading(Object.entries(ALL_MARKS), 25))(
-    '%s: the marked pair, and the cause',
+    '%s: identifies the conflicting pair and the cause',
     (name, [first, second, mistake]) => {
       const { earlier, later, cause } = conflictOf(recordingOfBug(name))!;
       expect([earlier?.event ?? null, later.event]).toEqual([first, second]);
@@ -35,14 +35,14 @@ describe('the catalogue', () => {
   });
 });
 
-test('every breach of every invariant says what it conflicts with', () => {
+test('every violation kind of every invariant identifies what it conflicts with', () => {
   const silent = allInvariants
     .flatMap(({ breaches }) => Object.entries(breaches))
     .filter(([, { refersTo }]) => refersTo === undefined);
   expect(silent.map(([code]) => code)).toEqual([]);
 });
 
-test('a vote that waits for the disk is placed where it was given, not where it left', () => {
+test('a vote that waits for the disk is located where it was cast, not where it was sent', () => {
   const conflict = conflictOf(recordingOf(['canary', 2, 5]))!;
   expect(printSides(conflict, 80)).toMatchInlineSnapshot(`
 [
@@ -57,7 +57,7 @@ test('the disputed index is the one that the leader lacks', () => {
   expect(conflictOf(recordingOfBug('truncates-always'))!.index).toBe(2);
 });
 
-test('a peer that throws as it starts conflicts with nothing', () => {
+test('a peer that throws at startup has no conflict', () => {
   const init = (): never => {
     throw new Error('no');
   };
@@ -66,7 +66,7 @@ test('a peer that throws as it starts conflicts with nothing', () => {
 });
 
 ciTest.each(['portfolio', 'modern'])(
-  'no step of a correct Raft is taken for a misstep: %s',
+  'no step of a correct Raft is reported as a deviation: %s',
   (scenario) => {
     for (let seed = 1; seed <= sized({ check: 10, nightly: 500 }); seed++) {
       const recording = recordingOf([scenario, seed, 3 + (seed % 3)]);

@@ -30,7 +30,7 @@ const PLANTED = [
   ['bug-commit-by-counting', 22],
 ] as const;
 
-/** The story of a failing seed, made once for all tests. */
+/** The counterexample of a failing seed, computed once for all tests. */
 const told = new Map<string, CounterexampleTrace>();
 
 function storyOf(name: string, seed: number): CounterexampleTrace {
@@ -41,7 +41,7 @@ function storyOf(name: string, seed: number): CounterexampleTrace {
   return story;
 }
 
-/** Ignores all messages, so nobody can win an election. */
+/** Ignores all messages, so no server can win an election. */
 const deaf: Peer = {
   ...(raft as Peer),
   step: (config, state, input) =>
@@ -49,7 +49,7 @@ const deaf: Peer = {
 };
 
 describe('a counterexample', () => {
-  test('of two votes, as it is printed', () => {
+  test('prints a double vote', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 100);
     expect(
       printCounterexample(buildCounterexample(canary, decided(TWO_VOTES), { necessity })),
@@ -80,7 +80,7 @@ describe('a counterexample', () => {
     ]);
   });
 
-  test('says what a write, a crash and a restart did', () => {
+  test('describes the effects of a write, a crash and a restart', () => {
     const decisions = [
       timeout(1),
       persist(1),
@@ -109,7 +109,7 @@ describe('a counterexample', () => {
     expect(steps[8]!.state).toEqual({ role: 'down', term: 1, vote: 3, log: '-', commit: null });
   });
 
-  test('says what was proposed, appended, committed and applied', () => {
+  test('describes what was proposed, appended, committed and applied', () => {
     const decisions = [
       { do: 'propose' as const, node: 2, command: 'x' },
       timeout(1),
@@ -137,7 +137,7 @@ describe('a counterexample', () => {
     expect(steps[7]!.state).toEqual({ role: 'leader', term: 1, vote: 1, log: '1,1', commit: 1 });
   });
 
-  test('of a peer whose words mean nothing to the simulator still shows roles and votes', () => {
+  test("shows roles and votes even if the simulator cannot interpret the peer's descriptions", () => {
     const { steps } = buildCounterexample(saying(canary, 'gibberish'), decided(TWO_VOTES));
     expect(steps[2]!.what).toBe('receives gibberish from n2 (2->): votes for n2 (->x) in t1');
   });
@@ -149,7 +149,7 @@ describe('a counterexample', () => {
     expect(steps).toEqual(buildCounterexample(canary, decided(TWO_VOTES)).steps);
   });
 
-  test('with the necessity of another schedule is rejected', () => {
+  test('rejects a necessity analysis of another schedule', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 1);
     expect(() => buildCounterexample(raft, decided([timeout(1)]), { necessity })).toThrow(
       'found necessity of 3 decisions, expected the 1 of this schedule',
@@ -173,7 +173,7 @@ describe('a counterexample', () => {
     const story = buildCounterexample(deaf, schedule);
     expect(story).toMatchObject({ past: null, references: [] });
     expect(story.healing).toMatchObject({ forUs: 10_000_000, lost: [] });
-    // They ask for votes and get no answer.
+    // The servers request votes and get no reply.
     expect(story.healing!.exchanges.map(({ from, to, says }) => [from, to, says])).toEqual(
       [3, 2, 1].map((id) => [
         id,
@@ -195,7 +195,7 @@ describe('a counterexample', () => {
 });
 
 describe('a long counterexample', () => {
-  test.each(leading(PLANTED, 1))('%s: messages, steps and states fit together', (name, seed) => {
+  test.each(leading(PLANTED, 1))('%s: messages, steps and states are consistent', (name, seed) => {
     const { steps, messages, header } = storyOf(name, seed);
     expect(steps).toHaveLength(header.decisions);
     // One expectation for thousands of steps, because each call of `expect` costs time.
@@ -221,7 +221,7 @@ describe('a long counterexample', () => {
     expect(messages.flatMap(({ arrivesIn }) => arrivesIn)).toHaveLength(arrivals.length);
   });
 
-  test('of a vote given twice refers to the step of the first one', () => {
+  test('of a double vote refers to the step of the first vote', () => {
     const { references, steps, header } = storyOf('canary', 2);
     const { message } = header.violation!;
     const [, node, , term, first] =

@@ -33,12 +33,13 @@ function losses(
   );
 }
 
-describe('what was necessary', () => {
-  test('each decision but the stray one; the loss of a message that would have informed the other', () => {
+describe('necessity analysis', () => {
+  test('marks all decisions but the stray one, and the loss of a message that mattered', () => {
     const stray = [TWO_VOTES[0]!, timeout(3), ...TWO_VOTES.slice(1)];
     const necessity = findNecessity(canary, decided(stray), 100);
     expect(necessity.decisions).toEqual(['needed', 'harmless', 'needed', 'needed']);
-    // Had n2 received n1's request or n3's, it would have stood in the next term. What n1 would have received does not matter.
+    // Had n2 received n1's or n3's request, it would have campaigned in the next term. What n1
+    // would have received does not matter.
     expect(losses(canary, necessity, stray)).toEqual({
       '1 2': 'needed',
       '1 3': 'harmless',
@@ -49,7 +50,7 @@ describe('what was necessary', () => {
     expect(necessity).toMatchObject({ runs: 9, complete: true });
   });
 
-  test('a crash with the restart after it', () => {
+  test('marks a crash together with its restart', () => {
     const decisions = [timeout(1), timeout(2), crash(1), restart(1)];
     const peer = forgetful(raft, [1]);
     expect(normalise(peer, decided(decisions)).violation?.property).toBe('Restart Truth');
@@ -58,7 +59,7 @@ describe('what was necessary', () => {
     expect(necessity.lostWrites.size).toBe(0);
   });
 
-  test('that a write was lost', () => {
+  test('marks a lost write', () => {
     // Its vote in term 1 is known. Its move to term 2, where it would forget nothing, is not yet on disk.
     const decisions = [timeout(1), persist(1), timeout(1), crash(1), restart(1)];
     const verdicts = (peer: Peer): unknown => [
@@ -74,11 +75,11 @@ describe('what was necessary', () => {
     const peer = forgetful(canary, [1]);
     const necessity = findNecessity(peer, decided(decisions), 100);
     expect(necessity.decisions).toEqual(['needed', 'harmless', 'needed', 'needed']);
-    // n1 would have given a second vote before it crashed.
+    // n1 would have cast a second vote before it crashed.
     expect(losses(peer, necessity, decisions)).toMatchObject({ '2 1': 'other', '1 3': 'harmless' });
   });
 
-  test('a message that could not have arrived is no loss', () => {
+  test('a message that could not have arrived does not count as lost', () => {
     const decisions = [crash(3), ...TWO_VOTES];
     const necessity = findNecessity(canary, decided(decisions), 100);
     expect(losses(canary, necessity, decisions)).toMatchObject({
@@ -88,7 +89,7 @@ describe('what was necessary', () => {
     });
   });
 
-  test('with few runs it begins at the violation, and says that it has not finished', () => {
+  test('with a small budget, starts at the violation and reports that it is incomplete', () => {
     const necessity = findNecessity(canary, decided(TWO_VOTES), 1);
     expect(necessity).toMatchObject({ runs: 1, complete: false });
     expect(necessity.decisions).toEqual(['unknown', 'unknown', 'needed']);

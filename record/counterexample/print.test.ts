@@ -45,7 +45,7 @@ const SHAPES = [
   /^ {2}end$/,
 ];
 
-/** The first error in the text of a diagram; null: none. */
+/** Returns the first error in the diagram source, or null if there is none. */
 function faultOf(text: string): string | null {
   if (text.length > 50_000) return `${text.length} characters`;
   const lines = text.split('\n');
@@ -76,7 +76,7 @@ function shown(label: string): string {
 }
 
 describe('a printed counterexample', () => {
-  test.each(HOSTILE)('%s from a peer stays text', (_name, text) => {
+  test.each(HOSTILE)('%s from a peer is printed as plain text', (_name, text) => {
     const story = toldInFull(saying(canary, text), TWO_VOTES);
     const lines = printCounterexample(story);
     // oxlint-disable-next-line no-control-regex -- that is the point
@@ -85,7 +85,7 @@ describe('a printed counterexample', () => {
     expect(faultOf(printMermaid(story))).toBeNull();
   });
 
-  test('any text is shown in a diagram as it is', () => {
+  test('a diagram shows any text verbatim', () => {
     fc.assert(
       fc.property(anyText(60), (text) => {
         const label = mermaidText(text);
@@ -97,7 +97,7 @@ describe('a printed counterexample', () => {
     expect(mermaidText('the END; #1')).toBe('the #69;ND#59; #35;1');
   });
 
-  test('the validator finds faults', () => {
+  test('the validator detects invalid diagrams', () => {
     const good = printMermaid(toldInFull(canary, TWO_VOTES));
     expect(faultOf(good)).toBeNull();
     expect(faultOf(good.replace('  end\n', ''))).toBe('not closed');
@@ -106,7 +106,7 @@ describe('a printed counterexample', () => {
     expect(faultOf(good.replace('->>', '=>'))).not.toBeNull();
   });
 
-  test('a diagram of two votes', () => {
+  test('draws a double vote', () => {
     expect(printMermaid(toldInFull(canary, TWO_VOTES)).split('\n')).toEqual([
       'sequenceDiagram',
       '  participant n1',
@@ -125,7 +125,7 @@ describe('a printed counterexample', () => {
     ]);
   });
 
-  test('marks what was necessary where not all is, and what lies outside the past', () => {
+  test('marks necessary steps if some are not, and steps outside the causal past', () => {
     const lines = printCounterexample(toldInFull(canary, [timeout(3), ...TWO_VOTES]));
     const marks = lines.flatMap((line) => /^ \d ([*~ ]) n/.exec(line)?.[1] ?? []);
     expect(marks).toEqual(['~', '*', '*', '*']);
@@ -136,7 +136,7 @@ describe('a printed counterexample', () => {
     expect(text).toContain('* marks the 3 of 4 steps that the violation needs (9 runs).');
   });
 
-  test('a style adds nothing but itself', () => {
+  test('a style changes only the styling', () => {
     const story = toldInFull(canary, [
       timeout(3),
       crash(3),
@@ -155,21 +155,18 @@ describe('a printed counterexample', () => {
     expect([...parts].toSorted()).toEqual(['broken', 'faint', 'lost', 'reference']);
   });
 
-  ciTest(
-    'a long counterexample fits, as text and as a diagram that says what it leaves out',
-    () => {
-      const scenario = scenarioNamed('canary')!;
-      const story = buildCounterexample(scenario.peer, drawn(scenario, 11));
-      const lines = printCounterexample(story);
-      expect(lines.length).toBeGreaterThan(story.steps.length);
-      expect(lines.filter((line) => line.length > 78)).toEqual([]);
-      const diagram = printMermaid(story);
-      expect(faultOf(diagram)).toBeNull();
-      expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are left out here\n/);
-      expect(diagram).toContain(`${story.steps.length}. `);
-      expect(diagram.length).toBeGreaterThan(40_000);
-    },
-  );
+  ciTest('a long counterexample fits as text and as a diagram that reports what it omits', () => {
+    const scenario = scenarioNamed('canary')!;
+    const story = buildCounterexample(scenario.peer, drawn(scenario, 11));
+    const lines = printCounterexample(story);
+    expect(lines.length).toBeGreaterThan(story.steps.length);
+    expect(lines.filter((line) => line.length > 78)).toEqual([]);
+    const diagram = printMermaid(story);
+    expect(faultOf(diagram)).toBeNull();
+    expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are left out here\n/);
+    expect(diagram).toContain(`${story.steps.length}. `);
+    expect(diagram.length).toBeGreaterThan(40_000);
+  });
 });
 
 test.each([30, 50, 80, 120])('every line of a counterexample fits %d columns', (columns) => {

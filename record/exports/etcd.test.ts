@@ -11,7 +11,7 @@ import { ciTest } from '../../test/tiered-test.ts';
 
 const SECOND = 1_000_000;
 
-/** A short run of three servers on a network that loses messages but never doubles them. */
+/** A short run of three servers on a network that loses messages but never duplicates them. */
 function traced(low: number, faults: readonly Fault[], lossPpm = 0): string {
   const network = { ...CALM_CONFIG.network, lossPpm, duplicatePpm: 0 };
   const times = { durationUs: 4 * SECOND, healAtUs: 3 * SECOND };
@@ -25,7 +25,7 @@ function crash(node: number, atUs: number): Fault {
   return { kind: 'crash', atUs, forUs: SECOND / 2, node };
 }
 
-test('an election and a command, line by line', () => {
+test('exports an election and a command line by line', () => {
   const golden = readFileSync('record/exports/testing/etcd-trace.ndjson', 'utf8');
   const text = traced(1, []);
   expect(text.slice(0, golden.length)).toBe(golden);
@@ -48,7 +48,7 @@ test('an election and a command, line by line', () => {
   ]);
 });
 
-ciTest('whatever is lost or crashes, each message is received once, and after its Ready', () => {
+ciTest('despite losses and crashes, each message is received once and after its Ready', () => {
   for (let seed = 1; seed <= sized({ check: 10, nightly: 1_000 }); seed++) {
     const faults = [crash(1 + (seed % 3), SECOND), crash(1 + ((seed + 1) % 3), 2 * SECOND)];
     const lines = readEtcdTrace(traced(seed, faults, 50_000));

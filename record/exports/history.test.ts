@@ -28,7 +28,10 @@ function linesOf(recording: AnyRecording): Line[] {
     .map((line) => JSON.parse(line) as Line);
 }
 
-/** The rules of histories: a process has one operation at a time, and none after one whose outcome is unknown. */
+/**
+ * Checks that a history is well-formed: a process has one operation at a time, and none after one
+ * whose outcome is unknown.
+ */
 function expectWellFormed(lines: readonly Line[]): void {
   const open = new Map<number, string>();
   const gone = new Set<number>();
@@ -54,7 +57,7 @@ function expectWellFormed(lines: readonly Line[]): void {
 /** Pairs of completed operations whose order in the log contradicts what clients saw. */
 function contradictions(operations: readonly Operation[]): string[] {
   const done = inLogOrder(operations);
-  // Going down the log, no operation may have begun after a later one ended.
+  // In log order, no operation may have begun after a later one ended.
   const wrong: string[] = [];
   let firstEnd = Infinity;
   for (const operation of done.toReversed()) {
@@ -68,13 +71,13 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
   const recording = recordingOf(sample);
   const operations = operationsOf(recording);
 
-  ciTest('is a history', () => {
+  ciTest('is a well-formed history', () => {
     const lines = linesOf(recording);
     expectWellFormed(lines);
     expect(lines.length).toBe(2 * operations.length);
   });
 
-  test('clients are answered as often as the simulator says', () => {
+  test('has as many client responses as the simulator reports', () => {
     const answers = recording.events.flatMap((event) => event.answers);
     expect(answers.length).toBe(recording.result.answered);
     const ended = new Set(operations.map(({ to, text }) => `${to} ${text}`));
@@ -89,7 +92,7 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
     if (!isWalk) expect(ok).toBe(answers.length);
   });
 
-  test('the order in the log is one that the clients could have seen', () => {
+  test('the log order is consistent with what clients observed', () => {
     // This need not hold for a broken peer.
     if (recording.violation !== null) return;
     expect(contradictions(operations)).toEqual([]);
@@ -99,10 +102,10 @@ describe.each(SAMPLES)('%s, seed %i, %i servers', (...sample) => {
     }
   });
 
-  test('has the shape that the page of Porcupine takes', () => expectPorcupine(recording));
+  test("has the format that Porcupine's visualizer expects", () => expectPorcupine(recording));
 });
 
-ciTest('reads are operations, whose place in the log is the last entry that they show', () => {
+ciTest('reads are operations positioned at the last log entry that they observe', () => {
   const seed = { high: 0, low: 5 };
   const recording = new Recording(operated, {
     scenario: 'reads',
@@ -172,7 +175,7 @@ test('every outcome is exported', () => {
   expect([...ends].sort((a, b) => (a < b ? -1 : 1))).toEqual(['fail', 'info', 'ok']);
 });
 
-test('what decisions offer is answered when the server that accepted it has applied it', () => {
+test('a command proposed by a decision is answered once the accepting server has applied it', () => {
   const recording = decidedRecordingOf(['calm', 8, 3]);
   const operations = operationsOf(recording);
   const decided = operations.filter(({ end, to }) => {
@@ -187,7 +190,7 @@ test('what decisions offer is answered when the server that accepted it has appl
   expect(contradictions(operations)).toEqual([]);
 });
 
-test('an order that clients could not have seen is found', () => {
+test('detects an order that clients could not have observed', () => {
   const base = { number: 0, process: 1, does: 'propose', text: 'x', end: 'ok', server: 1 } as const;
   const early = { ...base, from: 0, to: 5 };
   const late = { ...base, from: 6, to: 9 };

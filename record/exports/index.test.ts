@@ -13,7 +13,7 @@ import type { AnyRecording } from './format/options.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-/** A run whose clients send what takes terminals over, C0 and C1, and turns text around. */
+/** A run whose clients send C0 and C1 terminal control codes and text direction overrides. */
 const hostile = ((): AnyRecording => {
   const { file, scenario } = readSchedule('scenarios/regressions/figure-8.json');
   const command = '\u{1b}]0;owned\u{7}\u{9b}31m\u{202e}\u{e0041}';
@@ -63,7 +63,7 @@ describe.each(NAMES)('%s', (name) => {
     expect(format.print(recording, {})).toMatch(/^$|\n$/);
   });
 
-  test('text with one line end at its end, and nothing that ends lines where it should not', () => {
+  test('ends with exactly one newline and contains no stray line terminators', () => {
     const text = format.print(recordingOf(['chaos', 1, 3]), { from: 10, to: 80 });
     expect(text).toMatch(/[^\n]\n$/);
     expect(text).not.toMatch(/[\r\u{2028}\u{2029}]/u);
@@ -71,7 +71,7 @@ describe.each(NAMES)('%s', (name) => {
     expect(text).not.toContain('[object');
   });
 
-  test('holds nothing that a terminal obeys, whatever clients say', () => {
+  test('contains no terminal control codes, whatever clients send', () => {
     const text = format.print(hostile, {});
     expect(text.replaceAll('\n', '')).toBe(printable(text.replaceAll('\n', '')));
   });
@@ -85,7 +85,7 @@ describe.each(NAMES)('%s', (name) => {
   });
 });
 
-test('names, extensions and descriptions', () => {
+test('formats have names, extensions and descriptions', () => {
   expect(new Set(allExports().map(({ name }) => name)).size).toBe(allExports().length);
   for (const { name, extension, description } of allExports()) {
     expect(name).toMatch(/^[a-z]+(?:-[a-z]+)*$/);

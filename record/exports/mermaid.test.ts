@@ -30,7 +30,7 @@ function expectDiagram(text: string): void {
 }
 
 test.each(leading(SAMPLES, 7))(
-  '%s, seed %i, %i servers: a diagram that Mermaid takes',
+  '%s, seed %i, %i servers: produces a valid Mermaid diagram',
   (...sample) => {
     const recording = recordingOf(sample);
     const text = printMermaidRun(recording);
@@ -39,7 +39,7 @@ test.each(leading(SAMPLES, 7))(
   },
 );
 
-test('every message of a window is drawn where it arrives, and every lost one where it left', () => {
+test('every message in a window is drawn where it arrives, and every lost one where it was sent', () => {
   const recording = recordingOf(['chaos', 2, 5]);
   const [from, to] = [100, 250];
   const text = printMermaidRun(recording, { from, to });
@@ -53,14 +53,14 @@ test('every message of a window is drawn where it arrives, and every lost one wh
   expect(text).not.toContain('left out');
 });
 
-test('a long run says what it leaves out', () => {
+test('a long run reports what it omits', () => {
   const recording = recordingOf(['crashes', 3, 5]);
   const text = printMermaidRun(recording);
   const first = Number(/Events 0 to (\d+) are omitted/.exec(text)![1]) + 1;
   expect(text).toContain(`events ${first} to ${recording.length - 1} of ${recording.length}`);
 });
 
-test('what a peer says of its messages cannot break out of its label', () => {
+test("a peer's message description cannot escape its label", () => {
   const recording = recordingOf(['calm', 8, 3]);
   const hostile = 'x; end\n%%{init: {}}%%\r<script>alert(1)</script> `"#59;\u{2028}end';
   const messages = recording.messages.map((each) => ({ ...each, says: hostile }));

@@ -5,7 +5,7 @@ import { printItf, printTla } from './model-states.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-test.each(leading(SAMPLES, 4))('%s, seed %i, %i servers: states in ITF', (...sample) => {
+test.each(leading(SAMPLES, 4))('%s, seed %i, %i servers: exports states as ITF', (...sample) => {
   const recording = recordingOf(sample);
   const most = { from: Math.max(0, recording.length - 60) };
   const states = readItf(printItf(recording, most));
@@ -20,24 +20,25 @@ test.each(leading(SAMPLES, 4))('%s, seed %i, %i servers: states in ITF', (...sam
   }
 });
 
-ciTest('only the last states unless more are asked for', () => {
+ciTest('exports only the last states unless more are requested', () => {
   const recording = recordingOf(['crashes', 3, 5]);
   expect(readItf(printItf(recording)).length).toBe(101);
   expect(readItf(printItf(recording, { from: 0, to: 9 })).length).toBe(11);
 });
 
-test('what is no ITF is found', () => {
+test('detects invalid ITF', () => {
   expect(() => checkItfValue(5)).toThrow('not ITF');
   expect(() => checkItfValue(null)).toThrow('not ITF');
   expect(() => checkItfValue({ '#nap': [] })).toThrow('not ITF');
 });
 
 test.each(SAMPLES.filter((_, i) => i % 4 === 0))(
-  '%s, seed %i, %i servers: steps for TLA+',
+  '%s, seed %i, %i servers: exports steps for TLA+',
   (...sample) => {
     const recording = recordingOf(sample);
     const text = printTla(recording);
-    // The reader of the community modules refuses it; no peer of ours has a text with this in it.
+    // The reader in the community modules rejects it. No built-in peer produces text that contains
+    // it.
     expect(text).not.toMatch(/[:,[]null/);
     const steps = text
       .trimEnd()

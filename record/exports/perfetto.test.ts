@@ -58,7 +58,7 @@ test('counters match the views of the servers', () => {
   }
 });
 
-ciTest('by the virtual clock events stand where they happened', () => {
+ciTest('in virtual time, events are placed at the time they happened', () => {
   const recording = recordingOf(['chaos', 2, 5]);
   const { entries } = readPerfetto(printPerfetto(recording, { time: 'virtual' }));
   for (const { ph, cat, ts, args } of entries) {
@@ -67,7 +67,7 @@ ciTest('by the virtual clock events stand where they happened', () => {
   }
 });
 
-test('a window holds its own arrows only', () => {
+test('a window contains only its own arrows', () => {
   const recording = recordingOf(['chaos', 2, 5]);
   const { arrows, slices } = readPerfetto(printPerfetto(recording, { from: 200, to: 399 }));
   expect(slices).toBeGreaterThanOrEqual(200);
@@ -75,7 +75,7 @@ test('a window holds its own arrows only', () => {
   expect(arrows).toBeLessThan(200);
 });
 
-describe('the checks find', () => {
+describe('the checks detect', () => {
   const text = printPerfetto(recordingOf(['calm', 8, 3]), { from: 0, to: 60 });
   const CASES: readonly (readonly [string, RegExp, string, RegExp])[] = [
     ['an arrow begun twice', /(\{[^\n]*"ph":"s"[^\n]*\n)/, '$1$1', /flow_duplicate_id/],

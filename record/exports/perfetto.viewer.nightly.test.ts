@@ -1,6 +1,7 @@
 /**
- * The trace-event export in a real viewer: the Performance panel of Chromium's own developer tools, which works offline. (It
- * draws lanes and slices, no arrows. Perfetto's page is on no registry: testing/perfetto-checks.ts knows its rules.)
+ * Loads the trace-event export in a real viewer: the Performance panel of Chromium's developer
+ * tools, which works offline. It draws lanes and slices, but no arrows. Perfetto's UI is not in any
+ * registry, so testing/perfetto-checks.ts encodes its rules.
  */
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';

@@ -7,7 +7,7 @@ import { printShiviz } from './shiviz.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-test.each(leading(SAMPLES, 5))('%s, seed %i, %i servers: the log keeps the rules', (...sample) => {
+test.each(leading(SAMPLES, 5))('%s, seed %i, %i servers: the log is well-formed', (...sample) => {
   const recording = recordingOf(sample);
   const events = readShiviz(printShiviz(recording));
   const own = events.filter(({ host }) => host !== 'net');
@@ -20,7 +20,7 @@ test.each(leading(SAMPLES, 5))('%s, seed %i, %i servers: the log keeps the rules
   expect(events.length - own.length).toBe(dropped.length);
 });
 
-describe('what happened before what is what the simulator says', () => {
+describe("the happens-before relation matches the simulator's", () => {
   test.each(SAMPLES.filter((_, i) => i % 3 === 0))('%s, seed %i, %i servers', (...sample) => {
     const recording = recordingOf(sample);
     const from = Math.floor(recording.length / 4);
@@ -40,13 +40,13 @@ describe('what happened before what is what the simulator says', () => {
   });
 });
 
-ciTest('nothing comes after what the network dropped but what it drops later', () => {
+ciTest('a network drop happens before only later drops', () => {
   const log = readShiviz(printShiviz(recordingOf(['chaos', 2, 5])));
   expect(log.some(({ host }) => host === 'net')).toBe(true);
   for (const { host, clock } of log) if (host !== 'net') expect(clock.has('net')).toBe(false);
 });
 
-test('a long run is cut to its last 5,000 events', () => {
+test('a long run is truncated to its last 5,000 events', () => {
   const recording = recordingOf(['snapshots', 7, 5]);
   const own = readShiviz(printShiviz(recording)).filter(({ host }) => host !== 'net');
   expect(own.length).toBe(Math.min(5_000, recording.length));
@@ -56,7 +56,7 @@ test('a long run is cut to its last 5,000 events', () => {
   );
 });
 
-describe('the checks find', () => {
+describe('the checks detect', () => {
   const log = printShiviz(recordingOf(['calm', 8, 3]), { from: 0, to: 30 });
   const edited = (pattern: RegExp, replacement: string): (() => unknown) => {
     expect(log).toMatch(pattern);

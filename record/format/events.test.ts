@@ -18,7 +18,7 @@ const schedule = decided([
 ]);
 const recording = new Recording(peer, schedule);
 
-test('the short and the long form use the same words', () => {
+test('the short and long forms use the same wording', () => {
   const { steps } = buildCounterexample(peer, schedule);
   const short = stepEvents(recording).map((number) => wordsOf(recording, number));
   expect(short.map(({ what }) => what)).toEqual([
@@ -51,7 +51,7 @@ test('disabled checks are named, inapplicable ones counted, and opt-in ones omit
   ).toBe('Liveness After Heal; 1 check (the peer has no `claims`)');
 });
 
-test('plural', () => {
+test('pluralizes nouns', () => {
   expect([plural(1, 'run'), plural(1200n, 'run'), plural(0, 'crash', 'crashes')]).toEqual([
     '1 run',
     '1,200 runs',

@@ -52,11 +52,11 @@ describe('trace lines', () => {
     });
   });
 
-  test('show a configuration when it changes, not with every event', () => {
+  test('show a configuration only when it changes', () => {
     expect(lines().filter((line) => line.includes('uses config'))).toEqual([]);
   });
 
-  test('show an election: who asks, what is written first, who wins', () => {
+  test('show an election: the requests, the preceding writes and the winner', () => {
     const all = lines();
     const campaign = all.find((line) => line.includes('becomes candidate'))!;
     expect(campaign).toMatch(
@@ -85,7 +85,7 @@ describe('trace lines', () => {
     expect(all).toContain('[TWICE]');
   });
 
-  test('show a crash with what it took along, and the restart', () => {
+  test('show a crash with what it lost, and the restart', () => {
     const faults: Fault[] = [];
     for (let node = 1; node <= 3; node++) {
       for (let atUs = 200_000 * node; atUs < 1_900_000; atUs += 370_000)
@@ -105,7 +105,7 @@ describe('trace lines', () => {
     );
   });
 
-  test('keep the last events only, if asked to', () => {
+  test('keep only the last events if requested', () => {
     const { trace, events } = traced({ keep: 5 });
     const numbered = trace.lines().filter((line) => line.startsWith('#'));
     expect(numbered.map((line) => Number(/^#([0-9]+)/.exec(line)![1]))).toEqual(
@@ -113,7 +113,7 @@ describe('trace lines', () => {
     );
   });
 
-  test('know the faults in effect, a leap of a clock not being one that lasts', () => {
+  test('track active faults, and do not treat a clock jump as a lasting one', () => {
     const { trace } = traced({ keep: 1 }, { healAtUs: 3_000_000 }, [
       { kind: 'slow', atUs: 1, forUs: 100, node: 1, extraUs: 5 },
       { kind: 'jump-clock', atUs: 2, forUs: 0, node: 1, byUs: 5 },
@@ -122,7 +122,7 @@ describe('trace lines', () => {
     expect(trace.faultsInEffect().map(describeFault)).toEqual(['slow n2 by 7 us for 5000 ms']);
   });
 
-  test('let nothing through that would steer a terminal', () => {
+  test('contain no terminal control codes', () => {
     const written: string[] = [];
     const hostile = { ...raft, describe: (): string => '\u{1b}[31mRED\r\n\u{9b}2J' };
     const trace = new TraceLines(completePeer(hostile), {

@@ -140,7 +140,7 @@ describe('a predicate does not match', () => {
   });
 });
 
-test('every kind of event is a word, and appears in the help', () => {
+test('every event kind is a keyword and appears in the help', () => {
   for (const kind of EVENT_KINDS) {
     expect(matches(kind, { ...fault, kind })).toBe(true);
     expect(PREDICATE_HELP).toMatch(new RegExp(`\\b${kind}\\b`));
@@ -194,7 +194,7 @@ describe('an error is reported with its column (exit code 2)', () => {
     expect(error.hint).toBe(hint);
   });
 
-  test('one that is too long, or goes too deep', () => {
+  test('for a predicate that is too long or too deeply nested', () => {
     const error = errorOf(() => parsePredicate('('.repeat(5_000), VOCABULARY, 'x'));
     expect(error).toMatchObject({ code: 'E_USAGE', found: '5000 characters' });
   });
@@ -246,7 +246,7 @@ ciTest('any text is either parsed or rejected', () => {
   );
 });
 
-test('brackets, double negation and the laws of De Morgan', () => {
+test("respects parentheses, double negation and De Morgan's laws", () => {
   const atom = fc.constantFrom(
     'deliver',
     'n1',

@@ -36,12 +36,12 @@ test.each([
   expect(firstMatch(parse(text), timeline(RUN, 40))).toEqual(match);
 });
 
-test('time without a clock is not measured', () => {
+test('does not measure time in an untimed run', () => {
   expect(firstMatch(parse('crash, then restart within 1s'), timeline(RUN, 40, 3))).toBeNull();
   expect(firstMatch(parse('crash, then restart'), timeline(RUN, 40, 3))).toEqual([0, 1]);
 });
 
-test('a run matches if and only if trying all choices of events finds one', () => {
+test('a run matches if and only if a brute-force search over events finds a match', () => {
   const kind = fc.constantFrom('crash', 'restart', 'heal');
   const clause = fc.tuple(
     fc.constantFrom('', 'no '),
@@ -86,6 +86,6 @@ test.each([
   expect(() => parse(text)).toThrow(says);
 });
 
-test('a comma in quotation marks ends no clause', () => {
+test('a quoted comma does not end a clause', () => {
   expect(parse('timer "a, then b"')).toHaveLength(1);
 });

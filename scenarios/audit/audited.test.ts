@@ -1,4 +1,4 @@
-/** Each rule of the audit finds a mistake, and none finds fault with our Rafts. */
+/** Each audit rule detects a bug, and none reports a violation in the built-in Rafts. */
 import { expect, test } from '@jest/globals';
 import type { Effect, OptionValues, Peer, PeerConfig } from '../../contract/index.ts';
 import {
@@ -25,7 +25,7 @@ function run(peer: Peer, scenario: string, low: number): RunResult {
   });
 }
 
-/** Goes by other settings than it was given. */
+/** Uses different settings from those it was given. */
 function assuming(settings: Partial<PeerConfig>, options: OptionValues = {}): RaftPeer {
   return {
     ...modernRaft,
@@ -88,11 +88,11 @@ const MISTAKES: readonly (readonly [rule: string, code: string, RaftPeer])[] = [
   ['Faithful Traces', 'wrong-numbers', describing(/ c\d+/, '')],
 ];
 
-test('each rule has a mistake', () => {
+test('each rule has a bug that triggers it', () => {
   expect([...new Set(MISTAKES.map(([rule]) => rule))]).toEqual(AUDIT_RULES.map(({ name }) => name));
 });
 
-test.each(leading(MISTAKES, 1))('%s finds: %s', (rule, code, mistaken) => {
+test.each(leading(MISTAKES, 1))('%s detects: %s', (rule, code, mistaken) => {
   const peer = audited(mistaken);
   const scenario = peer.needs === undefined ? 'modern' : 'lease-guard';
   const found = new Set<string>();
@@ -108,7 +108,7 @@ ciTest.each<readonly [string, RaftPeer, number]>([
   ['modern', modernRaft, 20],
   ['modern-chaos', modernRaft, 2],
   ['lease-guard', guardedRaft, 1],
-])('in %s it raises no alarm, and changes no run', (scenario, plain, runs) => {
+])('in %s, the audit reports no violation and does not change the run', (scenario, plain, runs) => {
   const peer = audited(plain);
   for (let low = 1; low <= runs * sized({ check: 1, nightly: 300 }); low++) {
     const { violation, hash } = run(peer, scenario, low);

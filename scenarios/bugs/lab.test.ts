@@ -9,12 +9,12 @@ import { sendingWithHeartbeats } from './planting.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-/** One run, judged by the harness alone. */
+/** One run, checked by the harness alone. */
 function judgedByLab(name: string, low: number, peer: Peer): Promise<LabRun> {
   return runLab(labTestNamed(name)!, { peer, seed: { high: 0, low }, invariants: [] });
 }
 
-/** Whether the harness failed the run, as opposed to a limit or a breach of the peer contract. */
+/** Whether the harness failed the run, as opposed to a limit or a peer contract violation. */
 function failedTheTest({ report, violation, limit }: LabRun): boolean {
   return report.failure !== null && violation === null && limit === null;
 }
@@ -41,13 +41,13 @@ test.each(LAB_TESTS)('$name catches a bug', ({ name }) => {
   expect(caught).not.toEqual([]);
 });
 
-test('bugs have names of their own and name tests that exist', () => {
+test('bugs have unique names and refer to existing tests', () => {
   expect(new Set(CATALOGUE.map(({ name }) => name)).size).toBe(CATALOGUE.length);
   expect(pairs.filter((pair) => labTestNamed(pair.test) === undefined)).toEqual([]);
   expect(LAB_BUGS.filter(({ lab }) => lab.tests.length === 0)).toEqual([]);
 });
 
-/** One test for each bug before a commit. */
+/** Selects one test for each bug in the pre-commit tier. */
 const judged = LAB_BUGS.flatMap(({ name }) =>
   leading(
     pairs.filter(({ planted }) => planted === name),

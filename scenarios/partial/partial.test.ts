@@ -1,4 +1,4 @@
-/** Which extensions of Raft go on under partial connectivity, and which stand still. */
+/** Tests which Raft extensions make progress under partial connectivity and which stall. */
 import { describe, expect, test } from '@jest/globals';
 import { modernRaft } from '../../raft/index.ts';
 import { sized } from '../../test/tier.ts';
@@ -10,7 +10,7 @@ const SEEDS = sized({ check: 1, nightly: 1_000 });
 
 type How = PartialOutcome['how'];
 
-/** By graph: neither, pre-votes alone, quorum checks alone, both. */
+/** For each graph: neither extension, pre-votes only, quorum checks only, both. */
 const EXPECTED: Readonly<Record<Graph, readonly [How, How, How, How]>> = {
   'quorum-loss': ['commits', 'leader-without-majority', 'commits', 'commits'],
   'constrained-election': ['nobody-can-win', 'nobody-can-win', 'nobody-can-win', 'nobody-can-win'],
@@ -24,7 +24,7 @@ const OPTIONS = [
   { preVote: true, checkQuorum: true },
 ];
 
-test('all times that the scenario draws are whole microseconds', () => {
+test('all generated times are whole microseconds', () => {
   for (let low = 1; low <= 50; low++) {
     const times = drawPartial({ high: 0, low }, 5).faults.flatMap(({ atUs, forUs }) => [
       atUs,

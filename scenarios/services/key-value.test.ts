@@ -1,4 +1,4 @@
-/** The store in whole runs. */
+/** Tests the key-value store in complete runs. */
 import { expect, test } from '@jest/globals';
 import { modernRaft } from '../../raft/index.ts';
 import { withExpiringSessions } from '../../sim/clients/sessions.ts';
@@ -20,7 +20,7 @@ function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
   return null;
 }
 
-test('is linearizable behind sessions that expire', () => {
+test('is linearizable with expiring sessions', () => {
   const service = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
   expect(brokenBy({ ...modernRaft, service }, sized({ check: 5, nightly: 500 }))).toBeNull();
 });

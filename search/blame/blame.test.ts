@@ -8,7 +8,7 @@ import { recordingOf, scheduleOf } from '../../test/recordings.ts';
 import { blame } from './blame.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-ciTest('blames the crash that a wrong recovery has been waiting for', () => {
+ciTest('blames the crash that triggers a faulty recovery', () => {
   const recording = withLocalRules(recordingOfBug('wiped-disk'));
   const { jump, points } = blame(recording, { horizon: 30, futures: 30 });
   expect(recording.events[jump!.event]!.name).toBe('crash');
@@ -21,7 +21,7 @@ ciTest('blames the request after which a cluster never recovers', () => {
   expect(recording.events[jump!.event]!.what).toBe('transfer to n3');
 });
 
-ciTest('narrows a coarse grid down to one event, the same each time', () => {
+ciTest('deterministically narrows a coarse grid down to one event', () => {
   const recording = recordingOf(['canary', 2, 5]);
   const curve = blame(recording, { positions: 4, futures: 20 });
   const { event } = curve.jump!;
@@ -33,7 +33,7 @@ ciTest('narrows a coarse grid down to one event, the same each time', () => {
   expect(blame(recording, { positions: 4, futures: 20 })).toEqual(curve);
 });
 
-ciTest('walks take over on connections as well', () => {
+ciTest('walks can also continue a run that uses connections', () => {
   const { peer } = scenarioNamed('canary')!;
   const runs = [1, 2, 3, 4, 5, 6].map((seed) => scheduleOf(['canary@uniform', seed, 3]));
   const failing = runs

@@ -33,7 +33,7 @@ const TINY: readonly Decision[] = [
   persist(2),
 ];
 
-/** `5 n1 1/1 in-write`: after decision 5, one write of one kept. */
+/** `5 n1 1/1 in-write` means: after decision 5, with one of one writes kept. */
 function describePoints(schedule: Schedule): string[] {
   return findCrashPoints(raft, schedule).points.map(({ position, node, survival, kind }) => {
     return `${position} n${node} ${survival.writes} ${kind}`;
@@ -41,7 +41,7 @@ function describePoints(schedule: Schedule): string[] {
 }
 
 describe('crash points', () => {
-  test('of a tiny run are those that one finds by hand', () => {
+  test('of a tiny run match a worked example', () => {
     expect(describePoints(decided(TINY))).toEqual([
       // n1 votes for itself.
       '0 n1 0 before-write',
@@ -66,13 +66,13 @@ describe('crash points', () => {
     ]);
   });
 
-  test('are counted before equal ones are taken for one', () => {
+  test('are counted before deduplication', () => {
     // Nine decisions change a disk: one outcome before each and two after it, or the reverse.
     expect(findCrashPoints(raft, decided(TINY)).ways).toBe(27);
     expect(findCrashPoints(raft, decided([]))).toEqual({ points: [], ways: 0 });
   });
 
-  test('begin anew with each start of a server', () => {
+  test('restart with each start of a server', () => {
     const again: Decision[] = [
       { do: 'crash', node: 2, writes: 0, torn: null },
       { do: 'restart', node: 2 },
@@ -94,7 +94,7 @@ describe('crash points', () => {
     expect(describeCrashPoint({ ...point, position: 0 })).toMatch(/^before the first decision, n2/);
   });
 
-  ciTest('a server between two of its decisions is one place, whatever others do meanwhile', () => {
+  ciTest('a server has one crash position between two of its decisions, whatever others do', () => {
     const scenario = scenarioNamed('chaos')!;
     const base = crashBase(raft, drawn(scenario, 2, 3), 200).schedule;
     const decisions = base.decisions!;

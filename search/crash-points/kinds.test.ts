@@ -12,7 +12,7 @@ import { ciTest } from '../../test/tiered-test.ts';
 
 const KINDS = ['AppendEntries', 'AppendEntriesReply', 'RequestVote', 'RequestVoteReply'] as const;
 
-/** A peer with the four required members that acknowledges too early, in a process that has met `kinds` in this order. */
+/** A minimal peer that acknowledges too early, in a process that has seen `kinds` in this order. */
 function after(kinds: readonly string[]): Peer<RaftState, RaftMessage> {
   const { init, step, view } = scenarioNamed('bug-early-ack')!.peer as Peer<RaftState, RaftMessage>;
   const peer: Peer<RaftState, RaftMessage> = { name: 'terse', init, step, view };
@@ -29,9 +29,12 @@ function tried(peer: Peer<RaftState, RaftMessage>) {
   return { schedule, points, trials: points.map((point) => trials.try(point)) };
 }
 
-ciTest('crash points, and what follows them, are the same whatever kinds were met first', () => {
-  const inOrder = tried(after(KINDS));
-  expect(inOrder.trials.flatMap(({ findings }) => findings).length).toBeGreaterThan(0);
-  expect(tried(after(KINDS.toReversed()))).toEqual(inOrder);
-  expect(tried(after([]))).toEqual(inOrder);
-});
+ciTest(
+  'crash points and their continuations do not depend on the order in which kinds were seen',
+  () => {
+    const inOrder = tried(after(KINDS));
+    expect(inOrder.trials.flatMap(({ findings }) => findings).length).toBeGreaterThan(0);
+    expect(tried(after(KINDS.toReversed()))).toEqual(inOrder);
+    expect(tried(after([]))).toEqual(inOrder);
+  },
+);

@@ -26,7 +26,7 @@ function promisesOnly(schedule: Schedule): Schedule {
   return { ...schedule, config: { ...schedule.config, checks: 'end-to-end' } };
 }
 
-/** Tries every crash in the first decisions of the run that a seed of `scenario` draws. */
+/** Tries every crash in the first decisions of the run that `scenario` generates from a seed. */
 function tryAll(
   name: string,
   seed: number,
@@ -35,7 +35,7 @@ function tryAll(
   options: {
     readonly peer?: Peer;
     readonly limit?: number;
-    /** Only what Raft promises. */
+    /** Checks only Raft's guarantees. */
     readonly promises?: boolean;
   } = {},
 ): Tried {
@@ -86,7 +86,7 @@ describe('correct servers survive every crash', () => {
   );
 });
 
-describe('a bug that needs a crash in one place is found, by what Raft promises alone', () => {
+describe("finds a bug that needs a precisely placed crash, using only Raft's guarantees", () => {
   const bugs: readonly (readonly [string, number, string])[] = [
     // Only between a follower's acknowledgement and the completion of the leader's own write.
     ['bug-own-unwritten-entries-counted', 1, 'Leader Completeness'],
@@ -109,7 +109,7 @@ describe('a bug that needs a crash in one place is found, by what Raft promises 
     expect(new Set(fitting.map(({ point }) => point)).size).toBeLessThan(points.length);
   });
 
-  ciTest('a vote that is sent too early: at a few of the many places', () => {
+  ciTest('a vote that is sent too early fails at only a few of the many crash points', () => {
     const { peer } = scenarioNamed('bug-early-vote')!;
     const { points, findings } = tryAll('calm', 1, 3, 100, {
       peer,
@@ -122,7 +122,7 @@ describe('a bug that needs a crash in one place is found, by what Raft promises 
   });
 });
 
-describe('what is found', () => {
+describe('a finding', () => {
   const { peer } = scenarioNamed('bug-early-ack')!;
 
   ciTest('is a schedule that fails in the same way, all of whose decisions apply', () => {
@@ -156,8 +156,8 @@ describe('what is found', () => {
   });
 });
 
-describe('the run that crashes are put into', () => {
-  test('is the beginning of the one drawn, and has a heal phase', () => {
+describe('the base run for crash injection', () => {
+  test('is a prefix of the generated run and has a heal phase', () => {
     const source = drawn(scenarioNamed('chaos')!, 1, 5);
     const { schedule, violation } = crashBase(raft, source, 50);
     expect(violation).toBeNull();
@@ -166,7 +166,7 @@ describe('the run that crashes are put into', () => {
     expect(result).toMatchObject({ verdict: 'pass', recovery: 'recovered', inapplicable: [] });
   });
 
-  test('gets a heal phase, disks and services that take time, if it has none', () => {
+  test('gets a heal phase and disk and service latency if it has none', () => {
     const { scenario, seed, faults } = drawn(scenarioNamed('calm')!, 1, 3);
     const elected = [timeout(1), deliver('RequestVote', 1, 2), deliver('RequestVoteReply', 2, 1)];
     const bare = withDecisions({ scenario, seed, faults, config: AT_ONCE }, elected, false);
@@ -184,7 +184,7 @@ describe('the run that crashes are put into', () => {
     expect(findCrashPoints(raft, schedule).points).toHaveLength(10);
   });
 
-  test('ends just before what breaks by itself', () => {
+  test('ends just before a violation that needs no injected crash', () => {
     const { peer } = scenarioNamed('canary')!;
     const { schedule, violation } = crashBase(peer, drawn(scenarioNamed('canary')!, 2, 5));
     expect(violation?.property).toBe('Vote Once');
@@ -196,7 +196,7 @@ describe('the run that crashes are put into', () => {
   });
 });
 
-test('continuations in words', () => {
+test('describes continuations in words', () => {
   expect(continuationsFor(2).map((each) => describeContinuation(1, each))).toEqual([
     'it restarts at once',
     'it stays down until the faults stop',
@@ -207,7 +207,7 @@ test('continuations in words', () => {
   ]);
 });
 
-test('a choice of points is spread evenly', () => {
+test('a sample of points is spread evenly', () => {
   expect(sampleEvenly([0, 1, 2, 3, 4, 5, 6, 7, 8, 9], 4)).toEqual([0, 2, 5, 7]);
   expect(sampleEvenly([0, 1], 4)).toEqual([0, 1]);
 });

@@ -48,7 +48,7 @@ describe('a correct core', () => {
       ],
       1,
     ),
-  )('of %d servers breaks nothing: %j %j', (peers, options, world, levels) => {
+  )('of %d servers violates no invariant: %j %j', (peers, options, world, levels) => {
     const result = search(raft, peers, options, world);
     expect({ verdict: result.verdict, levels: result.levels }).toEqual({
       verdict: 'exhausted',
@@ -57,7 +57,7 @@ describe('a correct core', () => {
     expect(result.states).toBe(levels.reduce((sum, count) => sum + count, 0));
   });
 
-  test('leaves the search at its limit, with the depth that was finished', () => {
+  test('stops the search at its limit and reports the completed depth', () => {
     const { verdict, deepest, schedule } = search(raft, 3, { depth: 8, maxStates: 200 });
     expect({ verdict, deepest, schedule }).toEqual({ verdict: 'limit', deepest: 4 });
   });
@@ -66,7 +66,7 @@ describe('a correct core', () => {
 describe('double votes', () => {
   const known = { property: 'Vote Once', decisions: 3 };
 
-  test.each([2, 3])('are found among %d servers by the shortest way there is', (peers) => {
+  test.each([2, 3])('are found among %d servers by a shortest path', (peers) => {
     const { violation, schedule, deepest } = search(doubleVote, peers);
     expect({ property: violation?.property, decisions: schedule?.decisions?.length }).toEqual(
       known,
@@ -75,7 +75,7 @@ describe('double votes', () => {
     expect(runSchedule(doubleVote, schedule!).violation).toEqual(violation);
   });
 
-  ciTest('lead to two leaders no sooner than the shrinker says', () => {
+  ciTest('lead to two leaders in no fewer steps than the shrinker finds', () => {
     const invariants = endToEndInvariants;
     const found = [2, 3].map((peers) => search(doubleVote, peers, { invariants }));
     expect(found.map(({ violation }) => violation?.property)).toEqual([
@@ -98,12 +98,12 @@ describe('double votes', () => {
   });
 });
 
-ciTest('the same search comes to the same', () => {
+ciTest('the search is deterministic', () => {
   expect(search(doubleVote, 3)).toEqual(search(doubleVote, 3));
   expect(search(raft, 3)).toEqual(search(raft, 3));
 });
 
-ciTest('servers that nothing has happened to may stand for one another', () => {
+ciTest('untouched servers are interchangeable', () => {
   for (const options of [{}, { invariants: endToEndInvariants }]) {
     const all = search(doubleVote, 3, { ...options, interchangeable: false });
     const some = search(doubleVote, 3, options);
@@ -113,7 +113,7 @@ ciTest('servers that nothing has happened to may stand for one another', () => {
   }
 });
 
-test('a peer whose states cannot be compared is refused', () => {
+test('rejects a peer whose states cannot be compared', () => {
   class Secret {
     readonly #hidden = 1;
     get shown(): number {
@@ -130,7 +130,7 @@ test('a peer whose states cannot be compared is refused', () => {
   expect(() => search(peer as Peer<never, never>, 2)).toThrow(RaftSimError);
 });
 
-describe('states that are taken for one', () => {
+describe('merged states', () => {
   const options: SearchOptions = { ...BOUNDS, depth: 9, crashes: 2, proposals: 2, timeouts: 4 };
 
   ciTest.each([
@@ -164,7 +164,7 @@ describe('states that are taken for one', () => {
   });
 });
 
-ciTest('states that differ only in what is remembered of their past are distinct', () => {
+ciTest('states that differ only in their recorded history are distinct', () => {
   const options: SearchOptions = { ...BOUNDS, crashes: 2, timeouts: 4, depth: 9 };
   const { peer } = scenarioNamed('bug-wiped-disk')!;
   const engine = new Engine(peer, { ...plainConfig(2), checks: 'end-to-end' }, options);
@@ -187,7 +187,7 @@ ciTest('states that differ only in what is remembered of their past are distinct
 test('states that differ only in which timer outlasts a lease are distinct', () => {
   const set = (timer: string, us: number) =>
     ({ type: 'setTimer', timer, minUs: us, maxUs: us }) as const;
-  /** Whoever is asked for something sets a timer: n1 a long one, n2 a lease. */
+  /** A server that receives a request sets a timer: n1 a long one, n2 a lease. */
   const setting: typeof raft = {
     ...raft,
     name: 'setting',
@@ -243,7 +243,10 @@ function pairsOfPaths(
   return pairs;
 }
 
-/** Random moves from a state. A walk that breaks a property ends with the violation if it was long enough, otherwise just before. */
+/**
+ * Makes random moves from a state. A walk that violates an invariant ends with the violation if it
+ * was long enough, otherwise just before it.
+ */
 function walk(
   engine: Engine<unknown, PeerMessage>,
   draw: Sequence,

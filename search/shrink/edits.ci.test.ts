@@ -1,6 +1,6 @@
 /**
- * A shrunk schedule survives unrelated edits of the peer: replayed from its file, it still breaks the same property in the
- * same way, and all its decisions apply.
+ * A shrunk schedule survives unrelated edits of the peer: replayed from its file, it still violates
+ * the same invariant in the same way, and all its decisions apply.
  */
 import { expect, test } from '@jest/globals';
 import { describeReason } from '../../record/format/notes.ts';
@@ -36,7 +36,7 @@ interface Shrunk {
   readonly signature: string;
 }
 
-/** The schedule as a file keeps it: names only, without the causes of messages. */
+/** The schedule as stored in a file: names only, without the causes of messages. */
 const shrunken = leading(FAILING, 3, 3).map(([bug, digits]): Shrunk => {
   const { name, peer, draw } = scenarioNamed(`bug-${bug}`)!;
   const seed = parseSeed(digits)!;
@@ -47,7 +47,7 @@ const shrunken = leading(FAILING, 3, 3).map(([bug, digits]): Shrunk => {
   return { bug, peer, schedule, signature: signatureOf(best.violation) };
 });
 
-/** The result of replaying a schedule with another peer than it was shrunk with. */
+/** The result of replaying a schedule with a different peer from the one it was shrunk with. */
 function replayed(
   peer: Peer,
   { bug, schedule, signature }: Shrunk,
@@ -156,7 +156,7 @@ test.each(EDITS)('%s: at least 9 of 10 schedules fail as before', (_name, edit) 
   expect(touched).toBeGreaterThan(0);
 });
 
-test('an edit that mends the bug is noticed: none fails as before', () => {
+test('after an edit that fixes the bug, no schedule fails as before', () => {
   const still = shrunken.filter((each) => replayed(raft as Peer, each).kept);
   expect(still.map(({ bug }) => bug)).toEqual([]);
 });

@@ -12,12 +12,12 @@ import { nightlyTest } from '../../test/tiered-test.ts';
 function drawn(scenario: string, digits: string): Schedule {
   const seed = parseSeed(digits)!;
   const { config, ...rest } = scenarioNamed(scenario)!.draw(seed, 5);
-  // It sees some of these bugs long before the cluster is stuck.
+  // This invariant detects some of these bugs long before the cluster is stuck.
   return { scenario, seed, ...rest, config: withRules(config, { without: ['Commit Progress'] }) };
 }
 
 describe('shrinking a cluster that never recovers', () => {
-  test('keeps who must be lost for good, and the rest comes back', () => {
+  test('keeps the necessary permanent failures and lets the other servers recover', () => {
     const { peer } = scenarioNamed('bug-vector-comparison')!;
     const { best } = shrink(peer, drawn('bug-vector-comparison', '14'), 600)!;
     const { config } = best.schedule;
@@ -38,7 +38,7 @@ describe('shrinking a cluster that never recovers', () => {
     expect(best.schedule.config).not.toHaveProperty('lostForGood');
   });
 
-  nightlyTest('a leader that stops at an old entry is shrunk to how that entry came about', () => {
+  nightlyTest('a leader stuck at an old entry shrinks to the events that created the entry', () => {
     const { peer } = scenarioNamed('bug-scan-stops-at-old-entry')!;
     const { best, eventsGiven } = shrink(peer, drawn('bug-scan-stops-at-old-entry', '3'), 300)!;
     expect(eventsGiven).toBeGreaterThan(5_000);
@@ -48,7 +48,7 @@ describe('shrinking a cluster that never recovers', () => {
 
   nightlyTest('does not shrink to a cluster that fails only because of its size', () => {
     const { peer } = scenarioNamed('bug-scan-stops-at-old-entry')!;
-    // It waits for a second server, as many do: with one nothing ever commits, whatever happens.
+    // Like many implementations, it waits for a second server, so a single server never commits.
     const sociable: typeof peer = {
       ...peer,
       init: (config, durable) => {

@@ -30,7 +30,7 @@ function shrinkAnew(scenario: string, seed: string, maxRuns: number): ShrinkResu
   return result;
 }
 
-/** Failing seeds, and the most decisions that may remain of each. */
+/** Failing seeds, each with the maximum number of decisions after shrinking. */
 const FAILING = [
   ['canary', '11', 3],
   ['bug-early-ack', '3', 4],
@@ -61,22 +61,19 @@ describe('shrinking', () => {
     },
   );
 
-  ciTest.each(SEEDS)(
-    '%s, seed %s: leaving any decision out loses the failure',
-    (scenario, seed) => {
-      const { peer } = scenarioNamed(scenario)!;
-      const { best } = shrunk(scenario, seed);
-      const { schedule, decisions } = best;
-      const signature = signatureOf(best.violation);
-      decisions.forEach((_, at) => {
-        const without = { ...schedule, decisions: decisions.filter((__, i) => i !== at) };
-        const { violation } = runSchedule(peer, without);
-        expect(violation === null ? null : signatureOf(violation)).not.toBe(signature);
-      });
-    },
-  );
+  ciTest.each(SEEDS)('%s, seed %s: removing any decision removes the failure', (scenario, seed) => {
+    const { peer } = scenarioNamed(scenario)!;
+    const { best } = shrunk(scenario, seed);
+    const { schedule, decisions } = best;
+    const signature = signatureOf(best.violation);
+    decisions.forEach((_, at) => {
+      const without = { ...schedule, decisions: decisions.filter((__, i) => i !== at) };
+      const { violation } = runSchedule(peer, without);
+      expect(violation === null ? null : signatureOf(violation)).not.toBe(signature);
+    });
+  });
 
-  nightlyTest('figure 8 is what is left of thousands of events', () => {
+  nightlyTest('reduces thousands of events to Figure 8', () => {
     const { best, eventsGiven } = shrunk('bug-commit-by-counting', '21', 2_500);
     expect(eventsGiven).toBeGreaterThan(5_000);
     expect(best.violation.property).toBe('Leader Completeness');
@@ -84,7 +81,7 @@ describe('shrinking', () => {
     expect(best.decisions.length).toBeLessThan(30);
   });
 
-  ciTest('the same schedule is shrunk to the same one', () => {
+  ciTest('is deterministic', () => {
     expect(shrinkAnew('bug-early-ack', '3', 500)).toEqual(shrinkAnew('bug-early-ack', '3', 500));
   });
 
@@ -95,12 +92,12 @@ describe('shrinking', () => {
     expect(commands).toEqual(commands.map((_, i) => 16_777_216 + i + 1));
   });
 
-  test('what passes is not shrunk', () => {
+  test('does not shrink a passing run', () => {
     expect(shrink(raft, scheduleOf('chaos', '1'), 10)).toBeNull();
   });
 
   test.each(leading([1, 25, 2, 200], 1, 2))(
-    'a budget of %i runs is kept, and what there is then fails',
+    'respects a budget of %i runs and still returns a failing schedule',
     (budget) => {
       const { runs, isMinimal, best } = shrunk('bug-commit-by-counting', '22', budget);
       expect(runs).toBe(budget);
@@ -111,7 +108,7 @@ describe('shrinking', () => {
   );
 
   ciTest(
-    'every step on the way is a schedule that fails, fits into a file and is no longer than the one before',
+    'every intermediate schedule fails, fits in a file and is no longer than the previous one',
     () => {
       const { peer } = scenarioNamed('bug-forgotten-vote')!;
       const seen = new Set<Schedule>();
@@ -135,14 +132,14 @@ describe('shrinking', () => {
     },
   );
 
-  ciTest('what is shrunk may be shrunk again', () => {
+  ciTest('a shrunk schedule can be shrunk again', () => {
     const { peer } = scenarioNamed('canary')!;
     const { best } = shrunk('canary', '11');
     const again = shrink(peer, best.schedule, 1_000)!;
     expect(again.best.decisions.length).toBe(best.decisions.length);
   });
 
-  test('a cluster that never recovers is shrunk to what brings it there', () => {
+  test('a cluster that never recovers shrinks to the cause', () => {
     const mute = {
       ...raft,
       step: (...args: Parameters<typeof raft.step>): ReturnType<typeof raft.step> => {

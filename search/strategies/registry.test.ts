@@ -106,7 +106,7 @@ function caught(body: () => unknown): RaftSimError {
   throw new Error('nothing was thrown');
 }
 
-describe('a strategy of a user', () => {
+describe('a custom strategy', () => {
   test('is unknown before it is registered, and so is its walker', () => {
     expect(strategyNamed('newest-first')).toBeUndefined();
     const schedule: Schedule = {
@@ -123,7 +123,7 @@ describe('a strategy of a user', () => {
     expect(expected).toContain('uniform');
   });
 
-  test('fuzzes, is written down, and takes the same steps from what was written', () => {
+  test('can be fuzzed, recorded and replayed with the same steps', () => {
     registerWalker<NewestFirstPlan>('newest-first', (plan, dice) => new NewestFirst(plan, dice));
     registerStrategy(newestFirst);
     expect(allStrategies().at(-1)).toBe(newestFirst);
@@ -159,7 +159,7 @@ describe('a strategy of a user', () => {
     expect(runSchedule(scenario.peer, best.schedule).violation).toEqual(best.violation);
   });
 
-  test('cannot take the name of another, nor can its walker', () => {
+  test('cannot reuse an existing name, nor can its walker', () => {
     const other: Strategy = { ...newestFirst, name: 'uniform' };
     expect(caught(() => registerStrategy(other)).code).toBe('E_USAGE');
     const make = (): Walker => new NewestFirst({ kind: 'newest-first', proposals: 0 }, null!);
@@ -170,7 +170,7 @@ describe('a strategy of a user', () => {
   });
 });
 
-describe('an invariant of a user', () => {
+describe('a custom invariant', () => {
   const noTermTwo = invariant({
     name: 'No Term 2',
     kind: 'end-to-end',
@@ -188,7 +188,7 @@ describe('an invariant of a user', () => {
   });
   const before = allInvariants;
 
-  test('judges every run from its registration on', () => {
+  test('checks every run after its registration', () => {
     const schedule = drawn('portfolio', 1);
     expect(runSchedule(raft, schedule).violation).toBeNull();
     registerInvariant(noTermTwo);
@@ -216,7 +216,7 @@ describe('an invariant of a user', () => {
   });
 });
 
-test('an export of a user is found by its name', () => {
+test('a custom export is found by name', () => {
   const count = {
     name: 'count',
     description: 'how many events',

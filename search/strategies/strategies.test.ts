@@ -26,7 +26,7 @@ function kindOf({ walk }: GeneratedSchedule): string {
 
 const DRAWS = sized({ check: 3_000, nightly: 200_000 });
 
-nightlyTest('the portfolio shares out events as it says', () => {
+nightlyTest('the portfolio divides events according to its declared shares', () => {
   const drawn = new Map<string, number>();
   for (let low = 0; low < DRAWS; low++) {
     const kind = kindOf(portfolio.draw({ high: 5, low }, 5));
@@ -63,13 +63,13 @@ describe('macros', () => {
     'vote-refused-given',
   ];
 
-  ciTest.each(meant)('bring about %s more often than chance does', (name) => {
+  ciTest.each(meant)('cause %s more often than random choice does', (name) => {
     walked ??= runs(macros, count);
     base ??= runs(uniform, count);
     expect(perEvent(walked, name)).toBeGreaterThan(perEvent(base, name));
   });
 
-  test('show what a double vote leads to within a few runs', () => {
+  test('expose the consequence of a double vote within a few runs', () => {
     const { peer } = PLANTED_BUGS.find(({ name }) => name === 'double-vote')!;
     const found = Array.from({ length: 20 }, (_, low) => {
       const seed = { high: 12, low };
@@ -80,7 +80,7 @@ describe('macros', () => {
   });
 });
 
-describe('priorities of links', () => {
+describe('link priorities', () => {
   const plans = Array.from({ length: 200 }, (_, low) => {
     const walker = links.draw({ high: 0, low }, 3).walk?.walker;
     if (walker?.kind !== 'links') throw new Error('no walk with priorities');
@@ -96,7 +96,7 @@ describe('priorities of links', () => {
     }
   });
 
-  ciTest('keep the order of each link, unless messages have their own', () => {
+  ciTest('preserve the order of each link unless messages have their own priorities', () => {
     const orderly: Strategy = {
       ...links,
       draw: (seed, peers) => withPriorities(links.draw(seed, peers), false),
@@ -115,7 +115,7 @@ function overtaken(results: readonly RunResult[]): number {
   return results.reduce((sum, { tally }) => sum + tally.situations.reordered, 0);
 }
 
-/** The same walk with priorities of this form, and without a heal phase or messages that arrive twice. */
+/** The same walk with priorities of this form, and without a heal phase or duplicated messages. */
 function withPriorities(drawn: GeneratedSchedule, perMessage: boolean): GeneratedSchedule {
   const { walk, config } = drawn;
   if (walk?.walker.kind !== 'links') return drawn;

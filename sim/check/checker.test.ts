@@ -15,7 +15,7 @@ const base = {
   },
 } as const satisfies Omit<Invariant, 'name'>;
 
-/** An invariant that never breaks and records its calls. */
+/** An invariant that always holds and records its calls. */
 function spy(): { readonly invariant: Invariant; readonly asked: string[] } {
   const asked: string[] = [];
   const note = (what: string): null => {
@@ -45,14 +45,14 @@ function spy(): { readonly invariant: Invariant; readonly asked: string[] } {
   return { invariant, asked };
 }
 
-/** An invariant that breaks at each restart. */
+/** An invariant that is violated at each restart. */
 const never = (name: string): Invariant => ({
   ...base,
   name,
   onRestart: (_world, node) => ({ code: 'broke', facts: { name, server: node.id } }),
 });
 
-/** A healthy story that touches every hook. */
+/** A valid event sequence that triggers every hook. */
 function healthy(cluster: FakeCluster): void {
   const x = entry(1, 'x');
   cluster.step(2, { term: 1, votedFor: 1 });
@@ -71,8 +71,8 @@ function healthy(cluster: FakeCluster): void {
   cluster.restart(2);
 }
 
-describe('what the checker makes of a step', () => {
-  test('it asks in order, and only those whose subject has changed', () => {
+describe('checking a step', () => {
+  test('calls hooks in order, and only those whose subject has changed', () => {
     const { invariant, asked } = spy();
     const cluster = new FakeCluster(3, [invariant]);
     healthy(cluster);
@@ -106,7 +106,7 @@ describe('what the checker makes of a step', () => {
     expect(cluster.checker.evaluations[0]).toBe(asked.length);
   });
 
-  test('nothing is asked, and so no finding is worded, when nothing of interest changed', () => {
+  test('calls no hook and formats no finding when nothing relevant changed', () => {
     const { invariant, asked } = spy();
     const cluster = new FakeCluster(3, [invariant]);
     healthy(cluster);
@@ -120,7 +120,7 @@ describe('what the checker makes of a step', () => {
     expect(asked).toHaveLength(before);
   });
 
-  test('a message that repeats what its sender has said is not asked about again', () => {
+  test("does not recheck a message that repeats its sender's earlier claim", () => {
     const { invariant, asked } = spy();
     const cluster = new FakeCluster(3, [invariant]);
     const heartbeat = { type: 'Heartbeat', term: 1 };
@@ -135,7 +135,7 @@ describe('what the checker makes of a step', () => {
     expect(asked).toHaveLength(4);
   });
 
-  test('a healthy run words no finding at all', () => {
+  test('formats no finding in a healthy run', () => {
     const findings: unknown[] = [];
     const watched = fakeClusterInvariants.map((invariant): Invariant => {
       const hooks = Object.entries(invariant).map(([key, value]) => [
@@ -178,14 +178,14 @@ describe('what the checker makes of a step', () => {
     ]);
   });
 
-  test('what an installed snapshot covers is not passed', () => {
+  test('entries covered by an installed snapshot are not passed', () => {
     const { invariant, asked } = spy();
     const cluster = new FakeCluster(3, [invariant]);
     cluster.snapshot(3, 1_000_000_000, 1, undefined, { commitIndex: 1_000_000_000 });
     expect(asked).toEqual(['snapshot n3 1000000000', 'step n3']);
   });
 
-  test('a commit index beyond all bounds is walked to the end of the log only', () => {
+  test('an out-of-range commit index is followed only to the end of the log', () => {
     const { invariant, asked } = spy();
     const cluster = new FakeCluster(3, [invariant]);
     cluster.step(3, {}, write(0, entry(1)));
@@ -194,14 +194,14 @@ describe('what the checker makes of a step', () => {
     expect(cluster.ledger.committedIndex).toBe(1);
   });
 
-  test('a write that leaves a gap is left to the contract', () => {
+  test('a write that leaves a gap is left to the contract check', () => {
     const { invariant, asked } = spy();
     const cluster = new FakeCluster(3, [invariant]);
     cluster.step(3, {}, write(1_000_000_000, entry(1)));
     expect(asked).toEqual(['step n3']);
   });
 
-  test('each leadership begins with no belief about any server', () => {
+  test('each leadership begins with no match index for any server', () => {
     const { invariant, asked } = spy();
     const cluster = new FakeCluster(3, [invariant]);
     cluster.elect(1, 1);
@@ -229,8 +229,8 @@ describe('what the checker makes of a step', () => {
   });
 });
 
-describe('what the checker keeps', () => {
-  test('the first violation, which is that of the first invariant on the list', () => {
+describe('checker state', () => {
+  test('keeps the first violation, from the first invariant in the list', () => {
     const cluster = new FakeCluster(3, [never('First'), never('Second')]);
     cluster.restart(2);
     cluster.restart(3);
@@ -248,7 +248,7 @@ describe('what the checker keeps', () => {
     expect([...cluster.checker.evaluations]).toEqual([2, 2]);
   });
 
-  test('save and load put violation and counters back; the ledger may be swapped', () => {
+  test('save and load restore the violation and counters, and the ledger can be replaced', () => {
     const cluster = new FakeCluster(3);
     cluster.elect(1, 1);
     const { checker } = cluster;
@@ -273,8 +273,8 @@ describe('what the checker keeps', () => {
   });
 });
 
-describe('the lists of invariants', () => {
-  test('end-to-end ones come first, and names are unique', () => {
+describe('the invariant lists', () => {
+  test('list end-to-end invariants first and have unique names', () => {
     expect(allInvariants).toEqual([...endToEndInvariants, ...localInvariants]);
     expect(endToEndInvariants.every(({ kind }) => kind === 'end-to-end')).toBe(true);
     expect(localInvariants.every(({ kind }) => kind === 'local')).toBe(true);

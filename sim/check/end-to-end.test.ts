@@ -37,7 +37,7 @@ describe('Election Safety', () => {
     });
   });
 
-  test('breaks when a leader takes over a foreign term without stepping down', () => {
+  test('breaks when a leader adopts another term without stepping down', () => {
     const cluster = new FakeCluster(3, [electionSafety]);
     cluster.elect(1, 1);
     cluster.elect(2, 2);
@@ -45,7 +45,7 @@ describe('Election Safety', () => {
     expect(cluster.broken).toBe('Election Safety');
   });
 
-  test('holds when an old leader still believes in its lower term, and when it is elected again', () => {
+  test('holds when a stale leader remains in its lower term, and when it is re-elected', () => {
     const cluster = new FakeCluster(3);
     cluster.elect(1, 1);
     cluster.elect(2, 2);
@@ -56,7 +56,7 @@ describe('Election Safety', () => {
 });
 
 describe('Leader Append-Only', () => {
-  test('breaks when a leader cuts its log', () => {
+  test('breaks when a leader truncates its log', () => {
     const cluster = new FakeCluster(3, [leaderAppendOnly]);
     cluster.elect(1, 1, write(0, x, y));
     cluster.step(1, {}, write(1, entry(1, 'z')));
@@ -79,7 +79,7 @@ describe('Leader Append-Only', () => {
     expect(cluster.broken).toBe('Leader Append-Only');
   });
 
-  test('holds when a leader steps down and is cut back in the very same step', () => {
+  test('holds when a leader steps down and is truncated in the same step', () => {
     const cluster = new FakeCluster(3);
     cluster.elect(1, 1, write(0, x, y));
     cluster.elect(2, 2, write(0, entry(2)));
@@ -136,7 +136,7 @@ describe('Log Matching', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds after a snapshot, whose term stands for the entry before', () => {
+  test('holds after a snapshot, whose term serves as that of the previous entry', () => {
     const cluster = replicated(new FakeCluster(3));
     cluster.commit(1, 1);
     cluster.step(1, {}, write(1, y));
@@ -157,7 +157,7 @@ describe('Leader Completeness', () => {
     });
   });
 
-  test('breaks when a new leader holds another entry there', () => {
+  test('breaks when a new leader has a different entry at a committed index', () => {
     const cluster = new FakeCluster(3, [leaderCompleteness]);
     cluster.elect(3, 1, write(0, entry(1, 'other')));
     cluster.elect(1, 2, write(0, entry(2, 'x')));
@@ -180,7 +180,7 @@ describe('Leader Completeness', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds for a leader of an overtaken term that lacks what a higher term committed', () => {
+  test('holds for a leader of a superseded term that lacks what a higher term committed', () => {
     const cluster = replicated(new FakeCluster(5));
     cluster.follow(3, 1, 1, write(0, x));
     cluster.flush(3);
@@ -216,14 +216,14 @@ describe('State Machine Safety', () => {
     );
   });
 
-  test('breaks when the service is given another entry than was committed', () => {
+  test('breaks when the service receives a different entry from the committed one', () => {
     const cluster = replicated(new FakeCluster(3, [stateMachineSafety]));
     cluster.commit(1, 1);
     cluster.checker.applied(cluster.node(2), 1, y, 0);
     expect(cluster.broken).toBe('State Machine Safety');
   });
 
-  test('holds while an uncommitted entry differs, and for commits learnt by a snapshot', () => {
+  test('holds while an uncommitted entry differs, and for commits learned from a snapshot', () => {
     const cluster = new FakeCluster(3);
     cluster.elect(3, 1, write(0, entry(1, 'lost'), entry(1, 'too')));
     cluster.elect(1, 2, write(0, entry(2)));

@@ -1,4 +1,4 @@
-/** What a lease on a clock outside its bounds excuses, and what it does not. */
+/** Tests which violations are excused by a lease on a clock that exceeds its drift bound. */
 import { expect, test } from '@jest/globals';
 import type { Peer, Service } from '../../contract/index.ts';
 import { modernRaft } from '../../raft/index.ts';
@@ -38,7 +38,7 @@ function counting(replica: Partial<NonNullable<Service<number>['replica']>> = {}
 
 const isAtOne = ({ from, to }) => from === 1 || to === 1;
 
-/** n1 holds a lease while n2 is elected and answers two writes. Then n1 is asked for a read. */
+/** n1 holds a lease while n2 is elected and answers two writes. Then n1 receives a read. */
 function staleReadUnderLease(): Schedule {
   // The script needs a lease that outlasts the election timeout, so it runs without checks on reads.
   const cluster = new Cluster({
@@ -77,7 +77,7 @@ test("a stale read under a deposed leader's lease is excused and counted", () =>
   expect([verdict, expected?.property, excused]).toEqual(['pass', 'Linearizability', 1]);
 });
 
-test('it is not excused if it returns a value that never existed', () => {
+test('a read is not excused if it returns a value that never existed', () => {
   const { violation } = runSchedule(counting({ read: () => 77 }), staleReadUnderLease());
   expect(violation?.property).toBe('Linearizability');
 });
@@ -117,7 +117,7 @@ test('a service that forgets sessions fails in a run with leases and drifting cl
   ]);
 });
 
-test('the correct Raft raises no alarm, however long its leases last', () => {
+test('the correct Raft has no violation, however long its leases last', () => {
   let excused = 0;
   for (let low = 40; low <= sized({ check: 50, ci: 300, nightly: 10_000 }); low++) {
     const seed = { high: 0, low };

@@ -1,4 +1,4 @@
-/** Invariants of a user's that fail: neither the peer nor the simulator is to blame. */
+/** Tests faulty custom invariants, for which neither the peer nor the simulator is to blame. */
 import { describe, expect, test } from '@jest/globals';
 import { exitCodeFor } from '../../cli/output/exit-codes.ts';
 import { raft } from '../../raft/index.ts';
@@ -40,11 +40,11 @@ const boom = (): never => {
 describe('an invariant ends the run with its name, the seed and the line, if it', () => {
   test.each<[string, Partial<Invariant>, RegExp]>([
     ['throws', { onElected: boom }, /onElected, in event \d+ of seed 5: found Error: boom, thrown/],
-    // Here the step of a peer is under way, which is not to blame.
+    // A peer step is in progress here, but it is not to blame.
     ['throws in the midst of a step', { onAppend: boom }, /onAppend, .*hooks\.test\.ts:\d+:/],
     [
       'returns nothing',
-      // A user without types.
+      // Simulates an untyped caller.
       { onStep: (() => undefined) as unknown as () => null },
       /onStep, .* found TypeError: onStep returned undefined/,
     ],

@@ -38,7 +38,7 @@ describe('the ledger', () => {
     expect(ledger.stateDigestAt(1)).toBe(10);
   });
 
-  test('tells apart what was never committed from what it cannot know', () => {
+  test('distinguishes uncommitted entries from unknown ones', () => {
     const ledger = filled(3000);
     ledger.forgetBelow(2001);
     expect(ledger.base).toBe(2000);
@@ -47,7 +47,7 @@ describe('the ledger', () => {
     expect(ledger.committedAt(2000)).toBeUndefined();
   });
 
-  test('an entry of the same term clashes if its command or its known predecessor differs', () => {
+  test('an entry of the same term conflicts if its command or its known predecessor differs', () => {
     const ledger = new Ledger(3);
     ledger.recordAppend(5, entry(2, 'x'), 1);
     expect(ledger.clashingVariant(5, entry(2, 'x'), 1)).toBeNull();
@@ -57,7 +57,7 @@ describe('the ledger', () => {
     expect(ledger.clashingVariant(5, entry(2, 'x'), 2)).toMatchObject({ prevTerm: 1 });
   });
 
-  test('a clone and its original go their own ways', () => {
+  test('a clone is independent of its original', () => {
     const ledger = filled(3);
     ledger.revealed[2]!.recordVote(1, 3);
     const copy = ledger.clone();
@@ -77,7 +77,7 @@ describe('the ledger', () => {
     expect(copy.committedByAt(4)).toBe(2);
   });
 
-  test('forgets in large pieces only, keeps the asked index, and continues after it', () => {
+  test('prunes only in large chunks, keeps the requested index, and continues after it', () => {
     const ledger = filled(5000);
     ledger.forgetBelow(1024);
     expect(ledger.base).toBe(0);
@@ -91,7 +91,7 @@ describe('the ledger', () => {
     expect([ledger.committedIndex, ledger.committedByAt(5001)]).toEqual([5001, 2]);
   });
 
-  test('takes no notice of facts about what it has forgotten', () => {
+  test('ignores facts about pruned indices', () => {
     const ledger = filled(3000);
     ledger.forgetBelow(2001);
     const copy = ledger.clone();
@@ -103,8 +103,8 @@ describe('the ledger', () => {
   });
 });
 
-describe('what a peer has revealed', () => {
-  test('is the first vote of a term, and the highest match of the newest leadership', () => {
+describe("a peer's recorded claims", () => {
+  test('are the first vote of a term and the highest match of the newest leadership', () => {
     const revealed = new Revealed();
     revealed.recordVote(1, 2);
     revealed.recordVote(1, 3);
@@ -116,7 +116,7 @@ describe('what a peer has revealed', () => {
     expect(revealed).toMatchObject({ matchTerm: 2, matchIndex: 5 });
   });
 
-  test('is taken back by a cut in a higher term, and by nothing else', () => {
+  test('are retracted only by a truncation in a higher term', () => {
     const revealed = new Revealed();
     revealed.recordMatch(1, 10);
     revealed.recordCut(1, 4);
@@ -128,8 +128,8 @@ describe('what a peer has revealed', () => {
   });
 });
 
-describe('invariants over a forgotten past', () => {
-  test.each(allInvariants)('$name raises no alarm about what is forgotten', (invariant) => {
+describe('invariants over a pruned history', () => {
+  test.each(allInvariants)('$name reports no violation for pruned indices', (invariant) => {
     const cluster = new FakeCluster(3, [invariant]);
     cluster.ledger = filled(1500);
     cluster.checker.forget(1501);
@@ -138,7 +138,7 @@ describe('invariants over a forgotten past', () => {
     expect(cluster.checker.violation).toBeNull();
   });
 
-  test('the same facts are an alarm while they are remembered', () => {
+  test('the same facts are a violation before pruning', () => {
     const cluster = new FakeCluster(3);
     cluster.ledger = filled(1500);
     contradict(cluster);

@@ -48,7 +48,7 @@ describe.each([
   ciTest.each([
     ['chaos', chaos],
     ['walks', (seed: Seed, peers: number) => portfolio.draw(seed, peers)],
-  ])('clients could have talked to one server: %s', (_name, draw) => {
+  ])('client histories are linearizable: %s', (_name, draw) => {
     let answers = 0;
     for (let low = 1; low <= SEEDS; low++) {
       const { violation, ledger } = run(peer, low, draw);
@@ -62,14 +62,14 @@ describe.each([
 ciTest.each([
   ['that do a repeated request again', repeatedRequest],
   ['whose followers answer reads', { ...readAtFollower, service: keyValue }],
-])('servers %s are found out by their answers alone', (_, peer) => {
+])('servers %s are detected from their responses alone', (_, peer) => {
   const found = Array.from({ length: 10 }, (_each, i) => run(peer as Peer, i + 1, chaos).violation);
   const broken = found.find((violation) => violation !== null);
   expect(broken?.message).toMatch(/^No order of these operations explains their answers: c\d/);
   expect(broken?.drawing?.[0]).toMatch(/^client c\d+\.\d+ +\|/);
 });
 
-test('a service that is not deterministic breaks Replica Agreement', () => {
+test('a nondeterministic service violates Replica Agreement', () => {
   let calls = 0;
   const impure: Service<number> = {
     name: 'lottery',
@@ -83,7 +83,7 @@ test('a service that is not deterministic breaks Replica Agreement', () => {
   expect(violation?.property).toBe('Replica Agreement');
 });
 
-test('a history beyond the size limit is checked up to it and raises no alarm', () => {
+test('a history beyond the size limit is checked up to the limit without a violation', () => {
   const one: Service<number> = {
     ...accounts,
     initial: 0,

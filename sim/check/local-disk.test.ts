@@ -111,7 +111,7 @@ describe('Commit Durability', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('is asked of the first commit only: disks may lag on later ones', () => {
+  test('checks only the first commit, so disks may lag on later ones', () => {
     const cluster = spread(new FakeCluster(3));
     cluster.flush(2);
     cluster.commit(1, 2);
@@ -158,7 +158,7 @@ describe('Match Truth', () => {
     expect(cluster.broken).toBe('Match Truth');
   });
 
-  test('breaks when a new leadership starts out with the beliefs of an old one', () => {
+  test('breaks when a new leadership starts with the match indices of an old one', () => {
     const cluster = spread(new FakeCluster(3, [matchTruth]));
     cluster.flush(2);
     cluster.match(1, { 1: 2, 2: 2 });
@@ -171,7 +171,7 @@ describe('Match Truth', () => {
     expect(cluster.broken).toBe('Match Truth');
   });
 
-  test('holds for a deposed leader whose follower was cut back by its successor', () => {
+  test('holds for a deposed leader whose follower was truncated by its successor', () => {
     const cluster = spread(new FakeCluster(5));
     cluster.flush(2);
     cluster.send(2, 1, { type: 'AppendReply', term: 1, match: 2 });
@@ -204,7 +204,7 @@ describe('Match Truth', () => {
 });
 
 describe('Effect Ordering', () => {
-  test('breaks when a term leaves before it is durable', () => {
+  test('breaks when a term is sent before it is durable', () => {
     const cluster = new FakeCluster(3);
     cluster.step(2, { term: 3 });
     cluster.send(2, 1, { type: 'AppendReply', term: 3 });
@@ -214,7 +214,7 @@ describe('Effect Ordering', () => {
     });
   });
 
-  test('breaks when a vote leaves before it is durable', () => {
+  test('breaks when a vote is sent before it is durable', () => {
     const cluster = new FakeCluster(3, [effectOrdering]);
     cluster.step(2, { term: 1 });
     cluster.flush(2);
@@ -225,7 +225,7 @@ describe('Effect Ordering', () => {
     );
   });
 
-  test('breaks when an acknowledgement leaves before its entries are durable', () => {
+  test('breaks when an acknowledgement is sent before its entries are durable', () => {
     const cluster = spread(new FakeCluster(3));
     vote(cluster, 2, 1, 1);
     cluster.node(2).durable.log.append(0, [x], 1);
@@ -245,7 +245,7 @@ describe('Effect Ordering', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds for held messages of a term that the disk has left behind', () => {
+  test('holds for held messages of a term older than the one on disk', () => {
     const cluster = spread(new FakeCluster(5));
     vote(cluster, 2, 1, 1);
     cluster.elect(4, 2, write(0, z));
@@ -256,7 +256,7 @@ describe('Effect Ordering', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds for a held acknowledgement when the cut of the next leader is durable before its term', () => {
+  test("holds for a held acknowledgement when the next leader's truncation is durable before its term", () => {
     const cluster = spread(new FakeCluster(5));
     vote(cluster, 2, 1, 1);
     cluster.elect(4, 2, write(0, z));
@@ -275,7 +275,7 @@ describe('Effect Ordering', () => {
 });
 
 describe('Restart Truth', () => {
-  test('breaks when a term is forgotten that was sent to others', () => {
+  test('breaks when a term that was sent to others is forgotten', () => {
     const cluster = new FakeCluster(3, [restartTruth]);
     cluster.step(2, { term: 3 });
     cluster.send(2, 1, { type: 'AppendReply', term: 3 });
@@ -285,7 +285,7 @@ describe('Restart Truth', () => {
     );
   });
 
-  test('breaks when a vote is forgotten that was sent to others', () => {
+  test('breaks when a vote that was sent to others is forgotten', () => {
     const cluster = new FakeCluster(3, [restartTruth]);
     vote(cluster, 2, 1, 0);
     cluster.send(2, 3, { type: 'VoteReply', term: 1, vote: 3 });
@@ -295,7 +295,7 @@ describe('Restart Truth', () => {
     );
   });
 
-  test('breaks when entries are gone that were vouched for, even in a later term', () => {
+  test('breaks when acknowledged entries are lost, even in a later term', () => {
     const cluster = spread(new FakeCluster(3, [restartTruth]));
     cluster.send(2, 1, { type: 'AppendReply', term: 1, match: 2 });
     cluster.node(2).durable.log.append(0, [x], 1);
@@ -327,7 +327,7 @@ describe('Restart Truth', () => {
     expect(cluster.broken).toBe('Restart Truth');
   });
 
-  test('breaks when the peer starts with a shorter or another log than its disk holds', () => {
+  test('breaks when the peer starts with a log that is shorter than or differs from its disk', () => {
     const cluster = spread(new FakeCluster(3));
     const { view } = cluster.node(1);
     cluster.restart(1, { log: cluster.node(3).durable.log.clone() });
@@ -347,7 +347,7 @@ describe('Restart Truth', () => {
     expect(same.broken).toBeNull();
   });
 
-  test('holds when a leader of a higher term had the log cut and a crash tore that write', () => {
+  test('holds when a leader of a higher term truncated the log and a crash tore that write', () => {
     const cluster = spread(new FakeCluster(5));
     cluster.flush(2);
     cluster.send(2, 1, { type: 'AppendReply', term: 1, match: 2 });
@@ -361,11 +361,11 @@ describe('Restart Truth', () => {
     expect(cluster.broken).toBeNull();
   });
 
-  test('holds when the vouching message left only after the peer had been cut back in memory', () => {
+  test('holds when the acknowledgement was sent only after the log was truncated in memory', () => {
     const cluster = spread(new FakeCluster(5));
     cluster.elect(4, 2, write(0, z));
     cluster.follow(2, 2, 4, write(0, z));
-    // The write of term 1 is durable only now, and the message that waited for it leaves.
+    // The write of term 1 becomes durable only now, and the message that waited for it is sent.
     const { durable } = cluster.node(2);
     durable.term = 1;
     durable.log.append(0, [x, y], 2);
@@ -420,7 +420,7 @@ describe('Snapshot Truth', () => {
     expect(cluster.broken).toBe('Snapshot Truth');
   });
 
-  test('holds for a true snapshot, an opaque one, and one that a server receives before it could apply', () => {
+  test('holds for a correct snapshot, an opaque one, and one received before the server could apply', () => {
     const cluster = applied(new FakeCluster(3));
     cluster.snapshot(1, 1, 1, 11);
     cluster.snapshot(2, 1, 1);

@@ -31,7 +31,7 @@ function settled(cluster: FakeCluster): FakeCluster {
 }
 
 describe('Monotone Term', () => {
-  test('breaks when a term falls', () => {
+  test('breaks when a term decreases', () => {
     const cluster = new FakeCluster(3, [monotoneTerm]);
     cluster.step(1, { term: 4 });
     cluster.step(1, { term: 3 });
@@ -48,7 +48,7 @@ describe('Monotone Term', () => {
 });
 
 describe('Monotone Commit', () => {
-  test('breaks when a commit index falls', () => {
+  test('breaks when a commit index decreases', () => {
     const cluster = settled(new FakeCluster(3, [monotoneCommit]));
     cluster.commit(1, 1);
     expect(cluster.checker.violation?.message).toBe('n1 lowered its commit index from 2 to 1.');
@@ -63,7 +63,7 @@ describe('Monotone Commit', () => {
 });
 
 describe('Monotone Applied', () => {
-  test('breaks when the applied index falls', () => {
+  test('breaks when the applied index decreases', () => {
     const cluster = settled(new FakeCluster(3, [monotoneApplied]));
     cluster.step(1, { lastApplied: 0 });
     expect(cluster.checker.violation?.message).toBe(
@@ -81,7 +81,7 @@ describe('Monotone Applied', () => {
 });
 
 describe('Monotone Match', () => {
-  test('breaks when a late reply takes match back', () => {
+  test('breaks when a late reply decreases the match index', () => {
     const cluster = settled(new FakeCluster(3, [monotoneMatch]));
     cluster.match(1, { 1: 2, 2: 1 });
     expect(cluster.checker.violation?.message).toBe(
@@ -89,7 +89,7 @@ describe('Monotone Match', () => {
     );
   });
 
-  test('holds when a later leadership of the same server starts from nothing', () => {
+  test('holds when a later leadership of the same server starts from zero', () => {
     const cluster = settled(new FakeCluster(3));
     cluster.follow(1, 2, 0);
     cluster.elect(1, 3);
@@ -100,7 +100,7 @@ describe('Monotone Match', () => {
 });
 
 describe('Commit Progress', () => {
-  test('a leader that waits for more than a majority', () => {
+  test('breaks when a leader waits for more than a majority', () => {
     const cautious = createRaftPeer({ quorumMatchIndex: (ascending) => ascending[0]! });
     const schedule = {
       scenario: 'test',
@@ -116,7 +116,7 @@ describe('Commit Progress', () => {
 });
 
 describe('Log As Written', () => {
-  test('breaks when a server takes for its log what it has not written', () => {
+  test("breaks when a server's log contains entries that it has not written", () => {
     const cluster = settled(new FakeCluster(3, [logAsWritten]));
     const log = cluster.node(3).memory.clone();
     log.append(2, [entry(1, 'z')], 1);
@@ -126,7 +126,7 @@ describe('Log As Written', () => {
     );
   });
 
-  test('holds through cuts, snapshots and restarts', () => {
+  test('holds through truncations, snapshots and restarts', () => {
     const cluster = settled(new FakeCluster(3, [logAsWritten]));
     cluster.follow(3, 2, 2, write(1, entry(2)));
     cluster.snapshot(1, 1, 1);
@@ -137,7 +137,7 @@ describe('Log As Written', () => {
 });
 
 describe('Next Beyond Match', () => {
-  test('breaks when next points into what is matched', () => {
+  test('breaks when the next index points into the matched prefix', () => {
     const cluster = settled(new FakeCluster(3, [nextBeyondMatch]));
     cluster.step(1, { progress: [null, null, { matchIndex: 2, nextIndex: 2 }, null] });
     expect(cluster.checker.violation?.message).toBe(
@@ -145,7 +145,7 @@ describe('Next Beyond Match', () => {
     );
   });
 
-  test('holds when next falls back to match, and whatever the leader keeps for itself', () => {
+  test("holds when next falls back to match, and ignores the leader's own slot", () => {
     const cluster = settled(new FakeCluster(3));
     const own = { matchIndex: 2, nextIndex: 0 };
     cluster.step(1, { progress: [null, own, { matchIndex: 2, nextIndex: 3 }, null] });
@@ -171,7 +171,7 @@ describe('Commit Within Log', () => {
     expect(cluster.broken).toBe('Commit Within Log');
   });
 
-  test('breaks when a peer starts that way', () => {
+  test('breaks when a peer starts with a commit index beyond its log', () => {
     const cluster = settled(new FakeCluster(3));
     cluster.restart(1, { commitIndex: 3 });
     expect(cluster.broken).toBe('Commit Within Log');
@@ -198,7 +198,7 @@ describe('Acknowledged Kept', () => {
     return cluster;
   }
 
-  test('breaks when a server drops what it acknowledged to the leader that it still obeys', () => {
+  test('breaks when a server drops entries that it acknowledged to its current leader', () => {
     const cluster = acknowledged();
     cluster.follow(2, 1, 1, write(1));
     expect(cluster.checker.violation?.message).toBe(
@@ -206,13 +206,13 @@ describe('Acknowledged Kept', () => {
     );
   });
 
-  test('breaks when a snapshot takes the acknowledged rest of the log with it', () => {
+  test('breaks when a snapshot discards the acknowledged suffix of the log', () => {
     const cluster = acknowledged();
     cluster.snapshot(2, 1, 9);
     expect(cluster.broken).toBe('Acknowledged Kept');
   });
 
-  test('holds when a leader of a newer term has it cut, and when the entries come back in the same step', () => {
+  test('holds when a newer leader truncates the entries, or they are rewritten in the same step', () => {
     const cluster = acknowledged();
     cluster.follow(2, 1, 1, write(1, y));
     cluster.follow(2, 2, 3, write(1));
@@ -221,7 +221,7 @@ describe('Acknowledged Kept', () => {
 });
 
 describe('Committed Never Truncated', () => {
-  test('breaks when a write cuts committed entries, even if it brings them back', () => {
+  test('breaks when a write truncates committed entries, even if it rewrites them', () => {
     const cluster = settled(new FakeCluster(3, [committedNeverTruncated]));
     cluster.commit(2, 2);
     cluster.follow(2, 1, 1, write(1, y));
@@ -230,7 +230,7 @@ describe('Committed Never Truncated', () => {
     );
   });
 
-  test('breaks when a snapshot that the log does not agree with drops committed entries', () => {
+  test('breaks when a snapshot that conflicts with the log drops committed entries', () => {
     const cluster = settled(new FakeCluster(3, [committedNeverTruncated]));
     cluster.commit(2, 2);
     cluster.snapshot(2, 1, 9);
@@ -239,7 +239,7 @@ describe('Committed Never Truncated', () => {
     );
   });
 
-  test('breaks when a stale snapshot takes a compacted log back', () => {
+  test('breaks when a stale snapshot rolls back a compacted log', () => {
     const cluster = settled(new FakeCluster(3));
     cluster.commit(2, 2);
     cluster.snapshot(2, 2, 1);
@@ -247,7 +247,7 @@ describe('Committed Never Truncated', () => {
     expect(cluster.broken).toBe('Committed Never Truncated');
   });
 
-  test('holds when the cut is at the commit index, and when the server has not heard of the commit', () => {
+  test('holds when truncating at the commit index, or before the server learns of the commit', () => {
     const cluster = settled(new FakeCluster(3));
     cluster.commit(2, 2);
     cluster.follow(2, 1, 1, write(2, entry(1)));

@@ -1,4 +1,4 @@
-/** Correct behaviour that our own Raft never shows. See also test/metamorphic/. */
+/** Correct behaviour that the built-in Raft never shows. See also test/metamorphic/. */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
@@ -38,7 +38,7 @@ describe('a server that starts with a commit index', () => {
     return cluster;
   }
 
-  test('may apply what it never showed as committed, if it is the only voter', () => {
+  test('may apply entries that it never reported as committed if it is the only voter', () => {
     expect(restartedWithUnseenEntry(1).appliedIndex(1)).toBe(2);
   });
 
@@ -62,11 +62,11 @@ describe('a read that is confirmed after another leader has committed', () => {
     return cluster.state(1);
   }
 
-  test('may be old, also if the client has retried it since', () => {
+  test('may return an old value, even if the client has since retried it', () => {
     expect(confirmLate('c1.1')).toMatchObject({ reads: [{ id: 'c1.1', round: 2 }] });
   });
 
-  test('does not vouch for another read', () => {
+  test('does not validate another read', () => {
     const careless: Peer = {
       ...plain,
       step(config, state, input) {
@@ -89,7 +89,7 @@ test('a read and a proposal under one id may be answered in any order', () => {
   expect(cluster.view(1).configuration?.voters).toEqual([1, 2]);
 });
 
-test('a configuration is in effect while the disk refuses it', () => {
+test('a configuration stays in effect while the disk rejects its write', () => {
   const cluster = led(wrapped(plain, 'write retries'));
   cluster.propose(1, 'a');
   cluster.make({ do: 'fail-write', node: 1, reason: 'full' });

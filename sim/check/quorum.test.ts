@@ -1,4 +1,6 @@
-/** The peers' quorum module against the checker's: the two share no code and must always agree. */
+/**
+ * Compares the peers' quorum module with the checker's. They share no code and must always agree.
+ */
 import { describe, expect, test } from '@jest/globals';
 import {
   committedIndex,
@@ -20,7 +22,7 @@ const configurations: readonly Configuration[] = subsets(SERVERS)
   .flatMap((voters) => subsets(SERVERS).map((outgoing) => ({ voters, outgoing, learners: [] })));
 
 describe('on all configurations of up to five voters, joint ones included', () => {
-  test('a vote is won where the checker sees a quorum, and lost where none is left', () => {
+  test('a vote is won when the checker sees a quorum, and lost when no quorum is possible', () => {
     expect(configurations).toHaveLength(31 * 32);
     for (const configuration of configurations) {
       for (const yes of subsets(SERVERS)) {

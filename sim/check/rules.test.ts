@@ -24,7 +24,7 @@ function run(peer: Peer, rules: RuleChoice, changes: Partial<Schedule> = {}) {
   return runSchedule(peer, schedule);
 }
 
-/** Our Raft with changed effects. */
+/** The built-in Raft with modified effects. */
 function saying(
   changed: (effects: readonly Effect<RaftMessage>[]) => readonly Effect<RaftMessage>[],
 ): Peer {
@@ -38,7 +38,7 @@ function saying(
   return peer;
 }
 
-/** Handles all that there are rules about. */
+/** Handles every input that some invariant covers. */
 const reading = completePeer({
   ...raft,
   inputs: ['read', 'reconfigure'],
@@ -46,12 +46,12 @@ const reading = completePeer({
 });
 
 describe('which checks are enabled', () => {
-  test('all of them, if the peer asks for those of its books', () => {
+  test('all checks are enabled if the peer opts in to the bookkeeping checks', () => {
     expect(rulesFor({}, reading)).toEqual({ invariants: allInvariants, unwatched: [] });
     expect(run(raft, {}).unwatched).toEqual([]);
   });
 
-  test('a rule about reads, answers or changes is none for a peer that knows nothing of them', () => {
+  test('checks of reads, answers or changes do not apply to a peer that does not support them', () => {
     const { invariants, unwatched } = rulesFor({}, completePeer(raft));
     expect(unwatched).toEqual([]);
     expect(allInvariants.filter((each) => !invariants.includes(each))).toEqual([
@@ -63,7 +63,7 @@ describe('which checks are enabled', () => {
     ]);
   });
 
-  test('a peer is not held to books that it does not claim to keep, unless the run asks for it', () => {
+  test('bookkeeping checks are disabled unless the peer or the run enables them', () => {
     expect(rulesFor({}, completePeer(foreign)).unwatched).toEqual([
       { name: NEXT, why: 'not-asked-for' },
       { name: PROGRESS, why: 'not-asked-for' },
@@ -88,7 +88,7 @@ describe('which checks are enabled', () => {
     expect(rulesFor({}, completePeer({ ...raft, storage: 'log' })).unwatched).toEqual([]);
   });
 
-  test('with promises only, what users are promised and whether they are served', () => {
+  test('with promises only, just the user-visible guarantees and liveness are checked', () => {
     const { invariants, unwatched } = rulesFor({ checks: 'end-to-end' }, reading);
     expect(invariants).toEqual(endToEndInvariants);
     expect(unwatched.map(({ name }) => name)).toContain('Effect Consistency');
@@ -97,13 +97,13 @@ describe('which checks are enabled', () => {
     expect(one.invariants.map(({ name }) => name)).toContain('Vote Once');
   });
 
-  test.each(allRules())('$name can be left out', ({ name }) => {
+  test.each(allRules())('$name can be disabled', ({ name }) => {
     const { invariants, unwatched } = rulesFor({ without: [name] }, reading);
     expect(unwatched).toEqual([{ name, why: 'left-out' }]);
     expect(invariants).toEqual(allInvariants.filter((each) => each.name !== name));
   });
 
-  test('a name that no rule has is an error that lists them', () => {
+  test('an unknown name is an error that lists the valid names', () => {
     const error = errorOf(() => run(raft, { without: ['Vote Once', 'Vote Onze'] }));
     expect(error).toMatchObject({ code: 'E_SCHEMA', path: 'without[1]', found: '"Vote Onze"' });
     expect(error.expected).toContain('Liveness After Heal');
@@ -113,7 +113,7 @@ describe('which checks are enabled', () => {
     expect(ofPeer).toMatchObject({ source: 'the peer raft', path: 'rules[1]' });
   });
 
-  test('the choice made last counts', () => {
+  test('the last setting wins', () => {
     const before = { ...CALM_CONFIG, without: ['Vote Once', NEXT], with: ['Match Truth'] };
     const after = withRules(before, { with: [NEXT], without: ['Match Truth'] });
     expect(after).toEqual({ ...CALM_CONFIG, without: ['Vote Once', 'Match Truth'], with: [NEXT] });
@@ -121,7 +121,7 @@ describe('which checks are enabled', () => {
 });
 
 describe('a run continues past a disabled check', () => {
-  test('of the promises', () => {
+  test('of the guarantees', () => {
     const { peer, draw } = scenarioNamed('canary')!;
     const seed = { high: 0, low: 2 };
     const drawn = { seed, ...draw(seed, 5) };
@@ -139,7 +139,7 @@ describe('a run continues past a disabled check', () => {
     expect(unwatched).toMatchObject({ verdict: 'pass', violation: null, recovery: 'stuck' });
   });
 
-  test('of the order of applying, in which a service takes what is next for it', () => {
+  test('of apply order, and the service accepts only its next entry', () => {
     const twice = saying((effects) => [
       ...effects,
       ...effects.filter(({ type }) => type === 'apply'),
@@ -162,7 +162,7 @@ describe('a run continues past a disabled check', () => {
       saying((effects) => effects.filter(({ type }) => !type.startsWith('proposal'))),
       /has applied what request c\d+\.1 asked for, and never answered it/,
     ],
-  ])('of the contract’s finer points: a peer that %s', (_what, peer, message) => {
+  ])('of a minor contract rule: a peer that %s', (_what, peer, message) => {
     const { violation } = run(peer, {});
     expect(violation).toMatchObject({ property: 'Effect Consistency', kind: 'contract' });
     expect(violation!.message).toMatch(message);

@@ -20,7 +20,7 @@ function signature(facts: Facts, more: Partial<Violation> = {}): string {
 
 const entry = (index: number, command: string): Facts => ({ index, term: 2, command });
 
-describe('two failures are the same one', () => {
+describe('two failures have the same signature', () => {
   test.each<[string, Facts, Facts]>([
     ['other servers and terms', { server: 1, term: 5 }, { server: 12, term: 6 }],
     ['another entry', { entry: entry(1, 'c1.7') }, { entry: entry(9, 'no-op') }],
@@ -35,11 +35,11 @@ describe('two failures are the same one', () => {
     expect(signature(a)).toBe(signature(b));
   });
 
-  test('another sentence', () => {
+  test('despite a different message', () => {
     expect(signature({}, { message: 'n1 broke it' })).toBe(signature({}, { message: 'kaputt' }));
   });
 
-  test('every way of not recovering', () => {
+  test('for every kind of failure to recover', () => {
     const kind = 'liveness';
     expect(signature({ a: 1 }, { kind, code: 'x' })).toBe(
       signature({ b: 'c' }, { kind, code: 'y' }),
@@ -50,14 +50,14 @@ describe('two failures are the same one', () => {
     ['another kind of message', { message: 'Vote' }, { message: 'Append' }],
     ['another error', { error: 'got 2/3 votes' }, { error: 'got 2/3 acks' }],
     ['a fact that is not known', { prevTerm: 3 }, {}],
-  ])('but for %s', (_name, a, b) => {
+  ])('except for %s', (_name, a, b) => {
     expect(signature(a)).not.toBe(signature(b));
   });
 
   test.each<[string, Partial<Violation>]>([
     ['another code', { code: 'broken-otherwise' }],
     ['another property', { property: 'Y' }],
-  ])('but for %s', (_name, more) => {
+  ])('except for %s', (_name, more) => {
     expect(signature({}, more)).not.toBe(signature({}));
   });
 });

@@ -1,4 +1,4 @@
-/** What a user's service does wrong is told as the fault of that code, with its place. */
+/** A fault in a user's service is blamed on that code and reported with its location. */
 import { expect, test } from '@jest/globals';
 import type { Service } from '../../contract/index.ts';
 import { raft } from '../../raft/index.ts';
@@ -45,9 +45,9 @@ test.each<readonly [string, Partial<Service<number>>, RegExp]>([
   ]);
 });
 
-test('what is no service is refused before a run', () => {
+test('rejects an invalid service before the run', () => {
   const { message } = errorOf(() => run({ request: undefined as never }));
   expect(message).toContain('service.request: found nothing, expected a service');
 });
 
-test('a right one is run', () => expect(run({}).verdict).toBe('pass'));
+test('runs a valid service', () => expect(run({}).verdict).toBe('pass'));

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { Service } from '../../contract/index.ts';
 import { withExpiringSessions, withSessions } from './sessions.ts';
 
-/** Adds up, and answers with the sum. */
+/** Adds up the commands and replies with the sum. */
 const sum: Service<number, number, number> = {
   name: 'sum',
   initial: 0,
@@ -31,7 +31,7 @@ test('a request has an effect at most once, and a prompt retry gets the same ans
         if (isNew) expected += input;
         expect(next.object).toBe(expected);
         expect([name, isNew && answers.has(name)]).toEqual([name, false]);
-        // Forgotten: the client learns nothing.
+        // The response has been forgotten, so the client learns nothing.
         if (answer !== undefined && !isNew) expect(answer).toBe(answers.get(name));
         if (isNew) answers.set(name, answer);
         state = next;
@@ -40,7 +40,7 @@ test('a request has an effect at most once, and a prompt retry gets the same ans
   );
 });
 
-test('a client that asks for one thing after the other can repeat the last one for ever', () => {
+test('a client with sequential requests can retry the last one indefinitely', () => {
   const replica = withSessions(sum);
   let state = replica.initial;
   for (let sequence = 1; sequence <= 100; sequence++) {
@@ -53,7 +53,7 @@ test('a client that asks for one thing after the other can repeat the last one f
   expect(JSON.stringify(state).length).toBeLessThan(300);
 });
 
-test('a session expires by the requests of others, and what it has done is not done again', () => {
+test("other clients' requests expire a session, and its commands are not applied again", () => {
   const replica = withExpiringSessions(sum, { idleRequests: 2 });
   let state = replica.initial;
   const ask = (client: number, sequence: number): unknown => {

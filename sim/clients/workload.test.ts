@@ -1,4 +1,4 @@
-/** Answers to clients, from peers that answer late. */
+/** Tests responses to clients from peers that answer late. */
 import { expect, test } from '@jest/globals';
 import type { LogEntry, StateMachine } from '../../contract/index.ts';
 import { answeringLate } from '../../test/peers/late-answers.ts';
@@ -52,7 +52,9 @@ test.each([
   },
 );
 
-/** The properties broken in runs of a peer that answers so many steps late. */
+/**
+ * Returns the invariants violated in runs of a peer that answers the given number of steps late.
+ */
 function brokenBy(late: number, runs: number): Set<string | undefined> {
   const broken = new Set<string | undefined>();
   for (let low = 1; low <= runs; low++) {
@@ -64,14 +66,17 @@ function brokenBy(late: number, runs: number): Set<string | undefined> {
   return broken;
 }
 
-ciTest('a server may answer 200 steps late; one that never answers is found in every run', () => {
-  expect(brokenBy(200, sized({ check: 8, nightly: 5_000 }))).toEqual(new Set([undefined]));
-  expect(brokenBy(Infinity, 10)).toEqual(
-    new Set(['_ has applied what request _ asked for, and never answered it']),
-  );
-});
+ciTest(
+  'a server may answer 200 steps late, but one that never answers is detected in every run',
+  () => {
+    expect(brokenBy(200, sized({ check: 8, nightly: 5_000 }))).toEqual(new Set([undefined]));
+    expect(brokenBy(Infinity, 10)).toEqual(
+      new Set(['_ has applied what request _ asked for, and never answered it']),
+    );
+  },
+);
 
-test('a client that asks again for what was applied meanwhile is answered', () => {
+test('a client that retries an already applied command is answered', () => {
   // It gives up before the cluster can have committed anything.
   const config = { ...CALM_CONFIG, clients: { ...CALM_CONFIG.clients, timeoutUs: 5_000 } };
   const schedule = { scenario: 'hasty', seed: { high: 0, low: 1 }, config, faults: [] };
@@ -80,7 +85,7 @@ test('a client that asks again for what was applied meanwhile is answered', () =
   expect(committed - answered).toBeLessThan(5);
 });
 
-ciTest('a client that leaves asks for nothing again, and another takes its place', () => {
+ciTest('a client that leaves never retries, and another replaces it', () => {
   const faults = [1, 2, 3].map((node) => ({
     kind: 'pause' as const,
     node,

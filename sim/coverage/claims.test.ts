@@ -1,4 +1,7 @@
-/** Coverage of Rafts whose messages tell less than ours. What is not known contradicts nothing that is declared. */
+/**
+ * Tests coverage of Rafts whose messages expose less than the built-in one's. Unknown values never
+ * contradict a declaration.
+ */
 import { expect } from '@jest/globals';
 import type { Claims, Peer } from '../../contract/index.ts';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';

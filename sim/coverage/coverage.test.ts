@@ -36,7 +36,7 @@ function log(terms: readonly number[], snapshotIndex = 0, snapshotTerm = 0): Log
   return image;
 }
 
-describe('the catalogue of Raft', () => {
+describe('the Raft coverage catalogue', () => {
   test('has every role, kind of message, timer and other event, each cell once', () => {
     expect(catalogue.timers).toEqual(['election', 'heartbeat', 'flush']);
     const { length } = catalogue.cells;
@@ -47,7 +47,7 @@ describe('the catalogue of Raft', () => {
     expect(names).toContain('candidate restart');
   });
 
-  test('says why a cell is impossible, and says so of few', () => {
+  test('gives a reason for each impossible cell, and has few of them', () => {
     const impossible = catalogue.cells.filter(({ status }) => status === 'impossible');
     expect(impossible).toHaveLength(17);
     for (const { reason } of catalogue.cells.filter((cell) => !impossible.includes(cell))) {
@@ -87,7 +87,7 @@ describe('two logs', () => {
     [log([], 4, 3), 'conflict'],
     // Compacted entries cannot be compared, but they were committed.
     [log([9], 5, 4), 'ahead'],
-  ] as const)('%j stands to 1 1 2 4: %s', (sender, expected) => {
+  ] as const)('%j compared with 1 1 2 4: %s', (sender, expected) => {
     expect(LOG_RELATIONS[compareLogs(sender, whole)]).toBe(expected);
     const inverse = { behind: 'ahead', ahead: 'behind', equal: 'equal', conflict: 'conflict' };
     expect(LOG_RELATIONS[compareLogs(whole, sender)]).toBe(inverse[expected]);
@@ -150,7 +150,7 @@ function recount(low: number): {
 }
 
 describe('counting', () => {
-  ciTest('agrees with what whole logs say, for messages and timers', () => {
+  ciTest('agrees with a recount from whole logs, for messages and timers', () => {
     // Seeds with more than a handful of conflicts.
     let conflicts = 0;
     for (const low of leading([1, 3, 14], 1, 1)) {
@@ -181,7 +181,7 @@ describe('counting', () => {
     expect([sum('crash'), sum('restart'), sum('propose')]).toEqual([crashes, restarts, proposals]);
   });
 
-  test('changes nothing in a run', () => {
+  test('does not affect the run', () => {
     const counted = simulated(7);
     const plain = simulated(7);
     plain.tally = new Tally();
@@ -191,7 +191,7 @@ describe('counting', () => {
     expect(plain.tally.report().cells).toEqual({});
   });
 
-  test('goes back with a checkpoint, and comes to the same again', () => {
+  test('is restored with a checkpoint and reaches the same counts again', () => {
     const simulation = simulated(9);
     simulation.runTo(2_000);
     const checkpoint = simulation.save();
@@ -206,7 +206,7 @@ describe('counting', () => {
   });
 
   nightlyTest(
-    'reaches most of the catalogue, and nothing that cannot be',
+    'reaches most of the catalogue and no impossible cell',
     () => {
       const RUNS = sized({ check: 50, nightly: 90 });
       const reports: TallyReport[] = [];
@@ -226,7 +226,7 @@ describe('counting', () => {
   );
 
   ciTest(
-    'reaches what a changing cluster gets into besides',
+    'reaches the additional cells of membership changes',
     () => {
       const besides = SITUATION_NAMES.filter((name) => !situationsOf(raft).includes(name));
       const missed = new Set(besides);
@@ -242,7 +242,7 @@ describe('counting', () => {
     60_000,
   );
 
-  test('tells when a cell is reached that is declared impossible', () => {
+  test('reports reaching a cell that is declared impossible', () => {
     const impossible = catalogue.cells.find(({ status }) => status === 'impossible')!;
     const { contradicted, reached } = countCells(catalogue, { [impossible.name]: 1 });
     expect([contradicted, reached]).toEqual([[impossible.name], 0]);
@@ -250,7 +250,7 @@ describe('counting', () => {
 });
 
 describe('another protocol', () => {
-  test('is counted by its kinds of message, and nothing is declared about it', () => {
+  test('is counted by its message kinds, with no declarations', () => {
     const simulation = simulate({
       peer: logShipping,
       seed: { high: 0, low: 1 },
@@ -270,7 +270,7 @@ describe('another protocol', () => {
     expect(Object.keys(cells).filter((name) => !known.has(name))).toEqual([]);
   });
 
-  test('that answers with nonsense for a kind is not counted, and does no harm', () => {
+  test('that returns an invalid kind is not counted and causes no error', () => {
     const tally = new Tally(catalogue);
     tally.cells[catalogue.ofMessage(Number.NaN, 0, 0, 0)]!++;
     tally.cells[catalogue.ofTimer(null, 1)]!++;

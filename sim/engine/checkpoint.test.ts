@@ -72,7 +72,7 @@ function entriesOf(log: object): unknown[] {
   return indices.map((index) => (log as LogView).entryAt(index));
 }
 
-/** Creates one kind of run and advances it: a function that makes the same run each time. */
+/** Returns a function that creates and advances the same run each time. */
 type Make = (low: number) => () => { simulation: AnySimulation; runTo(position: number): void };
 
 function scheduled(scheduleOf: (low: number) => readonly [Peer, Schedule], strict = false): Make {
@@ -187,7 +187,7 @@ const KINDS: readonly (readonly [kind: string, runs: number, make: Make])[] = [
   ['runs driven from outside', 8 * MORE, driven],
 ];
 
-describe('restore brings everything back', () => {
+describe('restore recovers the entire state', () => {
   test.each(leading(KINDS, 1))('in %s', (_, runs, makeFor) => {
     for (let low = 1; low <= runs; low++) {
       const make = makeFor(low);

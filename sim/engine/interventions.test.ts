@@ -46,8 +46,8 @@ function leaderOf(simulation: Simulation<unknown, never>): number {
   return simulation.nodes.findIndex((node) => node.up && node.view.role === 'leader');
 }
 
-describe('a world driven from outside', () => {
-  test('stops at each moment that was asked for, and resumes from there', () => {
+describe('an externally driven simulation', () => {
+  test('stops at each requested time and resumes from there', () => {
     const stopped = driven({});
     for (let us = 100_000; us <= 2_000_000; us += 100_000) runUntil(stopped, us);
     const views = stopped.nodes.slice(1).map(({ view }) => [view.role, view.term]);
@@ -147,7 +147,7 @@ describe('a world driven from outside', () => {
     expect(observer.lines().join('\n')).toMatch(/n2 +CRASHES/);
   });
 
-  test('every intervention has words of its own', () => {
+  test('every intervention has a distinct description', () => {
     const all: Intervention[] = [
       { kind: 'propose', node: 1, command: 'x' },
       { kind: 'crash', node: 1 },
@@ -161,8 +161,8 @@ describe('a world driven from outside', () => {
   });
 });
 
-describe('a checkpoint of a driven world with an RPC network', () => {
-  test('run on from it twice, the same happens twice', () => {
+describe('a checkpoint of an externally driven simulation with an RPC network', () => {
+  test('gives the same run each time it is resumed', () => {
     const network = new RpcNetwork({
       servers: 3,
       kinds: completePeer(raft),

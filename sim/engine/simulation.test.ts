@@ -24,8 +24,8 @@ function calm(config: Partial<SimulationConfig> = {}, faults: readonly Fault[] =
   return { scenario: 'test', seed: seed(1), config: { ...CALM_CONFIG, ...config }, faults };
 }
 
-describe('a calm cluster', () => {
-  test('elects one leader and commits what its client asks', () => {
+describe('a fault-free cluster', () => {
+  test("elects one leader and commits its client's commands", () => {
     const result = runSchedule(raft, calm());
     expect(result.verdict).toBe('pass');
     expect(result.recovery).toBe('recovered');
@@ -42,14 +42,14 @@ describe('a calm cluster', () => {
 });
 
 describe('determinism', () => {
-  test('a schedule takes the same steps each time, also after other runs', () => {
+  test('a schedule takes the same steps each time, even after other runs', () => {
     const first = [1, 2, 3].map((n) => runSchedule(raft, chaos(n)).hash);
     const again = [3, 2, 1].map((n) => runSchedule(raft, chaos(n)).hash).toReversed();
     expect(again).toEqual(first);
     expect(new Set(first).size).toBe(3);
   });
 
-  test('watching a run does not change it', () => {
+  test('observing a run does not change it', () => {
     let seen = 0;
     const watched = runSchedule(raft, chaos(4), {
       observer: { onEvent: () => seen++, onSend: () => {}, onNote: () => {} },
@@ -61,7 +61,7 @@ describe('determinism', () => {
 });
 
 describe('checkpoints', () => {
-  ciTest('run on, go back, run on again: the same run', () => {
+  ciTest('restoring and resuming reproduces the same run', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 400 }),
@@ -109,7 +109,7 @@ describe('another protocol with the same peer interface', () => {
     }
   });
 
-  test('and is found out when it acknowledges what it has not written', () => {
+  test('log shipping is caught when it acknowledges entries that it has not written', () => {
     const hasty: typeof logShipping = {
       ...logShipping,
       step(config, state, input) {
@@ -246,11 +246,11 @@ describe('the contract', () => {
       },
       /has set more than 512 different timers/,
     ],
-  ])('is broken by a peer that %s', (_, wrap, message) => {
+  ])('is violated by a peer that %s', (_, wrap, message) => {
     const { violation } = runSchedule(broken(wrap), calm());
     expect(violation).toMatchObject({ property: 'Peer Contract', kind: 'contract' });
     expect(violation!.message).toMatch(message);
-    // Nothing sensible can follow, whichever rules watch.
+    // The run cannot continue meaningfully, whichever invariants are enabled.
     const without = allRules().map(({ name }) => name);
     expect(runSchedule(broken(wrap), calm({ without })).violation).toEqual(violation);
   });
@@ -259,21 +259,21 @@ describe('the contract', () => {
     [{ term: Number.NaN }, '{"term":null}'],
     [{ term: 1, vote: 'n2' }, '{"term":1,"vote":"n2"}'],
     [5, '5'],
-  ])('is broken by messages that claim %j', (claims, text) => {
+  ])('is violated by messages that claim %j', (claims, text) => {
     const peer = { ...raft, claims: () => claims } as Peer;
     const { violation } = runSchedule(peer, calm());
     expect(violation).toMatchObject({ property: 'Peer Contract', code: 'claimed-nonsense' });
     expect(violation!.message).toContain(`found ${text}, expected null`);
   });
 
-  test('what draws or looks at the clock is caught outside of step as well', () => {
+  test('use of randomness or the clock is also caught outside step', () => {
     const views: Peer = { ...raft, view: (state) => (Math.random(), state) as never };
     expect(runSchedule(views, calm()).violation?.message).toMatch(/n1 called Math.random/);
     const digests: typeof raft = { ...raft, digest: () => Date.now() };
     expect(runSchedule(digests, calm()).violation?.message).toMatch(/Date.now/);
   });
 
-  test('a peer that changes its state in place is found out when everything is frozen', () => {
+  test('a peer that mutates its state is detected when everything is frozen', () => {
     const mutating = broken((step) => (config, state, input) => {
       const { state: next, effects } = step(config, state, input);
       return { state: Object.assign(state, next), effects };
@@ -290,7 +290,7 @@ describe('the contract', () => {
     ['grows', (votes: number[]) => votes.push(1), "the field '2'"],
     ['shrinks', (votes: number[]) => votes.pop(), "the field '1'"],
     ['is sorted', (votes: number[]) => votes.sort((a, b) => b - a), "the field '0'"],
-  ])('a list in a state that %s is named by its place', (_, change, field) => {
+  ])('a list in a state that %s is reported with its path', (_, change, field) => {
     const changing = broken((step) => (config, state, input) => {
       const { state: next, effects } = step(config, state, input);
       const { list = [1, 2] } = state as { readonly list?: number[] };
@@ -301,7 +301,7 @@ describe('the contract', () => {
     expect(violation?.message).toContain(`it changed ${field} of a state, message or entry`);
   });
 
-  test('other errors stay what they are', () => {
+  test('other errors are left unchanged', () => {
     const failing = broken(() => () => {
       throw new TypeError('x is not a function');
     });
@@ -315,7 +315,7 @@ describe('the contract', () => {
     }
   });
 
-  test('what the test runner does with the clock is its own business', () => {
+  test("the test runner's use of the clock is not reported", () => {
     runSchedule(raft, calm({ durationUs: 1_000_000, healAtUs: 1_000_000 }));
     expect(Date.now()).toBeGreaterThan(0);
     expect(Math.random()).toBeLessThan(1);
@@ -323,8 +323,8 @@ describe('the contract', () => {
 });
 
 describe('limits', () => {
-  ciTest('stop messages that breed messages, long before memory runs out', () => {
-    // Each one that arrives is answered by two.
+  ciTest('stop a message storm long before memory runs out', () => {
+    // Each received message triggers two more.
     const breeding: typeof raft = {
       ...raft,
       step(config, state, input) {
@@ -348,12 +348,12 @@ describe('limits', () => {
     },
   };
 
-  test('time that stands still ends the run without a verdict', () => {
+  test('end a run without a verdict when time stops advancing', () => {
     const result = runSchedule(zeno, calm());
     expect(result).toMatchObject({ verdict: 'limit', limit: { code: 'zeno' } });
   });
 
-  test('so does a run that has too many events', () => {
+  test('end a run without a verdict when it has too many events', () => {
     const limits = { maxEvents: 500, maxEventsPerInstant: 100 };
     expect(runSchedule(raft, calm({ limits }))).toMatchObject({
       verdict: 'limit',

@@ -59,7 +59,7 @@ ciTest.each([
   expect(answers).toBeGreaterThan(SEEDS * 10);
 });
 
-test('one that is not deterministic breaks Replica Agreement', () => {
+test('a nondeterministic state machine violates Replica Agreement', () => {
   let calls = 0;
   const impure: StateMachine<number, null> = { initial: 0, apply: () => [calls++, null] };
   const { violation } = run(1, raft, { machine: impure });

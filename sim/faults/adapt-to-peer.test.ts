@@ -1,4 +1,4 @@
-/** What is drawn for peers that can take more than others. */
+/** Tests the runs generated for peers that support additional inputs. */
 import { describe, expect, test } from '@jest/globals';
 import { modernRaft, raft } from '../../raft/index.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
@@ -22,15 +22,15 @@ function kinds({ faults }: GeneratedSchedule): readonly string[] {
   return faults.map(({ kind }) => kind);
 }
 
-test('a peer that can take nothing more gets the very same run', () => {
+test('a peer that supports no additional inputs gets an unchanged run', () => {
   for (const seed of SEEDS) {
     const drawn = drawSwarm(seed, 5, EVERYTHING);
     expect(adaptToPeer(raft, seed, drawn)).toBe(drawn);
   }
 });
 
-describe('a peer whose cluster can change', () => {
-  test('meets operators, options and small beginnings, each in some runs', () => {
+describe('a peer that supports membership changes', () => {
+  test('gets operators, options and small initial clusters, each in some runs', () => {
     const all = chaos.flatMap(kinds);
     expect(all).toEqual(expect.arrayContaining(['transfer', 'reconfigure', 'crash']));
     expect(chaos.some((drawn) => !kinds(drawn).includes('reconfigure'))).toBe(true);
@@ -40,7 +40,7 @@ describe('a peer whose cluster can change', () => {
     expect(Math.min(...sizes)).toBeLessThan(Math.max(...sizes));
   });
 
-  ciTest('does change it, and nothing breaks', () => {
+  ciTest('changes its membership without a violation', () => {
     const results = chaos.map((drawn, i) =>
       runSchedule(modernRaft, { scenario: 'test', seed: SEEDS[i]!, ...drawn }),
     );
@@ -51,7 +51,7 @@ describe('a peer whose cluster can change', () => {
     }
   });
 
-  test('is asked for changes in walks as well', () => {
+  test('also receives change requests in walks', () => {
     const asked = new Set<string>();
     let changes = 0;
     const observer: Observer = {

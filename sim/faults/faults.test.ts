@@ -91,7 +91,7 @@ describe('node faults', () => {
     expect(simulation.tally.report().situations['stale-leader-deposed']).toBeGreaterThan(0);
   });
 
-  test('a clock that runs fast or leaps makes a follower campaign', () => {
+  test('a clock that runs fast or jumps makes a follower campaign', () => {
     const elections = (faults: readonly Fault[]): number =>
       simulated(faults).simulation.ledger.leaders.size;
     expect(elections([])).toBe(1);
@@ -132,7 +132,7 @@ describe('node faults', () => {
 });
 
 describe('after the chaos phase', () => {
-  test('every fault is over, and none begins', () => {
+  test('every fault has ended, and no new one starts', () => {
     const { simulation, notes } = simulated(
       [
         { kind: 'crash', atUs: 1_000_000, forUs: 4_000_000, node: 1 },
@@ -178,7 +178,7 @@ describe('the aftermath of faults', () => {
     simulated(faults, { durationUs: 16_000_000, healAtUs: 4_000_000, ...config }).simulation
       .liveness;
 
-  test('slow clocks’ timers are put right', () => {
+  test('timers on slow clocks are corrected', () => {
     const crawl = [1, 2, 3, 4, 5].map((node): Fault => ({
       kind: 'skew-clock',
       atUs: 1_000,
@@ -189,7 +189,7 @@ describe('the aftermath of faults', () => {
     expect(stuck(crawl)).toMatchObject({ verdict: 'recovered' });
   });
 
-  test('all clocks run true, whatever their configured rates', () => {
+  test('all clocks run at the nominal rate, whatever their configured rates', () => {
     const skew = {
       kind: 'skew-clock',
       atUs: 1_000,
@@ -204,7 +204,7 @@ describe('the aftermath of faults', () => {
     expect(simulation.liveness).toMatchObject({ verdict: 'recovered' });
   });
 
-  test('long stalls are waited for', () => {
+  test('the run waits for long stalls to end', () => {
     const stalls = [1, 2, 3, 4, 5].map((node): Fault => ({
       kind: 'stall-disk',
       atUs: 3_000_000,
@@ -226,7 +226,7 @@ describe('the aftermath of faults', () => {
     expect(liveness).toMatchObject({ violation: null });
   });
 
-  test('a pause that was overtaken by a crash does not end a later one', () => {
+  test('a pause interrupted by a crash does not end a later pause', () => {
     const { simulation, notes } = simulated([
       { kind: 'pause', atUs: 1_000_000, forUs: 1_000_000, node: 2 },
       { kind: 'crash', atUs: 1_200_000, forUs: 100_000, node: 2 },
@@ -266,7 +266,7 @@ describe('adversaries', () => {
     lockstep: { chancePpm: 900_000, forUs: 200_000 },
   };
 
-  /** For those that wait for them. */
+  /** For the adversaries that wait for these events. */
   const CHANGES: readonly Fault[] = [1, 2, 3].flatMap((second) => [
     { kind: 'transfer', atUs: 1_000_000 * second, forUs: 0, node: second },
     {
@@ -279,7 +279,7 @@ describe('adversaries', () => {
   ]);
 
   test.each(Object.entries(strikes))(
-    '%s strikes, is counted, and harms no correct peer',
+    '%s strikes, is counted, and causes no violation in a correct peer',
     (name, strike) => {
       const adversary = { name, ...strike } as AdversaryConfig;
       const config = { adversaries: [adversary], healAtUs: 4_000_000 };
@@ -293,7 +293,7 @@ describe('adversaries', () => {
   );
 });
 
-describe('drawn timelines', () => {
+describe('generated timelines', () => {
   const draws = Array.from({ length: 200 }, (_, i) =>
     drawSwarm({ high: 0, low: i + 1 }, 5, EVERYTHING),
   );
@@ -311,7 +311,7 @@ describe('drawn timelines', () => {
     }
   });
 
-  test('differ in which faults exist at all', () => {
+  test('differ in which fault kinds they include', () => {
     const sets = new Set(
       draws.map(({ faults }) => [...new Set(faults.map(({ kind }) => kind))].sort().join()),
     );
@@ -323,7 +323,7 @@ describe('drawn timelines', () => {
     }
   });
 
-  test('switching one kind off leaves the others as they were', () => {
+  test('disabling one kind leaves the others unchanged', () => {
     const without = { ...EVERYTHING, faults: EVERYTHING.faults.filter((kind) => kind !== 'crash') };
     for (let low = 1; low <= 20; low++) {
       const all = drawSwarm({ high: 0, low }, 5, EVERYTHING).faults;
@@ -358,28 +358,31 @@ describe('partition shapes', () => {
   const has = (links: readonly Link[], from: number, to: number): boolean =>
     links.some(([a, b]) => a === from && b === to);
 
-  ciTest('every shape is drawn; links join two different servers, each once', () => {
-    const shapes = new Set<string>();
-    for (let low = 1; low <= 300; low++) {
-      const peers = 1 + (low % 7);
-      const { shape, links } = drawPartition(new Sequence({ high: 0, low }, 'x'), peers);
-      shapes.add(shape);
-      expect(new Set(links.map(String)).size).toBe(links.length);
-      for (const [from, to] of links) {
-        expect(from).not.toBe(to);
-        expect(Math.min(from, to)).toBeGreaterThanOrEqual(1);
-        expect(Math.max(from, to)).toBeLessThanOrEqual(peers);
+  ciTest(
+    'every shape is generated, and each link joins two different servers and appears once',
+    () => {
+      const shapes = new Set<string>();
+      for (let low = 1; low <= 300; low++) {
+        const peers = 1 + (low % 7);
+        const { shape, links } = drawPartition(new Sequence({ high: 0, low }, 'x'), peers);
+        shapes.add(shape);
+        expect(new Set(links.map(String)).size).toBe(links.length);
+        for (const [from, to] of links) {
+          expect(from).not.toBe(to);
+          expect(Math.min(from, to)).toBeGreaterThanOrEqual(1);
+          expect(Math.max(from, to)).toBeLessThanOrEqual(peers);
+        }
+        if (shape === 'halves' && peers > 1) expect(links.length).toBeGreaterThan(0);
+        if (shape === 'ring' && peers === 5) expect(links).toHaveLength(10);
+        if (shape === 'one-way-in' && peers > 1) {
+          const [, victim] = links[0]!;
+          expect(links.every(([, to]) => to === victim)).toBe(true);
+          expect(links.some(([from, to]) => has(links, to, from))).toBe(false);
+        }
       }
-      if (shape === 'halves' && peers > 1) expect(links.length).toBeGreaterThan(0);
-      if (shape === 'ring' && peers === 5) expect(links).toHaveLength(10);
-      if (shape === 'one-way-in' && peers > 1) {
-        const [, victim] = links[0]!;
-        expect(links.every(([, to]) => to === victim)).toBe(true);
-        expect(links.some(([from, to]) => has(links, to, from))).toBe(false);
-      }
-    }
-    expect(shapes.size).toBe(7);
-  });
+      expect(shapes.size).toBe(7);
+    },
+  );
 });
 
 test('tallies add up, in any order', () => {

@@ -1,4 +1,4 @@
-/** A cluster that has recovered does what its peer says it does. */
+/** A recovered cluster must serve the requests that its peer declares it handles. */
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { modernRaft, raft, type ModernRaftPeer } from '../../raft/index.ts';
@@ -17,7 +17,7 @@ function run(peer: Peer, changes: Partial<SimulationConfig> = {}): RunResult {
   return runSchedule(peer, { scenario: 'asked', seed: { high: 0, low: 1 }, config, faults: [] });
 }
 
-/** Overlooks all inputs of one kind. */
+/** Ignores all inputs of one kind. */
 function deafTo(type: string): Peer {
   const deaf: ModernRaftPeer = {
     ...modernRaft,
@@ -31,7 +31,7 @@ test.each([
   ['read', 'not-read'],
   ['transfer', 'not-handed-over'],
   ['reconfigure', 'not-reconfigured'],
-] as const)('a peer that never does a %s breaks its word', (type, code) => {
+] as const)('a peer that declares but never performs a %s fails', (type, code) => {
   expect(run(deafTo(type))).toMatchObject({
     recovery: 'stuck',
     violation: { property: 'Liveness After Heal', code },
@@ -52,11 +52,11 @@ test.each<[string, Peer, Partial<SimulationConfig>]>([
     mixedVersions([raft, modernRaft], (id) => id % 2) as Peer,
     {},
   ],
-])('a right one keeps it if %s', (_, peer, changes) => {
+])('a correct peer passes if %s', (_, peer, changes) => {
   expect(run(peer, changes)).toMatchObject({ recovery: 'recovered', violation: null });
 });
 
-test('a server that joins may have a long log to get, an entry at a time', () => {
+test('a joining server may need to fetch a long log one entry at a time', () => {
   const result = run(modernRaft, {
     bootstrap: { voters: [2], learners: [] },
     healAtUs: 20_000_000,
@@ -68,7 +68,7 @@ test('a server that joins may have a long log to get, an entry at a time', () =>
   expect(result).toMatchObject({ recovery: 'recovered', violation: null });
 });
 
-test('it may take long', () => {
+test('a correct peer passes on a slow network', () => {
   const network = { ...CALM_CONFIG.network, latencyMinUs: 20_000, latencyMaxUs: 70_000 };
   expect(run(modernRaft, { network })).toMatchObject({ violation: null });
 });

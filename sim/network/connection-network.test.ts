@@ -27,12 +27,15 @@ function drawn(strategy: string, low: number): Schedule {
 /** Follows every message of a run. */
 class Bookkeeper implements Observer {
   /**
-   * The numbers of messages that arrived although one before them had neither arrived nor failed.
+   * The numbers of messages that arrived although an earlier one had neither arrived nor failed.
    */
   readonly gaps: number[] = [];
   arrived = 0;
   failed = 0;
-  /** By link: what its sender has sent and neither heard of nor seen arrive, oldest first. */
+  /**
+   * For each link, the sent messages that have neither arrived nor been reported as failed, oldest
+   * first.
+   */
   private readonly open = new Map<string, Envelope[]>();
 
   onSend(envelope: Envelope): void {
@@ -43,7 +46,7 @@ class Bookkeeper implements Observer {
     const { kind, envelope, payload } = event;
     if (kind === EventKind.Deliver) {
       const waiting = this.of(envelope!);
-      // Who has died since cannot be told.
+      // A sender that has since crashed cannot be notified.
       while (waiting[0]!.fromIncarnation < envelope!.fromIncarnation) waiting.shift();
       if (waiting.shift() !== envelope) this.gaps.push(envelope!.number);
       this.arrived++;
@@ -65,7 +68,7 @@ class Bookkeeper implements Observer {
 }
 
 ciTest.each(['timed', 'portfolio'])(
-  'what arrives is the next that was sent, or its sender knows of the gap: %s',
+  'messages arrive in order, or the sender is notified of the gap: %s',
   (strategy) => {
     let arrived = 0;
     let failed = 0;
@@ -82,13 +85,13 @@ ciTest.each(['timed', 'portfolio'])(
   },
 );
 
-describe('a break', () => {
+describe('a connection break', () => {
   const { config } = onConnections({ config: AT_ONCE, faults: [] });
   const cut: Decision = { do: 'disconnect', node: 1, other: 2 };
 
   /**
-   * What happened by these decisions, as kinds of events with their places, and why the others did
-   * not.
+   * Returns the kind and location of each event that these decisions caused, and why the other
+   * decisions did not apply.
    */
   function carryOut(decisions: readonly Decision[], on = config): readonly [string[], string[]] {
     const events: string[] = [];
@@ -123,7 +126,7 @@ describe('a break', () => {
       deliver('Heartbeat', 1, 2, 3),
     ]);
     expect(events[0]).toBe('break');
-    // The vote did arrive, and was the last that did; so did the request for it.
+    // The vote and its request were the last messages to arrive.
     expect(events.slice(1).toSorted()).toEqual(
       [
         'n1: RequestVote to n2',
@@ -136,7 +139,7 @@ describe('a break', () => {
     expect(refused).toEqual(['it is not in flight']);
   });
 
-  test('is refused where there is nothing to break', () => {
+  test('is rejected when there is no connection to break', () => {
     const [events, refused] = carryOut([cut, timeout(1), cut, cut, { ...cut, other: 9 }]);
     expect(events).toEqual(['break', 'n1: RequestVote to n2']);
     const unused = 'no connection between n1 and n2 is in use';
@@ -144,7 +147,7 @@ describe('a break', () => {
     expect(carryOut([timeout(1), cut], AT_ONCE)[1]).toEqual([unused]);
   });
 
-  test('comes with each restart, and what the earlier incarnation had sent never arrives', () => {
+  test('accompanies each restart, and messages from the previous incarnation never arrive', () => {
     const [events, refused] = carryOut([
       timeout(1),
       timeout(2),
@@ -156,7 +159,7 @@ describe('a break', () => {
     expect(refused).toEqual(['it is not in flight']);
   });
 
-  test('lets nothing else pass a message', () => {
+  test('is the only way for a message to overtake an earlier one', () => {
     const [, refused] = carryOut([timeout(1), timeout(1), deliver('RequestVote', 1, 2, 2)]);
     expect(refused).toEqual(['its connection carries another message before it']);
   });

@@ -25,7 +25,7 @@ function envelopeOf(network: Network, type: string, from = 1, to = 2, kind = 0):
   };
 }
 
-/** Three servers, one kind of message; what is sent is a string. */
+/** Three servers and one message kind. Payloads are strings. */
 class Bench {
   readonly queue = new EventQueue();
   readonly tally = new Tally();
@@ -57,7 +57,7 @@ describe('latency', () => {
     );
   });
 
-  test('keeps the order of each link where it is first-in-first-out', () => {
+  test('preserves the order of each link in FIFO mode', () => {
     const bench = new Bench({ latencyMinUs: 100, latencyMaxUs: 900, fifo: true });
     for (let i = 0; i < 200; i++) bench.send(String(i), i);
     expect(bench.arrivals().map(([message]) => message)).toEqual(
@@ -65,7 +65,7 @@ describe('latency', () => {
     );
   });
 
-  test('of a slow node is longer for what reaches it only', () => {
+  test('of a slow node is longer only for incoming messages', () => {
     const bench = new Bench({ latencyMinUs: 10, latencyMaxUs: 10 });
     bench.network.slow(2, 1_000_000);
     bench.send('to the slow one', 0, 1, 2);
@@ -79,7 +79,7 @@ describe('latency', () => {
   });
 });
 
-describe('a message’s fate depends on its name alone', () => {
+describe("a message's delivery outcome depends only on its name", () => {
   const fates = (
     order: readonly (readonly [from: number, to: number, kind: number])[],
   ): string[] => {
@@ -95,7 +95,7 @@ describe('a message’s fate depends on its name alone', () => {
     return [...lines, ...bench.arrivals().map(([name, at]) => `${name} at ${at}`)].sort();
   };
 
-  test('so other links and kinds, before or after, change nothing about it', () => {
+  test('earlier or later messages of other links and kinds do not affect it', () => {
     const mine = Array.from({ length: 20 }, () => [1, 2, 0] as const);
     const noise = Array.from({ length: 20 }, (_, i) => [(i % 2) + 1, 3, 1] as const);
     const mixed = mine.flatMap((message, i) => [noise[i]!, message]);
@@ -128,7 +128,7 @@ describe('loss, duplication, stragglers', () => {
     expect(late.length).toBeGreaterThan(300);
   });
 
-  test('end when the network calms down', () => {
+  test('stop when the network heals', () => {
     const bench = new Bench({
       lossPpm: 1_000_000,
       duplicatePpm: 1_000_000,
@@ -177,7 +177,7 @@ describe('cuts and clogs', () => {
   });
 });
 
-test('a clone goes its own way from the same fates', () => {
+test('a clone is independent and has the same delivery outcomes', () => {
   const bench = new Bench({ lossPpm: 500_000 });
   bench.send('x');
   const copy = bench.network.clone();

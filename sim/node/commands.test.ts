@@ -64,7 +64,7 @@ test('every NaN has the same digest, whatever its bits, in lists of floats too',
   expect(structuralDigest(new Float64Array([2, 1]))).not.toBe(ofList);
 });
 
-test('entries are the same if term and command are', () => {
+test('entries are equal if their terms and commands are equal', () => {
   expect(sameEntry({ term: 1, command: { a: 1 } }, { term: 1, command: { a: 1 } })).toBe(true);
   expect(sameEntry({ term: 1, command: 5 }, { term: 2, command: 5 })).toBe(false);
   expect(sameEntry({ term: 1, command: 5 }, { term: 1, command: 6 })).toBe(false);

@@ -46,7 +46,7 @@ describe('writes become durable in order', () => {
   });
 });
 
-describe('files of a peer’s own', () => {
+describe('custom peer files', () => {
   const save = (token: number, key: string, data: unknown): Effect => {
     return { type: 'saveBlob', token, key, data };
   };
@@ -54,7 +54,7 @@ describe('files of a peer’s own', () => {
     return { type: 'saveBlob', token, key: 'log', data, append: true };
   };
 
-  test('are absent until there is one, and are replaced whole', () => {
+  test('are absent until written, and are replaced whole', () => {
     const disk = new Disk();
     expect(disk.load()).not.toHaveProperty('blobs');
     disk.submit([save(1, 'vote', { term: 1 }), save(2, '__proto__', 'odd')], 2, 0, 0);
@@ -74,7 +74,7 @@ describe('files of a peer’s own', () => {
     ['text', 'ab', 'cd', 'abc'],
     ['lists', [1, 2], [3, 4], [1, 2, 3]],
     ['bytes', Uint8Array.of(1, 2), Uint8Array.of(3, 4), Uint8Array.of(1, 2, 3)],
-  ])('of %s: a crash keeps a beginning of what is appended', (_kind, first, second, torn) => {
+  ])('of %s: a crash keeps a prefix of the appended data', (_kind, first, second, torn) => {
     const disk = new Disk();
     disk.submit([more(1, first)], 1, 0, 0);
     disk.complete();
@@ -134,7 +134,7 @@ describe('a crash', () => {
   };
   const full = [entry(1, 1), entry(1, 2), entry(1, 3), entry(2, 5), entry(2, 6)];
 
-  test('keeps what was durable, whatever it does to the rest', () => {
+  test('keeps durable data, whatever happens to the rest', () => {
     fc.assert(
       fc.property(fc.integer(), fc.constantFrom('keep', 'lose', 'tear'), (word, mode) => {
         const disk = pending();

@@ -14,19 +14,20 @@ function logOf(...terms: readonly number[]): LogImage {
   return log;
 }
 
-test('after a refused write the log is that of the disk, as far as the peer has the same in mind', () => {
+test("after a rejected write, the log is the disk's log as far as it matches the peer's memory", () => {
   const stored = logOf(1, 1, 2, 2);
   const memory = logOf(1, 1, 3, 3, 3);
   memory.takeBackTo(stored, memory.clone());
   expect([memory.lastIndex, memory.sharedIndex]).toEqual([4, 2]);
-  // What it cuts while it waits is gone for good, even if the same comes back.
+  // Entries truncated while it waits are permanently lost, even if the same ones are appended
+  // again.
   memory.compare(logOf(1));
   memory.compare(logOf(1, 1, 2, 2));
   expect(memory.sharedIndex).toBe(1);
   expect(stored.sharedIndex).toBe(4);
 });
 
-test('the next write says what the log is', () => {
+test('the next write determines the log', () => {
   const memory = logOf(1, 2);
   memory.takeBackTo(logOf(1), memory.clone());
   memory.append(1, [{ term: 2, command: 1 }], 1);
@@ -34,7 +35,7 @@ test('the next write says what the log is', () => {
   expect([memory.lastIndex, memory.sharedIndex]).toEqual([2, 2]);
 });
 
-test('the configuration is the newest in the log, as soon as that is appended, until it is cut off', () => {
+test('the newest configuration in the log applies from its append until its truncation', () => {
   const of = (...voters: PeerId[]): Configuration => votersOnly(voters);
   const log = new LogImage();
   expect(log.configuration).toBeNull();

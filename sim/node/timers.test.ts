@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { Timers } from './timers.ts';
 
-test('a timer set again later keeps its queued event, which is put off when it comes up', () => {
+test('a timer reset to a later time keeps its queued event, which is postponed when due', () => {
   const timers = new Timers(1);
   const slot = timers.slot('election');
   expect(timers.set(slot, 100)).toBe(true);
@@ -11,7 +11,7 @@ test('a timer set again later keeps its queued event, which is put off when it c
   expect(timers.isRunning(slot)).toBe(false);
 });
 
-test('a timer set again earlier needs a new event, and the old one is out of date', () => {
+test('a timer reset to an earlier time needs a new event, and the old one becomes stale', () => {
   const timers = new Timers(1);
   const slot = timers.slot('election');
   timers.set(slot, 250);
@@ -43,7 +43,7 @@ test('a crash stops all timers, and a restarted node draws new delays', () => {
   expect(before).not.toContain(timers.nextDraw(slot));
 });
 
-test('a clone goes its own way', () => {
+test('a clone is independent of its original', () => {
   const timers = new Timers(1);
   const slot = timers.slot('election');
   timers.set(slot, 100);

@@ -3,7 +3,7 @@ import { describeFields } from '../peer/complete-peer.ts';
 import { commandOf } from './clients.ts';
 import { textOf } from './values.ts';
 
-test("clients' commands have their names wherever a peer keeps them", () => {
+test('client commands are shown by name wherever a peer stores them', () => {
   const command = commandOf(3, 9);
   expect(textOf(command)).toBe('c3.9');
   expect(textOf({ log: [{ term: 2, index: 1, data: command, isFinal: true }] })).toBe(

@@ -44,13 +44,13 @@ describe('a peer', () => {
     [{ ...raft, messageKinds: [] }, 'expected a list of at least one name'],
     [{ ...raft, claimedVote: 1 }, 'at claimedVote: found 1, expected a function'],
     [{ ...raft, claims: undefined, claimedVote: () => 0 }, 'at claimedMatch: found nothing'],
-  ])('that is none is refused wherever it is brought in: %#', (value, message) => {
+  ])('that is invalid is rejected at every entry point: %#', (value, message) => {
     expect(() => checkPeer(value, 'mine')).toThrow(message);
     if (value !== null) expect(() => completePeer(value as typeof raft)).toThrow(message);
   });
 });
 
-describe('what a peer returns at its start', () => {
+describe("a peer's startup result", () => {
   const nothing = (): never => undefined as never;
   const schedule = {
     scenario: 'start',
@@ -65,7 +65,7 @@ describe('what a peer returns at its start', () => {
     ['at init, effects: found nothing', { init: () => ({ state: 1 }) as never }],
     ['at view: found nothing', { view: nothing }],
     ['at view, log: found nothing', { view: () => ({ role: 'follower' }) as never }],
-  ])('breaks the contract if parts are missing: %s', (message, members) => {
+  ])('violates the contract if fields are missing: %s', (message, members) => {
     const peer = { name, init, step, view, ...members };
     expect(runSchedule(peer, schedule).violation?.message).toContain(message);
   });

@@ -31,7 +31,7 @@ ciTest('a verdict does not depend on the undeclared kinds of earlier runs', () =
   );
 });
 
-test('a role that does not exist is found out, not taken for no role', () => {
+test('an unknown role is reported instead of being treated as no role', () => {
   const shouting = {
     ...terse,
     view(state: RaftState) {
@@ -44,7 +44,7 @@ test('a role that does not exist is found out, not taken for no role', () => {
   expect(run(shouting, 1)[2]).toBe('shows-unknown-role');
 });
 
-test('what is no peer is refused', () => {
+test('rejects a value that is not a peer', () => {
   for (const nothing of [undefined, null, 'raft'] as unknown as Peer<RaftState, RaftMessage>[]) {
     expect(() => run(nothing, 1)).toThrow('expected a peer');
   }

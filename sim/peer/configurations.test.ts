@@ -21,35 +21,32 @@ const NONSENSE = [
   ['nothing', null],
 ] as unknown as readonly (readonly [string, Configuration])[];
 
-describe.each(NONSENSE)(
-  'a configuration with %s is a breach of the contract',
-  (_, configuration) => {
-    test('in the log', () => {
-      const peer: typeof modernRaft = {
-        ...modernRaft,
-        step(config, before, input) {
-          const { state, effects } = modernRaft.step(config, before, input);
-          const written = effects.map((effect) =>
-            effect.type === 'appendEntries' && effect.entries[0]?.kind === 'config'
-              ? { ...effect, entries: [{ ...effect.entries[0], configuration }] }
-              : effect,
-          );
-          return { state, effects: written };
-        },
-      };
-      const { violation } = runSchedule(peer, calm);
-      expect(violation).toMatchObject({ property: 'Peer Contract', code: 'returned-misshapen' });
-      expect(violation?.message).toContain('configuration.voters');
-    });
-  },
-);
+describe.each(NONSENSE)('a configuration with %s violates the contract', (_, configuration) => {
+  test('in the log', () => {
+    const peer: typeof modernRaft = {
+      ...modernRaft,
+      step(config, before, input) {
+        const { state, effects } = modernRaft.step(config, before, input);
+        const written = effects.map((effect) =>
+          effect.type === 'appendEntries' && effect.entries[0]?.kind === 'config'
+            ? { ...effect, entries: [{ ...effect.entries[0], configuration }] }
+            : effect,
+        );
+        return { state, effects: written };
+      },
+    };
+    const { violation } = runSchedule(peer, calm);
+    expect(violation).toMatchObject({ property: 'Peer Contract', code: 'returned-misshapen' });
+    expect(violation?.message).toContain('configuration.voters');
+  });
+});
 
-test.each(NONSENSE.slice(1))('so is one that shows %s', (_, configuration) => {
+test.each(NONSENSE.slice(1))('a view that shows %s violates the contract', (_, configuration) => {
   const peer: typeof raft = { ...raft, view: (state) => ({ ...raft.view(state), configuration }) };
   expect(runSchedule(peer, { ...calm, faults: [] }).violation?.property).toBe('Peer Contract');
 });
 
-test('a file that asks for such a server is refused', () => {
+test('rejects a file that requests such a server', () => {
   const bad = { ...calm, config: { ...calm.config, peers: 2 } };
   const text = printScheduleFile({
     engine: { name: 'raft-sim', version: '0.0.0', semantics: 3 },

@@ -1,7 +1,6 @@
 /**
- * Every field that a peer fills in, filled with garbage of every kind. A run either breaks a rule
- * of the contract, or the value was legal: nothing that a peer returns may throw past the
- * simulator.
+ * Fills every field that a peer returns with every kind of garbage. Either the run violates the
+ * contract or the value was legal: nothing that a peer returns may cause an uncaught exception.
  */
 import { describe, expect, test } from '@jest/globals';
 import { toSeed } from '../../campaign/engine/seeds.ts';
@@ -93,7 +92,7 @@ const FIELDS: readonly (readonly [string, (garbage: () => unknown) => Partial<Ra
   ),
 ];
 
-describe('garbage breaks the contract in', () => {
+describe('garbage violates the contract in', () => {
   test.each(FIELDS)('%s', (field, fill) => {
     const outcomes = Object.entries(GARBAGE).map(([name, garbage]) => {
       const peer = { ...raft, ...fill(garbage) } as Peer<RaftState, RaftMessage>;

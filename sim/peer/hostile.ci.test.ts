@@ -1,6 +1,6 @@
 /**
- * Peers that misbehave in every way that we could think of. Each run must end with a verdict that
- * names the peer, and never throw: a campaign goes on to its next seed.
+ * Peers that misbehave in many ways. Each run must end with a verdict that names the peer, and must
+ * never throw, so that a campaign can continue with its next seed.
  */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
@@ -28,7 +28,7 @@ const trap = (name: string): object =>
     },
   });
 
-/** Once a leader has been elected, steps come to something else. */
+/** Changes the results of steps once a leader has been elected. */
 function returns(change: (result: Result) => unknown): Partial<Raft> {
   return {
     step(config, state, input) {
@@ -46,9 +46,9 @@ function throws(what: () => unknown): Partial<Raft> {
 
 const MISSHAPEN = 'returned a malformed value';
 
-/** What it is, how, and what the report must say of it. */
+/** Each case has a description, the misbehaviour, and the text that the report must contain. */
 const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = [
-  // What they throw.
+  // Thrown values.
   ['an Error', throws(() => new Error('boom')), /threw Error: boom .*, at .*hostile\.ci\.test\.ts/],
   ['a text', throws(() => 'boom'), 'threw boom'],
   ['nothing', throws(() => undefined), 'threw undefined'],
@@ -92,7 +92,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
     'threw RangeError',
   ],
 
-  // What they return.
+  // Return values.
   ['nothing', returns(() => undefined), `${MISSHAPEN} (`],
   ['null', returns(() => null), 'at step: found null'],
   ['a number', returns(() => 7), 'at step: found 7'],
@@ -156,7 +156,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
   ],
   ['another state', returns((result) => ({ ...result, state: 7 })), 'at view: found 7'],
 
-  // Their effects.
+  // Effects.
   ['a term that is NaN', effects('saveHardState', () => ({ term: NaN })), '.term: found NaN'],
   ['a term that is a text', effects('saveHardState', () => ({ term: '3' })), '.term: found "3"'],
   ['a term below 0', effects('saveHardState', () => ({ term: -1 })), '.term: found -1'],
@@ -260,7 +260,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
     '.leader: found NaN',
   ],
 
-  // What they show.
+  // Views.
   ['no view', { view: () => NOTHING }, 'at view: found nothing'],
   ['a view without a log', shows(() => ({ log: undefined })), 'at view, log: found nothing'],
   ['a term that is no number', shows(() => ({ term: NaN })), 'at view, term: found NaN'],
@@ -297,7 +297,7 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
     'threw Error: look away (init)',
   ],
 
-  // Their other members.
+  // Other members.
   ['a digest that is NaN', { digest: () => NaN }, 'at digest: found NaN'],
   ['a digest that is a fraction', { digest: () => 0.1 }, 'at digest: found 0.1'],
   [
@@ -355,14 +355,14 @@ const HOSTILE: readonly (readonly [string, Partial<Raft>, RegExp | string])[] = 
   ],
 ];
 
-describe('a peer that misbehaves is named:', () => {
+describe('a misbehaving peer is named in the report:', () => {
   test.each(HOSTILE)('%s', (_name, members, words) => {
     const peer = { ...raft, ...members } as Peer<RaftState, RaftMessage>;
     for (const value of [1n, 2n, 3n]) {
       const schedule = scheduleOf(toSeed(value));
       const { violation } = runSchedule(peer, schedule);
       expect(violation?.message).toMatch(words);
-      // Reports look at it once more.
+      // Reports inspect the peer again.
       const trace = new TraceLines(completePeer(peer), { keep: 12 });
       const again = simulate({ peer, ...schedule, observer: trace });
       trace.attach(again);
@@ -372,7 +372,7 @@ describe('a peer that misbehaves is named:', () => {
   });
 });
 
-test('what is well-formed passes', () => {
+test('a well-formed peer passes', () => {
   const peer = { ...raft, ...effects('appendEntries', () => ({})), ...shows(() => ({})) };
   expect(runSchedule(peer, scheduleOf(toSeed(1n))).verdict).toBe('pass');
 });

@@ -11,7 +11,7 @@ const SHOWN = { event: {}, before: {} };
 const open: Gate = () => null;
 const shut: Gate = () => SHOWN;
 
-describe('an inspectable peer behaves as the peer does', () => {
+describe('an inspectable peer behaves like the original', () => {
   test.each(
     leading(
       [
@@ -34,7 +34,7 @@ describe('an inspectable peer behaves as the peer does', () => {
   });
 });
 
-test('the gate is asked at each call, and hears whose it is', () => {
+test('the gate is consulted on each call and receives the calling server', () => {
   const { peer } = scenarioNamed('calm')!;
   const asked: number[] = [];
   const stopped = inspectable(peer, (id) => {

@@ -28,13 +28,13 @@ const patient = createRaftPeer({ resendsSnapshot: (heartbeats) => heartbeats >= 
 describe('a rolling upgrade', () => {
   const upgrade = mixedVersions([raft, patient], (_, start) => (start > 1 ? 1 : 0));
 
-  ciTest('to a compatible version breaks nothing', () => {
+  ciTest('to a compatible version causes no violation', () => {
     for (let low = 1; low <= SEEDS; low++) {
       expect([low, runSchedule(upgrade, drawn(low)).violation?.message]).toEqual([low, undefined]);
     }
   });
 
-  test('has both versions at work, each as itself', () => {
+  test('runs both versions, each with its own behaviour', () => {
     const { events, size } = new Recording(upgrade, drawn(2));
     const versions = events.flatMap(({ touches }) => touches.map(({ state }) => state.version));
     expect(size).toBeGreaterThan(2);
@@ -42,7 +42,7 @@ describe('a rolling upgrade', () => {
   });
 
   ciTest(
-    'to one whose messages the old one does not know is found out, at a server with the old one',
+    'to a version with messages unknown to the old one fails at a server with the old version',
     () => {
       const hasty = mixedVersions([raft, preVoting], (_, start) => (start > 1 ? 1 : 0));
       const codes = Array.from(
@@ -64,9 +64,9 @@ describe('a rolling upgrade', () => {
     }
   });
 
-  ciTest('asks an old version for nothing that it does not handle', () => {
+  ciTest('sends an old version no request that it does not handle', () => {
     const back = (_: number, start: number) => (start > 1 ? 1 : 0);
-    // The message of a transfer would be another matter: an old version does not know it.
+    // A transfer message would be different, because an old version does not recognize it.
     const reading = { ...operated, inputs: ['read'] } as const;
     const mixed = mixedVersions([raft, reading], back);
     expect(mixed.inputs).toEqual(['read']);
@@ -78,7 +78,7 @@ describe('a rolling upgrade', () => {
     expect(reads.some((count) => count > 0)).toBe(true);
   });
 
-  ciTest('of which one changes its states in place goes back and forth like any other', () => {
+  ciTest('with a mutable-state version can be rewound and resumed like any other', () => {
     const back = (_: number, start: number) => (start > 1 ? 1 : 0);
     const values = mixedVersions([raft, patient], back);
     for (const saves of [true, false]) {
@@ -95,7 +95,7 @@ describe('a rolling upgrade', () => {
     }
   });
 
-  test('needs a version', () => {
+  test('requires at least one version', () => {
     expect(() => mixedVersions([], () => 0)).toThrow('expected at least one version');
   });
 });

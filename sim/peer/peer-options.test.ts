@@ -20,14 +20,14 @@ function run(low: number, options?: OptionValues): RunResult {
   return runSchedule(tuned, drawn(low, options));
 }
 
-describe('options of a peer', () => {
+describe('peer options', () => {
   test('have their defaults unless the schedule sets them, and reach the peer', () => {
     const { hash } = run(1);
     expect(run(1, { patience: 1 }).hash).toBe(hash);
     expect(run(1, { patience: 2 }).hash).not.toBe(hash);
   });
 
-  ciTest('are drawn from what may be tried, each by itself: no alarm with any', () => {
+  ciTest('are drawn independently from their candidate values, and none causes a violation', () => {
     const seen = new Set<string>();
     for (let low = 1; low <= sized({ check: 20, nightly: 3_000 }); low++) {
       const options = drawOptions(tuned, { high: 0, low });
@@ -51,11 +51,11 @@ describe('options of a peer', () => {
     [{ patients: 2 }, 'found an option that it does not have, expected one of patience, verbose'],
     [{ patience: 'much' }, 'at config.options.patience: found "much", expected a number'],
     [{ constructor: 1 }, 'found an option that it does not have'],
-  ])('that make no sense are refused: %j', (options, message) => {
+  ])('are rejected if invalid: %j', (options, message) => {
     expect(() => run(1, options)).toThrow(message);
   });
 
-  test('of a peer that has none are refused as well', () => {
+  test('are rejected for a peer that has none', () => {
     expect(() => runSchedule(raft, drawn(1, { patience: 1 }))).toThrow('expected none');
   });
 });

@@ -29,7 +29,7 @@ describe('inside a step', () => {
     );
   });
 
-  test('a date of a given instant is a pure value', () => {
+  test('a date constructed from a given instant is allowed', () => {
     let year = 0;
     inStep(() => {
       year = new Date(0).getUTCFullYear();
@@ -38,7 +38,7 @@ describe('inside a step', () => {
   });
 });
 
-test('between steps, and after the run, everything is as it was', () => {
+test('globals behave normally between steps and after the run', () => {
   const { now } = Date;
   const { random } = Math;
   withTripwires(() => {
@@ -52,7 +52,7 @@ test('between steps, and after the run, everything is as it was', () => {
   expect(Object.hasOwn(performance, 'now')).toBe(false);
 });
 
-test('what others replace between two runs is watched and left in its place', () => {
+test('a global replaced between two runs is guarded, and the replacement is kept', () => {
   const { now } = Date;
   const replaced = (): number => 7;
   withTripwires(() => {});
@@ -67,7 +67,7 @@ test('what others replace between two runs is watched and left in its place', ()
   expect(Date.now).toBe(now);
 });
 
-test('the tripwires go even if the run throws, and nested runs share them', () => {
+test('the guards are removed even if the run throws, and nested runs share them', () => {
   const { random } = Math;
   expect(() =>
     withTripwires(() => {

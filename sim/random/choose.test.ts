@@ -93,7 +93,7 @@ describe('draws of neighbouring seeds are independent', () => {
   });
 });
 
-test('seeds are decimal numbers of 64 bits, and nothing else', () => {
+test('seeds must be 64-bit decimal numbers', () => {
   fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }), (value) => {
       expect(formatSeed(parseSeed(value.toString())!)).toBe(value.toString());

@@ -3,7 +3,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { bootstrapOf } from './bootstrap.ts';
 import type { Bootstrap } from './config.ts';
 
-test('all servers vote, unless the schedule says who does', () => {
+test('all servers vote unless the schedule lists the voters', () => {
   expect(bootstrapOf({ peers: 3 })).toEqual({ voters: [1, 2, 3], outgoing: [], learners: [] });
   const bootstrap = { voters: [1, 2], learners: [4] };
   expect(bootstrapOf({ peers: 4, bootstrap })).toEqual({ ...bootstrap, outgoing: [] });
@@ -18,7 +18,7 @@ test.each<[Bootstrap, string, string]>([
     'bootstrap.learners[1]',
     'each server once, as a voter or a learner',
   ],
-])('%j cannot be', (bootstrap, path, expected) => {
+])('rejects %j', (bootstrap, path, expected) => {
   const start = () => bootstrapOf({ peers: 3, bootstrap });
   expect(start).toThrow(RaftSimError);
   expect(start).toThrow(expect.objectContaining({ code: 'E_SCHEMA', path, expected }));

@@ -31,7 +31,7 @@ function drawn(scenario: string, seed: string, peers = 5): Schedule {
 }
 
 describe('permanently failed servers', () => {
-  test('stay away, and the others recover without them', () => {
+  test('stay down, and the others recover without them', () => {
     const simulation = simulated([2, 5]);
     simulation.runTo(100);
     const before = simulation.save();
@@ -46,7 +46,7 @@ describe('permanently failed servers', () => {
     expect([simulation.hash.digest(), simulation.position]).toEqual([digest, position]);
   });
 
-  test('are not brought back by the end of a crash, nor by that of a pause', () => {
+  test('are not revived when a crash or a pause ends', () => {
     const simulation = simulated(
       [1, 2],
       [
@@ -70,7 +70,7 @@ describe('permanently failed servers', () => {
     expect(events([4])).toBe(events([]));
   });
 
-  test('may be the leader: another one is elected', () => {
+  test('may include the leader, in which case another is elected', () => {
     for (let id = 1; id <= 5; id++) {
       const simulation = simulated([id]);
       simulation.run();
@@ -83,7 +83,7 @@ describe('permanently failed servers', () => {
     [[2, 6], 'lostForGood[1]', 'an integer from 1 to 5'],
     [[0], 'lostForGood[0]', 'an integer from 1 to 5'],
     [[2, 2], 'lostForGood[1]', 'each server once'],
-  ])('%j cannot be', (lost, path, expected) => {
+  ])('rejects %j', (lost, path, expected) => {
     let caught: unknown = null;
     try {
       simulated(lost);
@@ -103,7 +103,7 @@ describe('permanently failed servers', () => {
     expect(result.violation!.message.match(/last \d+\/\d+ commit \d+/g)).toHaveLength(2);
   });
 
-  test('are no excuse; too few servers that are up are one', () => {
+  test('do not excuse a failure to recover unless too few servers are up', () => {
     const simulation = simulated([2, 5]);
     while (simulation.nowUs < 4_000_000) simulation.runTo(simulation.position + 1);
     simulation.intervene({ kind: 'crash', node: 1, survival: { writes: 0, torn: null } });
@@ -115,13 +115,13 @@ describe('permanently failed servers', () => {
   });
 });
 
-describe('drawing', () => {
+describe('generation', () => {
   const draws = Array.from({ length: 300 }, (_, i) => {
     const seed = { high: 0, low: i + 1 };
     return { seed, ...drawSwarm(seed, 5, EVERYTHING) };
   });
 
-  test('loses one or two of five servers in a third of the runs', () => {
+  test('permanently fails one or two of five servers in a third of the runs', () => {
     const counts = [0, 0, 0];
     for (const { config } of draws) counts[config.lostForGood?.length ?? 0]!++;
     expect(counts[1]! + counts[2]!).toBeGreaterThan(70);
@@ -129,7 +129,7 @@ describe('drawing', () => {
     expect(Math.min(counts[1]!, counts[2]!)).toBeGreaterThan(25);
   });
 
-  test('draws all else as it would without', () => {
+  test('leaves the rest of the schedule unchanged', () => {
     const faults = EVERYTHING.faults.filter((kind) => kind !== 'crash');
     for (const { seed, config } of draws) {
       const without = drawSwarm(seed, 5, { ...EVERYTHING, faults }).config;
@@ -149,7 +149,7 @@ describe('drawing', () => {
 });
 
 describe('shrinking', () => {
-  test('servers of other names: the lost ones and the clocks go by them', () => {
+  test('renaming servers also updates permanent failures and clocks', () => {
     const config = { ...CONFIG, lostForGood: [2, 5], clocks: { ratePpm: [0, 7] } };
     const swapped = withPeers(config, 5, (id) => 6 - id);
     expect(swapped).toMatchObject({ lostForGood: [1, 4], clocks: { ratePpm: [0, 0, 0, 7, 0] } });
@@ -159,7 +159,7 @@ describe('shrinking', () => {
     expect(two).not.toHaveProperty('lostForGood');
   });
 
-  test('a run as decisions keeps who is lost, if it has a heal phase', () => {
+  test('converting to decisions keeps permanent failures if the run has a heal phase', () => {
     const { peer } = scenarioNamed('bug-vector-comparison')!;
     const stuck = drawn('bug-vector-comparison', '14');
     const { schedule } = toDecisions(peer, stuck);

@@ -50,7 +50,7 @@ const BY_CLOCK = [
 ];
 const BY_STRATEGY = allStrategies().map(({ name }) => `chaos@${name}`);
 
-/** Those by the clock come last: `chaos@timed` is one of them. */
+/** Timed runs come last; `chaos@timed` is one of them. */
 const RUNS: readonly (readonly [string, (low: number, peers: number) => Schedule])[] = [
   ['decisions', (low) => toDecisions(raft, scheduleOf('crashes', low, 3)).schedule],
   ['decisions of a walk', (low) => toDecisions(raft, scheduleOf('chaos@macros', low, 3)).schedule],
@@ -114,7 +114,7 @@ function interventionOf(action: Intervention): Choice {
   }
 }
 
-/** An order that executes a given event first and then continues as another order. */
+/** A scheduler that executes a given event first and then delegates to another scheduler. */
 class Told implements Scheduler {
   private event: SimEvent | null;
   private readonly order: Scheduler;
@@ -233,7 +233,7 @@ function carryOut(run: Run, choice: Choice): number {
   return 1;
 }
 
-describe('what happens next is enabled, and all that is enabled can happen', () => {
+describe('the next event is always enabled, and every enabled event can happen', () => {
   ciTest.each(leading(RUNS, RUNS.length - BY_CLOCK.length, RUNS.length - BY_CLOCK.length))(
     'in runs of %s',
     (_name, schedule) => {
@@ -250,7 +250,7 @@ describe('what happens next is enabled, and all that is enabled can happen', () 
   );
 });
 
-ciTest('disks that refuse writes are no exception', () => {
+ciTest('also with disks that reject writes', () => {
   const draw = new Sequence({ high: 0, low: 13 }, 'positions');
   const peer = retrying as AnyPeer;
   const looked = [1, 2, 3, 4].map((low) => {
@@ -260,7 +260,7 @@ ciTest('disks that refuse writes are no exception', () => {
   expect(looked.flat().every((count) => count > 0)).toBe(true);
 });
 
-test('what cannot happen is refused with a reason, and is not enabled', () => {
+test('an impossible event is not enabled and is rejected with a reason', () => {
   const { world } = new Run(raft, scheduleOf('calm', 1, 3));
   world.runTo(40);
   const node: PeerId = 1;

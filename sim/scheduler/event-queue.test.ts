@@ -9,7 +9,7 @@ function event(timeUs: number, ordinal: number): SimEvent {
   return worldEvent(EventKind.Fault, timeUs, ordinal);
 }
 
-/** The obvious implementation: a list that is sorted on each removal. */
+/** The reference implementation: a list that is sorted on each removal. */
 class ModelQueue {
   private items: { time: number; tie: number; order: number; ordinal: number }[] = [];
   private order = 0;
@@ -52,7 +52,7 @@ test('pops by time, then tie-break, then insertion, like a sorted list', () => {
   );
 });
 
-test('a clone and its original do not touch one another', () => {
+test('a clone is independent of its original', () => {
   const queue = new EventQueue();
   for (let i = 0; i < 200; i++) queue.push(event(1_000 - i, i), i);
   const copy = queue.clone();

@@ -10,7 +10,7 @@ import { runSchedule } from '../run.ts';
 import { toDecisions } from '../to-decisions.ts';
 import { leaseBefore, timerFired, timerSet, type LeaseHolder } from './leases.ts';
 
-/** Two servers whose timers are set and fired by hand, `lease` being one at n1. */
+/** Two servers whose timers the test sets and fires directly. `lease` is a timer at n1. */
 class Servers {
   readonly nodes: readonly LeaseHolder[] = [1, 2].map((id) => ({ id, timers: new Timers(id) }));
 
@@ -29,14 +29,14 @@ class Servers {
     timerFired(this.nodes, node, slot);
   }
 
-  /** What fires before anything else at n1, or before this timer of it. */
+  /** Returns what fires before anything else at n1, or before the given timer of n1. */
   first(timer?: string): string | undefined {
     const { timers } = this.nodes[0]!;
     return timers.names[leaseBefore(this.nodes[0]!, timer === undefined ? -1 : timers.slot(timer))];
   }
 }
 
-describe('a lease is over', () => {
+describe('a lease expires', () => {
   test.each<[string, boolean, (servers: Servers) => void]>([
     ['when a longer timer fires that was set later', true, (all) => all.set(2, 'x', 110)],
     ['not if its shortest delay is too short', false, (all) => all.set(2, 'x', 109, 500)],
@@ -57,7 +57,7 @@ describe('a lease is over', () => {
     expect(servers.first()).toBeUndefined();
     servers.fire(2, 'x');
     expect(servers.first()).toBe(isOver ? 'lease' : undefined);
-    // It is free to fire itself.
+    // The lease timer itself may fire.
     expect(servers.first('lease')).toBeUndefined();
     servers.fire(1, 'lease');
     expect(servers.first()).toBeUndefined();
@@ -76,7 +76,7 @@ describe('a lease is over', () => {
   });
 });
 
-test('a walk is the same as its decisions if several leases end, each with a write', () => {
+test('a walk matches its decisions when several leases expire, each with a write', () => {
   const set = (timer: string, us: number): Effect<never> => {
     return { type: 'setTimer', timer, minUs: us, maxUs: us };
   };

@@ -33,13 +33,13 @@ function outcomes(disk: Disk): string[] {
   );
 }
 
-describe('what a crash can leave', () => {
+describe('possible disk states after a crash', () => {
   test('without pending writes', () => {
     expect(outcomes(diskWith())).toEqual(['0 10 11']);
     expect(crashOutcomes(diskWith()).ways).toBe(1);
   });
 
-  test('of a write in several parts: none, all, and every beginning of it', () => {
+  test('of a multi-part write: none, all, and every prefix', () => {
     const disk = diskWith([hardState(2, 5), append(3, 1, 20, 21)]);
     expect(outcomes(disk).toSorted()).toEqual(
       ['0 10 11', '5 10 11', '5 10', '5 10 20', '5 10 20 21'].toSorted(),
@@ -48,20 +48,20 @@ describe('what a crash can leave', () => {
     expect(disk.pendingWrites).toBe(1);
   });
 
-  test('of several writes: some of the oldest, and a beginning of the next one', () => {
+  test('of several writes: some of the oldest, and a prefix of the next one', () => {
     const disk = diskWith([hardState(2, 5)], [append(3, 2, 20, 21)], [hardState(4, 6)]);
     expect(outcomes(disk).toSorted()).toEqual(
       ['0 10 11', '5 10 11', '5 10 11 20', '5 10 11 20 21', '6 10 11 20 21'].toSorted(),
     );
   });
 
-  test('what comes to the same on disk counts once', () => {
+  test('identical disk states count once', () => {
     const disk = diskWith([append(2, 1, 11)], [hardState(3, 0)]);
     expect(outcomes(disk)).toHaveLength(3);
     expect(crashOutcomes(disk).ways).toBe(4);
   });
 
-  test('of what is appended to a file: every beginning of it', () => {
+  test('of an append to a file: every prefix', () => {
     const appended: Effect = {
       type: 'saveBlob',
       token: 3,
@@ -80,7 +80,7 @@ describe('what a crash can leave', () => {
     ]);
   });
 
-  test('each way leads there', () => {
+  test('each survival produces its disk state', () => {
     const disk = diskWith([hardState(2, 5), append(3, 1, 20, 21, 22)], [append(4, 4, 30)]);
     for (const { survival, durable } of crashOutcomes(disk).different) {
       const crashed = disk.clone();

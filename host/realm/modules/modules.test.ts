@@ -1,4 +1,4 @@
-/** The modules that stand in for Node's, beside Node's. */
+/** Compares the replacement modules with Node's own. */
 import nodeEvents from 'node:events';
 import { describe, expect, test } from '@jest/globals';
 import assert from './assert.ts';
@@ -11,7 +11,7 @@ describe.each([
   ['ours', EventEmitter as unknown as typeof nodeEvents],
   ["Node's", nodeEvents],
 ])('%s: emitters', (_, Events) => {
-  test('call listeners in their order, some of them once', () => {
+  test('call listeners in order, and one-time listeners only once', () => {
     const emitter = new Events();
     const heard: string[] = [];
     const hear = (name: string) => (value: number) => void heard.push(`${name}${value}`);
@@ -29,7 +29,7 @@ describe.each([
     expect(emitter.removeAllListeners().emit('x', 3)).toBe(false);
   });
 
-  test('let a listener leave while others are called', () => {
+  test('allow removing a listener while others are being called', () => {
     const emitter = new Events();
     const heard: string[] = [];
     const leaves = (): void => void heard.push('leaves');
@@ -44,7 +44,7 @@ describe.each([
     expect(() => new Events().emit('error', 'gone')).toThrow('gone');
   });
 
-  test('are inherited from without a class', () => {
+  test('can be inherited from without class syntax', () => {
     const Raft = function (this: Emitter): void {
       (Events as unknown as () => void).call(this);
     };
@@ -56,7 +56,7 @@ describe.each([
   });
 });
 
-test('callbacks become promises', async () => {
+test('converts callbacks to promises', async () => {
   const halve = promisify((value, done) => {
     const finish = done as (error: unknown, half?: number) => void;
     if (Number(value) % 2 === 1) finish(new Error('odd'));

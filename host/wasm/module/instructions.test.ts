@@ -14,7 +14,7 @@ function found(bytes: Uint8Array): string | null {
 const after = (...code: readonly number[]): string | null =>
   found(tinyModule({ step: [...code, ...CODE.return(8)] }));
 
-describe('instructions that a server may not use', () => {
+describe('rejects forbidden instructions', () => {
   test.each([
     ['table.set', [0x26, 0], 'changes a table'],
     ['table.grow', [0xfc, 15, 0], 'changes a table'],
@@ -27,7 +27,7 @@ describe('instructions that a server may not use', () => {
   });
 });
 
-describe('operands that look like one of them are skipped', () => {
+describe('skips operands that look like forbidden instructions', () => {
   test.each([
     ['i32.const', [0x41, 0xa6, 0x26]],
     ['f64.const', [0x44, 0x26, 0x26, 0x26, 0x26, 0x26, 0x26, 0x26, 0x26]],
@@ -43,7 +43,7 @@ describe('operands that look like one of them are skipped', () => {
 });
 
 test.each(['examples/wasm/raft.wasm', 'node_modules/playwright-core/lib/webp_codec.wasm'])(
-  'the walk through %s meets nothing unknown',
+  'scanning %s finds no unknown instruction',
   (path) => {
     expect(found(readFileSync(path))).toBeNull();
   },

@@ -11,14 +11,14 @@ const RAFT = readFileSync(new URL('../../../examples/wasm/raft.wasm', import.met
 const refusal = (parts: Parts): unknown =>
   errorOf(() => loadProgram('raft.wasm', tinyModule(parts)));
 
-test('a module of a compiler is accepted', () => {
+test('accepts a compiler-generated module', () => {
   expect(loadProgram('raft.wasm', RAFT)).toMatchObject({
     globals: ['raft-sim:0'],
     drawsNumbers: false,
   });
 });
 
-describe('rejected with a reason', () => {
+describe('rejects with a reason', () => {
   test.each([
     [
       'an operating system',
@@ -47,14 +47,14 @@ describe('rejected with a reason', () => {
     });
   });
 
-  test('what is no module', () => {
+  test('input that is not a module', () => {
     expect(errorOf(() => loadProgram('x.wasm', new Uint8Array(9)))).toMatchObject({
       code: 'E_SYNTAX',
     });
   });
 });
 
-describe('globals that change', () => {
+describe('mutable globals', () => {
   const globals = [
     [0x7f, 0, 0x41, 1, 0x0b],
     [0x7e, 1, 0x42, 2, 0x0b],
@@ -71,7 +71,7 @@ describe('globals that change', () => {
     expect(found[0]!.value).toBe(2n ** 40n);
   });
 
-  test('leave all else as it was', () => {
+  test('leave the rest of the module unchanged', () => {
     const before = tinyModule({ globals });
     const { bytes } = exposeGlobals(before)!;
     const exported = Module.exports(new Module(bytes));

@@ -7,7 +7,10 @@ import { Instance, Module } from './web-assembly.ts';
 const ZERO_32 = [0x43, 0, 0, 0, 0];
 const ZERO_64 = [0x44, 0, 0, 0, 0, 0, 0, 0, 0];
 
-/** The uppermost eight bits of the f64 that `code` leaves: 0x7f for the one NaN, 0xff for that of some processors. */
+/**
+ * Returns the top eight bits of the f64 that `code` produces: 0x7f for the canonical NaN, 0xff for
+ * the NaN of some processors.
+ */
 const upper64 = (code: readonly number[]): readonly number[] => [
   ...code,
   0xbd,
@@ -33,18 +36,18 @@ test.each([
     upper64([0x44, 1, 0, 0, 0, 0, 0, 0xf8, 0xff, ...ZERO_64, 0xa0]),
   ],
   ['one that is widened', upper64([0x43, 1, 0, 0xc0, 0xff, 0xbb])],
-])('%s has the bits of the one NaN', (_, step) => {
+])('%s has the bits of the canonical NaN', (_, step) => {
   expect(resultOf(step)).toBe(0x7f);
 });
 
-test('numbers stay what they are, and so do signs that are only changed', () => {
+test('preserves numbers and sign-only operations', () => {
   // 1 + 1 = 2 begins with 0x40; -NaN is made by the sign alone.
   const one = [0x44, 0, 0, 0, 0, 0, 0, 0xf0, 0x3f];
   expect(resultOf(upper64([...one, ...one, 0xa0]))).toBe(0x40);
   expect(resultOf(upper64([...ZERO_64, ...ZERO_64, 0xa3, 0x9a]))).toBe(0xff);
 });
 
-test('a module that computes nothing of the kind stays as it is', () => {
+test('leaves a module without NaN-producing operations unchanged', () => {
   const raft = readFileSync(new URL('../../../examples/wasm/raft.wasm', import.meta.url));
   expect(canonicalNans(raft)).toBe(raft);
 });

@@ -46,7 +46,7 @@ function forged(text: string): string {
 const SMALL = recordingOf(['canary', 2, 5]);
 const TEXT = textOf(SMALL);
 
-test.each(leading(SAMPLES, 1))('%s, seed %i, %i servers: reads as it was written', (...sample) => {
+test.each(leading(SAMPLES, 1))('%s, seed %i, %i servers: round-trips', (...sample) => {
   const trace = traceOf(recordingOf(sample), VERSION);
   const text = printTrace(trace);
   const read = parseTrace(text, 'run.jsonl');
@@ -71,7 +71,7 @@ test('numbers are integers throughout', () => {
   expect(fractions).toEqual([]);
 });
 
-describe('a run from the header takes the same steps', () => {
+describe('a run replayed from the header takes the same steps', () => {
   const samples: readonly Sample[] = [
     ['portfolio', 1, 3],
     ['chaos', 1, 3],
@@ -88,7 +88,7 @@ describe('a run from the header takes the same steps', () => {
     expect(verifyTrace(trace, scenario.peer, schedule)).toBeNull();
   });
 
-  test('on decisions as well', () => {
+  test('also for a run of decisions', () => {
     const recording = decidedRecordingOf(['canary', 2, 5]);
     const trace = parseTrace(textOf(recording), 'run.jsonl');
     expect(trace.header.schedule.decisions!.length).toBeGreaterThan(50);
@@ -96,7 +96,7 @@ describe('a run from the header takes the same steps', () => {
     expect(verifyTrace(trace, peer, trace.header.schedule)).toBeNull();
   });
 
-  test('and another peer does not: the first event that is another is named', () => {
+  test('except with another peer, where the first differing event is reported', () => {
     const trace = parseTrace(TEXT, 'run.jsonl');
     const difference = verifyTrace(trace, raft, trace.header.schedule)!;
     expect(difference.event).toBeGreaterThan(10);
@@ -127,7 +127,7 @@ test('a window begins with a keyframe and ends at the requested event', () => {
   expect(compareTrace(read, SMALL)).toBeNull();
 });
 
-ciTest('a file that was cut off anywhere opens as far as it goes', () => {
+ciTest('a file truncated at any point can be read up to that point', () => {
   const whole = parseTrace(TEXT, 'run.jsonl');
   const header = TEXT.indexOf('\n');
   let fullest = 0;
@@ -142,10 +142,10 @@ ciTest('a file that was cut off anywhere opens as far as it goes', () => {
   expect(errorOf(() => parseTrace(TEXT.slice(0, header - 30), 'x')).code).toBe('E_TRUNCATED');
 });
 
-describe('what was changed is found', () => {
+describe('detects tampering with', () => {
   const lines = TEXT.trimEnd().split('\n');
 
-  ciTest('any character of any line, with the number of the line', () => {
+  ciTest('any character of any line, and reports the line number', () => {
     for (let number = 2; number <= lines.length; number += 7) {
       const line = lines[number - 1]!;
       const at = (number * 31) % line.length;
@@ -157,7 +157,7 @@ describe('what was changed is found', () => {
     }
   });
 
-  test('a line that is gone, doubled, or has changed places', () => {
+  test('a line that is removed, duplicated or moved', () => {
     const at = (text: readonly string[]): string =>
       errorOf(() => parseTrace(`${text.join('\n')}\n`, 'x')).path;
     expect(at(lines.toSpliced(40, 1))).toBe('line 41.digest');
@@ -175,7 +175,7 @@ describe('what was changed is found', () => {
     ['a hash that is none', /"h":"[0-9a-f]{16}"/, '"h":"xyz"', '.h'],
     ['a state that was not', /(\[\d,"term",)\d+/, '$177', '.state['],
   ];
-  test.each(FORGERIES)('%s, though the digests agree', (_name, pattern, replacement, path) => {
+  test.each(FORGERIES)('%s, even if the digests match', (_name, pattern, replacement, path) => {
     const number = lines.findIndex((line, i) => i > 1 && pattern.test(line)) + 1;
     expect(number).toBeGreaterThan(2);
     const text = forged(withLine(TEXT, number, (line) => line.replace(pattern, replacement)));
@@ -184,7 +184,7 @@ describe('what was changed is found', () => {
     expect(error.path).toContain(path);
   });
 
-  test('a hash, though all else agrees, by running it again', () => {
+  test('a hash, by replaying the run, even if everything else matches', () => {
     const number = lines.findIndex((line) => line.includes('"event":60,')) + 1;
     const text = forged(
       withLine(TEXT, number, (line) =>
@@ -195,7 +195,7 @@ describe('what was changed is found', () => {
   });
 });
 
-ciTest('whatever is done to a trace, reading it ends in a typed error or well', () => {
+ciTest('reading a corrupted trace either succeeds or throws a typed error', () => {
   const window = printTrace(traceOf(SMALL, { from: 120, to: 180, ...VERSION }));
   const lines = window.trimEnd().split('\n');
   const outcomes = new Map<string, number>();
@@ -242,7 +242,7 @@ describe('a file that is not a trace is rejected', () => {
   });
 });
 
-test('plain data says everything that values hold', () => {
+test('plain data preserves the full content of values', () => {
   const hostile = {
     b: 1n,
     a: [undefined, -0, 0.5, NaN, () => 1],

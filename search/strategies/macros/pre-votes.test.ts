@@ -1,4 +1,6 @@
-/** Walks with a plan get as far with a Raft that asks before it raises its term as with one that does not. */
+/**
+ * Planned walks make as much progress with a Raft that uses pre-votes as with one that does not.
+ */
 import { expect } from '@jest/globals';
 import type { Peer } from '../../../contract/index.ts';
 import { modernRaft } from '../../../raft/index.ts';

@@ -41,7 +41,7 @@ const SCRIPTED = [
   'Commit Before Apply',
 ];
 
-test('no invariant is left out', () => {
+test('every invariant is covered', () => {
   const names = allInvariants.map(({ name }) => name);
   expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED].toSorted()).toEqual(names.toSorted());
 });

@@ -16,7 +16,7 @@ test.each([
   ['a command', [entry(1, 'b')], 'Fresh Reads'],
   ['a command after a no-op', [NOOP, entry(1, 'b')], 'Fresh Reads'],
   ['a command before a no-op', [entry(1, 'b'), NOOP], 'Fresh Reads'],
-])('a read that misses %s', (_, missed, broken) => {
+])('detects a read that misses %s', (_, missed, broken) => {
   const cluster = new FakeCluster(3, [freshReads]);
   cluster.elect(1, 1, write(0, entry(1, 'a'), ...missed));
   cluster.commit(1, 1 + missed.length);

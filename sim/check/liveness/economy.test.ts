@@ -1,4 +1,4 @@
-/** Each bound of Economy After Heal finds a Raft that is safe and live, but wasteful. */
+/** Each bound of Economy After Heal detects a Raft that is safe and live, but wasteful. */
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../../contract/index.ts';
 import { createRaftPeer, raft, type RaftMessage, type RaftState } from '../../../raft/index.ts';
@@ -23,7 +23,7 @@ function calm(changes: Partial<SimulationConfig> = {}): Schedule {
   return { scenario: 'calm', seed: { high: 0, low: 1 }, config, faults: [] };
 }
 
-/** Sends something else in place of its heartbeats, if there is anything. */
+/** Replaces its heartbeats with another message, if there is one. */
 function beating(instead: (state: RaftState) => RaftMessage | null): Peer {
   return rewriting(raft, (effect, state) =>
     effect.type === 'send' && state.role === 'leader' && raft.kind(effect.message) === 'Heartbeat'
@@ -52,7 +52,7 @@ test.each([
   });
 });
 
-test('it is enabled by the peer or the run, and is not an end-to-end check', () => {
+test('is enabled by the peer or the run, and is not an end-to-end check', () => {
   const silent = { ...hastyHeartbeats, rules: [] };
   expect(runSchedule(silent, calm()).violation).toBeNull();
   expect(runSchedule(hastyHeartbeats, calm({ checks: 'end-to-end' })).violation).toBeNull();
@@ -63,7 +63,7 @@ test('it is enabled by the peer or the run, and is not an end-to-end check', () 
   );
 });
 
-test('a run that goes back counts nothing twice', () => {
+test('a rewound run counts nothing twice', () => {
   const { violation, events } = runSchedule(hastyHeartbeats, calm());
   const simulation = simulate({ peer: hastyHeartbeats, ...calm() });
   simulation.runTo(events - 100);
@@ -75,11 +75,11 @@ test('a run that goes back counts nothing twice', () => {
   }
 });
 
-ciTest('waste that needs no fault shrinks to nothing', () => {
+ciTest('waste that needs no fault shrinks to an empty schedule', () => {
   expect(shrink(hastyHeartbeats, calm(), 40)?.best.decisions).toEqual([]);
 });
 
-test('where heartbeats are much faster than answers, a correct leader repeats its snapshots', () => {
+test('a correct leader resends snapshots when heartbeats are much faster than replies', () => {
   const schedule = calm({
     healAtUs: 300_000,
     durationUs: 17_000_000,

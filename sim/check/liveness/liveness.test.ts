@@ -25,7 +25,7 @@ function restarted(config: Partial<SimulationConfig>): RunResult {
   return runSchedule(raft, { scenario: 'test', seed, config: { ...SHORT, ...config }, faults });
 }
 
-test('a leader that sends no heartbeats does not last', () => {
+test('a leader that sends no heartbeats loses its leadership', () => {
   const silent: typeof raft = {
     ...raft,
     step(config, before, input) {
@@ -40,7 +40,7 @@ test('a leader that sends no heartbeats does not last', () => {
   expect(runSchedule(raft, schedule).violation).toBeNull();
 });
 
-describe('is no failure of the protocol', () => {
+describe('does not blame the protocol for', () => {
   const waiting = { ...SHORT.clients, retryUs: 60 * SECOND };
   const slow = { ...SHORT.service, applyMinUs: 150 * SECOND, applyMaxUs: 150 * SECOND };
 
@@ -58,8 +58,8 @@ describe('is no failure of the protocol', () => {
     expect(restarted({ clocks })).toMatchObject({ verdict: 'pass', recovery: 'recovered' });
   });
 
-  // If the rule assumed quick clients and services, some of the first sixty runs would raise an alarm.
-  ciTest('any other time that the configuration may hold', () => {
+  // If the invariant assumed fast clients and services, some of the first sixty runs would fail.
+  ciTest('any other duration that the configuration allows', () => {
     const alarms: string[] = [];
     for (let low = 1; low <= sized({ check: 20, nightly: 20_000 }); low++) {
       const seed = { high: 7, low };
@@ -73,7 +73,7 @@ describe('is no failure of the protocol', () => {
   });
 });
 
-/** `config` with some of its times anywhere from a microsecond to minutes, each order of magnitude as likely as the next. */
+/** Returns `config` with some durations drawn log-uniformly from a microsecond to minutes. */
 function withExtremes(config: SimulationConfig, draw: Sequence): SimulationConfig {
   const time = (): number => draw.int(1, 1 << draw.int(0, 27));
   const range = (): readonly [number, number] => {
@@ -106,7 +106,7 @@ function withExtremes(config: SimulationConfig, draw: Sequence): SimulationConfi
   return Object.assign({ ...config, limits }, ...chosen.map((change) => change())) as never;
 }
 
-test('a server whose log was completed in the last moment gets the time to hear of the commit', () => {
+test('a server that catches up at the last moment gets time to learn of the commit', () => {
   const simulation = simulate({ peer: raft, seed: { high: 0, low: 1 }, config: SHORT, faults: [] });
   simulation.run();
   const { committedIndex } = simulation.ledger;

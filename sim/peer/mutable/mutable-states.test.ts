@@ -1,7 +1,7 @@
 /**
- * A peer that changes its state in place is the same peer to everybody. Each test compares one with
- * the peer of values that it is made of: what is run, what is shown of the past, and what goes on
- * from there.
+ * A peer that mutates its state must be indistinguishable from an immutable one. Each test compares
+ * such a peer with the immutable peer that it wraps: the run, the displayed history, and how the
+ * run continues from an earlier state.
  */
 import { describe, expect, test } from '@jest/globals';
 import type { LogView, Peer } from '../../../contract/index.ts';
@@ -52,16 +52,16 @@ function entriesOf(log: LogView | undefined): unknown[] | undefined {
   return [snapshotIndex, snapshotTerm, lastIndex, lastTerm, ...entries];
 }
 
-/** All that the tools tell of a server. */
+/** Everything that the tools report about a server. */
 function seen(recording: Recording, node: number, position: number): unknown {
   const { log, progress, state, disk, ...rest } = serverAt(recording, node, position);
-  // Our Raft shows more of its books than it has to.
+  // The built-in Raft exposes more bookkeeping than is required.
   const { progress: _, ...own } = state ?? {};
   const books = progress?.map((each) => each && [each.matchIndex, each.nextIndex]);
   return { ...rest, own, books, log: entriesOf(log), disk: { ...disk, log: entriesOf(disk?.log) } };
 }
 
-describe.each(KINDS)('states that change in place, %s', (_, saves) => {
+describe.each(KINDS)('mutable states, %s', (_, saves) => {
   const changing = inPlace(raft, { saves }) as unknown as Peer;
 
   ciTest.each<[string, Peer<never, never>]>([
@@ -88,7 +88,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     }
   });
 
-  ciTest('come back with a checkpoint, any number of times', () => {
+  ciTest('are restored from a checkpoint any number of times', () => {
     for (let low = 1; low <= SEEDS; low++) {
       const schedule = drawn(low % 2 === 0 ? 'timed' : 'portfolio', low);
       const straight = runSchedule(changing, schedule).hash;
@@ -105,7 +105,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     }
   });
 
-  ciTest('are shown as they were, forwards and backwards', () => {
+  ciTest('are shown with their historical values, forwards and backwards', () => {
     const { config, ...rest } = drawn('timed', 4);
     const schedule = {
       ...rest,
@@ -131,14 +131,14 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     }
   });
 
-  ciTest('are on the page as they were', () => {
+  ciTest('appear on the page with their historical values', () => {
     const schedule = drawn('portfolio', 5);
     const [mine, theirs] = [new Recording(changing, schedule), new Recording(raft, schedule)].map(
       (recording) => {
         const page = unpackRun(packRun(recording, { story: [], commands: [] }));
         return Array.from({ length: page.length }, (__, number) => [
           page.serverAt(1 + (number % page.servers), number),
-          // Our Raft shows more of its books than it has to.
+          // The built-in Raft exposes more bookkeeping than is required.
           page.changesIn(number).filter(({ path }) => !path.includes('progress')),
         ]);
       },
@@ -147,7 +147,7 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
     expect(mine).toEqual(theirs);
   });
 
-  ciTest('are searched by the debugger, and branch', () => {
+  ciTest('can be searched and branched in the debugger', () => {
     const schedule = drawn('portfolio', 3);
     const [mine, theirs] = [new Session(changing, schedule), new Session(raft, schedule)];
     for (const session of [mine, theirs]) session.seek(session.recording.length - 10);
@@ -176,14 +176,14 @@ describe.each(KINDS)('states that change in place, %s', (_, saves) => {
 });
 
 describe('an exhaustive search', () => {
-  ciTest('finds the same states of a peer that saves them', () => {
+  ciTest('finds the same states for a peer that saves them', () => {
     const changing = inPlace(raft, { saves: true });
     expect(searchExhaustively(changing, plainConfig(3), BOUNDS)).toEqual(
       searchExhaustively(raft, plainConfig(3), BOUNDS),
     );
   });
 
-  test('refuses a peer whose states it cannot compare', () => {
+  test('rejects a peer whose states it cannot compare', () => {
     const changing = inPlace(raft, { saves: false });
     expect(errorOf(() => searchExhaustively(changing, plainConfig(3), BOUNDS))).toMatchObject({
       code: 'E_USAGE',
@@ -192,7 +192,7 @@ describe('an exhaustive search', () => {
   });
 });
 
-describe('a peer that cannot be repeated', () => {
+describe('a peer that cannot be replayed', () => {
   const driven = { ...inPlace(raft, { saves: false }), states: 'unrepeatable' } as unknown as Peer;
 
   ciTest('runs forwards', () => {
@@ -200,7 +200,7 @@ describe('a peer that cannot be repeated', () => {
     expect(runSchedule(driven, schedule).hash).toBe(runSchedule(raft, schedule).hash);
   });
 
-  test('is refused by whatever goes back', () => {
+  test('is rejected by every operation that rewinds', () => {
     const schedule = drawn('timed', 1);
     const base = crashBase(raft, schedule, 20).schedule;
     const uses = [
@@ -215,7 +215,7 @@ describe('a peer that cannot be repeated', () => {
   });
 });
 
-describe('a peer that comes back in another state', () => {
+describe('a peer that is restored to a different state', () => {
   test('is reported instead of showing a wrong earlier state', () => {
     const forgetful = inPlace(raft, { saves: true });
     const schedule = drawn('timed', 1);
@@ -232,7 +232,7 @@ describe('a peer that comes back in another state', () => {
     expect(simulation.violation?.message).toContain('another state when it was brought back');
   });
 
-  test('and one whose copies share something with the state throws in a strict run', () => {
+  test('throws in a strict run if its copies share data with the state', () => {
     const sharing = inPlace(raft, { saves: true });
     const peer: typeof sharing = { ...sharing, save: (state) => state };
     const simulation = simulate({ peer, ...drawn('timed', 1), strict: true });

@@ -1,6 +1,6 @@
 /**
- * Thousands of damaged schedule files: each is read as a schedule that can be saved and run, or refused with an error that
- * says where and why. MUTANTS=20000 tries more.
+ * Tests thousands of damaged schedule files. Each is either read as a schedule that can be saved
+ * and run, or rejected with an error that gives the location and reason. MUTANTS=20000 tries more.
  */
 import { describe, expect, test } from '@jest/globals';
 import { mutantOf } from '../../../test/mutate.ts';
@@ -29,7 +29,7 @@ function cutShort(schedule: Schedule): Schedule {
   return { ...schedule, config: { ...config, limits } };
 }
 
-/** The file, or null if it was refused with a typed error. Passes any other error on. */
+/** Returns the file, or null if it was rejected with a typed error. Rethrows any other error. */
 function read(text: string): ScheduleFile | null {
   try {
     return parseScheduleFile(text, 'x.json');
@@ -58,14 +58,14 @@ function examine(text: string): 'refused' | 'run' {
 }
 
 describe('damaged schedule files', () => {
-  test('are made of files that can be read and run', () => {
+  test('are derived from files that can be read and run', () => {
     expect(files.map(examine)).toEqual(files.map(() => 'run'));
   });
 
-  ciTest(`are refused with a reason, or can be kept and run (${MUTANTS} of them)`, () => {
+  ciTest(`are rejected with a reason, or can be saved and run (${MUTANTS} of them)`, () => {
     const counts = { refused: 0, run: 0 };
     let slowestMs = 0;
-    // Processor time, not wall time, so that a busy machine is no hang.
+    // Uses CPU time, not wall time, so that a busy machine is not mistaken for a hang.
     const nowMs = (): number => process.cpuUsage().user / 1_000;
     for (let number = 0; number < MUTANTS; number++) {
       const which = number % files.length;
@@ -85,7 +85,7 @@ describe('damaged schedule files', () => {
 `);
     }
     expect(slowestMs).toBeLessThan(PATIENCE_MS);
-    // Some mutants are accepted and some refused, so both paths are tested.
+    // Some mutants are accepted and some rejected, so both paths are tested.
     expect(counts.run).toBeGreaterThan(MUTANTS / 20);
     expect(counts.refused).toBeGreaterThan(MUTANTS / 4);
   });

@@ -101,11 +101,11 @@ function withDecided(decisions: unknown, fields: object = {}): string {
 }
 
 describe('a schedule file', () => {
-  test('comes back as it was written', () => {
+  test('round-trips', () => {
     expect(parseScheduleFile(text, 'x.json')).toEqual(good);
   });
 
-  test('comes back as it was written, whatever the seed draws', () => {
+  test('round-trips for any generated schedule', () => {
     const hash = fc.stringMatching(/^[0-9a-f]{16}$/);
     const expectation: fc.Arbitrary<Expectation | null> = fc.option(
       fc.record({
@@ -141,14 +141,14 @@ describe('a schedule file', () => {
     );
   });
 
-  test('comes back with its decisions', () => {
+  test('round-trips with its decisions', () => {
     const file: ScheduleFile = { ...good, schedule: decidedSchedule, expect: null };
     const printed = printScheduleFile(file);
     expect(parseScheduleFile(printed, 'x.json')).toEqual(file);
     expect(printScheduleFile(parseScheduleFile(printed, 'x.json'))).toBe(printed);
   });
 
-  test('keeps a message whose words are too long to be read again, by its place', () => {
+  test('identifies a message by position if its description is too long to read back', () => {
     const name = { do: 'deliver', from: 1, to: 2, kind: 'AppendEntries', nth: 1 } as const;
     const file = (says: string): ScheduleFile => ({
       ...good,
@@ -161,7 +161,7 @@ describe('a schedule file', () => {
     expect(back('x'.repeat(50_000))).toEqual([name]);
   });
 
-  test('of version 1 is still read, and replays to what it recorded', () => {
+  test('of version 1 is still read, and replays to its recorded outcome', () => {
     const path = join(import.meta.dirname, '../../../test/fixtures/schedule-v1.json');
     const { schedule, expect: outcome } = parseScheduleFile(readFileSync(path, 'utf8'), path);
     const { peer } = scenarioNamed(schedule.scenario)!;
@@ -173,7 +173,7 @@ describe('a schedule file', () => {
     ]);
   });
 
-  test('of version 2 is still read; decisions break the same rule in the same steps', () => {
+  test('of version 2 is still read, and its decisions violate the same invariant in the same steps', () => {
     const fixtures = join(import.meta.dirname, '../../../test/fixtures');
     const read = (name: string): ScheduleFile =>
       parseScheduleFile(readFileSync(join(fixtures, name), 'utf8'), name);
@@ -190,12 +190,12 @@ describe('a schedule file', () => {
     expect(parseScheduleFile(broke, 'x.json').schedule.config.with).toBeUndefined();
   });
 
-  test('may leave the outcome open', () => {
+  test('may omit the outcome', () => {
     expect(parseScheduleFile(withField(['expect'], null), 'x.json').expect).toBeNull();
   });
 });
 
-describe('a bad schedule file is refused with a typed error that says where and why', () => {
+describe('an invalid schedule file is rejected with a typed error that gives location and reason', () => {
   const deep = `${'['.repeat(1_000_000)}${']'.repeat(1_000_000)}`;
   const fault = (fields: object): unknown[] => [
     { kind: 'crash', atUs: 1, forUs: 1, node: 1, ...fields },
@@ -542,13 +542,13 @@ describe('a bad schedule file is refused with a typed error that says where and 
     expect(path === '' || error.message.includes(`at ${path}`)).toBe(true);
   });
 
-  test('in words: where, what was found, what was expected', () => {
+  test('the message gives the location, the found value and the expected value', () => {
     expect(errorOf(withField(['faults', 0, 'node'], 9)).message).toBe(
       'x.json: at faults[0].node: found 9, expected an integer from 1 to 5',
     );
   });
 
-  test('a misspelt field brings a suggestion', () => {
+  test('a misspelt field gets a suggestion', () => {
     expect(errorOf(text.replace('"lossPpm"', '"losPpm"')).hint).toBe("Did you mean 'lossPpm'?");
   });
 
@@ -558,13 +558,13 @@ describe('a bad schedule file is refused with a typed error that says where and 
     expect(hint).toContain('version 12');
   });
 
-  ciTest('more than a million faults are not even looked at', () => {
+  ciTest('more than a million faults are rejected without being read', () => {
     const list = Array.from({ length: 1_000_001 }, () => 0).join(',');
     const error = errorOf(text.replace('"faults": [', `"faults": [${list},`));
     expect([error.code, error.path]).toEqual(['E_TOO_LARGE', 'faults']);
   });
 
-  test('what is shown of a file cannot steer the terminal, nor fill it', () => {
+  test('quoted file content cannot control or flood the terminal', () => {
     const hostile = `\u{1b}[2J\u{9b}31m\u{202e}\u{7}\r\n${'x'.repeat(400)}`;
     const error = errorOf(withField(['config', 'disk', 'onCrash'], hostile));
     expect(error.message).not.toMatch(/[\u{0}-\u{1f}\u{7f}-\u{9f}\u{202e}]/u);
@@ -575,7 +575,9 @@ describe('a bad schedule file is refused with a typed error that says where and 
 });
 
 describe('a damaged file', () => {
-  /** Reads `input` and returns the outcome: a schedule or a typed error. Passes any other error on. */
+  /**
+   * Reads `input` and returns the outcome: a schedule or a typed error. Rethrows any other error.
+   */
   function outcome(input: string): string {
     try {
       parseScheduleFile(input, 'x.json');
@@ -586,7 +588,7 @@ describe('a damaged file', () => {
     }
   }
 
-  test('never causes anything but a typed error (changed characters)', () => {
+  test('causes only typed errors (changed characters)', () => {
     const change = fc.record({
       at: fc.nat(text.length - 1),
       remove: fc.integer({ min: 0, max: 20 }),
@@ -604,7 +606,7 @@ describe('a damaged file', () => {
     );
   });
 
-  test('never causes anything but a typed error (changed values)', () => {
+  test('causes only typed errors (changed values)', () => {
     const paths = pathsOf(JSON.parse(text) as unknown);
     fc.assert(
       fc.property(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 3 }), (path, value) => {
@@ -614,7 +616,7 @@ describe('a damaged file', () => {
     );
   });
 
-  test('is refused wherever it was cut off', () => {
+  test('is rejected when truncated at any point', () => {
     const body = text.trimEnd();
     for (let at = 0; at < body.length; at += 7) expect(outcome(body.slice(0, at))).not.toBe('read');
   });

@@ -49,13 +49,13 @@ describe('a run is recorded as decisions', () => {
     }
   });
 
-  test('writing down decisions gives them back', () => {
+  test('recording a run of decisions returns the same decisions', () => {
     const scenario = scenarioNamed('canary')!;
     const first = toDecisions(scenario.peer, drawn(scenario, 11)).schedule;
     expect(toDecisions(scenario.peer, first).schedule).toEqual(first);
   });
 
-  ciTest('whether disks and services take time or not', () => {
+  ciTest('with or without disk and service latency', () => {
     const chaos = drawn(scenarioNamed('crashes')!, 2);
     const { disk, service } = chaos.config;
     const config = {
@@ -73,7 +73,7 @@ describe('a run is recorded as decisions', () => {
     expect(runSchedule(raft, again)).toEqual({ ...runSchedule(raft, atOnce), inapplicable: [] });
   });
 
-  ciTest('each server stands where it stood', () => {
+  ciTest('each server ends in the same state', () => {
     const scenario = scenarioNamed('crashes')!;
     const schedule = { ...drawn(scenario, 4), faults: drawn(scenario, 4).faults };
     const config = { ...schedule.config, healAtUs: schedule.config.durationUs };
@@ -92,7 +92,7 @@ describe('a run is recorded as decisions', () => {
 });
 
 describe('decisions', () => {
-  test('nothing happens but what they name', () => {
+  test('cause only the events that they name', () => {
     const simulation = simulate({ peer: raft, ...decided([...ELECT_N1]) });
     simulation.run();
     expect(simulation.nodes.slice(1).map(({ view }) => [view.role, view.term])).toEqual([
@@ -103,7 +103,7 @@ describe('decisions', () => {
     expect(runSchedule(raft, decided([])).events).toBe(0);
   });
 
-  test('a write that takes time ends when it is decided', () => {
+  test('a write with latency completes when a decision says so', () => {
     const config = { ...AT_ONCE, disk: { ...AT_ONCE.disk, writeMaxUs: 1 } };
     const simulation = simulate({
       peer: raft,
@@ -148,7 +148,7 @@ describe('decisions', () => {
       ],
       'it answers an earlier incarnation of n1',
     ],
-  ])('one that does not apply is passed over and explained: %s', (_name, decisions, reason) => {
+  ])('an inapplicable decision is skipped with an explanation: %s', (_name, decisions, reason) => {
     const { inapplicable, verdict } = runSchedule(raft, decided(decisions));
     expect(verdict).toBe('pass');
     const at = decisions.length - 1;
@@ -156,7 +156,7 @@ describe('decisions', () => {
     expect(describeReason(inapplicable[0]!.reason)).toBe(reason);
   });
 
-  test('a message is found by what it says when there are more of its kind than there were', () => {
+  test('a message is matched by content when there are more of its kind than were recorded', () => {
     const says = 'RequestVote t2 last 0/0';
     const named: Decision = { do: 'deliver', kind: 'RequestVote', from: 1, to: 3, nth: 1, says };
     const simulation = simulate({ peer: raft, ...decided([timeout(1), timeout(1), named]) });
@@ -165,7 +165,7 @@ describe('decisions', () => {
     expect(simulation.nodes[3]!.view.term).toBe(2);
   });
 
-  test('after the last one the faults stop, and the cluster recovers by itself', () => {
+  test('after the last decision the faults stop and the cluster recovers', () => {
     const crash: Decision = { do: 'crash', node: 1, writes: 0, torn: null };
     const result = runSchedule(raft, decided([...ELECT_N1, crash], CALM_CONFIG, true));
     expect(result.verdict).toBe('pass');
@@ -173,7 +173,7 @@ describe('decisions', () => {
     expect(result.committed).toBeGreaterThan(0);
   });
 
-  ciTest('a checkpoint goes back to before a decision, and to before the heal phase', () => {
+  ciTest('a checkpoint can be restored to before a decision and to before the heal phase', () => {
     const scenario = scenarioNamed('chaos')!;
     const { schedule } = toDecisions(raft, drawn(scenario, 3));
     const whole = runSchedule(raft, schedule);

@@ -29,9 +29,9 @@ function throwingAt(type: Input['type']): Peer {
   };
 }
 
-describe('what a peer throws', () => {
+describe("a peer's exception", () => {
   ciTest.each(['timer', 'message', 'persisted', 'propose', 'applied'] as const)(
-    'at an input of kind %s is written down, and shrunk',
+    'at an input of kind %s is recorded and shrunk',
     (type) => {
       const peer = throwingAt(type);
       const { schedule, violation } = toDecisions(peer, drawn('chaos', 1));

@@ -36,8 +36,8 @@ function withoutHeal(schedule: Schedule): Schedule {
   return { ...schedule, config: { ...config, durationUs: config.healAtUs } };
 }
 
-describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
-  ciTest('is the same each time, and no cluster of the correct peer fails in it', () => {
+describe.each(WALKS)('a walk with strategy $name', (strategy) => {
+  ciTest('is deterministic, and the correct peer never fails in it', () => {
     fc.assert(
       fc.property(seeds, fc.integer({ min: 1, max: 7 }), (seed, peers) => {
         const schedule = drawn(strategy, seed, peers);
@@ -63,7 +63,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     );
   });
 
-  ciTest('replays as decisions with the same hash on connections, which break now and then', () => {
+  ciTest('replays as decisions with the same hash on connections that occasionally break', () => {
     let breaks = 0;
     fc.assert(
       fc.property(seeds, fc.constantFrom<Peer>(raft, told, logStreaming), (seed, peer) => {
@@ -98,7 +98,7 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
     );
   });
 
-  ciTest('needs nothing of a peer but its contract', () => {
+  ciTest('requires only the peer contract', () => {
     for (let low = 0; low < 20; low++) {
       // This protocol never changes its leader, so it could not recover without it.
       const schedule = withoutHeal(drawn(strategy, { high: 0, low }, 3));
@@ -109,14 +109,14 @@ describe.each(WALKS)('a walk of the strategy $name', (strategy) => {
   });
 });
 
-test('a walk is not kept in a file as it is: strategies change', () => {
+test('a walk is not saved directly to a file, because strategies change', () => {
   const schedule = drawn(WALKS[0]!, { high: 0, low: 1 }, 3);
   const engine = { name: 'raft-sim', version: '0', semantics: 1 };
   const file = { engine, peer: { name: 'raft' }, schedule, expect: null };
   expect(() => printScheduleFile(file)).toThrow('written down');
 });
 
-test('a scenario can be drawn by any strategy', () => {
+test('a scenario can be generated with any strategy', () => {
   for (const { name } of allStrategies()) {
     expect(scenarioNamed(`canary@${name}`)?.peer).toBe(scenarioNamed('canary')!.peer);
   }
@@ -125,18 +125,18 @@ test('a scenario can be drawn by any strategy', () => {
   }
 });
 
-test('a bug that shows in clusters of one size only is walked in that size', () => {
+test('a bug that needs one cluster size is walked with that size', () => {
   const { config } = scenarioNamed('bug-half-a-quorum@uniform')!.draw({ high: 0, low: 1 }, 5);
   expect(config.peers).toBe(4);
 });
 
-test('what a server applies again after a restart is no answer to the probe', () => {
+test('a command reapplied after a restart does not count as an answer to the probe', () => {
   // The walk proposes c1.1, and a restarted server applies it after the faults have stopped.
   // Nothing new is ever committed.
   const scenario = scenarioNamed('bug-scan-stops-at-old-entry@macros')!;
   const seed = parseSeed('21474836711')!;
   const { config, ...rest } = scenario.draw(seed, 4);
-  // It would see the bug before that.
+  // This invariant would detect the bug earlier.
   const patient = withRules(config, { without: ['Commit Progress'] });
   const schedule = { scenario: scenario.name, seed, ...rest, config: patient };
   const { violation } = runSchedule(scenario.peer, schedule);
@@ -144,7 +144,7 @@ test('what a server applies again after a restart is no answer to the probe', ()
   expect(violation?.message).toContain('was not committed');
 });
 
-test('commands of the walk are never those of the probe', () => {
+test("the walk's commands never collide with the probe's", () => {
   for (let low = 0; low < 2 * RUNS; low++) {
     const schedule = drawn(WALKS[0]!, { high: 21, low }, 3);
     const { config } = schedule;
