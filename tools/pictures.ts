@@ -1,6 +1,6 @@
 /**
- * Takes the pictures of the explorer that the docs show: `npm run docs:pictures` (wants Chromium; a path in CHROMIUM, if it
- * is not where Debian has it).
+ * Takes the manual's screenshots of the explorer: `npm run docs:pictures`. It needs Chromium; set
+ * CHROMIUM if that is not /usr/bin/chromium.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,10 +12,9 @@ import { chromium } from 'playwright-core';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const RUN = ['1', '--scenario', 'bug-commit-to-end-of-log', '--peers', '3'];
 
-/** What each picture shows: the part of the address behind `#`, the theme, and what is clicked first. */
+/** Each screenshot's URL fragment and theme, and the button to click first. */
 const PICTURES = [
   { name: 'explorer', hash: '', theme: 'light', click: null },
-  { name: 'explorer-causes', hash: '#at=125&tab=message&causes=1', theme: 'light', click: 'Hide' },
   { name: 'explorer-what-if', hash: '#tab=what-if', theme: 'dark', click: 'Drop' },
 ] as const;
 
