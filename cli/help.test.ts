@@ -12,7 +12,9 @@ test('no line of any help is wider than a terminal', async () => {
   const pages = await Promise.all(names.map((name) => run(name, '--help')));
   const wide = [main, ...pages]
     // Commands are never wrapped, so allow for a prefix longer than this one.
-    .flatMap(({ out }) => out.replaceAll(invocation(), 'npx raft-sim').split('\n'))
+    .flatMap(({ out }) =>
+      out.replaceAll(/npm run -s raft-sim --|node \S+run-cached\.js/g, 'npx raft-sim').split('\n'),
+    )
     .filter((line) => line.length > 80);
   expect(wide).toEqual([]);
 });

@@ -40,6 +40,8 @@ function barDisplay<P>(options: ProgressOptions<P>): ProgressDisplay<P> {
           stream: process.stderr,
           clearOnComplete: true,
           hideCursor: true,
+          // Despite its name, this cuts the line at the terminal's width.
+          linewrap: true,
           fps: 5,
         });
         bar.start(1_000, 0, { text: '' });

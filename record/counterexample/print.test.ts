@@ -163,7 +163,7 @@ describe('a printed counterexample', () => {
     expect(lines.filter((line) => line.length > 78)).toEqual([]);
     const diagram = printMermaid(story);
     expect(faultOf(diagram)).toBeNull();
-    expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are left out here\n/);
+    expect(diagram).toMatch(/Note over n1,n5: The first \d+ of 2715 steps are omitted\n/);
     expect(diagram).toContain(`${story.steps.length}. `);
     expect(diagram.length).toBeGreaterThan(40_000);
   });

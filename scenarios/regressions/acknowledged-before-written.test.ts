@@ -1,4 +1,4 @@
-// Saved by raft-sim: a run that broke Effect Ordering.
+// Saved by raft-sim: a run that violated Effect Ordering.
 // n1 sent AppendEntriesReply of term 1 to n2, vouching for its log up to 1, but its disk ends at 0.
 //
 // What happens in it, step by step (acknowledged-before-written.json):

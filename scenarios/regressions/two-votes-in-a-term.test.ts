@@ -1,4 +1,4 @@
-// Saved by raft-sim: a run that broke Vote Once.
+// Saved by raft-sim: a run that violated Vote Once.
 // n1 voted for n2 in term 1 after it had voted for n1.
 //
 // What happens in it, step by step (two-votes-in-a-term.json):

@@ -31,7 +31,7 @@ type Row = readonly [args: string, exit: number, says: RegExp];
 const WITHOUT_PEER: Readonly<Record<string, Row>> = {
   bugs: ['double-vote --repeat 1 --strategy uniform --peers 3 --cap 20000', 0, /double-vote/],
   list: ['tests', 0, /TestFigure82C/],
-  'check-history': ['nowhere', 3, /expected a history/],
+  'check-history': ['nowhere', 3, /cannot read a history/],
   trends: ['nowhere', 3, /results of fuzz/],
   init: ['pure --directory another', 0, /another/],
   help: ['fuzz', 0, /--seeds/],

@@ -40,7 +40,7 @@ function writePeer(statement: string, imports = '') {
 
 beforeAll(() => {
   for (const name of fs.readdirSync('.')) {
-    if (/^(?:\.|node_modules|dist|docs|examples|test)/.test(name)) continue;
+    if (/^(?:\.|node_modules|dist|docs|examples|test$)/.test(name)) continue;
     fs.cpSync(name, join(root, name), { recursive: true });
   }
   fs.mkdirSync(join(root, 'node_modules'));

@@ -56,6 +56,10 @@ function examine(failures: string): boolean {
       expect(
         parseJournal(readFileSync(path, 'utf8'), path, fuzzKind).state.lastSeed,
       ).not.toBeNull();
+    } else if (name === '.shrunk') {
+      for (const shrunk of filesIn(path).filter((each) => each.endsWith('.json'))) {
+        expect(readSchedule(join(path, shrunk)).file.expect?.verdict).toBe('violation');
+      }
     } else {
       expect(name).toMatch(/^\..*\.(?:[0-9]+\.tmp|[0-9a-f]+\.claim)$/);
     }
@@ -67,7 +71,7 @@ test(`campaigns that are killed ${KILLS} times end with the same result`, async 
   const quiet = newDirectory();
   const expected = await runKilled({ args: REQUEST, cwd: quiet });
   expect(expected.code).toBe(1);
-  const found = filesIn(join(quiet, 'failures'));
+  const found = filesIn(join(quiet, 'failures')).filter((name) => name !== '.shrunk');
   expect(found.length).toBeGreaterThan(2);
   const contents = (directory: string): readonly string[] =>
     found.map((name) => readFileSync(join(directory, 'failures', name), 'utf8'));
