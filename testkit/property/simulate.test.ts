@@ -1,5 +1,5 @@
 import { readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { runProgramAlone } from '../../test/program.ts';
@@ -202,8 +202,10 @@ describe('the file of a failure', () => {
     const [error, path] = save(peer, schedule, { peerModule });
     expect(error).toBeInstanceOf(SafetyViolation);
     expect(error.stack).toMatch(new RegExp(`^${name}: `));
-    expect(error.message).toContain(`--peer ${peerModule}`);
-    const { code: exitCode, out } = await runProgramAlone(['replay', path, '--peer', peerModule]);
+    // The path is relative if that is shorter.
+    const [, printed] = /--peer (\S+)/.exec(error.message)!;
+    expect(resolve(printed!)).toBe(peerModule);
+    const { code: exitCode, out } = await runProgramAlone(['replay', path, '--peer', printed!]);
     const { property } = error as SafetyViolation;
     expect([exitCode, out]).toEqual([1, expect.stringContaining(property)]);
   });
