@@ -105,7 +105,7 @@ nightlyTest.each(HOSTS)('$host: its failure is one on every Node, and opens', (s
   const [, steps] = run(host, peer, 'step small.json < moves');
   expect(steps).toContain(`VIOLATION of ${property}`);
   expect(steps).toContain('back to');
-  expect(steps).toMatch(/^branch 1: at \d+ of 0/m);
+  expect(steps).toMatch(/^branch 1: n1 crashes \(before #\d+ of branch 0\)/m);
   expect(steps).toMatch(/^ *0 {2}the run itself/m);
 
   expect(run(host, peer, 'explore small.json --output page.html')).toEqual([0, broken]);
