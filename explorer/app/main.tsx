@@ -4,7 +4,7 @@ import { decodeRun } from '../decode.ts';
 import type { RunData } from '../data/run-data.ts';
 import { buildScene } from './diagram/scene.ts';
 import { App } from './ui/app.tsx';
-import { applyTheme } from './ui/shared/hooks.ts';
+import { applyTheme } from './ui/common/hooks.ts';
 import type { View } from './model/view.ts';
 import './styles/index.css';
 

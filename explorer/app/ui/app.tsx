@@ -10,11 +10,11 @@ import { Help } from './help.tsx';
 import { Outcome } from './outcome/outcome.tsx';
 import { Overview } from './overview.tsx';
 import { Panel, Tabs } from './panels/tabs.tsx';
-import { useBranches } from './shared/branches.ts';
-import { useCamera } from './shared/camera.ts';
-import { createCommands, useKeyboard } from './shared/commands.ts';
-import { Hues, Switch } from './shared/components.tsx';
-import { useTheme, useMatches, useView } from './shared/hooks.ts';
+import { useBranches } from './common/branches.ts';
+import { useCamera } from './common/camera.ts';
+import { createCommands, useKeyboard } from './common/commands.ts';
+import { Hues, Switch } from './common/components.tsx';
+import { useTheme, useMatches, useView } from './common/hooks.ts';
 import { TopBar } from './top-bar.tsx';
 
 /** A narrow screen displays one pane at a time. */

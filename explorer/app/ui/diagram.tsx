@@ -13,10 +13,10 @@ import { membershipOf } from '../model/lanes.ts';
 import { rangeStats } from '../model/summary.ts';
 import { deliveryText, sentenceText, ROLE_SIGNS, countText, durationText } from '../model/text.ts';
 import type { View, Range } from '../model/view.ts';
-import type { Camera } from './shared/camera.ts';
-import type { Commands } from './shared/commands.ts';
-import { Scroller, pixels, Term } from './shared/components.tsx';
-import type { Size } from './shared/hooks.ts';
+import type { Camera } from './common/camera.ts';
+import type { Commands } from './common/commands.ts';
+import { Scroller, pixels, Term } from './common/components.tsx';
+import type { Size } from './common/hooks.ts';
 
 interface Props {
   readonly camera: Camera;

@@ -7,9 +7,9 @@ import { step } from '../model/moves.ts';
 import { MIN_TEXT_PITCH, TALL_ROW } from '../model/rows.ts';
 import { countText, durationText, whoText, sentenceText } from '../model/text.ts';
 import type { View } from '../model/view.ts';
-import type { Camera } from './shared/camera.ts';
-import { Pin, Term, Scroller, pixels } from './shared/components.tsx';
-import type { Matches } from './shared/hooks.ts';
+import type { Camera } from './common/camera.ts';
+import { Pin, Term, Scroller, pixels } from './common/components.tsx';
+import type { Matches } from './common/hooks.ts';
 
 interface Props {
   readonly camera: Camera;

@@ -6,7 +6,7 @@ import type { Shape } from '../diagram/shapes.ts';
 import { THEMES, type ThemeName } from '../model/colours.ts';
 import { FIELDS } from '../model/filter.ts';
 import { BINDINGS } from '../model/keyboard.ts';
-import { pixels } from './shared/components.tsx';
+import { pixels } from './common/components.tsx';
 
 interface Props {
   readonly open: boolean;

@@ -5,9 +5,9 @@ import { paint } from '../diagram/paint.ts';
 import type { Scene } from '../diagram/scene.ts';
 import { THEMES, type ThemeName } from '../model/colours.ts';
 import { positionText } from '../model/text.ts';
-import type { Camera } from './shared/camera.ts';
-import { pixels } from './shared/components.tsx';
-import { useSize } from './shared/hooks.ts';
+import type { Camera } from './common/camera.ts';
+import { pixels } from './common/components.tsx';
+import { useSize } from './common/hooks.ts';
 
 interface Props {
   readonly scene: Scene;

@@ -10,8 +10,8 @@ import type { Replay } from '../model/engine-client.ts';
 import { parseGoTo } from '../model/moves.ts';
 import { positionText } from '../model/text.ts';
 import { START } from '../model/view.ts';
-import type { Commands } from './shared/commands.ts';
-import { CopyButton } from './shared/components.tsx';
+import type { Commands } from './common/commands.ts';
+import { CopyButton } from './common/components.tsx';
 
 interface Props {
   readonly run: RunData;

@@ -2,8 +2,8 @@
 import { useState } from 'preact/hooks';
 import { plural } from '../../../../record/format/format.ts';
 import type { RunData } from '../../../data/run-data.ts';
-import { branchTitle, type Branches, type Branch, type Origin } from '../shared/branches.ts';
-import { EventSummary, Verdict, pixels, Scroller } from '../shared/components.tsx';
+import { branchTitle, type Branches, type Branch, type Origin } from '../common/branches.ts';
+import { EventSummary, Verdict, pixels, Scroller } from '../common/components.tsx';
 
 const SIGNS = { pass: '✓', violation: '✖', limit: '?' };
 

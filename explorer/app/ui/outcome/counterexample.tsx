@@ -8,7 +8,7 @@ import { plural } from '../../../../record/format/format.ts';
 import type { ServerData } from '../../../data/run-data.ts';
 import type { Scene } from '../../diagram/scene.ts';
 import { outlineViolation } from '../../model/summary.ts';
-import { EventLink, EventSummary, Hues, Pin, Term } from '../shared/components.tsx';
+import { EventLink, EventSummary, Hues, Pin, Term } from '../common/components.tsx';
 
 /** A fact longer than this many characters is styled as a paragraph rather than a heading. */
 const LONG = 110;

@@ -9,9 +9,9 @@ import type { Scene } from '../../diagram/scene.ts';
 import { rangeStats } from '../../model/summary.ts';
 import { countText, durationText } from '../../model/text.ts';
 import { causePosition, violationPosition } from '../../model/view.ts';
-import type { Branches } from '../shared/branches.ts';
-import type { Commands } from '../shared/commands.ts';
-import { Verdict, Switch, Term } from '../shared/components.tsx';
+import type { Branches } from '../common/branches.ts';
+import type { Commands } from '../common/commands.ts';
+import { Verdict, Switch, Term } from '../common/components.tsx';
 import { BranchBar, Comparison, outcomeText } from './branches.tsx';
 import { ConflictCard, ConflictLine, Steps } from './counterexample.tsx';
 

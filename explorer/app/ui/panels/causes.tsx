@@ -9,7 +9,7 @@ import {
   type Cause,
 } from '../../model/causes.ts';
 import { countText } from '../../model/text.ts';
-import { EventLink, EventSummary } from '../shared/components.tsx';
+import { EventLink, EventSummary } from '../common/components.tsx';
 
 interface Props {
   readonly scene: Scene;

@@ -2,7 +2,7 @@
 import { plural } from '../../../../record/format/format.ts';
 import { describeDisabled } from '../../../../record/format/checks.ts';
 import type { InvariantData, RunData } from '../../../data/run-data.ts';
-import { EventLink } from '../shared/components.tsx';
+import { EventLink } from '../common/components.tsx';
 
 export function InvariantsPanel({
   run,

@@ -11,8 +11,8 @@ import {
 } from '../../model/log-matrix.ts';
 import { ROLE_SIGNS, positionText } from '../../model/text.ts';
 import { clamp } from '../../model/view.ts';
-import type { Commands } from '../shared/commands.ts';
-import { Scroller, pixels, Hues } from '../shared/components.tsx';
+import type { Commands } from '../common/commands.ts';
+import { Scroller, pixels, Hues } from '../common/components.tsx';
 
 const HEIGHT = 24;
 

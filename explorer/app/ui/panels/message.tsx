@@ -4,7 +4,7 @@
 import { formatMicros } from '../../../../record/format/format.ts';
 import type { MessageData, RunData } from '../../../data/run-data.ts';
 import { deliveryText } from '../../model/text.ts';
-import { EventLink, Term } from '../shared/components.tsx';
+import { EventLink, Term } from '../common/components.tsx';
 
 interface Props {
   readonly run: RunData;

@@ -3,7 +3,7 @@ import { plural } from '../../../../record/format/format.ts';
 import { describeConfiguration } from '../../../../sim/node/clients.ts';
 import type { EventData, RunData, ChangeData, ServerData } from '../../../data/run-data.ts';
 import { whenText, whoText, positionText, ROLE_SIGNS } from '../../model/text.ts';
-import { Term } from '../shared/components.tsx';
+import { Term } from '../common/components.tsx';
 
 interface Props {
   readonly run: RunData;

@@ -2,8 +2,8 @@
 import type { ComponentChildren } from 'preact';
 import { useRef, useMemo } from 'preact/hooks';
 import { TABS, serverInFocus, type Tab, type View } from '../../model/view.ts';
-import type { Branches } from '../shared/branches.ts';
-import type { Commands } from '../shared/commands.ts';
+import type { Branches } from '../common/branches.ts';
+import type { Commands } from '../common/commands.ts';
 import { CausesPanel } from './causes.tsx';
 import { InvariantsPanel } from './invariants.tsx';
 import { LogsPanel } from './logs.tsx';

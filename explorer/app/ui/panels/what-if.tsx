@@ -4,8 +4,8 @@ import type { Choices, Departure } from '../../../data/protocol.ts';
 import type { RunData } from '../../../data/run-data.ts';
 import { errorMessage, type EngineCall } from '../../model/engine-client.ts';
 import { countText } from '../../model/text.ts';
-import type { Branches } from '../shared/branches.ts';
-import { Switch } from '../shared/components.tsx';
+import type { Branches } from '../common/branches.ts';
+import { Switch } from '../common/components.tsx';
 
 interface Props {
   readonly branches: Branches;
