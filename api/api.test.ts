@@ -56,6 +56,7 @@ describe('fuzz', () => {
     const disabled = expect.objectContaining({ name: 'Vote Once', status: 'disabled' });
     expect(result.notChecked).toContainEqual(disabled);
     expect(result.summary).toMatch(/^PASS: 3 of 3 runs passed/);
+    expect(result.summary).toMatch(/Not tested +not applicable to this peer: Fresh Reads/);
   });
 
   test('stops at the first failure, and shrinks it', () => {

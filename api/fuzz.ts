@@ -251,11 +251,22 @@ function formatSummary(result: Findings, scenario: Scenario, options: ScenarioOp
     const names = notChecked.filter((each) => each.status === status).map(({ name }) => name);
     return rowIf(names.length, label, names.join(', '));
   };
+  // The checks of the audit and the lab never apply here, so listing them would only be noise.
+  const inapplicable = notChecked
+    .filter(
+      ({ status, group }) => status === 'not applicable' && group !== 'audit' && group !== 'lab',
+    )
+    .map(({ name }) => name);
   return [
     `${title}: ${passed} of ${runs} runs passed, ${violations} failed, ${limits.length} reached a limit`,
     ...row('Tested', `${scenario.peer.name}, scenario ${scenario.name}, servers: ${servers}`),
     ...skipped('Not reached', 'never triggered'),
     ...skipped('Disabled', 'disabled'),
+    ...rowIf(
+      inapplicable.length,
+      'Not tested',
+      `not applicable to this peer: ${inapplicable.join(', ')}`,
+    ),
     ...rowIf(result.excused, 'Excused', `${result.excused} violations, due to clock drift`),
     ...rowIf(result.undecided, 'Undecided', `${result.undecided} client histories`),
     ...limits.slice(0, 3).flatMap(({ seed, message }) => row('Limit', `seed ${seed}: ${message}`)),
