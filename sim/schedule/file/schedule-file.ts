@@ -28,7 +28,7 @@ import {
 import { MAX_PEERS } from './fields.ts';
 
 export const SCHEDULE_FORMAT = 'raft-sim/schedule';
-export const FORMAT_VERSION = 3;
+export const FORMAT_VERSION = 4;
 /**
  * Incremented whenever the trace hash of any schedule changes. Hashes are comparable only between
  * runs with the same semantics.
