@@ -14,12 +14,14 @@ export type BlobPiece = string | Uint8Array | readonly unknown[];
  * as a write that leaves a gap in the log, ends the run with a Peer Contract violation.
  */
 export type Effect<M extends PeerMessage = PeerMessage> =
-  /** Stores the term and the vote atomically. */
+  /** Stores the term, the vote and optionally the commit index, atomically. */
   | {
       readonly type: 'saveHardState';
       readonly token: WriteToken;
       readonly term: number;
       readonly votedFor: PeerId;
+      /** Requires the design `stored-commit`. If omitted, the stored commit index is unchanged. */
+      readonly commitIndex?: number | undefined;
     }
   /**
    * Truncates the stored log after index `after`, then appends `entries`. `after` must lie between
@@ -36,7 +38,16 @@ export type Effect<M extends PeerMessage = PeerMessage> =
    * Later entries are kept only if the stored entry at `snapshot.index` has `snapshot.term` (Raft
    * §7, figure 13, rules 6-7).
    */
-  | { readonly type: 'saveSnapshot'; readonly token: WriteToken; readonly snapshot: Snapshot }
+  | {
+      readonly type: 'saveSnapshot';
+      readonly token: WriteToken;
+      readonly snapshot: Snapshot;
+      /**
+       * The maximum number of covered entries that stay on disk, for `Durable.trailing`. None stay
+       * if the log disagrees with the snapshot. Requires the design `trailing-entries`. Default: 0.
+       */
+      readonly keep?: number | undefined;
+    }
   /**
    * Replaces the blob (a file in the peer's own format) named `key`, atomically: a crash leaves the
    * old content or the new. Requires `Peer.storage`.
@@ -100,10 +111,31 @@ export type Effect<M extends PeerMessage = PeerMessage> =
       readonly index: number;
       readonly term: number;
     }
+  /**
+   * Reports that proposal or reconfiguration `id` was passed on to `leader`, so its index is unknown.
+   * The client gets its answer if this server applies the command, and otherwise times out. Requires
+   * the design `forwarded-proposals`.
+   */
+  | { readonly type: 'proposalForwarded'; readonly id: RequestId; readonly leader: PeerId }
   /** Allows the service to answer read `id` once it has applied up to and including `index`. */
   | { readonly type: 'readReady'; readonly id: RequestId; readonly index: number }
   /** Rejects request `id`. `leader` is the server that the client should try next, or NONE. */
-  | { readonly type: 'requestDropped'; readonly id: RequestId; readonly leader: PeerId };
+  | { readonly type: 'requestDropped'; readonly id: RequestId; readonly leader: PeerId }
+  /**
+   * Asks the service for a snapshot of what it has applied. A `snapshot` input follows before time
+   * advances. Requires the design `requested-snapshots`.
+   */
+  | { readonly type: 'requestSnapshot' }
+  /**
+   * Shuts the server down after this step. Its pending writes become durable, and messages that
+   * wait for them are lost. It may be started again. Requires the design `stops-when-removed`.
+   */
+  | { readonly type: 'stop' }
+  /**
+   * A line of the peer's own log output, shown with this event in traces and debuggers. It has no
+   * influence on the run or its hash. See `PeerConfig.diagnostics`.
+   */
+  | { readonly type: 'log'; readonly text: string };
 
 /** The result of `Peer.init` or `Peer.step`: the next state, and the effects to carry out. */
 export interface StepResult<S, M extends PeerMessage = PeerMessage> {

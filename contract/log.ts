@@ -31,7 +31,7 @@ export type LogEntry =
     }
   /** The entry that a new leader appends to commit the entries it inherited (Raft §8). */
   | { readonly term: number; readonly kind: 'noop'; readonly command?: never }
-  /** A new configuration, in effect as soon as it is appended. */
+  /** A new configuration, in effect as soon as it is appended unless `Peer.design` says otherwise. */
   | {
       readonly term: number;
       readonly kind: 'config';

@@ -39,6 +39,12 @@ export const TIMER_MEANINGS = [
    * server, even after a pause. Each lease round may use its own timer name.
    */
   'lease',
+  /**
+   * A periodic timer whose firings the peer counts, as with `Tick()` in etcd/raft. The peer sets it
+   * again each time it fires. It replaces the election and heartbeat timers: untimed runs tick a
+   * server until something happens, and that is one decision.
+   */
+  'tick',
 ] as const;
 
 export type TimerMeaning = (typeof TIMER_MEANINGS)[number];

@@ -9,6 +9,7 @@
  * of delays, and the simulator draws the delay. The simulator uses peers only through this
  * interface, so any peer that implements it can be fuzzed, replayed and shrunk.
  */
+import type { DesignChoice } from './design.ts';
 import type { StepResult, Us } from './effects.ts';
 import type { Input, OptionalInput } from './inputs.ts';
 import type { Configuration, LogEntry, PeerId, Snapshot } from './log.ts';
@@ -17,6 +18,7 @@ import type { Claims, PeerMessage } from './messages.ts';
 import type { Service } from './service.ts';
 import type { PeerView } from './view.ts';
 
+export * from './design.ts';
 export type * from './effects.ts';
 export * from './inputs.ts';
 export * from './log.ts';
@@ -33,6 +35,13 @@ export interface Durable {
   readonly snapshot: Snapshot | null;
   /** The consecutive entries after `snapshot.index`, or from index 1 if there is no snapshot. */
   readonly entries: readonly LogEntry[];
+  /** The stored commit index. Absent until `saveHardState` has stored one. */
+  readonly commitIndex?: number;
+  /**
+   * The entries that `saveSnapshot` kept although the snapshot covers them. They are consecutive,
+   * and the last has index `snapshot.index`. Absent if there are none.
+   */
+  readonly trailing?: readonly LogEntry[];
   /** The blobs saved with `saveBlob`, by key. Absent if there are none. */
   readonly blobs?: Readonly<Record<string, unknown>>;
 }
@@ -105,6 +114,11 @@ export interface PeerConfig {
   readonly chance?: Chance;
   /** The time of this step. Present if `Peer.needs` includes `clock`. */
   readonly clock?: Clock;
+  /**
+   * True if the run is recorded for a person to read. Otherwise a peer can save the time that `log`
+   * effects and `PeerView.state` cost. Nothing else may depend on it.
+   */
+  readonly diagnostics?: boolean;
 }
 
 /**
@@ -143,6 +157,10 @@ export interface Peer<
    * implementation conventions that Raft itself does not require. Default: none.
    */
   readonly rules?: readonly string[] | undefined;
+  /**
+   * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
+   */
+  readonly design?: readonly DesignChoice[] | undefined;
   /** Custom options, by name. Schedules store their values, and `config.options` provides them. */
   readonly options?: OptionSpecs;
   /**
@@ -206,7 +224,7 @@ export interface Peer<
   kind?(message: M): string;
   /**
    * Returns the meaning of a timer, or null. Default: a timer named `election`, `heartbeat`,
-   * `flush` or `lease` has that meaning.
+   * `flush`, `lease` or `tick` has that meaning.
    */
   timer?(name: string): TimerMeaning | null;
   /**

@@ -45,4 +45,22 @@ export interface PeerView {
    * unused, and the leader's own slot describes its own disk.
    */
   readonly progress: readonly (ProgressView | null)[] | null;
+  /**
+   * Whether the server is collecting pre-votes; its `role` is then `follower`. It is read only with
+   * the design `pre-candidates`.
+   */
+  readonly preCandidate?: boolean | undefined;
+  /**
+   * Whether the server measures a lease by counting ticks. Set it from the moment at which the count
+   * starts, such as throughout a leadership. While it is set the server misses no tick: before any
+   * other event it receives the ticks for the time that has provably passed, also after a pause. A
+   * promise not to vote needs no such flag, because late ticks only prolong it.
+   */
+  readonly tickLease?: boolean | undefined;
+  /**
+   * Plain data that debuggers show as the server's state, for a peer whose real state they cannot
+   * read. Do not modify the value afterwards. It has no influence on the run or its hash. See
+   * `PeerConfig.diagnostics`.
+   */
+  readonly state?: unknown;
 }

@@ -86,7 +86,10 @@ export class Catalogue {
     this.terms = makesClaims ? TERM_RELATIONS : [null];
     this.perRole = this.terms.length * LOG_COUNT;
     // Lease timers are omitted: peers do not declare them, and most would never reach the cells.
-    this.timers = isRaft ? TIMER_MEANINGS.filter((meaning) => meaning !== 'lease') : [];
+    // A tick counts as the election or heartbeat timer that it stands for.
+    this.timers = isRaft
+      ? TIMER_MEANINGS.filter((each) => each !== 'lease' && each !== 'tick')
+      : [];
     this.others = [...OTHER_EVENTS, ...inputs];
     this.firstTimer = kinds.length * ROLE_COUNT * this.perRole;
     this.firstOther = this.firstTimer + Math.max(1, this.timers.length) * ROLE_COUNT;

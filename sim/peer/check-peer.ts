@@ -1,5 +1,6 @@
 /** Checks whether a user's value is a peer, as far as that is possible without running it. */
 import {
+  DESIGN_CHOICES,
   MESSAGE_MEANINGS,
   NEEDS,
   OPTIONAL_INPUTS,
@@ -76,6 +77,7 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   if (kinds !== undefined) checkKinds(kinds, fail);
   checkStates(members, fail);
   checkNames('needs', needs, NEEDS, fail);
+  checkNames('design', members['design'], DESIGN_CHOICES, fail);
   checkNames('inputs', inputs, OPTIONAL_INPUTS, fail);
   if (storage !== undefined && !STORAGES.some((each) => each === storage)) {
     fail('storage', describeValue(storage), `${STORAGES.join(' or ')}, or nothing`);

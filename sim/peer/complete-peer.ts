@@ -8,6 +8,7 @@
 import {
   plainMeaning,
   type Claims,
+  type DesignChoice,
   type Durable,
   type Input,
   type MessageMeaning,
@@ -63,6 +64,8 @@ export class Traits {
   readonly makesClaims: boolean;
   /** The bookkeeping rules that the peer opts into, by name. */
   readonly rules: readonly string[];
+  /** How it differs from the Raft of the paper. */
+  readonly design: readonly DesignChoice[];
   readonly needs: readonly Need[];
   /** The optional inputs that it handles. */
   readonly inputs: readonly OptionalInput[];
@@ -87,6 +90,7 @@ export class Traits {
     this.declaresKinds = traits.declaresKinds;
     this.makesClaims = traits.makesClaims;
     this.rules = traits.rules;
+    this.design = traits.design;
     this.needs = traits.needs;
     this.inputs = traits.inputs;
     this.surelyHandles = traits.surelyHandles;
@@ -102,7 +106,7 @@ export class Traits {
 /** The traits of a peer as the user wrote it. */
 function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
   const { name, kinds, rules = [], needs = [], inputs = [], options = {} } = peer;
-  const { service, states = 'immutable', storage } = peer;
+  const { design = [], service, states = 'immutable', storage } = peer;
   return {
     name,
     messageKinds: Object.keys(kinds ?? {}),
@@ -110,6 +114,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     declaresKinds: kinds !== undefined,
     makesClaims: peer.claims !== undefined,
     rules,
+    design,
     needs,
     inputs,
     surelyHandles: inputs,

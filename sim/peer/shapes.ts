@@ -154,15 +154,16 @@ export function findViewError(view: PeerView): { readonly error: unknown } | nul
 type Check = (value: never) => string | null;
 
 const count: Check = (value) => (isCount(value) ? null : COUNT);
+const optionalCount: Check = (value) => (value === undefined ? null : count(value));
 const text: Check = (value) => (typeof value === 'string' ? null : 'a text');
 const record: Check = (value) => (typeof value === 'object' && value !== null ? null : 'an object');
 const list: Check = (value) => (Array.isArray(value) ? null : 'a list of entries');
 
 /** The field checks for each type of effect. Fields with a dedicated violation are omitted. */
 const EFFECTS: Readonly<Record<Effect['type'], Readonly<Record<string, Check>>>> = {
-  saveHardState: { term: count, votedFor: count },
+  saveHardState: { term: count, votedFor: count, commitIndex: optionalCount },
   appendEntries: { after: count, entries: list },
-  saveSnapshot: { snapshot: record },
+  saveSnapshot: { snapshot: record, keep: optionalCount },
   saveBlob: { key: text },
   send: { message: record },
   setTimer: { timer: text },
@@ -172,6 +173,10 @@ const EFFECTS: Readonly<Record<Effect['type'], Readonly<Record<string, Check>>>>
   proposalAccepted: { id: text, index: count, term: count },
   readReady: { id: text, index: count },
   requestDropped: { id: text, leader: count },
+  proposalForwarded: { id: text, leader: count },
+  requestSnapshot: {},
+  stop: {},
+  log: { text },
 };
 
 /** Reports whether a value is a list of log entries. */

@@ -1,0 +1,45 @@
+/**
+ * The ways in which a correct Raft may differ from the one in the paper. A peer lists its choices
+ * in `Peer.design`. Each choice replaces the invariants that assume the paper's design with those
+ * that its own safety rests on, and permits the effects that go with it.
+ */
+
+/** The names that `Peer.design` accepts. New names are added at the end. */
+export const DESIGN_CHOICES = [
+  /**
+   * A configuration takes effect when its entry is applied, as in etcd/raft, instead of when it is
+   * appended. `PeerView.configuration` is required. It must be committed, and at least as new as
+   * `lastApplied`. A leader appends a configuration only while it uses the previous one.
+   */
+  'applied-configurations',
+  /**
+   * `saveHardState` also stores the commit index, and `Durable.commitIndex` returns it. A crash may
+   * keep any prefix of a step's writes, so store it after the entries that it covers.
+   */
+  'stored-commit',
+  /**
+   * A leader counts its own entries as soon as they are in memory, as etcd/raft did up to 3.5. Its
+   * own match index and its commit index may then be ahead of its disk, but no server may apply an
+   * entry before a quorum holds it durably. A log that is merely ahead of the writes needs no
+   * declaration.
+   */
+  'unstable-log',
+  /** A server may answer a proposal with `proposalForwarded`, without knowing its index. */
+  'forwarded-proposals',
+  /** The service takes a snapshot only when the peer asks for one with `requestSnapshot`. */
+  'requested-snapshots',
+  /**
+   * A server keeps entries that its snapshot covers, so that a slow follower needs no snapshot.
+   * `PeerView.log` may start before the stored snapshot, and `saveSnapshot` accepts `keep`.
+   */
+  'trailing-entries',
+  /** The view shows with `preCandidate` that the server is collecting pre-votes. */
+  'pre-candidates',
+  /**
+   * A server shuts down with `stop` once its removal is committed. The operator never adds a removed
+   * server again.
+   */
+  'stops-when-removed',
+] as const;
+
+export type DesignChoice = (typeof DESIGN_CHOICES)[number];
