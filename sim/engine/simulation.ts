@@ -195,7 +195,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     this.nodes = this.createNodes(options.machine ?? this.replicated, supplies);
     this.queue = options.order?.(this) ?? new EventQueue();
     const { timed } = this.queue;
-    checkNeeds(peer, timed);
+    checkNeeds(peer, timed || this.queue.keepsTime === true);
     const isConnected = config.network.transport === 'connections';
     this.network =
       options.network ??

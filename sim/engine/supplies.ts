@@ -41,6 +41,6 @@ export function checkNeeds(
     path: 'needs',
     found: "'clock', in an untimed run",
     expected: 'a timed run',
-    hint: 'Generate timed runs with `--strategy timed` or `drawSwarm`, and replay them unchanged. Walks, decisions, shrinking, crash points and the exhaustive search keep only the order of events, so they do not support peers that need a clock.',
+    hint: 'Generate timed runs with `--strategy timed` or `drawSwarm`, and replay them unchanged. Walks, decisions without times, crash points and the exhaustive search keep only the order of events, so they do not support peers that need a clock.',
   });
 }

@@ -7,7 +7,7 @@
  * the timer does not fire, the write does not complete. Every subsequence of decisions is therefore
  * a valid schedule, which shrinking relies on (after DEMi; Scott et al., NSDI 2016).
  */
-import type { Command, DiskError, PeerId, PeerRequest } from '../../contract/peer.ts';
+import type { Command, DiskError, PeerId, PeerRequest, Us } from '../../contract/peer.ts';
 
 /** Identifies a message within a run. */
 export interface MessageName {
@@ -25,7 +25,15 @@ export interface MessageName {
 }
 
 /** One event of a run. */
-export type Decision =
+export type Decision = UntimedDecision & {
+  /**
+   * The earliest virtual time of the event, for a peer that needs a clock. Default: 1 microsecond
+   * after the previous decision.
+   */
+  readonly atUs?: Us | undefined;
+};
+
+type UntimedDecision =
   /** A message is delivered. With `again`, a message that was already delivered is duplicated. */
   | ({ readonly do: 'deliver'; readonly again?: true | undefined } & MessageName)
   /** A timer fires. */

@@ -26,6 +26,8 @@ export interface Scheduler {
    * the scheduler chooses, and the run has no time limit before the heal phase.
    */
   readonly timed: boolean;
+  /** Whether chosen events have realistic times, so that a peer may read a clock. */
+  readonly keepsTime?: boolean;
   /** The number of pending events, as far as they can be counted. */
   readonly size: number;
   /** Adds an event. `tie` orders it among events at the same instant. */

@@ -229,11 +229,15 @@ const request = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('transfer'), to: node }),
 ]) satisfies z.ZodType<PeerRequest>;
 
+/** The fields of every decision. `atUs` exists since version 4. */
+const timed = <T extends z.ZodRawShape>(shape: T) =>
+  z.strictObject({ ...shape, atUs: int(0, MAX_TIME_US).optional() });
+
 /** One decision; the file's list is checked item by item. */
 export const decisionSchema = z.discriminatedUnion(
   'do',
   [
-    z.strictObject({
+    timed({
       do: z.literal('deliver'),
       again: z.custom<true>((value) => value === true, { error: 'true' }).optional(),
       from: node,
@@ -242,24 +246,24 @@ export const decisionSchema = z.discriminatedUnion(
       nth: int(1, 1_000_000_000),
       says: text(10_000).optional(),
     }),
-    z.strictObject({ do: z.literal('timeout'), node, timer: text(100) }),
-    z.strictObject({ do: z.literal('persist'), node }),
+    timed({ do: z.literal('timeout'), node, timer: text(100) }),
+    timed({ do: z.literal('persist'), node }),
     /** Since version 3. */
-    z.strictObject({ do: z.literal('fail-write'), node, reason: diskError }),
-    z.strictObject({ do: z.literal('apply'), node }),
-    z.strictObject({ do: z.literal('snapshot'), node }),
-    z.strictObject({ do: z.literal('propose'), node, command }),
+    timed({ do: z.literal('fail-write'), node, reason: diskError }),
+    timed({ do: z.literal('apply'), node }),
+    timed({ do: z.literal('snapshot'), node }),
+    timed({ do: z.literal('propose'), node, command }),
     /** Since version 3. */
-    z.strictObject({ do: z.literal('ask'), node, request }),
-    z.strictObject({
+    timed({ do: z.literal('ask'), node, request }),
+    timed({
       do: z.literal('crash'),
       node,
       writes: count,
       torn: z.strictObject({ parts: count, entries: int(-1, 1_000_000_000) }).nullable(),
     }),
-    z.strictObject({ do: z.literal('restart'), node }),
+    timed({ do: z.literal('restart'), node }),
     /** Since version 3. */
-    z.strictObject({ do: z.literal('disconnect'), node, other: node }),
+    timed({ do: z.literal('disconnect'), node, other: node }),
   ],
   { error: (issue) => (issue.code === 'invalid_union' ? DECISION_KINDS : undefined) },
 ) satisfies z.ZodType<Decision>;

@@ -22,6 +22,8 @@ export class DecisionScheduler<S, M extends PeerMessage> extends ChoiceScheduler
   /** The decisions that were skipped. */
   inapplicable: Inapplicable[] = [];
   private readonly decisions: readonly Decision[];
+  /** Whether the decisions carry times. */
+  readonly keepsTime: boolean;
   private next = 0;
   /** All messages sent so far. */
   pool: MessagePool<M>;
@@ -45,6 +47,7 @@ export class DecisionScheduler<S, M extends PeerMessage> extends ChoiceScheduler
     const { config, peer } = world;
     super(world, config.disk.writeMaxUs === 0, config.service.applyMaxUs === 0);
     this.decisions = decisions;
+    this.keepsTime = decisions.length === 0 || decisions.some(({ atUs }) => atUs !== undefined);
     this.given = lineage;
     this.replaces = replaces;
     this.pool = new MessagePool<M>(peer);
@@ -63,7 +66,7 @@ export class DecisionScheduler<S, M extends PeerMessage> extends ChoiceScheduler
       const place = this.next++;
       const decision = this.decisions[place]!;
       this.current = decision;
-      const event = this.eventForDecision(decision, (place + 1) * STEP_US);
+      const event = this.eventForDecision(decision, this.timeOf(place, decision.atUs));
       if (!('code' in event)) return event;
       this.inapplicable.push({ at: place, decision, reason: event });
     }
@@ -75,7 +78,12 @@ export class DecisionScheduler<S, M extends PeerMessage> extends ChoiceScheduler
   }
 
   protected override healUs(): Us {
-    return (this.next + 1) * STEP_US;
+    return this.timeOf(this.next);
+  }
+
+  /** The time of the decision at `place`. Every decision has its own instant. */
+  private timeOf(place: number, atUs: Us = 0): Us {
+    return this.keepsTime ? Math.max(atUs, this.world.nowUs + STEP_US) : (place + 1) * STEP_US;
   }
 
   /** Returns the event for a decision, or the reason why it cannot be executed. */
@@ -84,14 +92,19 @@ export class DecisionScheduler<S, M extends PeerMessage> extends ChoiceScheduler
     if (decision.do !== 'deliver') {
       const reason = blockedReason(world, decision);
       if (reason !== null) return reason;
-      this.markApplied(decision);
+      this.markApplied(this.keepsTime ? { ...decision, atUs: timeUs } : decision);
       return eventForChoice(world, decision, timeUs);
     }
     const sent = this.resolveMessage(decision);
     const reason = blockedReason(world, decision, () => sent);
     if (reason !== null || 'code' in sent) return reason ?? { code: 'not-on-its-way' };
     this.pool.arrive(sent);
-    this.markApplied({ do: 'deliver', ...(sent.again ? { again: true } : {}), ...sent.name }, sent);
+    const arrival: Decision = {
+      do: 'deliver',
+      ...(sent.again ? { again: true } : {}),
+      ...sent.name,
+    };
+    this.markApplied(this.keepsTime ? { ...arrival, atUs: timeUs } : arrival, sent);
     return rescheduled(sent.event, timeUs);
   }
 
