@@ -26,7 +26,10 @@ export const DESIGN_CHOICES = [
   'unstable-log',
   /** A server may answer a proposal with `proposalForwarded`, without knowing its index. */
   'forwarded-proposals',
-  /** The service takes a snapshot only when the peer asks for one with `requestSnapshot`. */
+  /**
+   * The peer chooses when to take a snapshot, and asks the service for it with `requestSnapshot`. It
+   * may ignore the `snapshot` inputs that it did not ask for.
+   */
   'requested-snapshots',
   /**
    * A server keeps entries that its snapshot covers, so that a slow follower needs no snapshot.

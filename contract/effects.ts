@@ -122,8 +122,13 @@ export type Effect<M extends PeerMessage = PeerMessage> =
   /** Rejects request `id`. `leader` is the server that the client should try next, or NONE. */
   | { readonly type: 'requestDropped'; readonly id: RequestId; readonly leader: PeerId }
   /**
-   * Asks the service for a snapshot of what it has applied. A `snapshot` input follows before time
-   * advances. Requires the design `requested-snapshots`.
+   * Reports the outcome of a `transfer` to the operator, which is optional. Success means that `to`
+   * has been elected since the request.
+   */
+  | { readonly type: 'transferResult'; readonly to: PeerId; readonly succeeded: boolean }
+  /**
+   * Asks the service for a snapshot of what it has applied. A `snapshot` input follows, which
+   * answers all requests so far. Requires the design `requested-snapshots`.
    */
   | { readonly type: 'requestSnapshot' }
   /**

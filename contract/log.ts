@@ -36,6 +36,8 @@ export type LogEntry =
       readonly term: number;
       readonly kind: 'config';
       readonly configuration: Configuration;
+      /** Plain data for the peer's own use, such as the change in its own encoding. */
+      readonly context?: unknown;
       readonly command?: never;
     };
 
@@ -46,6 +48,8 @@ export interface Snapshot {
   readonly term: number;
   /** The configuration as of `index`. Default: the cluster's initial one. */
   readonly configuration?: Configuration | undefined;
+  /** Plain data for the peer's own use, such as the configuration in its own encoding. */
+  readonly context?: unknown;
   /** The service's state, opaque to the peer. */
   readonly data: unknown;
 }

@@ -161,6 +161,12 @@ export interface Peer<
    * How this Raft differs from the one in the paper; see {@link DESIGN_CHOICES}. Default: in no way.
    */
   readonly design?: readonly DesignChoice[] | undefined;
+  /**
+   * Promises that a leader with a healthy, connected quorum stays in office whatever the other
+   * servers do, as PreVote with CheckQuorum ensures (dissertation §9.6, §4.2.3). An object gives the
+   * option values under which the promise holds. Enables Availability During Faults. Default: false.
+   */
+  readonly stableLeader?: boolean | OptionValues | undefined;
   /** Custom options, by name. Schedules store their values, and `config.options` provides them. */
   readonly options?: OptionSpecs;
   /**

@@ -96,6 +96,7 @@ export function createModernRaftPeer(replaced: Partial<Rules> = {}): ModernRaftP
     kinds: modernKinds,
     inputs: ['read', 'transfer', 'reconfigure', 'sendFailed'],
     options: EXTENSIONS,
+    stableLeader: { preVote: true, checkQuorum: true },
     timer: (name) => (name.startsWith('lease') ? 'lease' : plainMeaning(name)),
   };
 }

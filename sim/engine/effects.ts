@@ -108,6 +108,10 @@ export class Effects<S, M extends PeerMessage> {
           }
           requests.answered(step, effect);
           break;
+        case 'transferResult':
+          checkEffect(effect, i);
+          requests.transferResult(step, effect);
+          break;
         default:
           if (this.answerWithoutId(step, i)) break;
           checkEffect(effect, i);

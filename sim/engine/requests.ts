@@ -135,6 +135,12 @@ export class Requests<S, M extends PeerMessage> {
     else this.world.workload.answered(node, id, outcome);
   }
 
+  /** Handles a peer's report of how a leadership transfer ended. */
+  transferResult(
+    _step: Step<M, Node<S, M>>,
+    _result: Extract<Effect, { readonly type: 'transferResult' }>,
+  ): void {}
+
   /** Completes the proposal, if any, that the node accepted at the index that it just applied. */
   applied(node: Node<S, M>, index: number, { term }: LogEntry): void {
     const place = node.accepted.findIndex((each) => each.index === index);

@@ -7,7 +7,11 @@ export function sameEntry(a: LogEntry, b: LogEntry): boolean {
   if (a === b) return true;
   if (a.term !== b.term) return false;
   if (a.kind === 'config') {
-    return b.kind === 'config' && sameCommand(a.configuration, b.configuration);
+    return (
+      b.kind === 'config' &&
+      sameCommand(a.configuration, b.configuration) &&
+      sameCommand(a.context, b.context)
+    );
   }
   if (b.kind === 'config') return false;
   return (a.kind === 'noop') === (b.kind === 'noop') && sameCommand(a.command, b.command);

@@ -85,6 +85,7 @@ function checkMembers(value: unknown, fail: Fail): Peer {
   const isList = Array.isArray(rules) && rules.every((rule) => typeof rule === 'string');
   if (rules !== undefined && !isList) fail('rules', describeValue(rules), 'a list of names');
   if (options !== undefined) checkOptions(options, fail);
+  checkStableLeader(members, fail);
   if (members['service'] !== undefined) checkService(members['service'], fail);
   return value as Peer;
 }
@@ -128,6 +129,14 @@ function checkOptions(options: unknown, fail: Fail): void {
     if (tries !== undefined && (!Array.isArray(tries) || tries.length === 0)) {
       fail(`options.${option}.tries`, describeValue(tries), 'a list of at least one value');
     }
+  }
+}
+
+function checkStableLeader(members: Readonly<Record<string, unknown>>, fail: Fail): void {
+  const { stableLeader = false } = members;
+  if (typeof stableLeader === 'boolean') return;
+  if (typeof stableLeader !== 'object' || stableLeader === null || Array.isArray(stableLeader)) {
+    fail('stableLeader', describeValue(stableLeader), 'true, false, or option values by name');
   }
 }
 

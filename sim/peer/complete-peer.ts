@@ -21,6 +21,7 @@ import {
   type TimerMeaning,
   type Need,
   type OptionSpecs,
+  type OptionValues,
   type Service,
   type States,
   type Storage,
@@ -66,6 +67,8 @@ export class Traits {
   readonly rules: readonly string[];
   /** How it differs from the Raft of the paper. */
   readonly design: readonly DesignChoice[];
+  /** See `Peer.stableLeader`. */
+  readonly stableLeader: boolean | OptionValues;
   readonly needs: readonly Need[];
   /** The optional inputs that it handles. */
   readonly inputs: readonly OptionalInput[];
@@ -91,6 +94,7 @@ export class Traits {
     this.makesClaims = traits.makesClaims;
     this.rules = traits.rules;
     this.design = traits.design;
+    this.stableLeader = traits.stableLeader;
     this.needs = traits.needs;
     this.inputs = traits.inputs;
     this.surelyHandles = traits.surelyHandles;
@@ -106,7 +110,7 @@ export class Traits {
 /** The traits of a peer as the user wrote it. */
 function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
   const { name, kinds, rules = [], needs = [], inputs = [], options = {} } = peer;
-  const { design = [], service, states = 'immutable', storage } = peer;
+  const { design = [], stableLeader = false, service, states = 'immutable', storage } = peer;
   return {
     name,
     messageKinds: Object.keys(kinds ?? {}),
@@ -115,6 +119,7 @@ function traitsOf<S, M extends PeerMessage>(peer: Peer<S, M>): Traits {
     makesClaims: peer.claims !== undefined,
     rules,
     design,
+    stableLeader,
     needs,
     inputs,
     surelyHandles: inputs,

@@ -22,6 +22,7 @@ import {
   type PeerView,
   type StepResult,
 } from '../../contract/index.ts';
+import { sameCommand } from '../node/commands.ts';
 import { completePeer, type CompletePeer } from './complete-peer.ts';
 import { DecoratedPeer } from './decorated-peer.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -78,6 +79,10 @@ class MixedPeer<M extends PeerMessage> extends DecoratedPeer<VersionedState, M> 
     super(newest as CompletePeer<never, M>, {
       ...newest,
       needs,
+      design: [...new Set(versions.flatMap((version) => version.design))],
+      stableLeader:
+        versions.every((each) => sameCommand(each.stableLeader, newest.stableLeader)) &&
+        newest.stableLeader,
       inputs,
       surelyHandles: inputs.filter((input) =>
         versions.every((each) => each.inputs.includes(input)),

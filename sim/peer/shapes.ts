@@ -155,6 +155,7 @@ type Check = (value: never) => string | null;
 
 const count: Check = (value) => (isCount(value) ? null : COUNT);
 const optionalCount: Check = (value) => (value === undefined ? null : count(value));
+const flag: Check = (value) => (typeof value === 'boolean' ? null : 'true or false');
 const text: Check = (value) => (typeof value === 'string' ? null : 'a text');
 const record: Check = (value) => (typeof value === 'object' && value !== null ? null : 'an object');
 const list: Check = (value) => (Array.isArray(value) ? null : 'a list of entries');
@@ -174,6 +175,7 @@ const EFFECTS: Readonly<Record<Effect['type'], Readonly<Record<string, Check>>>>
   readReady: { id: text, index: count },
   requestDropped: { id: text, leader: count },
   proposalForwarded: { id: text, leader: count },
+  transferResult: { to: count, succeeded: flag },
   requestSnapshot: {},
   stop: {},
   log: { text },
