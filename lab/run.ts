@@ -83,8 +83,10 @@ export async function runOn<S, M extends PeerMessage>(
   const failure = describeFailure(violation, limit, finished);
   const cutShort = violation !== null || limit !== null || finished === undefined;
   const failedAtMs = cutShort ? cluster.nowMs() : finished.failedAtMs;
+  const warnings = [...figures.warnings, ...cluster.warnings()];
+  const passed = failure === null;
   return {
-    report: { ...figures, name: test.name, passed: failure === null, failure, failedAtMs },
+    report: { ...figures, name: test.name, passed, failure, failedAtMs, warnings },
     violation,
     limit,
     thrownAt: thrownAt(simulation.thrown),

@@ -22,6 +22,7 @@ const later = setImmediate;
 /** What the driver needs of a simulation. */
 export interface Drivable {
   readonly nowUs: number;
+  readonly position: number;
   readonly ended: boolean;
   runTo(position: number): void;
   wakeAt(timeUs: number, number: number): void;
@@ -41,6 +42,8 @@ export class Driver {
   /** The pending sleeps, by number. */
   private readonly waiting = new Map<number, Wait>();
   private waits = 0;
+  /** The sleeps that ended during {@link finishInstant}, whose tasks have yet to continue. */
+  private readonly overdue: number[] = [];
 
   constructor(simulation: Drivable) {
     this.simulation = simulation;
@@ -52,6 +55,22 @@ export class Driver {
     const number = this.waits++;
     simulation.wakeAt(simulation.nowUs + us, number);
     return new Promise((wake) => waiting.set(number, { server, wake }));
+  }
+
+  /**
+   * Executes the events of the current instant until `isDone` holds, without continuing any task.
+   * If it never holds, one microsecond passes.
+   */
+  finishInstant(isDone: () => boolean): void {
+    const { simulation } = this;
+    const end = this.waits++;
+    simulation.wakeAt(simulation.nowUs + 1, end);
+    while (!isDone() && !simulation.ended) {
+      simulation.runTo(simulation.position + 1);
+      const woken = simulation.takeWoken();
+      if (woken === end) return;
+      if (woken >= 0) this.overdue.push(woken);
+    }
   }
 
   /**
@@ -79,8 +98,8 @@ export class Driver {
     );
     await this.settle();
     while (!outcome.settled && !this.simulation.ended) {
-      this.simulation.runTo(Infinity);
-      const woken = this.simulation.takeWoken();
+      if (this.overdue.length === 0) this.simulation.runTo(Infinity);
+      const woken = this.overdue.shift() ?? this.simulation.takeWoken();
       const wait = this.waiting.get(woken);
       this.waiting.delete(woken);
       openTasks(wait?.server);

@@ -1,6 +1,10 @@
 /** A lab cluster of pure peers. Unlike in the course, all invariants are checked. */
-import type { Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
-import type { StateResult } from '../api/api.ts';
+import type { LogEntry, Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
+import { requestOf } from '../../sim/node/clients.ts';
+import { sameCommand } from '../../sim/node/commands.ts';
+import type { ProposalOutcome } from '../../sim/node/step.ts';
+import type { LabCommand, StartResult, StateResult } from '../api/api.ts';
+import { CommandIndexes } from './command-indexes.ts';
 import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
 import { messageBytes, stateBytes } from '../network/rpc-meter.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
@@ -11,11 +15,59 @@ export interface PureClusterOptions<S, M extends PeerMessage> extends ClusterOpt
 }
 
 export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M> {
+  private readonly indexes = new CommandIndexes();
+
   constructor(options: PureClusterOptions<S, M>) {
     argumentsOf('PureCluster').object('options', options, 'peer');
     const { peer } = options;
     const calls = { isReply: replyPredicate(peer), bytesOf: messageBytes };
     super(peer, calls, undefined, options);
+  }
+
+  override start(i: number, command: LabCommand): StartResult {
+    const node = this.simulation.nodes[i + 1]!;
+    const refusal = (): StartResult => ({ index: -1, term: node.view.term, isLeader: false });
+    // The tests assume that a command which was refused is never committed.
+    const forwards = this.simulation.peer.design.includes('forwarded-proposals');
+    if (forwards && node.view.role !== 'leader') return refusal();
+    const { lastIndex } = node.view.log;
+    const outcome =
+      this.simulation.intervene({ kind: 'propose', node: node.id, command }) ??
+      this.awaitOutcome(node.id, command, lastIndex);
+    if (outcome === null || outcome.index === 0) return refusal();
+    const index = this.indexes.inLog(node.view.log, node.service.appliedIndex, outcome.index);
+    return { index, term: outcome.term, isLeader: true };
+  }
+
+  /**
+   * Finds where a server that has not answered yet appends `command`, after index `after`. Returns
+   * null if it does not. Start takes no time, so the server has the rest of the instant, in which
+   * its writes complete.
+   */
+  private awaitOutcome(id: PeerId, command: LabCommand, after: number): ProposalOutcome | null {
+    const { simulation } = this;
+    const node = simulation.nodes[id]!;
+    const request = requestOf(command);
+    const appended = (): ProposalOutcome | null => {
+      const { log } = node.view;
+      for (let index = log.lastIndex; index > after; index--) {
+        const entry = log.entryAt(index);
+        if (sameCommand(entry?.command, command)) return { index, term: entry!.term, leader: id };
+      }
+      return null;
+    };
+    const isDecided = (): boolean =>
+      simulation.ended ||
+      node.view.role !== 'leader' ||
+      appended() !== null ||
+      !node.open.some((each) => each.id === request && each.sinceStep < Infinity);
+    if (!isDecided()) this.driver.finishInstant(isDecided);
+    if (!isDecided()) simulation.host.blame(id, { code: 'answered-too-late', facts: { request } });
+    return appended();
+  }
+
+  override warnings(): readonly string[] {
+    return this.indexes.hasHidden ? [HIDDEN_ENTRIES] : [];
   }
 
   getState(i: number): StateResult {
@@ -42,16 +94,24 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
     return snapshot === null ? null : snapshotContent(snapshot);
   }
 
+  override onServiceApply(peer: PeerId, index: number, entry: LogEntry): void {
+    if (!this.indexes.noteApplied(index, entry)) return;
+    super.onServiceApply(peer, this.indexes.ofApplied(index), entry);
+  }
+
   onServiceRestore(peer: PeerId, snapshot: Snapshot): void {
     this.onApply(peer - 1, {
       commandValid: false,
       snapshotValid: true,
       snapshot: snapshotContent(snapshot),
       snapshotTerm: snapshot.term,
-      snapshotIndex: snapshot.index,
+      snapshotIndex: this.indexes.ofApplied(snapshot.index),
     });
   }
 }
+
+const HIDDEN_ENTRIES =
+  "the peer appends entries that are not commands, such as no-ops; this test skipped their indexes, which the course's own tests do not";
 
 const REPLY_NAME = /(reply|response|resp|result|answer|ack)$/i;
 

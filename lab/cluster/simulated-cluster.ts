@@ -223,6 +223,11 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
     return [];
   }
 
+  /** Returns what the user should know about how the cluster was adapted to the tests. */
+  warnings(): readonly string[] {
+    return [];
+  }
+
   /** Returns the checks that were disabled in this run, with reasons. */
   unwatched(): readonly DisabledCheck[] {
     return disabledChecks(this.simulation.checker, this.simulation.peer);

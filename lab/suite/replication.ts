@@ -13,7 +13,7 @@ async function basicAgree(h: Harness): Promise<void> {
     if (count > 0) {
       h.fail(`expected nothing at index ${index} yet, found that ${count} servers applied it`);
     }
-    // A new leader must not append a no-op entry, which would shift the indexes.
+    // A no-op entry that reaches the service would shift the indexes.
     await expectIndex(h, index, 100 * index);
   }
 }

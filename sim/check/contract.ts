@@ -65,10 +65,10 @@ const BREACHES = {
     words: ({ key }) =>
       `appended data of another type to blob '${key}': text, bytes and lists do not mix`,
   }),
-  /** The caller needs the answer in the same step, as the lab does. */
+  /** The caller needs the outcome at once, as the lab does. */
   'answered-too-late': breach<{ request: string }>({
     words: ({ request }) =>
-      `did not answer request ${request} in the step that brought it, as the lab's Start has to`,
+      `neither appended nor rejected request ${request} before time advanced, as the lab's Start has to`,
   }),
   /** Applies to classes with RPC methods; see lab/. */
   'lacks-method': breach<{ method: string; caller: PeerId }>({
