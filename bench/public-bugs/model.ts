@@ -12,7 +12,7 @@
  */
 import { saveHardState } from '../../raft/core/persistence.ts';
 import { beginTurn, type Turn } from '../../raft/core/turn.ts';
-import { modernRaft, standardRules } from '../../raft/index.ts';
+import { createModernRaftPeer, modernRaft, standardRules } from '../../raft/index.ts';
 import type {
   Configuration,
   Effect,
@@ -21,6 +21,7 @@ import type {
   PeerId,
   RaftMessage,
   RaftState,
+  Rules,
   StepResult,
 } from '../../raft/index.ts';
 
@@ -36,8 +37,17 @@ export type OfStep<T, S = RaftState> = (config: PeerConfig, state: S, input: Inp
 
 type MessageOf<T> = Extract<RaftMessage, { readonly type: T }>;
 
+/** Returns the `step` of the modern Raft with these rules replaced. */
+export function stepWith(replaced: Partial<Rules>): OfStep<Result> {
+  const peer = createModernRaftPeer(replaced);
+  return (config, state, input) => peer.step(config, state, input);
+}
+
+/** The `step` of the modern Raft. */
+export const standardStep = stepWith({});
+
 /** Returns the modern Raft under another name, and optionally with another `step`. */
-export function modelPeer(name: string, step: OfStep<Result> = modernRaft.step): ModernRaftPeer {
+export function modelPeer(name: string, step: OfStep<Result> = standardStep): ModernRaftPeer {
   return { ...modernRaft, name, step };
 }
 
@@ -48,7 +58,7 @@ export function faultyPeer(
   faultyStep: OfStep<Result>,
 ): ModernRaftPeer {
   return modelPeer(name, (config, state, input) =>
-    (isFaultyStep(config, state, input) ? faultyStep : modernRaft.step)(config, state, input),
+    (isFaultyStep(config, state, input) ? faultyStep : standardStep)(config, state, input),
   );
 }
 
