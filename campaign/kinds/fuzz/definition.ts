@@ -17,6 +17,7 @@ import { CHUNK_SIZE, endsChunk, NO_HASH } from '../../engine/chunk.ts';
 import { addDigests } from '../../engine/run-digest.ts';
 import { MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
 import { triage, type FailureReport } from '../../failures/failure.ts';
+import { addKnownCounts, countKnown } from '../../failures/known.ts';
 import {
   bySeed,
   firstLimits,
@@ -64,6 +65,9 @@ const requestSchema = z
     firstSeed: seed,
     lastSeed: seed,
     rules: ruleChoice.optional(),
+    known: z
+      .array(z.strictObject({ name: text(255), property: text(100), signature: hex(16) }))
+      .optional(),
     shard: shard.optional(),
     timeMs: count.nullable(),
     maxFailures: int(1, MAX_FAILURES),
@@ -122,6 +126,7 @@ const doneSchema = z
     digest: hex(64),
     elapsedMs: count,
     furtherFailures: count,
+    knownRuns: z.record(text(16), count).optional(),
     limits,
     totals: totalsSchema,
     failures: z.array(
@@ -161,6 +166,7 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
   add(sum, more, { request: { spec }, directory }) {
     const found = firstOfEach(sum.found, more.found, directory, bySeed);
     const added = addTotals(sum.totals, more.totals);
+    const knownRuns = addKnownCounts(sum.knownRuns, more.knownRuns);
     return {
       // The seeds have no gaps only when all shards are present.
       lastSeed:
@@ -170,7 +176,8 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       totals: added,
       digest: addDigests(sum.digest, more.digest),
       found,
-      furtherFailures: added.violations - found.length,
+      knownRuns,
+      furtherFailures: added.violations - found.length - countKnown(knownRuns),
       limits: firstLimits(sum.limits, more.limits, bySeed),
       elapsedMs: sum.elapsedMs + more.elapsedMs,
     };
@@ -185,6 +192,7 @@ export const fuzzKind: CampaignKind<CampaignRequest, FuzzState, FuzzOutcome, Fai
       spec,
       lastSeed: missing.length === 0 ? state.lastSeed : null,
       totals: state.totals,
+      knownRuns: state.knownRuns,
       hash: state.digest.slice(0, 16),
       found: failures.map((report) => toFailureNote(report)),
       shards: { done: shards - missing.length, count: shards },
@@ -225,6 +233,14 @@ function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck
   check(isWhole, 'done.lastSeed', last, `the last of ${CHUNK_SIZE} seeds`);
   const counted = state.totals.runs;
   check(BigInt(counted) === runs, 'done.totals.runs', counted, `${runs}, the seeds done`);
+  for (const signature of Object.keys(state.knownRuns ?? {})) {
+    const isKnown = spec.known?.some((known) => known.signature === signature) === true;
+    check(isKnown, 'done.knownRuns', signature, 'signatures from request.known');
+  }
+  const knownCount = countKnown(state.knownRuns);
+  const unknown = state.found.length + state.furtherFailures;
+  const most = Math.max(0, state.totals.violations - unknown);
+  check(knownCount <= most, 'done.knownRuns', knownCount, `at most ${most} runs`);
   const signatures = new Set<string>();
   state.found.forEach(({ seed: value, signature }, i) => {
     const path = `done.failures[${i}]`;

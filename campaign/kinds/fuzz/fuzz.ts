@@ -15,6 +15,7 @@ import type { JobFindings, Plan, Progress, RunId, LimitNote } from '../../engine
 import { addRun, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import { triage, type FailureReport, type SeedResult } from '../../failures/failure.ts';
+import { addKnownCounts, type KnownCounts } from '../../failures/known.ts';
 import { findDivergence } from '../../failures/nondeterminism.ts';
 import { generateRun, fuzzJobs, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
 import { addTotals, NO_RUNS, type Totals } from './totals.ts';
@@ -41,7 +42,8 @@ export interface StateSink {
 }
 
 /** The result of a campaign, including the work done before an interruption. */
-export interface FuzzOutcome extends Outcome<FailureReport>, Pick<Sums, 'lastSeed' | 'totals'> {
+export interface FuzzOutcome
+  extends Outcome<FailureReport>, Pick<Sums, 'lastSeed' | 'totals' | 'knownRuns'> {
   readonly spec: FuzzSpec;
   /** A digest over the hashes of all runs. */
   readonly hash: string;
@@ -64,9 +66,9 @@ export async function runFuzz(
     journal?.note(plan.state(engine), isUrgent);
   const options: CampaignOptions = { jobs, timeMs, maxFailures, from, onState };
   const outcome = await runCampaign(plan, options, workers, host);
-  const { lastSeed, totals, digest } = plan.sums;
+  const { lastSeed, totals, digest, knownRuns } = plan.sums;
   const { found } = plan;
-  return { ...outcome, spec, lastSeed, totals, hash: digest.slice(0, 16), found };
+  return { ...outcome, spec, lastSeed, totals, knownRuns, hash: digest.slice(0, 16), found };
 }
 
 /** Reruns a failing seed and builds its report. Throws as {@link triage} does. */
@@ -93,9 +95,9 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
 
   constructor(request: FuzzRequest) {
     const { spec, from = EMPTY_STATE } = request;
-    const { lastSeed, firstHash, lastHash, totals, digest, found } = from;
+    const { lastSeed, firstHash, lastHash, totals, digest, knownRuns, found } = from;
     this.request = request;
-    this.sums = { lastSeed, firstHash, lastHash, totals, digest };
+    this.sums = { lastSeed, firstHash, lastHash, totals, digest, knownRuns };
     this.found = [...found];
     this.first = lastSeed === null ? seedsOf(spec).first : lastSeed + 1n;
   }
@@ -118,14 +120,23 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
     const { firstHash, lastHash, digest } = this.sums;
     const before = this.sums.lastSeed ?? this.first - 1n;
     const seedAt = (place: number): bigint => before + BigInt(place + 1);
+    let { knownRuns } = this.sums;
+    const failures: SeedResult[] = [];
+    for (const failure of chunk.failures) {
+      const signature = this.signatureOf(failure);
+      if (this.request.spec.known?.some((known) => known.signature === signature) === true) {
+        knownRuns = addKnownCounts(knownRuns, { [signature]: 1 });
+      } else failures.push(failure);
+    }
     this.sums = {
+      knownRuns,
       lastSeed: seedAt(hashes.length - 1),
       firstHash: firstHash ?? hashes[0] ?? null,
       lastHash: hashes.at(-1) ?? lastHash,
       totals: addTotals(this.sums.totals, { ...totals, repeats }),
       digest: hashes.reduce((sum, hash, place) => addRun(sum, seedAt(place), hash), digest),
     };
-    return chunk;
+    return { ...chunk, failures };
   }
 
   signatureOf({ result }: SeedResult): string {
@@ -158,6 +169,8 @@ export interface Sums {
   readonly lastHash: string | null;
   readonly totals: Totals;
   readonly digest: RunDigest;
+  /** Those of `totals.violations` that are known failures. Undefined if there are none. */
+  readonly knownRuns?: KnownCounts | undefined;
 }
 
 /** Everything needed to resume a campaign as if it had not been interrupted. Plain data. */

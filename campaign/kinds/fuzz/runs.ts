@@ -8,6 +8,7 @@ import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.t
 import type { RunId } from '../../engine/kind.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
 import type { SeedResult } from '../../failures/failure.ts';
+import type { KnownFailure } from '../../failures/known.ts';
 import { seedsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
 import { RunningTotals, type Totals } from './totals.ts';
 
@@ -19,6 +20,8 @@ export interface FuzzSpec extends PeerRange {
   readonly lastSeed: bigint;
   /** Checks to enable or disable, on top of the scenario's own choice. */
   readonly rules?: RuleChoice | undefined;
+  /** Failures that are counted, but are not reported and do not stop the campaign. */
+  readonly known?: readonly KnownFailure[] | undefined;
   /** Run only the seeds of this shard. */
   readonly shard?: Shard | undefined;
 }
