@@ -10,8 +10,10 @@ import { parseSeed } from '../../sim/random/choose.ts';
 import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { int, text } from '../../sim/schedule/file/fields.ts';
+import { list } from '../../sim/schedule/file/list.ts';
 import { isCommit } from '../../project/files/commit.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
+import { name } from '../journal/fields.ts';
 import { JOURNAL_FORMAT } from '../journal/file.ts';
 import { isOldJournal, migrateJournal } from '../journal/compatibility.ts';
 import { resultsAt } from '../journal/merge.ts';
@@ -31,12 +33,12 @@ const date = z
 /** Unknown fields are ignored. */
 const schema = z.object({
   engine: z.object({ name: text(100), version: text(100), semantics: count }),
-  peer: z.object({ name: text(100), code: text(100).optional() }),
+  peer: z.object({ name, code: text(100).optional() }),
   owner: z.object({ pid: count, started: text(100) }),
   written: date.optional(),
   commit: z.custom<string>((value) => isCommit(value), { error: 'a commit' }).optional(),
   request: z.object({
-    scenario: text(100),
+    scenario: name,
     peersMin: count,
     peersMax: count,
     firstSeed: seed,
@@ -55,10 +57,10 @@ const schema = z.object({
       excused: count.default(0),
       tally: z.object({ situations: z.record(text(100), count) }),
     }),
-    failures: z.array(
+    failures: list(
       z.object({
         seed,
-        property: text(100),
+        property: name,
         kind: text(100),
         hash: text(100),
         signature: text(100),

@@ -2,10 +2,15 @@
 import { z } from 'zod';
 import { parseSeed } from '../../sim/random/choose.ts';
 import { bool, int, text, oneOf } from '../../sim/schedule/file/fields.ts';
+import { MAX_FILE_SIZE, MAX_STRING } from '../../sim/schedule/file/checked-json.ts';
+import { list } from '../../sim/schedule/file/list.ts';
 import { MAX_SHARDS } from '../engine/shard.ts';
 import { LACK_NAMES } from '../../sim/check/invariants/catalogue.ts';
 
 export const count = int(0, Number.MAX_SAFE_INTEGER);
+
+/** The name of a peer, scenario, strategy or check, which the user may have chosen. */
+export const name = text(MAX_STRING);
 
 /** Stored as a decimal string. */
 export const seed = z
@@ -31,23 +36,23 @@ export function each<K extends string, T extends z.ZodType>(
   names: readonly K[],
   schema: T,
 ): z.ZodObject<Record<K, T>, z.core.$strict> {
-  return z.strictObject(Object.fromEntries(names.map((name) => [name, schema])) as Record<K, T>);
+  return z.strictObject(Object.fromEntries(names.map((key) => [key, schema])) as Record<K, T>);
 }
 
 export const shard = z.strictObject({ index: int(1, MAX_SHARDS), count: int(1, MAX_SHARDS) });
 
 /** Runs that were cut short. */
-export const limits = z.array(
+export const limits = list(
   z.strictObject({
     seed,
-    test: text(100).optional(),
-    message: text(1_000),
+    test: name.optional(),
+    message: text(MAX_FILE_SIZE),
     isLost: bool.optional(),
   }),
 );
 
 /** The fields of `CheckCounts`. Any name is accepted, because a project may add invariants. */
 export const checkCounts = {
-  evaluations: z.record(text(200), count),
-  lacks: z.array(oneOf(LACK_NAMES)),
+  evaluations: z.record(name, count),
+  lacks: list(oneOf(LACK_NAMES)),
 };

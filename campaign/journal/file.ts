@@ -8,7 +8,7 @@ import { describeValue, jsonText, RaftSimError } from '../../lib/errors.ts';
 import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
-import { hex } from './fields.ts';
+import { hex, name as nameField } from './fields.ts';
 import { isOldJournal, migrateJournal, addCheckFields } from './compatibility.ts';
 import {
   KIND_NAMES,
@@ -26,7 +26,7 @@ const envelope = {
   formatVersion: int(JOURNAL_VERSION, JOURNAL_VERSION),
   kind: oneOf(KIND_NAMES),
   engine: z.strictObject({ name: text(100), version: text(100), semantics: int(1, 1_000_000) }),
-  peer: z.strictObject({ name: text(100), code: hex(16).optional() }),
+  peer: z.strictObject({ name: nameField, code: hex(16).optional() }),
   owner: z.strictObject({ pid: int(1, 2 ** 32), started: text(100) }),
   written: text(100).optional(),
   commit: text(100).optional(),

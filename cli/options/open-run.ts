@@ -21,8 +21,8 @@ import { configUnderTest, originOf, subjectUnderTest } from '../../project/confi
 import { labRunIsNoSchedule } from '../../project/files/read-schedule.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
-import { parseTrace } from '../../record/exports/trace/parse.ts';
-import { TRACE_FORMAT, type Trace } from '../../record/exports/trace/trace.ts';
+import { isTrace, parseTrace } from '../../record/exports/trace/parse.ts';
+import type { Trace } from '../../record/exports/trace/trace.ts';
 import { compareTrace, scheduleOfTrace } from '../../record/exports/trace/verify.ts';
 import { describeDecision, sentenceOf } from '../../record/format/events.ts';
 import { formatMicros } from '../../record/format/format.ts';
@@ -127,7 +127,7 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
   const args = fileTarget(target) + ruleOptions(toRuleChoice(options));
   const common = { source: target, args, options };
   const text = readTextFile(target, 'a schedule file');
-  if (text.startsWith(`{"format":"${TRACE_FORMAT}"`)) {
+  if (isTrace(text)) {
     return { ...common, kind: 'trace', trace: parseTrace(text, target) };
   }
   const { file, scenario, hasOtherRules } = readWithRules(target, options);

@@ -9,9 +9,10 @@ import { describeValue, didYouMean, jsonText, RaftSimError } from '../../lib/err
 import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { checkOutcome } from '../../sim/schedule/file/checks.ts';
-import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
+import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
 import { text } from '../../sim/schedule/file/fields.ts';
+import { list } from '../../sim/schedule/file/list.ts';
 import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
 
@@ -36,13 +37,13 @@ const schema = z.strictObject({
   peer: shape.peer,
   test: text(100),
   seed: shape.seed,
-  without: z.array(text(200)).optional(),
+  without: list(text(MAX_STRING)).optional(),
   expect: shape.expect.unwrap().omit({ checkpoints: true }),
 });
 
-/** Whether a file that begins with `start` is a lab run file. */
-export function isLabRun(start: string): boolean {
-  return /^\s*\{\s*"format"\s*:\s*"raft-sim\/lab-run"/.test(start);
+/** Whether `input` is a lab run file, whatever the order of its fields. */
+export function isLabRun(input: string): boolean {
+  return /"format"\s*:\s*"raft-sim\\?\/([a-z-]+)"/.exec(input)?.[1] === 'lab-run';
 }
 
 /** `source` names the file in errors. Throws only RaftSimError, as `parseScheduleFile` does. */

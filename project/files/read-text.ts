@@ -2,13 +2,14 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
+import { positionIn } from '../../lib/json-scanner.ts';
 
 /**
- * Reads a UTF-8 file of at most `maxBytes`. `expected` describes it in errors, for example `a
+ * Reads a text file of at most `maxBytes`. `expected` describes it in errors, for example `a
  * schedule file`. Throws RaftSimError: E_FILE, E_TOO_LARGE or E_ENCODING.
  */
 export function readTextFile(path: string, expected: string, maxBytes = MAX_FILE_SIZE): string {
-  return decode(readBytes(path, expected, maxBytes), path);
+  return decodeText(readBytes(path, expected, maxBytes), path);
 }
 
 /** Opens the file only once, so that it cannot be swapped between the checks and the read. */
@@ -24,7 +25,7 @@ function readBytes(path: string, expected: string, maxBytes: number): Buffer {
       throw new RaftSimError('E_TOO_LARGE', {
         source: path,
         found: `${status.size} bytes`,
-        expected: `at most ${maxBytes}`,
+        expected: `at most ${maxBytes} (${maxBytes >>> 20} MiB)`,
       });
     }
     return readFileSync(handle);
@@ -43,14 +44,23 @@ export function unreadable(source: string, found: string, expected: string): Raf
   return new RaftSimError('E_FILE', { source, found, expected, message });
 }
 
-function decode(bytes: Buffer, source: string): string {
-  const expected = 'JSON in UTF-8 without a byte order mark';
-  const utf16 =
-    (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
-  if (utf16) throw new RaftSimError('E_ENCODING', { source, found: 'UTF-16', expected });
+/**
+ * Decodes UTF-8, or UTF-16 with a byte order mark as Windows PowerShell writes it. The mark is
+ * dropped. Throws RaftSimError E_ENCODING.
+ */
+export function decodeText(bytes: Uint8Array, source: string): string {
+  const mark = ((bytes[0] ?? 0) << 8) | (bytes[1] ?? 0);
+  const encoding = mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8';
   try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    throw new RaftSimError('E_ENCODING', { source, found: 'bytes that are not UTF-8', expected });
+    const isGzip = mark === 0x1f8b;
+    const text = new TextDecoder(encoding).decode(bytes);
+    throw new RaftSimError('E_ENCODING', {
+      source,
+      path: isGzip ? '' : positionIn(text, text.indexOf('\u{fffd}')),
+      found: isGzip ? 'a gzip archive' : `bytes that are not ${encoding.toUpperCase()}`,
+      expected: 'text in UTF-8',
+    });
   }
 }

@@ -7,13 +7,14 @@ import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
+import { list } from '../../../sim/schedule/file/list.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import type { Plan } from '../../engine/kind.ts';
 import { sizeOf } from '../../engine/shard.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import type { CampaignKind } from '../../journal/campaign-kind.ts';
-import { amount, count, seed, shard } from '../../journal/fields.ts';
+import { amount, count, name as nameField, seed, shard } from '../../journal/fields.ts';
 import {
   trialAt,
   trialCount,
@@ -27,18 +28,17 @@ import {
   type TrialId,
 } from './trial.ts';
 
-const names = z.array(text(100)).min(1);
 const detection = z.strictObject({
   seed,
   peers: int(1, MAX_PEERS),
-  property: text(100),
+  property: nameField,
   kind: text(100),
   position: count,
 });
 
 const stateSchema = z.strictObject({
   // The trials, sorted by `number`, their zero-based index in the request.
-  hunts: z.array(
+  hunts: list(
     z.strictObject({
       number: count,
       caught: detection.nullable(),
@@ -56,9 +56,9 @@ type TrialsState = z.infer<typeof stateSchema>;
 export const bugsKind: CampaignKind<TrialRequest, TrialsState, TrialsOutcome, never> = {
   name: 'bugs',
   request: z.strictObject({
-    bugs: z.array(oneOf([...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name))).min(1),
-    strategies: names,
-    oracles: z.array(oneOf(['all', 'end-to-end'])).min(1),
+    bugs: list(oneOf([...PLANTED_BUGS, ...DEPRECATED_BUGS].map(({ name }) => name)), 1),
+    strategies: list(nameField, 1),
+    oracles: list(oneOf(['all', 'end-to-end']), 1),
     repeat: int(1, MAX_REPEAT),
     cap: count,
     peersMin: int(1, MAX_PEERS),

@@ -4,6 +4,7 @@ import { jsonText } from '../../../lib/errors.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { CrashTrials } from '../../../search/crash-points/trials.ts';
 import { int, MAX_PEERS, text } from '../../../sim/schedule/file/fields.ts';
+import { list } from '../../../sim/schedule/file/list.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -18,7 +19,7 @@ import {
 } from './crash-points.ts';
 import { divergedError } from '../../journal/compatibility.ts';
 import { knownScenario, MAX_FAILURES } from '../fuzz/definition.ts';
-import { amount, count, hex, seed, shard } from '../../journal/fields.ts';
+import { amount, count, hex, name as nameField, seed, shard } from '../../journal/fields.ts';
 import {
   firstOfEach,
   mergedOutcome,
@@ -32,7 +33,7 @@ const bound = int(1, 10_000_000);
 const requestSchema = z.strictObject({
   // The name of the run in reports: `seed 1`, or a file name.
   source: text(10_000),
-  scenario: text(100),
+  scenario: nameField,
   // Exactly one of `drawn` and `file` is null. `file` holds the contents of a schedule file.
   drawn: z.strictObject({ seed, peers: int(1, MAX_PEERS), rules: ruleChoice }).nullable(),
   file: z.unknown(),
@@ -49,7 +50,7 @@ const stateSchema = z.strictObject({
   limited: count,
   failed: count,
   // `point` is the zero-based index among the chosen crash points.
-  found: z.array(z.strictObject({ point: count, signature: hex(16) })).readonly(),
+  found: list(z.strictObject({ point: count, signature: hex(16) })).readonly(),
   elapsedMs: amount,
 });
 

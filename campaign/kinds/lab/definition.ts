@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { describeValue } from '../../../lib/errors.ts';
 import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
-import { int, oneOf, text, bool } from '../../../sim/schedule/file/fields.ts';
+import { int, oneOf, bool } from '../../../sim/schedule/file/fields.ts';
+import { list } from '../../../sim/schedule/file/list.ts';
 import type { LimitNote, RunId } from '../../engine/kind.ts';
 import { otherPeerError } from '../../../project/files/read-schedule.ts';
 import {
@@ -16,7 +17,16 @@ import { labRunCount, createLabRunner, labVerdict, type LabSpec } from './runs.t
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import { divergedError } from '../../journal/compatibility.ts';
 import { MAX_FAILURES } from '../fuzz/definition.ts';
-import { amount, count, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
+import {
+  amount,
+  count,
+  hex,
+  limits,
+  name as nameField,
+  seed,
+  shard,
+  checkCounts,
+} from '../../journal/fields.ts';
 import {
   bySeed,
   firstLimits,
@@ -39,16 +49,16 @@ export interface LabState {
 }
 
 const test = oneOf(ALL_LAB_TESTS.map(({ name }) => name));
-const amounts = z.array(amount);
+const amounts = list(amount);
 
 export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFailureReport> = {
   name: 'lab',
   request: z.strictObject({
-    tests: z.array(test).min(1),
+    tests: list(test, 1),
     firstSeed: seed,
     lastSeed: seed,
     shard: shard.optional(),
-    without: z.array(text(200)).optional(),
+    without: list(nameField).optional(),
     maxFailures: int(1, MAX_FAILURES),
   }),
   done: z.strictObject({
@@ -59,7 +69,7 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
       digest: hex(64),
       ...checkCounts,
       isUncounted: bool.optional(),
-      tests: z.array(
+      tests: list(
         z.strictObject({
           test,
           runs: count,
@@ -71,7 +81,7 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
         }),
       ),
     }),
-    found: z.array(z.strictObject({ test, seed, hash: hex(16), signature: hex(16) })),
+    found: list(z.strictObject({ test, seed, hash: hex(16), signature: hex(16) })),
     limits,
     elapsedMs: amount,
   }),

@@ -5,7 +5,12 @@
 import type { z } from 'zod';
 import { argumentsOf } from '../../../lib/arguments.ts';
 import { describeValue, RaftSimError } from '../../../lib/errors.ts';
-import { parseCheckedJson } from '../../../sim/schedule/file/checked-json.ts';
+import { JsonScanner, type JsonLimits } from '../../../lib/json-scanner.ts';
+import {
+  checkText,
+  FILE_LIMITS,
+  parseCheckedJson,
+} from '../../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError, isRecord } from '../../../sim/schedule/file/errors.ts';
 import {
   FORMAT_VERSION,
@@ -25,6 +30,11 @@ import {
   type TraceSend,
 } from './trace.ts';
 
+/** Whether a file that begins with `start` is a trace. */
+export function isTrace(start: string): boolean {
+  return /^\s*\{\s*"format"\s*:\s*"raft-sim\/trace"/.test(start);
+}
+
 /**
  * Parses the text of a trace. Errors name `source` and the line: `run.jsonl: at line 812.sends[0]`.
  *
@@ -35,19 +45,16 @@ import {
  */
 export function parseTrace(text: string, source: string): Trace {
   argumentsOf('parseTrace').text('text', text).text('source', source);
-  const lines = splitLines(text, source);
-  const [first, ...rest] = lines;
-  const digest = new LineDigest();
-  const head = verifyLine(first!, digest, source);
+  const lines = linesOf(checkText(text, source, 'a trace', Infinity), source);
+  const { value: head } = lines.next().value!;
   const header = headerOf(head, source);
   const version = fieldOf(head, 'formatVersion');
   const checks = new TraceChecks(header);
   const trace = { keyframes: [] as Trace['keyframes'][number][], events: [] as TraceEvent[] };
   let violation: Trace['violation'] = null;
   let end: Trace['end'] = null;
-  for (const line of rest) {
-    const value = verifyLine(line, digest, source);
-    const place = `line ${line.number}`;
+  for (const { number, value } of lines) {
+    const place = `line ${number}`;
     const fail = (path: string, found: unknown, expected: string): RaftSimError =>
       new RaftSimError('E_SCHEMA', {
         source,
@@ -164,21 +171,68 @@ function sendOf([message, from, to, kind, nth, says, fate, body]: NonNullable<
 
 const DIGEST_FIELD = new RegExp(`,"digest":"([0-9a-f]{${DIGEST_LENGTH}})"\\}$`);
 
+/**
+ * A trace has more values for its size than any other file, and they take less memory than the
+ * estimate, because each line is converted and dropped before the next is parsed.
+ */
+const TRACE_LIMITS: JsonLimits = { ...FILE_LIMITS, parsedBytes: 512 * 1024 * 1024 };
+
 interface Line {
   /** From 1. */
   readonly number: number;
-  readonly text: string;
+  readonly value: unknown;
 }
 
-/** Splits the text into lines, dropping the last one if it is incomplete. */
-export function splitLines(text: string, source: string): Line[] {
-  const lines = text.split('\n').map((each, i) => ({ number: i + 1, text: each }));
-  const last = lines.at(-1)!;
-  // A truncated line cannot end in a digest.
-  if (last.text === '' || !DIGEST_FIELD.test(last.text)) lines.pop();
-  if (lines.length > 0) return lines;
-  // Report a more specific error if the file is not a trace at all.
-  requireTrace(parseCheckedJson(text, source, 'a trace'), source);
+/**
+ * Verifies and parses one line at a time, so that a bad file is rejected at its first bad line.
+ * White space around lines, which includes the CR of CRLF, is not part of them. Yields at least the
+ * header, and drops a last line that was cut off.
+ */
+function* linesOf(text: string, source: string): Generator<Line, void> {
+  const scanner = new JsonScanner(text, source, TRACE_LIMITS);
+  const digest = new LineDigest();
+  let isHeader = true;
+  let isEnded = false;
+  for (let number = 1, next = 0; next < text.length; number++) {
+    const newline = text.indexOf('\n', next);
+    const start = next;
+    next = newline < 0 ? text.length : newline + 1;
+    const line = text.slice(start, next).trim();
+    if (line === '') continue;
+    const path = `line ${number}`;
+    const match = DIGEST_FIELD.exec(line);
+    if (match === null && isHeader) rejectHeader(line, newline < 0, source);
+    if (match === null && newline < 0 && !isEnded) return;
+    const expected = digest.next(match === null ? line : `${line.slice(0, match.index)}}`);
+    if (match?.[1] !== expected) {
+      throw new RaftSimError('E_SCHEMA', {
+        source,
+        path: `${path}.digest`,
+        found: match === null ? 'nothing' : describeValue(match[1]),
+        expected: `"${expected}", the digest of this line and those before it`,
+        hint: 'This line was edited, or a line before it was edited, added or removed.',
+      });
+    }
+    const value = inLine(path, source, (): unknown => {
+      const from = text.indexOf(line[0]!, start);
+      // Only a line with a forged digest is not exactly one value; parsing it alone says why.
+      const isValue = scanner.value(from) === from + line.length && line.length <= MAX_LINE;
+      return isValue ? JSON.parse(line) : parseCheckedJson(line, source, 'a line of a trace');
+    });
+    yield { number, value };
+    isHeader = false;
+    isEnded = fieldOf(value, 'end') !== undefined;
+  }
+}
+
+/** A longer line is also held to the limits of a single document. */
+const MAX_LINE = 1024 * 1024;
+
+/** Throws a specific error if a first line without a digest is not a trace's, or was cut off. */
+function rejectHeader(line: string, isLast: boolean, source: string): void {
+  const value = inLine('line 1', source, () => parseCheckedJson(line, source, 'a trace'));
+  requireTrace(value, source);
+  if (!isLast) return;
   throw new RaftSimError('E_TRUNCATED', {
     source,
     path: 'line 1',
@@ -187,43 +241,18 @@ export function splitLines(text: string, source: string): Line[] {
   });
 }
 
-/** Verifies a line's digest and parses it. */
-export function verifyLine({ number, text }: Line, digest: LineDigest, source: string): unknown {
-  const path = `line ${number}`;
-  const match = DIGEST_FIELD.exec(text);
-  if (match === null && number === 1) {
-    requireTrace(parseLine(text, path, source), source);
-  }
-  const body = match === null ? text : `${text.slice(0, match.index)}}`;
-  const expected = digest.next(body);
-  if (match?.[1] !== expected) {
-    throw new RaftSimError('E_SCHEMA', {
-      source,
-      path: `${path}.digest`,
-      found: match === null ? 'nothing' : describeValue(match[1]),
-      expected: `"${expected}", the digest of this line and those before it`,
-      hint: 'This line was edited, or a line before it was edited, added or removed.',
-    });
-  }
-  return parseLine(text, path, source);
-}
-
-function parseLine(text: string, path: string, source: string): unknown {
-  return inLine(path, source, () => parseCheckedJson(text, source, 'a line of a trace'));
-}
-
 /** Calls `read`, and adds the line to the path of any RaftSimError that it throws. */
-export function inLine<T>(path: string, source: string, read: () => T): T {
+function inLine<T>(path: string, source: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
     const { code, found, expected, hint } = error;
-    // Within a line, a location is given by field rather than by line and column.
-    const within = error.path.startsWith('line ') ? '' : error.path;
+    const within = error.path === '' ? '' : `.${error.path}`;
+    const column = /^line [0-9]+(, column [0-9]+)$/.exec(error.path)?.[1];
     throw new RaftSimError(code, {
       source,
-      path: within === '' ? path : `${path}.${within}`,
+      path: path + (column ?? within),
       found,
       expected,
       hint,

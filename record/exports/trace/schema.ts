@@ -5,11 +5,11 @@
 import { z } from 'zod';
 import { DISABLED_REASONS } from '../../../sim/check/disabled.ts';
 import { MAX_TIME_US } from '../../../sim/schedule/config.ts';
-import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
+import { int, MAX_PEERS, oneOf } from '../../../sim/schedule/file/fields.ts';
+import { list } from '../../../sim/schedule/file/list.ts';
 import { EFFECTS } from './trace.ts';
 
 const MAX_EVENTS = 10_000_000;
-const MAX_TEXT = 10_000;
 
 const number = int(0, Number.MAX_SAFE_INTEGER);
 const integer = int(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
@@ -17,7 +17,8 @@ const node = int(1, MAX_PEERS);
 const place = int(0, MAX_PEERS);
 const position = int(0, MAX_EVENTS);
 const us = int(0, MAX_TIME_US);
-const words = text(MAX_TEXT);
+/** Peers and invariants choose these texts, so only the size of the file limits them. */
+const words = z.custom<string>((value) => typeof value === 'string', { error: 'a text' });
 const bool = z.custom<boolean>((value) => typeof value === 'boolean', { error: 'true or false' });
 
 export const hash = z.custom<string>(
@@ -70,15 +71,15 @@ export const headerSchema = z.strictObject({
     decisions: z.unknown(),
   }),
   walk: bool,
-  unwatched: z.array(z.strictObject({ name: words, why: oneOf(DISABLED_REASONS) })).optional(),
+  unwatched: list(z.strictObject({ name: words, why: oneOf(DISABLED_REASONS) })).optional(),
   from: position,
-  sends: z.array(send).optional(),
+  sends: list(send).optional(),
   digest: hash,
 });
 
 export const keyframeSchema = z.strictObject({
   key: position,
-  servers: z.array(
+  servers: list(
     z.strictObject({
       node,
       up: bool,
@@ -91,8 +92,8 @@ export const keyframeSchema = z.strictObject({
       lastApplied: integer,
       snapshotIndex: integer,
       snapshotTerm: integer,
-      log: z.array(z.tuple([integer, integer, plain])),
-      progress: z.array(z.tuple([number, integer, integer])),
+      log: list(z.tuple([integer, integer, plain])),
+      progress: list(z.tuple([number, integer, integer])),
     }),
   ),
   h: hash,
@@ -128,14 +129,14 @@ export const eventSchema = z.strictObject({
   what: words,
   body: plain.optional(),
   note: words.optional(),
-  asides: z.array(words).optional(),
-  crashes: z
-    .array(z.tuple([node, number, z.tuple([number, int(-1, 1_000_000_000)]).nullable(), words]))
-    .optional(),
-  answers: z.array(z.tuple([node, plain])).optional(),
-  effects: z.array(effect).optional(),
-  sends: z.array(send).optional(),
-  state: z.array(z.tuple([node, words, plain, plain])).optional(),
+  asides: list(words).optional(),
+  crashes: list(
+    z.tuple([node, number, z.tuple([number, int(-1, 1_000_000_000)]).nullable(), words]),
+  ).optional(),
+  answers: list(z.tuple([node, plain])).optional(),
+  effects: list(effect).optional(),
+  sends: list(send).optional(),
+  state: list(z.tuple([node, words, plain, plain])).optional(),
   h: hash,
   digest: hash,
 });
