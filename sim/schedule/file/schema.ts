@@ -14,6 +14,7 @@ import {
 } from '../config.ts';
 import type { Decision } from '../decision.ts';
 import type { Fault } from '../fault.ts';
+import { MAX_STRING } from './checked-json.ts';
 import {
   MAX_PEERS,
   bool,
@@ -27,6 +28,7 @@ import {
   text,
   us,
 } from './fields.ts';
+import { list } from './list.ts';
 
 export const MAX_FAULTS = 1_000_000;
 export const MAX_DECISIONS = 10_000_000;
@@ -37,13 +39,15 @@ export const MAX_RULES = 1_000;
 export const MAX_CHECKPOINTS = MAX_EVENTS / 1_000;
 
 const position = int(0, MAX_EVENTS);
+/** A name that the user's code may have chosen. */
+const label = text(MAX_STRING);
 
 const adversaryName = z.custom<AdversaryName>(
   (value) => typeof value === 'string' && Object.hasOwn(ADVERSARIES, value),
   { error: `one of ${Object.keys(ADVERSARIES).join(', ')}` },
 );
 
-const ruleNames = z.array(text(100)).readonly();
+const ruleNames = list(label).readonly();
 
 /** The selection of checks. The schema does not verify that the names exist. */
 export const ruleChoice = z.strictObject({
@@ -103,12 +107,12 @@ const config = z.strictObject({
     leavePpm: ppm.optional(),
   }),
   clocks: z.strictObject({
-    ratePpm: z.array(ratePpm),
+    ratePpm: list(ratePpm),
     driftPpm: int(0, 900_000).optional(),
     unbounded: z.literal(true).optional(),
     uncertaintyUs: us.optional(),
   }),
-  adversaries: z.array(
+  adversaries: list(
     z.strictObject({
       name: adversaryName,
       chancePpm: ppm,
@@ -120,10 +124,10 @@ const config = z.strictObject({
     maxEventsPerInstant: int(1, MAX_EVENTS),
   }),
   /** Since version 3. */
-  options: z.record(text(100), optionValue).optional(),
+  options: z.record(label, optionValue).optional(),
   /** Since version 3. */
-  bootstrap: z.strictObject({ voters: z.array(node), learners: z.array(node) }).optional(),
-  lostForGood: z.array(node).optional(),
+  bootstrap: z.strictObject({ voters: list(node), learners: list(node) }).optional(),
+  lostForGood: list(node).optional(),
   ...ruleChoice.shape,
 }) satisfies z.ZodType<SimulationConfig>;
 
@@ -131,7 +135,7 @@ const FAULT_KINDS =
   'one of crash, pause, slow, stall-disk, disk-error, partition, clog, skew-clock, jump-clock, transfer, reconfigure';
 
 const span = { atUs: us, forUs: int(1, MAX_TIME_US) };
-const links = z.array(z.tuple([node, node]));
+const links = list(z.tuple([node, node]));
 
 /** One fault; the file's list is checked item by item. */
 export const faultSchema = z.discriminatedUnion(
@@ -157,8 +161,8 @@ export const faultSchema = z.discriminatedUnion(
       kind: z.literal('reconfigure'),
       atUs: us,
       forUs: int(0, 0),
-      voters: z.array(node).readonly(),
-      learners: z.array(node).readonly(),
+      voters: list(node).readonly(),
+      learners: list(node).readonly(),
     }),
   ],
   { error: (issue) => (issue.code === 'invalid_union' ? FAULT_KINDS : undefined) },
@@ -166,13 +170,13 @@ export const faultSchema = z.discriminatedUnion(
 
 const expectation = z.strictObject({
   verdict: oneOf(['pass', 'violation', 'limit']),
-  property: text(100).nullable(),
+  property: label.nullable(),
   kind: oneOf(['end-to-end', 'local', 'liveness', 'contract']).nullable(),
   peer: node.nullable(),
   position,
   timeUs: us,
   hash,
-  checkpoints: z.array(z.tuple([position, hash])),
+  checkpoints: list(z.tuple([position, hash])),
 });
 
 export const scheduleFileSchema = z.strictObject({
@@ -181,11 +185,11 @@ export const scheduleFileSchema = z.strictObject({
   engine: z.strictObject({ name: text(100), version: text(100), semantics: int(1, 1_000_000) }),
   /** `file` and `code` since version 3. */
   peer: z.strictObject({
-    name: text(100),
+    name: label,
     file: text(4_096).optional(),
     code: hash.optional(),
   }),
-  scenario: text(100),
+  scenario: label,
   seed: z.custom<string>((value) => typeof value === 'string' && parseSeed(value) !== undefined, {
     error: 'a decimal number from 0 to 18446744073709551615, in quotes',
   }),
@@ -219,12 +223,12 @@ const command = z.custom<z.core.util.JSONType>(survivesJson, {
 });
 
 const request = z.discriminatedUnion('type', [
-  z.strictObject({ type: z.literal('read'), id: text(100) }),
+  z.strictObject({ type: z.literal('read'), id: label }),
   z.strictObject({
     type: z.literal('reconfigure'),
-    id: text(100),
-    voters: z.array(node).readonly(),
-    learners: z.array(node).readonly(),
+    id: label,
+    voters: list(node).readonly(),
+    learners: list(node).readonly(),
   }),
   z.strictObject({ type: z.literal('transfer'), to: node }),
 ]) satisfies z.ZodType<PeerRequest>;
@@ -242,11 +246,11 @@ export const decisionSchema = z.discriminatedUnion(
       again: z.custom<true>((value) => value === true, { error: 'true' }).optional(),
       from: node,
       to: node,
-      kind: text(100),
+      kind: label,
       nth: int(1, 1_000_000_000),
       says: text(10_000).optional(),
     }),
-    timed({ do: z.literal('timeout'), node, timer: text(100) }),
+    timed({ do: z.literal('timeout'), node, timer: label }),
     timed({ do: z.literal('persist'), node }),
     /** Since version 3. */
     timed({ do: z.literal('fail-write'), node, reason: diskError }),
