@@ -1,6 +1,7 @@
 /** `raft-sim/host`: runs existing Rafts in a JavaScript realm, a process or WebAssembly. */
 export { hostRaft } from './host-raft.ts';
 export type { HostOptions } from './host-raft.ts';
+export type { Declarations, LineOptions } from './lines/line-peer.ts';
 export { processPeer } from './process-peer.ts';
 export type { ProcessOptions } from './process-peer.ts';
 export type { Boot, Guest, Json, Runtime, Shown } from './realm/runtime.ts';

@@ -1,6 +1,10 @@
 /** Tests subprocesses as servers: a Raft in Python, and programs that misbehave in various ways. */
 import { describe, expect, test } from '@jest/globals';
-import type { Peer } from '../contract/index.ts';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import type { Peer, PeerConfig } from '../contract/index.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
 import { runSchedule } from '../sim/run.ts';
@@ -9,8 +13,11 @@ import type { Schedule } from '../sim/schedule/schedule.ts';
 import { simulate } from '../sim/simulate.ts';
 import { toDecisions } from '../sim/to-decisions.ts';
 import { errorOf } from '../test/error-of.ts';
+import { runProgramAlone } from '../test/program.ts';
 import { hasPython } from '../test/python.ts';
 import { leading, sized } from '../test/tier.ts';
+import { temporaryFolder } from '../test/temporary-folder.ts';
+import { releaseIdle } from './process/idle.ts';
 import { processPeer } from './process-peer.ts';
 import { ciTest } from '../test/tiered-test.ts';
 
@@ -133,6 +140,87 @@ describe('blames a program that', () => {
 test('a command that does not start is a usage error', () => {
   const error = errorOf(() => processPeer({ command: ['no-such-program'] }));
   expect(error).toMatchObject({ code: 'E_USAGE', found: expect.stringContaining('ENOENT') });
+});
+
+test('version 1 cannot be combined with declarations that need version 2', () => {
+  const error = errorOf(() => processPeer({ command: ['cat'], protocol: 1, inputs: ['read'] }));
+  expect(error).toMatchObject({ code: 'E_USAGE', expected: '2, for `inputs`' });
+});
+
+/** Starts a server of `peer` without the simulator. */
+function start(peer: Peer, diagnostics = false) {
+  const bootstrap = { voters: [1], outgoing: [], learners: [] };
+  const chance = { word: () => 0 };
+  const config = { id: 1, peers: [1], bootstrap, chance, diagnostics } as unknown as PeerConfig;
+  const { state, effects } = peer.init(config, {
+    term: 0,
+    votedFor: 0,
+    snapshot: null,
+    entries: [],
+  });
+  return {
+    effects,
+    step: () => peer.step(config, state, { type: 'timer', timer: 'tick' }).effects,
+  };
+}
+
+const shell = (script: string): Peer => processPeer({ command: ['sh', '-c', script], protocol: 2 });
+
+test('stderr becomes the log lines of its step, if diagnostics are enabled', () => {
+  const peer = shell(`while read l; do n=$((n + 1)); printf "a$n\\nb$n\\n" >&2; echo '{}'; done`);
+  const logs = (...texts: string[]) => texts.map((text) => ({ type: 'log', text }));
+  const { effects, step } = start(peer, true);
+  expect([effects, step()]).toEqual([logs('a1', 'b1'), logs('a2', 'b2')]);
+  expect(start(peer).effects).toEqual([]);
+});
+
+describe('no process outlives its use', () => {
+  /** A program that ignores the end of its input, and starts a child. It records both IDs. */
+  function stubborn(): { script: string; survivors: () => string[] } {
+    const file = join(temporaryFolder(), 'pids');
+    return {
+      script: `sleep 60 & echo $$ $! >> ${file}; while read l; do echo '{}'; done; exec sleep 60`,
+      survivors: () =>
+        readFileSync(file, 'utf8')
+          .trim()
+          .split(/\s+/)
+          // A zombie has ended, but its new parent may be slow to collect it.
+          .filter((pid) =>
+            /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid]).stdout.toString().trim()),
+          ),
+    };
+  }
+
+  async function waitUntil(isDone: () => boolean): Promise<void> {
+    for (let tries = 0; tries < 100 && !isDone(); tries++) await setTimeout(50);
+  }
+
+  ciTest('when the peer is idle', async () => {
+    const { script, survivors } = stubborn();
+    const { step } = start(shell(script));
+    releaseIdle();
+    expect(survivors()).toHaveLength(2);
+    releaseIdle();
+    await waitUntil(() => survivors().length === 0);
+    expect(survivors()).toEqual([]);
+    expect(step()).toEqual([]);
+  });
+
+  ciTest.each(['--jobs 1', '--jobs 2'])('when a campaign ends: %s', async (jobs) => {
+    const { script, survivors } = stubborn();
+    const folder = temporaryFolder();
+    const peer = join(folder, 'peer.ts');
+    const options = JSON.stringify({ command: ['sh', '-c', script], protocol: 2 });
+    writeFileSync(
+      peer,
+      `import { processPeer } from 'raft-sim/host';\nexport default processPeer(${options});`,
+    );
+    const words = `fuzz --scenario calm --seeds 1..2 --peers 1 --no-shrink ${jobs}`.split(' ');
+    const { out } = await runProgramAlone([...words, '--peer', peer, '--failures', folder]);
+    expect(out).toContain('Liveness After Heal');
+    await waitUntil(() => survivors().length === 0);
+    expect(survivors()).toEqual([]);
+  });
 });
 
 describe('a shell script', () => {

@@ -5,18 +5,24 @@
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Effect, Peer, PeerMessage } from '../contract/index.ts';
-import { inputLine, startLine } from './process/protocol.ts';
-import { ProgramPool, Server } from './process/server.ts';
+import type { Peer, PeerMessage } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
+import { linePeer, type LineOptions } from './lines/line-peer.ts';
+import { ProgramPool } from './lines/program-pool.ts';
+import { PROTOCOLS, type Server } from './lines/server.ts';
+import { releaseWhenIdle, startIdleTimer } from './process/idle.ts';
+import { ChildProgram } from './process/program.ts';
 
-/** Optional peer metadata that enables more invariants, better coverage and clearer reports. */
-type Traits<M extends PeerMessage> = Pick<
-  Peer<Server, M>,
-  'kinds' | 'kind' | 'timer' | 'claims' | 'describe' | 'rules'
->;
+/** The declarations that need lines which version 1 of the protocol lacks. */
+const LATER_DECLARATIONS = ['inputs', 'options', 'needs', 'design'] as const;
 
-export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Traits<M> {
+export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends LineOptions<M> {
+  /**
+   * The version of the line protocol that the program speaks; new programs use 2. Version 1 covers
+   * part of the peer interface and ignores unknown fields. Default: 2 if `inputs`, `options`,
+   * `needs` or `design` is given, otherwise 1.
+   */
+  readonly protocol?: 1 | 2;
   /** The program and its arguments: `['python3', 'raft.py']`. */
   readonly command: readonly string[];
   /** The working directory. Default: the current directory. */
@@ -41,42 +47,47 @@ export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Tra
 }
 
 /**
- * Creates a peer from a command. Throws RaftSimError E_USAGE if the command does not start.
+ * Creates a peer from a command. Throws RaftSimError E_USAGE if an option is invalid or the command
+ * does not start.
  *
  * @example
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
- * export default processPeer({ command: ['python3', 'raft.py'] });
+ * export default processPeer({ command: ['python3', 'raft.py'], protocol: 2 });
  */
 export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): Peer<Server, M> {
-  argumentsOf('processPeer').object('options', options).list('command', options.command);
+  const check = argumentsOf('processPeer');
+  check.object('options', options).list('command', options.command);
+  const later = LATER_DECLARATIONS.find((member) => options[member] !== undefined);
   const {
     command,
     directory = '.',
     env,
-    name,
+    name = basename(command.at(-1) ?? '').replace(/\.[^.]*$/, ''),
+    protocol = later === undefined ? 1 : 2,
     startsOver = false,
     patienceS = 10,
-    ...traits
+    ...declarations
   } = options;
+  check
+    .that('command', command, isCommand(command), 'a program and its arguments, as strings')
+    .that('patienceS', patienceS, patienceS > 0, 'a positive number of seconds')
+    .that('protocol', protocol, protocol === 1 || protocol === 2, '1 or 2')
+    .that('protocol', protocol, protocol === 2 || later === undefined, `2, for \`${later}\``);
   const cwd = directory instanceof URL ? fileURLToPath(directory) : directory;
   // Without a fixed hash seed, Python orders its sets differently in each process.
   const variables = { ...process.env, PYTHONHASHSEED: '0', ...env };
-  const programs = new ProgramPool({ command, cwd, env: variables, patienceS }, startsOver);
-  return {
-    ...traits,
-    name: name ?? basename(command.at(-1) ?? '').replace(/\.[^.]*$/, ''),
-    states: 'mutable',
-    needs: ['chance'],
-    init(config, durable) {
-      const state = new Server(config.id, programs);
-      state.load(durable);
-      programs.begin(config.id, state);
-      return { state, effects: state.tell(startLine(config, durable)) as Effect<M>[] };
-    },
-    step(config, state, input) {
-      if (input.type === 'applied') state.lastApplied = input.index;
-      return { state, effects: state.tell(inputLine(config, input)) as Effect<M>[] };
-    },
-    view: (state) => state.view,
-  };
+  const peer = linePeer('processPeer', { ...declarations, name }, PROTOCOLS[protocol], ({ id }) =>
+    programs.open(id),
+  );
+  const programs: ProgramPool = new ProgramPool((pool) => {
+    const program = new ChildProgram({ command, cwd, env: variables, patienceS });
+    releaseWhenIdle(pool);
+    return program;
+  }, startsOver);
+  startIdleTimer();
+  return peer;
+}
+
+function isCommand(command: readonly unknown[]): boolean {
+  return Boolean(command[0]) && command.every((word) => typeof word === 'string');
 }

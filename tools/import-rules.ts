@@ -178,7 +178,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   // The Raft conformance suite. It relies only on the meanings that a peer declares.
   'testkit/conformance': ['contract', 'lib', 'sim/*', 'testkit/property', 'testkit/cluster'],
   // Runs unmodified Rafts in separate realms or processes.
-  host: ['contract', 'lib', 'sim/node'],
+  host: ['contract', 'lib', 'sim/node', 'sim/random'],
   'testkit/property': ['contract', 'lib', 'sim/*', 'record', 'search', 'scenarios', 'project'],
   cli: [
     'campaign',

@@ -1,5 +1,15 @@
 /*
- * The ABI between a Raft in WebAssembly and raft-sim.
+ * The interfaces between a Raft in WebAssembly and raft-sim. A module implements one of two.
+ *
+ * The line protocol (docs/reference/lines.md) covers the whole peer interface. The module exports its
+ * memory, and:
+ *
+ *   char *buffer(uint32_t size)                       a buffer of `size` bytes for the next line
+ *   const char *line(const char *text, uint32_t size) handles a line of JSON, which has no terminator;
+ *                                                     returns the reply, terminated by '\n'
+ *
+ * The binary ABI is faster, and covers elections, replication, persistence and snapshots. All of
+ * this file but EXPORT and the two imports describes it.
  *
  * Every number is a little-endian uint64_t. `bytes` is a length, then the bytes, padded with zeros
  * to a multiple of eight. A list is its length, then its items. The structs below therefore need no
@@ -114,7 +124,7 @@ enum message {
   INSTALL_SNAPSHOT_REPLY,
 };
 
-enum timer { ELECTION_TIMER = 1, HEARTBEAT_TIMER, FLUSH_TIMER, LEASE_TIMER };
+enum timer { ELECTION_TIMER = 1, HEARTBEAT_TIMER, FLUSH_TIMER, LEASE_TIMER, TICK_TIMER };
 
 enum role { FOLLOWER, CANDIDATE, LEADER };
 

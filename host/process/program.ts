@@ -1,11 +1,21 @@
 /** A child process that answers each line with one line, called synchronously. */
 import { spawnSync } from 'node:child_process';
-import { closeSync, readSync, writeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  fstatSync,
+  ftruncateSync,
+  mkdtempSync,
+  openSync,
+  readSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
-import { PlacedError } from '../../lib/source-locations.ts';
-import { getSupervisor, type ExitStatus } from './supervisor.ts';
+import { crashError, ProgramError, truncate } from '../lines/program-error.ts';
+import type { Program } from '../lines/program-pool.ts';
+import { getSupervisor } from './supervisor.ts';
 
 export interface Command {
   /** The program and its arguments. */
@@ -18,32 +28,45 @@ export interface Command {
 
 /** Starting an interpreter can be slow on a loaded machine. */
 const START_S = 30;
-/** No legitimate answer comes near this size. */
+/** No legitimate answer, or error output of one step, comes near this size. */
 const MAX_BYTES = 64 * 1024 * 1024;
 const LINE_END = 10;
 const chunk = Buffer.allocUnsafe(64 * 1024);
 
-export class Program {
+/** What the program produced instead of one line. */
+type BadAnswer =
+  /** The program exited or was killed. `half` is the incomplete line that it had written. */
+  | { readonly kind: 'end'; readonly half: string }
+  | { readonly kind: 'invalid'; readonly message: string };
+
+export class ChildProgram implements Program {
+  isOpen = true;
+  output = '';
   readonly #pid: number;
   readonly #into: number;
   readonly #from: number;
+  /**
+   * The process's stderr. Unlike a pipe, a file never blocks the writer, and it holds exactly the
+   * output of a step when the answer arrives.
+   */
+  readonly #errors: number;
   readonly #patienceS: number;
   #hasAnswered = false;
-  /** False once the process has exited or been stopped. */
-  isOpen = true;
 
   /** Throws RaftSimError E_USAGE if there is no such program. */
   constructor({ command, cwd, env, patienceS }: Command) {
-    const [input, output] = makePipes(2);
-    this.#into = input!.into;
-    this.#from = output!.from;
-    const stdio = { stdin: input!.from, stdout: output!.into };
-    const started = getSupervisor().start({ command, cwd, env, ...stdio });
+    const { input, output, errors } = makeStreams();
+    this.#into = input.into;
+    this.#from = output.from;
+    this.#errors = errors;
+    const stdio = { stdin: input.from, stdout: output.into, stderr: errors };
+    const started = getSupervisor().start({ command, cwd, env, maxStderr: MAX_BYTES, ...stdio });
     // Only the child may hold these ends, so that they close when it exits.
     closeSync(stdio.stdin);
     closeSync(stdio.stdout);
     if ('refused' in started) {
-      this.#close();
+      this.#closePipes();
+      closeSync(errors);
       throw new RaftSimError('E_USAGE', {
         source: 'processPeer',
         path: 'command',
@@ -55,10 +78,6 @@ export class Program {
     this.#patienceS = patienceS;
   }
 
-  /**
-   * Writes a line and returns the answer, both without a newline. Throws ProgramError if there is
-   * no answer.
-   */
   ask(line: string): string {
     const supervisor = getSupervisor();
     supervisor.startTimeout(
@@ -72,24 +91,44 @@ export class Program {
       supervisor.stopTimeout();
     }
     this.#hasAnswered = true;
-    if (typeof answer === 'string') return answer;
-    throw this.fail(line, answer);
+    if (typeof answer !== 'string') throw this.#fail(line, answer);
+    this.output = this.#takeErrors();
+    return answer;
   }
 
-  /** Stops the process because of its answer to `line`, and returns the error to throw. */
-  fail(line: string, answer: BadAnswer): ProgramError {
-    this.#close();
-    return new ProgramError(line, answer, getSupervisor().wait(this.#pid));
-  }
-
-  /** Stops the process if it is still running. */
   stop(): void {
     if (!this.isOpen) return;
-    this.#close();
+    this.#closePipes();
+    closeSync(this.#errors);
     getSupervisor().stop(this.#pid);
   }
 
-  #close(): void {
+  /** Stops the process because of its answer to `line`, and returns the error to throw. */
+  #fail(line: string, answer: BadAnswer): ProgramError {
+    if (answer.kind === 'invalid') {
+      const error = new ProgramError(answer.message, line, this.#takeErrors());
+      this.stop();
+      return error;
+    }
+    this.#closePipes();
+    const { code, signal, killedFor } = getSupervisor().wait(this.#pid);
+    // A program that fails just after an answer may have printed its reason during that step.
+    const stderr = this.#takeErrors() || this.output;
+    closeSync(this.#errors);
+    const half = answer.half === '' ? '' : `, with half a line written: ${truncate(answer.half)}`;
+    // The output of a hanging program depends on the machine, so the message omits it.
+    if (killedFor === 'time') {
+      return new ProgramError(`did not answer in time and was killed${half}`, line, stderr);
+    }
+    if (killedFor === 'stderr') {
+      const message = `wrote more than ${MAX_BYTES} bytes to stderr in one step and was killed`;
+      return new ProgramError(message, line, stderr);
+    }
+    const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
+    return crashError(`${how} instead of answering${half}`, line, stderr);
+  }
+
+  #closePipes(): void {
     this.isOpen = false;
     closeSync(this.#into);
     closeSync(this.#from);
@@ -97,9 +136,13 @@ export class Program {
 
   /** Returns false if the process has closed its input. */
   #write(line: string): boolean {
-    const bytes = Buffer.from(`${line}\n`);
+    const text = `${line}\n`;
     try {
-      for (let at = 0; at < bytes.length;) at += writeSync(this.#into, bytes, at);
+      // A blocking write is incomplete only if a signal interrupts it.
+      let at = writeSync(this.#into, text);
+      if (at === Buffer.byteLength(text)) return true;
+      const bytes = Buffer.from(text);
+      while (at < bytes.length) at += writeSync(this.#into, bytes, at);
       return true;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EPIPE') return false;
@@ -110,122 +153,59 @@ export class Program {
   #read(): string | BadAnswer {
     const parts: Buffer[] = [];
     for (let length = 0; length < MAX_BYTES;) {
-      const count = readSync(this.#from, chunk);
-      const piece = chunk.subarray(0, count);
-      const end = piece.indexOf(LINE_END);
+      const count = readSync(this.#from, chunk, 0, chunk.length, null);
       if (count === 0) return { kind: 'end', half: Buffer.concat(parts).toString() };
-      if (end >= 0 && end < count - 1) {
-        return { kind: 'more-lines', next: piece.toString('utf8', end + 1).split('\n', 1)[0]! };
+      let text: string | undefined;
+      if (chunk[count - 1] === LINE_END && length === 0) text = chunk.toString('utf8', 0, count);
+      else {
+        const piece = Buffer.from(chunk.subarray(0, count));
+        parts.push(piece);
+        length += count;
+        if (!piece.includes(LINE_END)) continue;
+        text = Buffer.concat(parts).toString();
       }
-      if (end >= 0 && parts.length === 0) return piece.toString('utf8', 0, end);
-      parts.push(Buffer.from(piece));
-      if (end >= 0) return Buffer.concat(parts).toString('utf8', 0, length + end);
-      length += count;
+      const end = text.indexOf('\n');
+      if (end === text.length - 1) return text.slice(0, end);
+      const [first = '', second = ''] = text.split('\n', 2).map((each) => truncate(each));
+      const lines = `the first is ${first}, the second is ${second}`;
+      return { kind: 'invalid', message: `answered one line with several; ${lines}` };
     }
-    return { kind: 'endless-line', bytes: MAX_BYTES };
+    return { kind: 'invalid', message: `answered with ${MAX_BYTES} bytes and no end of line` };
   }
-}
 
-/** What the program produced instead of a valid answer. */
-export type BadAnswer =
-  /** The program exited or was killed. `half` is the incomplete line that it had written. */
-  | { readonly kind: 'end'; readonly half: string }
-  | { readonly kind: 'more-lines'; readonly next: string }
-  | { readonly kind: 'endless-line'; readonly bytes: number }
-  | { readonly kind: 'no-json'; readonly text: string }
-  /** JSON of the wrong shape. `path` locates the problem in the answer. */
-  | {
-      readonly kind: 'shape';
-      readonly path: string;
-      readonly found: string;
-      readonly wanted: string;
-    };
-
-/** Limits on how much of a line and of stderr a report includes. */
-const MAX_CHARACTERS = 200;
-const FIRST_LINES = 3;
-const LAST_LINES = 5;
-
-/** How Go, Java and Rust begin a crash report. They print the reason before the stack. */
-const CRASH = /^(?:panic:|fatal error:|Exception in thread |thread '.*' .*panicked at)/;
-
-/** A missing or invalid answer. The simulator treats it like an exception of a JavaScript peer. */
-class ProgramError extends PlacedError {
-  override readonly name = 'ProgramError';
-
-  /** `line` is the input that the program failed to answer. */
-  constructor(line: string, answer: BadAnswer, end: ExitStatus) {
-    const lines = splitLines(end.stderr);
-    const stderr = lines.length === 0 ? '' : `; stderr: ${excerpt(lines).join(' | ')}`;
-    const reason = lines.find((each) => CRASH.test(each)) ?? lines.at(-1);
-    super(describe(answer, end, reason), `the line ${truncate(line)}${stderr}`);
+  /** Returns and removes the error output so far. A long one is cut in the middle. */
+  #takeErrors(): string {
+    const read = (position: number): string =>
+      chunk.toString('utf8', 0, readSync(this.#errors, chunk, 0, chunk.length, position));
+    const count = readSync(this.#errors, chunk, 0, chunk.length, 0);
+    if (count === 0) return '';
+    let text = chunk.toString('utf8', 0, count);
+    if (count === chunk.length) {
+      const omitted = fstatSync(this.#errors).size - 2 * count;
+      text += omitted > 0 ? `\n(${omitted} bytes omitted)\n${read(count + omitted)}` : read(count);
+    }
+    ftruncateSync(this.#errors, 0);
+    return text;
   }
-}
-
-function describe(answer: BadAnswer, end: ExitStatus, lastWords: string | undefined): string {
-  switch (answer.kind) {
-    case 'end':
-      return describeExit(end, answer.half, lastWords);
-    case 'more-lines':
-      return `answered one line with several; the second is ${truncate(answer.next)}`;
-    case 'endless-line':
-      return `answered with ${answer.bytes} bytes and no end of line`;
-    case 'no-json':
-      return `answered with a line that is not JSON: ${truncate(answer.text)}`;
-    case 'shape':
-      return `answered with ${answer.path}: found ${answer.found}, expected ${answer.wanted}`;
-  }
-}
-
-function describeExit(
-  { isLate, code, signal }: ExitStatus,
-  half: string,
-  lastWords: string | undefined,
-): string {
-  const start = half === '' ? '' : `, with half a line written: ${truncate(half)}`;
-  // Omit stderr, because the output of a hanging program depends on the machine.
-  if (isLate) return `did not answer in time and was killed${start}`;
-  const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
-  const words = lastWords === undefined ? '' : `; its last words: ${lastWords}`;
-  return `${how} instead of answering${start}${words}`;
-}
-
-/** The first lines of the crash report, or of all output if there is none, and the last lines. */
-function excerpt(lines: readonly string[]): readonly string[] {
-  const crash = lines.findIndex((line) => CRASH.test(line));
-  const shown =
-    crash < 0 ? lines : lines.slice(Math.min(crash, Math.max(0, lines.length - LAST_LINES)));
-  if (shown.length <= FIRST_LINES + LAST_LINES) return shown;
-  return [...shown.slice(0, FIRST_LINES), '...', ...shown.slice(-LAST_LINES)];
-}
-
-function splitLines(text: string): readonly string[] {
-  return text
-    .split('\n')
-    .map((line) => truncate(line.trim()))
-    .filter((line) => line !== '');
-}
-
-function truncate(text: string): string {
-  return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}...` : text;
 }
 
 /** The write end (`into`) and the read end (`from`) of a pipe, as file descriptors. */
-export interface Pipe {
+interface Pipe {
   readonly into: number;
   readonly from: number;
 }
 
 /**
- * Creates `count` blocking pipes. Throws RaftSimError E_FILE if `mkfifo` is missing or fails.
+ * Creates the standard streams of a process. Throws RaftSimError E_FILE if `mkfifo` is missing or
+ * fails.
  *
  * Node's child process pipes do not block: a read gives EAGAIN until the event loop turns, and a
  * step cannot wait for that. A named pipe opened as a file blocks on every POSIX system.
  */
-function makePipes(count: number): readonly Pipe[] {
+function makeStreams(): { input: Pipe; output: Pipe; errors: number } {
   const folder = mkdtempSync(join(tmpdir(), 'raft-sim-'));
   try {
-    const paths = Array.from({ length: count }, (_, i) => join(folder, String(i)));
+    const paths = [join(folder, 'stdin'), join(folder, 'stdout')] as const;
     const { status, stderr, error } = spawnSync('mkfifo', paths, { encoding: 'utf8' });
     if (status !== 0) {
       throw new RaftSimError('E_FILE', {
@@ -234,9 +214,10 @@ function makePipes(count: number): readonly Pipe[] {
         expected: 'a system that makes named pipes, such as Linux or macOS',
       });
     }
-    return paths.map(openPipe);
+    const errors = openSync(join(folder, 'stderr'), 'a+');
+    return { input: openPipe(paths[0]), output: openPipe(paths[1]), errors };
   } finally {
-    // The pipes stay open after their names are removed.
+    // The files stay open after their names are removed.
     rmSync(folder, { recursive: true, force: true });
   }
 }

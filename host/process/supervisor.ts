@@ -1,7 +1,7 @@
 /**
- * Supervises guest processes from a second thread. That thread starts and stops them, collects
- * their stderr, and kills one that times out. The simulator's thread can do none of this, because
- * it blocks while it waits for an answer.
+ * Supervises guest processes from a second thread. That thread starts and stops them, and kills
+ * one that times out. The simulator's thread can do none of this, because it blocks while it waits
+ * for an answer. A step costs the second thread nothing: it only polls a few shared numbers.
  */
 import {
   MessageChannel,
@@ -17,27 +17,31 @@ export interface Start {
   /** File descriptors. */
   readonly stdin: number;
   readonly stdout: number;
+  readonly stderr: number;
+  /** The size of the file `stderr`, in bytes, beyond which the process is killed. */
+  readonly maxStderr: number;
 }
 
 /** How a process ended. */
 export interface ExitStatus {
   readonly code: number | null;
   readonly signal: string | null;
-  /** It was killed because it did not answer. */
-  readonly isLate: boolean;
-  /** The beginning and the end of its error output. */
-  readonly stderr: string;
+  /** The limit that it exceeded, if it was killed instead of answering. */
+  readonly killedFor: 'time' | 'stderr' | null;
 }
 
 /** Indices into the memory that both threads share. */
 const REPLY_COUNT = 0;
 const AWAITED_PID = 1;
 const REQUEST_COUNT = 2;
-const TIMEOUT_S = 3;
+const TIMEOUT_MS = 3;
+const MAX_INT32 = 2 ** 31 - 1;
 
 class Supervisor {
   readonly #shared = new Int32Array(new SharedArrayBuffer(16));
   readonly #port: MessagePort;
+  /** The processes that have been neither stopped nor waited for. */
+  readonly #running = new Set<number>();
 
   constructor() {
     const { port1, port2 } = new MessageChannel();
@@ -50,34 +54,48 @@ class Supervisor {
       execArgv: [],
     });
     thread.unref();
+    // The reaper acts only after this process has ended, which a caller could observe.
+    process.once('exit', () => this.#killAll());
   }
 
   /** Returns the ID of the new process, or an error code such as `ENOENT`. */
   start(start: Start): { readonly pid: number } | { readonly refused: string } {
     this.#send({ start });
-    return this.#receive() as { readonly pid: number } | { readonly refused: string };
+    const started = this.#receive() as { readonly pid: number } | { readonly refused: string };
+    if ('pid' in started) this.#running.add(started.pid);
+    return started;
   }
 
   /** Waits for a process that has closed its output, and returns how it ended. */
   wait(pid: number): ExitStatus {
+    this.#running.delete(pid);
     this.#send({ wait: pid });
     return this.#receive() as ExitStatus;
   }
 
   /** Kills a process that is no longer needed. */
   stop(pid: number): void {
+    this.#running.delete(pid);
     this.#send({ stop: pid });
   }
 
   /** Starts the timeout of an answer. The process is killed after `patienceS` seconds. */
   startTimeout(pid: number, patienceS: number): void {
-    Atomics.store(this.#shared, TIMEOUT_S, patienceS);
+    Atomics.store(this.#shared, TIMEOUT_MS, Math.min(1_000 * patienceS, MAX_INT32));
     Atomics.add(this.#shared, REQUEST_COUNT, 1);
     Atomics.store(this.#shared, AWAITED_PID, pid);
   }
 
   stopTimeout(): void {
     Atomics.store(this.#shared, AWAITED_PID, 0);
+  }
+
+  /** Kills all processes, and waits until they have ended. */
+  #killAll(): void {
+    if (this.#running.size === 0) return;
+    const replies = Atomics.load(this.#shared, REPLY_COUNT);
+    this.#send({ stopAll: true });
+    Atomics.wait(this.#shared, REPLY_COUNT, replies, 1_000);
   }
 
   #send(message: object): void {
@@ -109,11 +127,11 @@ export function getSupervisor(): Supervisor {
 const THREAD_SOURCE = `
 const { workerData: { port, shared } } = require('node:worker_threads');
 const { spawn } = require('node:child_process');
+const { fstatSync } = require('node:fs');
 
 const TICK_MS = 250;
-const STDERR_HEAD = 4000;
-const STDERR_TAIL = 60000;
 const programs = new Map();
+let isStoppingAll = false;
 
 // However this process ends, even by SIGKILL, the shell sees EOF and kills the remaining guests.
 const reaper = spawn('/bin/sh', ['-c',
@@ -123,7 +141,8 @@ reaper.on('error', () => {});
 reaper.stdin.on('error', () => {});
 
 function updateReaper() {
-  reaper.stdin.write([...programs.keys()].map((pid) => -pid).join(' ') + '\\n');
+  const running = [...programs].filter(([, { end }]) => end === null);
+  reaper.stdin.write(running.map(([pid]) => -pid).join(' ') + '\\n');
 }
 
 function reply(message) {
@@ -137,34 +156,33 @@ function kill(pid) {
   try { process.kill(-pid, 'SIGKILL'); } catch {}
 }
 
-function start({ command: [file, ...args], cwd, env, stdin, stdout }) {
+function start({ command: [file, ...args], cwd, env, stdin, stdout, stderr, maxStderr }) {
   // A separate group also shields the guest from a Ctrl-C meant for the simulator.
-  const child = spawn(file, args, { cwd, env, stdio: [stdin, stdout, 'pipe'], detached: true });
+  let child;
+  try {
+    child = spawn(file, args, { cwd, env, stdio: [stdin, stdout, stderr], detached: true });
+  } catch ({ code, message }) {
+    reply({ refused: code ?? message });
+    return;
+  }
   if (child.pid === undefined) {
     child.on('error', ({ code, message }) => reply({ refused: code ?? message }));
     return;
   }
   const { pid } = child;
-  const program = { stderr: '', isLate: false, end: null, isAwaited: false, isStopped: false };
+  const program = { stderr, maxStderr, killedFor: null, end: null, isAwaited: false, isStopped: false };
   programs.set(pid, program);
   updateReaper();
-  child.stderr.setEncoding('utf8').on('data', (text) => {
-    const all = program.stderr + text;
-    const isLong = all.length > STDERR_HEAD + STDERR_TAIL;
-    program.stderr = isLong ? all.slice(0, STDERR_HEAD) + all.slice(-STDERR_TAIL) : all;
-  });
-  child.on('exit', () => kill(pid));
-  child.on('close', (code, signal) => {
-    program.end = { code, signal, isLate: program.isLate, stderr: program.stderr };
+  child.on('exit', (code, signal) => {
+    kill(pid);
+    program.end = { code, signal, killedFor: program.killedFor };
+    clearTimeout(program.grace);
+    updateReaper();
     if (program.isAwaited) wait(pid);
-    else if (program.isStopped) forget(pid);
+    else if (program.isStopped) programs.delete(pid);
+    if (isStoppingAll && programs.size === 0) reply(null);
   });
   reply({ pid });
-}
-
-function forget(pid) {
-  programs.delete(pid);
-  updateReaper();
 }
 
 // Replies with the exit status once the process has ended.
@@ -173,25 +191,37 @@ function wait(pid) {
   program.isAwaited = true;
   if (program.end === null) {
     // It closed its output, but may still be running.
-    setTimeout(kill, 2 * TICK_MS, pid);
+    program.grace = setTimeout(kill, 2 * TICK_MS, pid);
     return;
   }
   reply(program.end);
-  forget(pid);
+  programs.delete(pid);
 }
 
 function stop(pid) {
   const program = programs.get(pid);
   program.isStopped = true;
   if (program.end === null) kill(pid);
-  else forget(pid);
+  else programs.delete(pid);
+}
+
+function stopAll() {
+  isStoppingAll = true;
+  for (const pid of [...programs.keys()]) stop(pid);
+  if (programs.size === 0) reply(null);
 }
 
 port.on('message', (message) => {
   if ('start' in message) start(message.start);
   else if ('wait' in message) wait(message.wait);
-  else stop(message.stop);
+  else if ('stop' in message) stop(message.stop);
+  else stopAll();
 });
+
+// The other thread may have closed the file since its answer arrived.
+function sizeOf(file) {
+  try { return fstatSync(file).size; } catch { return 0; }
+}
 
 // Count ticks rather than seconds, so that time spent suspended does not cause a timeout.
 let lastRequest = 0;
@@ -202,8 +232,9 @@ setInterval(() => {
   ticks = request === lastRequest ? ticks + 1 : 0;
   lastRequest = request;
   const program = programs.get(pid);
-  if (program === undefined || program.isLate || ticks * TICK_MS < Atomics.load(shared, 3) * 1000) return;
-  program.isLate = true;
-  kill(pid);
+  if (program === undefined || program.end !== null || ticks === 0) return;
+  if (ticks * TICK_MS >= Atomics.load(shared, 3)) program.killedFor ??= 'time';
+  else if (sizeOf(program.stderr) > program.maxStderr) program.killedFor ??= 'stderr';
+  if (program.killedFor !== null) kill(pid);
 }, TICK_MS);
 `;

@@ -3,6 +3,10 @@
  * restored.
  */
 import type { PeerConfig } from '../../contract/index.ts';
+import { PlacedError } from '../../lib/source-locations.ts';
+import { draw } from '../../sim/random/choose.ts';
+import { randomOf } from '../lines/input.ts';
+import { crashError, lastWords } from '../lines/program-error.ts';
 import type { Program } from './module/program.ts';
 import {
   Instance,
@@ -11,6 +15,7 @@ import {
   type WasmInstance,
   type WasmMemory,
 } from './module/web-assembly.ts';
+import { Wasi, WASI } from './wasi.ts';
 
 interface Exports {
   readonly memory: WasmMemory;
@@ -19,12 +24,19 @@ interface Exports {
   readonly step: WasmFunction;
   readonly view: WasmFunction;
   readonly entry: WasmFunction;
+  readonly line: WasmFunction;
 }
 
 /** The conventional export that runs a module's static constructors. */
 const CONSTRUCTORS = '_initialize';
 
 const PAGE = 65_536;
+const LINE_END = 10;
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+/** Holds a short line while it is encoded. A UTF-16 unit takes at most three bytes. */
+const scratch = new Uint8Array(3 * 16_384);
 
 export class Machine {
   readonly #program: Program;
@@ -32,18 +44,30 @@ export class Machine {
   #globals: readonly WasmGlobal[];
   /** The configuration of the server being stepped. */
   #config: PeerConfig | null = null;
+  /** The line being answered; null until the first one. */
+  #line: string | null = null;
+  /** How many random numbers were drawn for that line, or by the constructors. */
+  #drawn = 0;
   #bytes = new Uint8Array(0);
+  readonly #wasi: Wasi;
 
   /** Creates an instance in its initial state. Throws Trap if its constructors fail. */
   constructor(program: Program) {
     this.#program = program;
+    this.#wasi = new Wasi({
+      bytes: () => this.bytes,
+      random: () => this.#random(),
+      exit: (code) => {
+        throw failure(`exited with code ${code}`);
+      },
+    });
     [this.#exports, this.#globals] = this.#begin();
     const construct = (this.#exports as unknown as WasmInstance['exports'])[CONSTRUCTORS];
     if (typeof construct !== 'function') return;
     try {
       construct();
     } catch (error) {
-      throw toTrap(error);
+      throw toTrap(error, this.takeOutput());
     }
   }
 
@@ -60,15 +84,35 @@ export class Machine {
     const { length } = input;
     const exports = this.#exports;
     try {
-      const address = exports.buffer(length) >>> 0;
-      if (address + length > this.bytes.length) {
-        throw failure(`buffer(${length}) returned ${address}, which leaves too little room`);
-      }
-      this.bytes.set(input, address);
+      const address = this.#put(input);
       return call === 'step' ? exports.step(address, length) : exports.init(address, length);
     } catch (error) {
-      throw toTrap(error);
+      throw toTrap(error, this.takeOutput());
     }
+  }
+
+  /** Calls `line` and returns the reply, without its newline. Throws ProgramError on failure. */
+  ask(line: string): string {
+    this.#line = line;
+    this.#drawn = 0;
+    const input =
+      3 * line.length <= scratch.length
+        ? scratch.subarray(0, encoder.encodeInto(line, scratch).written)
+        : encoder.encode(line);
+    try {
+      const start = this.#exports.line(this.#put(input), input.length) >>> 0;
+      const end = this.bytes.indexOf(LINE_END, start);
+      if (end < 0) throw failure(`line() returned ${start}, where no newline follows`);
+      return decoder.decode(this.bytes.subarray(start, end));
+    } catch (error) {
+      const trap = toTrap(error, '');
+      throw trap instanceof Trap ? crashError(trap.message, line, this.takeOutput()) : trap;
+    }
+  }
+
+  /** Returns and clears what the module has written to standard output and error. */
+  takeOutput(): string {
+    return this.#wasi.takeOutput();
   }
 
   /** Returns the address of the server's view. */
@@ -76,7 +120,7 @@ export class Machine {
     try {
       return this.#exports.view();
     } catch (error) {
-      throw toTrap(error);
+      throw toTrap(error, this.takeOutput());
     }
   }
 
@@ -85,14 +129,14 @@ export class Machine {
     try {
       return this.#exports.entry(index);
     } catch (error) {
-      throw toTrap(error);
+      throw toTrap(error, this.takeOutput());
     }
   }
 
   /** Copies the state. `start` is the module's initial memory. */
   save(start: Uint8Array): Image {
     const globals = this.#globals.map(({ value }) => value);
-    return saveImage(this.bytes, start, globals);
+    return { ...saveMemory(this.bytes, start), globals, sleptNs: this.#wasi.sleptNs };
   }
 
   load(image: Image, start: Uint8Array): void {
@@ -104,19 +148,39 @@ export class Machine {
     this.#globals.forEach((global, i) => {
       global.value = image.globals[i]!;
     });
+    this.#wasi.sleptNs = image.sleptNs;
+    this.takeOutput();
+  }
+
+  /** Copies an input into the module's buffer, and returns its address. */
+  #put(input: Uint8Array): number {
+    const { length } = input;
+    const address = this.#exports.buffer(length) >>> 0;
+    if (address + length > this.bytes.length) {
+      throw failure(`buffer(${length}) returned ${address}, which leaves too little room`);
+    }
+    this.bytes.set(input, address);
+    return address;
+  }
+
+  /** The numbers of a line derive from the line, so replaying it reproduces them. */
+  #random(): number {
+    if (this.#config !== null) return this.#config.chance!.word();
+    return draw(this.#line === null ? 0 : randomOf(this.#line), this.#drawn++) >>> 0;
   }
 
   #begin(): [Exports, readonly WasmGlobal[]] {
-    const { module, globals } = this.#program;
+    const { module, globals, wasi } = this.#program;
     const { exports } = new Instance(module, {
+      [WASI]: this.#wasi.imports(wasi),
       raft_sim: {
         random: () => {
-          if (this.#config === null) throw failure('there are no random numbers before `init`');
-          return this.#config.chance!.word();
+          if (this.#config !== null || this.#line !== null) return this.#random();
+          throw failure('there are no random numbers before `init`');
         },
         fail: (address: number, length: number) => {
           const from = address >>> 0;
-          throw failure(new TextDecoder().decode(this.bytes.subarray(from, from + (length >>> 0))));
+          throw failure(decoder.decode(this.bytes.subarray(from, from + (length >>> 0))));
         },
       },
       env: {
@@ -146,6 +210,8 @@ export interface Image {
   readonly parts: Uint8Array;
   /** The values of the mutable globals. */
   readonly globals: readonly (number | bigint)[];
+  /** See `Wasi.sleptNs`. */
+  readonly sleptNs: bigint;
 }
 
 /** The size of a block. The size of a memory is always a multiple of it. */
@@ -153,7 +219,10 @@ const BLOCK = 4_096;
 const ZEROS = new Uint8Array(BLOCK);
 
 /** `start` is the module's initial memory. Memory beyond it is compared with zeros. */
-function saveImage(memory: Uint8Array, start: Uint8Array, globals: Image['globals']): Image {
+function saveMemory(
+  memory: Uint8Array,
+  start: Uint8Array,
+): Pick<Image, 'size' | 'places' | 'parts'> {
   const holds = blockComparer(memory);
   const places: number[] = [];
   for (let at = 0; at < memory.length; at += BLOCK) {
@@ -162,7 +231,7 @@ function saveImage(memory: Uint8Array, start: Uint8Array, globals: Image['global
   }
   const parts = new Uint8Array(BLOCK * places.length);
   places.forEach((at, i) => parts.set(memory.subarray(at, at + BLOCK), BLOCK * i));
-  return { size: memory.length, places, parts, globals };
+  return { size: memory.length, places, parts };
 }
 
 /**
@@ -190,24 +259,30 @@ function loadImage({ places, parts }: Image, start: Uint8Array, memory: Uint8Arr
 }
 
 /** A failed step of a module, with a deterministic message such as `unreachable, in on_append`. */
-class Trap extends Error {
+class Trap extends PlacedError {
   override readonly name = 'Trap';
 }
 
 /** Creates a Trap for a failure that the module or the host describes. */
 function failure(message: string): Trap {
-  return new Trap(message);
+  return new Trap(message, '');
 }
 
 /**
- * Converts an engine error to a Trap that names the function, if the module has names. Other thrown
- * values are returned unchanged.
+ * Converts an engine error to a Trap that names the function, if the module has names, and quotes
+ * the crash report in the module's `output`. Other thrown values are returned unchanged.
  */
-function toTrap(error: unknown): unknown {
-  if (!(error instanceof Error) || error instanceof Trap) return error;
-  const name = functionIn(error.stack ?? '');
+function toTrap(error: unknown, output: string): unknown {
+  if (!isError(error) || (error instanceof Trap && output === '')) return error;
+  const name = error instanceof Trap ? null : functionIn(error.stack ?? '');
   const message = name === null ? error.message : `${error.message}, in ${name}`;
-  return Object.assign(new Trap(message), { cause: error });
+  const { words, source } = lastWords(output);
+  return Object.assign(new Trap(message + words, source), { cause: error });
+}
+
+/** Under a test runner, the engine's errors belong to another realm. */
+function isError(error: unknown): error is Error {
+  return Object.prototype.toString.call(error) === '[object Error]';
 }
 
 /** Returns the innermost WebAssembly function in a stack trace. */

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Peer } from '../../contract/index.ts';
+import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import type { WasmMessage } from './abi.ts';
 import { loadedModules } from './loaded-modules.ts';
@@ -14,13 +14,16 @@ export type { WasmOptions };
 
 /**
  * Creates a peer from a WebAssembly file. Throws RaftSimError E_FILE if it cannot be read,
- * E_SYNTAX if it is not a module, and E_SCHEMA if it uses an unsupported import or feature.
+ * E_SYNTAX if it is not a module, E_SCHEMA if it uses an unsupported import or feature, and E_USAGE
+ * for an option that needs the line protocol if the module does not speak it.
  *
  * @example
  * // peer.ts, for `raft-sim fuzz --peer peer.ts`
  * export default await wasmPeer({ module: new URL('./raft.wasm', import.meta.url) });
  */
-export async function wasmPeer(options: WasmOptions): Promise<Peer<Server, WasmMessage>> {
+export async function wasmPeer<M extends PeerMessage = WasmMessage>(
+  options: WasmOptions<M>,
+): Promise<Peer<Server, M>> {
   argumentsOf('wasmPeer').object('options', options);
   const { module } = options;
   const path = module instanceof URL ? fileURLToPath(module) : module;

@@ -20,12 +20,7 @@ test('accepts a compiler-generated module', () => {
 
 describe('rejects with a reason', () => {
   test.each([
-    [
-      'an operating system',
-      { imports: ['wasi_snapshot_preview1.fd_write'] },
-      'imports',
-      'fd_write',
-    ],
+    ['another version of WASI', { imports: ['wasi_unstable.fd_write'] }, 'imports', 'fd_write'],
     ['an unknown import', { imports: ['env.malloc'] }, 'imports', 'the function env.malloc'],
     ['no memory', { memories: [], without: 'memory' }, 'memory', '0 memories'],
     ['memory of threads', { memories: [[3, 1, 1]] }, 'memory', 'one shared by threads'],

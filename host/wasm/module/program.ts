@@ -3,6 +3,7 @@
  * and numeric globals. Anything else is rejected, with a reason, before the module runs.
  */
 import { RaftSimError } from '../../../lib/errors.ts';
+import { WASI } from '../wasi.ts';
 import { Cursor, SECTION, readSections, readSignatures } from './binary.ts';
 import { canonicalNans, exposeGlobals } from './rewrite.ts';
 import { findForbidden } from './instructions.ts';
@@ -16,10 +17,14 @@ export interface Program {
   readonly globals: readonly string[];
   /** Whether it imports random numbers. */
   readonly drawsNumbers: boolean;
+  /** Whether it speaks the line protocol instead of the binary ABI. */
+  readonly speaksLines: boolean;
+  /** The names of the WASI functions that it imports. */
+  readonly wasi: readonly string[];
 }
 
 /** What the host calls. All parameters and results are addresses, sizes and indices. */
-const EXPORTS: Readonly<Record<string, string>> = {
+const BINARY_EXPORTS: Readonly<Record<string, string>> = {
   buffer: '(i32) -> i32',
   init: '(i32, i32) -> i32',
   step: '(i32, i32) -> i32',
@@ -27,7 +32,12 @@ const EXPORTS: Readonly<Record<string, string>> = {
   entry: '(i32) -> i32',
 };
 
-/** The functions that the host provides, as `module.name`. */
+const LINE_EXPORTS: Readonly<Record<string, string>> = {
+  buffer: '(i32) -> i32',
+  line: '(i32, i32) -> i32',
+};
+
+/** The functions that the host provides besides those of WASI, as `module.name`. */
 const IMPORTS = ['raft_sim.fail', 'raft_sim.random', 'env.abort'] as const;
 
 const SHARED = 2;
@@ -36,10 +46,15 @@ const LARGE = 4;
 /** Throws RaftSimError E_SYNTAX if `bytes` is not a module, and E_SCHEMA if it cannot be hosted. */
 export function loadProgram(source: string, bytes: Uint8Array): Program {
   const module = compile(source, bytes);
-  const imports = Module.imports(module).map((each) => `${each.module}.${each.name}`);
+  const importsFrom = (from: string): readonly string[] =>
+    Module.imports(module).flatMap((each) => (each.module === from ? [each.name] : []));
+  const wasi = importsFrom(WASI);
+  const exports = Module.exports(module).map(({ name }) => name);
+  // A module of the binary ABI may happen to export a `line` too.
+  const speaksLines = exports.includes('line') && !exports.includes('entry');
   checkImports(source, module);
   checkMemory(source, bytes);
-  checkExports(source, module, bytes);
+  checkExports(source, module, bytes, speaksLines ? LINE_EXPORTS : BINARY_EXPORTS);
   const code = readSections(bytes).find(({ id }) => id === SECTION.code);
   const forbidden = code === undefined ? null : findForbidden(bytes, code);
   if (forbidden !== null) {
@@ -54,7 +69,9 @@ export function loadProgram(source: string, bytes: Uint8Array): Program {
     source,
     module: new Module(exposed.bytes),
     globals: exposed.names,
-    drawsNumbers: imports.includes('raft_sim.random'),
+    drawsNumbers: importsFrom('raft_sim').includes('random') || wasi.includes('random_get'),
+    speaksLines,
+    wasi,
   };
 }
 
@@ -70,12 +87,12 @@ function compile(source: string, bytes: Uint8Array): WasmModule {
 function checkImports(source: string, module: WasmModule): void {
   for (const { module: from, name, kind } of Module.imports(module)) {
     const path = `${from}.${name}`;
-    const isOffered = kind === 'function' && (IMPORTS as readonly string[]).includes(path);
-    if (isOffered) continue;
+    const isOffered = from === WASI || (IMPORTS as readonly string[]).includes(path);
+    if (isOffered && kind === 'function') continue;
     const hint = from.startsWith('wasi')
-      ? 'A server has no operating system here. Build for a target without one: clang --target=wasm32, wasm32-unknown-unknown in Rust, wasm32-freestanding in Zig.'
+      ? 'Build for WASI preview 1 without threads (wasm32-wasip1, GOOS=wasip1), or for no operating system.'
       : 'Link it into the module, or remove the code that needs it.';
-    const expected = `no import but the functions ${IMPORTS.join(', ')}`;
+    const expected = `no import but the functions ${IMPORTS.join(', ')} and ${WASI}.*`;
     throw rejection(source, 'imports', `the ${kind} ${path}`, expected, hint);
   }
 }
@@ -91,14 +108,19 @@ function checkMemory(source: string, bytes: Uint8Array): void {
   if ((flags & LARGE) !== 0) throw rejection(source, 'memory', '64-bit addresses', expected);
 }
 
-function checkExports(source: string, module: WasmModule, bytes: Uint8Array): void {
+function checkExports(
+  source: string,
+  module: WasmModule,
+  bytes: Uint8Array,
+  wanted: Readonly<Record<string, string>>,
+): void {
   const hint = 'docs/adapters.md lists what a module exports.';
   const exported = Module.exports(module);
   if (!exported.some(({ name, kind }) => name === 'memory' && kind === 'memory')) {
     throw rejection(source, 'exports', 'no memory', 'its memory, as `memory`', hint);
   }
   const signatures = readSignatures(bytes);
-  for (const [name, expected] of Object.entries(EXPORTS)) {
+  for (const [name, expected] of Object.entries(wanted)) {
     const found = signatures.get(name);
     if (found === expected) continue;
     throw rejection(source, `exports.${name}`, found ?? 'nothing', `a function ${expected}`, hint);

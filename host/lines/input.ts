@@ -1,0 +1,111 @@
+/**
+ * The input lines of the line protocol, version 2: JSON in Maelstrom's envelope (`src`, `dest`, and
+ * a `body` with a `type`). Servers are named n1, n2, ... as in reports. schema.ts describes them.
+ */
+import type {
+  AnyInput,
+  Configuration,
+  Durable,
+  LogEntry,
+  PeerConfig,
+  Snapshot,
+} from '../../contract/index.ts';
+import { serverName } from './shape.ts';
+
+/** The `src` of lines that do not come from another server. */
+export const SIMULATOR = 'sim';
+
+/** Returns the `init` line, the first that a server reads. */
+export function startLine(config: PeerConfig, durable: Durable): string {
+  return envelope(config, SIMULATOR, {
+    type: 'init',
+    protocol: 2,
+    node_id: serverName(config.id),
+    node_ids: config.peers.map(serverName),
+    voters: config.bootstrap.voters.map(serverName),
+    learners: config.bootstrap.learners.map(serverName),
+    electionTimeoutMinUs: config.electionTimeoutMinUs,
+    electionTimeoutMaxUs: config.electionTimeoutMaxUs,
+    heartbeatUs: config.heartbeatUs,
+    noopOnElection: config.noopOnElection,
+    maxEntriesPerMessage: config.maxEntriesPerMessage,
+    maxInflight: config.maxInflight,
+    clockDriftPpm: config.clockDriftPpm,
+    options: config.options ?? {},
+    diagnostics: config.diagnostics === true,
+    durable: encodeDurable(durable),
+  });
+}
+
+export function inputLine(config: PeerConfig, input: AnyInput): string {
+  switch (input.type) {
+    case 'message':
+      return envelope(config, `n${input.from}`, input.message);
+    case 'reconfigure': {
+      const { type, id } = input;
+      const voters = input.voters.map(serverName);
+      const learners = input.learners.map(serverName);
+      return envelope(config, SIMULATOR, { type, id, voters, learners });
+    }
+    case 'transfer':
+    case 'sendFailed':
+      return envelope(config, SIMULATOR, { ...input, to: serverName(input.to) });
+    default:
+      return envelope(config, SIMULATOR, input);
+  }
+}
+
+/** Returns a line, without its newline. */
+export function envelope({ id, chance, clock }: PeerConfig, src: string, body: object): string {
+  const time =
+    clock === undefined
+      ? ''
+      : `,"clock":{"earliestUs":${clock.earliestUs},"latestUs":${clock.latestUs}}`;
+  const json = JSON.stringify(body);
+  return `{"src":"${src}","dest":"n${id}","body":${json},"random":${chance!.word()}${time}}`;
+}
+
+/** Returns the `random` field of a line that {@link envelope} wrote. */
+export function randomOf(line: string): number {
+  const key = '"random":';
+  return Number.parseInt(line.slice(line.lastIndexOf(key) + key.length), 10);
+}
+
+function encodeDurable(durable: Durable): object {
+  const { term, votedFor, commitIndex, snapshot, entries, trailing } = durable;
+  const blobs: [string, unknown][] = [];
+  const bytes: [string, string][] = [];
+  for (const [key, data] of Object.entries(durable.blobs ?? {})) {
+    if (ArrayBuffer.isView(data)) bytes.push([key, encodeBase64(data as Uint8Array)]);
+    else blobs.push([key, data]);
+  }
+  // JSON omits the members that are undefined.
+  return {
+    term,
+    votedFor: serverName(votedFor),
+    commitIndex,
+    snapshot: snapshot && withNames(snapshot),
+    trailing: trailing?.map(withNames),
+    entries: entries.map(withNames),
+    blobs: blobs.length === 0 ? undefined : Object.fromEntries(blobs),
+    bytes: bytes.length === 0 ? undefined : Object.fromEntries(bytes),
+  };
+}
+
+function withNames(stored: LogEntry | Snapshot): object {
+  const { configuration } = stored as { readonly configuration?: Configuration };
+  if (configuration === undefined) return stored;
+  const { voters, outgoing, learners } = configuration;
+  return {
+    ...stored,
+    configuration: {
+      voters: voters.map(serverName),
+      outgoing: outgoing.map(serverName),
+      learners: learners.map(serverName),
+    },
+  };
+}
+
+function encodeBase64(bytes: Uint8Array): string {
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+}

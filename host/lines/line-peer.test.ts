@@ -1,0 +1,266 @@
+/** The line protocol, with programs that run in this process. */
+import { describe, expect, test } from '@jest/globals';
+import type { AnyInput, Durable, Peer, PeerConfig } from '../../contract/index.ts';
+import { guardedRaft, modernRaft } from '../../raft/index.ts';
+import { scenarioNamed } from '../../scenarios/index.ts';
+import { withClients } from '../../scenarios/subject.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { errorOf } from '../../test/error-of.ts';
+import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import type { LineOptions } from './line-peer.ts';
+import { answering, overLines } from './testing/over-lines.ts';
+
+describe('the built-in Raft has the same run behind the lines', () => {
+  function compare(name: string, own: Peer, seeds: number, onLine?: (line: string) => void): void {
+    const peer = withClients(own);
+    const hosted = overLines(peer, onLine);
+    for (let low = 1; low <= seeds; low++) {
+      const seed = { high: 0, low };
+      const schedule = { scenario: name, seed, ...scenarioNamed(name)!.draw(seed, 3) };
+      const [expected, found] = [peer, hosted].map((each) => {
+        const { verdict, hash, events, violation } = runSchedule(each, schedule);
+        return { low, verdict, hash, events, message: violation?.message };
+      });
+      expect(found).toEqual(expected);
+    }
+  }
+
+  test('in a walk', () => compare('modern', modernRaft, 1));
+
+  ciTest('with reads, transfers, membership changes and snapshots', () => {
+    const types = new Set<string>();
+    compare('modern', modernRaft, sized({ check: 30, nightly: 1_000 }), (line) => {
+      for (const [, type] of line.matchAll(/"(?:type|kind)":"(\w+)"/g)) types.add(type!);
+    });
+    const wanted = ['readReady', 'transfer', 'reconfigure', 'config', 'applySnapshot'];
+    expect([...types]).toEqual(expect.arrayContaining(wanted));
+  });
+
+  ciTest('with a clock', () => compare('lease-guard', guardedRaft, 1));
+});
+
+const CONFIG: PeerConfig = {
+  id: 1,
+  peers: [1, 2, 3],
+  bootstrap: { voters: [1, 2], outgoing: [], learners: [3] },
+  electionTimeoutMinUs: 150,
+  electionTimeoutMaxUs: 300,
+  heartbeatUs: 50,
+  noopOnElection: true,
+  maxEntriesPerMessage: 8,
+  maxInflight: 4,
+  clockDriftPpm: 100,
+  chance: { word: () => 7, below: () => 0 },
+};
+const EMPTY: Durable = { term: 0, votedFor: 0, snapshot: null, entries: [] };
+const TIMER: AnyInput = { type: 'timer', timer: 'election' };
+
+/** Starts a server whose replies the test dictates. */
+function scripted(durable = EMPTY, options: LineOptions = {}, version: 1 | 2 = 2) {
+  const lines: string[] = [];
+  let next: unknown = {};
+  const ask = (line: string): string => {
+    lines.push(line);
+    return JSON.stringify(next);
+  };
+  const peer = answering(() => ask, options, version);
+  const { state } = peer.init(CONFIG, durable);
+  const reply = (value: unknown, input = TIMER) => {
+    next = value;
+    return peer.step(CONFIG, state, input as never).effects;
+  };
+  const terms = (): unknown[] => {
+    const { log } = peer.view(state);
+    const length = log.lastIndex - log.snapshotIndex;
+    const all = Array.from({ length }, (_, i) => log.entryAt(log.snapshotIndex + 1 + i)!.term);
+    return [`${log.snapshotIndex}/${log.snapshotTerm}`, ...all];
+  };
+  return { lines, reply, terms, view: () => peer.view(state) };
+}
+
+/** Returns the error that a reply causes. */
+function failureOf(reply: unknown): unknown {
+  try {
+    return scripted().reply(reply);
+  } catch (error) {
+    return error;
+  }
+}
+
+const noops = (...terms: number[]) => terms.map((term) => ({ term, kind: 'noop' as const }));
+
+describe('inputs', () => {
+  test('name servers everywhere, and carry the whole disk', () => {
+    const configuration = { voters: [2], outgoing: [1], learners: [3] };
+    const { lines, reply } = scripted({
+      term: 2,
+      votedFor: 3,
+      commitIndex: 4,
+      snapshot: { index: 4, term: 1, configuration, data: 'state', context: 'own' },
+      trailing: noops(1),
+      entries: [{ term: 2, kind: 'config', configuration, context: [5] }],
+      blobs: { epoch: 1, wal: Uint8Array.of(0, 255) },
+    });
+    reply({}, { type: 'sendFailed', to: 2, message: { type: 'ping' } });
+    const [init, failed] = lines.map((line) => (JSON.parse(line) as { body: object }).body);
+    const named = { voters: ['n2'], outgoing: ['n1'], learners: ['n3'] };
+    expect(init).toMatchObject({ voters: ['n1', 'n2'], learners: ['n3'], clockDriftPpm: 100 });
+    expect(init).toHaveProperty('durable', {
+      term: 2,
+      votedFor: 'n3',
+      commitIndex: 4,
+      snapshot: { index: 4, term: 1, configuration: named, data: 'state', context: 'own' },
+      trailing: noops(1),
+      entries: [{ term: 2, kind: 'config', configuration: named, context: [5] }],
+      blobs: { epoch: 1 },
+      bytes: { wal: 'AP8=' },
+    });
+    expect(failed).toEqual({ type: 'sendFailed', to: 'n2', message: { type: 'ping' } });
+  });
+
+  test('are not sent if ignored, and the applied index still advances', () => {
+    const { lines, reply, view } = scripted(EMPTY, { ignores: ['applied'] });
+    reply({}, { type: 'applied', index: 3 });
+    expect([lines.length, view().lastApplied]).toEqual([1, 3]);
+  });
+
+  test('cannot be ignored if they need an answer', () => {
+    const error = errorOf(() => scripted(EMPTY, { ignores: ['propose' as never] }));
+    expect(error).toMatchObject({ code: 'E_USAGE', path: 'ignores' });
+  });
+});
+
+test('writes are numbered across replies, and a message waits for the earlier ones', () => {
+  const { reply } = scripted();
+  const send = { type: 'send', dest: 'n2', body: { type: 'ping' } };
+  reply({ effects: [{ type: 'saveHardState', term: 1, votedFor: null }] });
+  const blob = { type: 'saveBlob', key: 'wal', bytes: 'AP8=', append: true };
+  expect(reply({ effects: [send, blob, send, { ...send, requires: 0 }] })).toMatchObject([
+    { to: 2, requires: 1 },
+    { token: 2, data: Uint8Array.of(0, 255), append: true },
+    { requires: 2 },
+    { requires: 0 },
+  ]);
+});
+
+describe('the view', () => {
+  test('keeps omitted members, and drops progress with the leadership', () => {
+    const { reply, view } = scripted();
+    const known = { matchIndex: 1, nextIndex: 2 };
+    reply({ view: { role: 'leader', term: 1, votedFor: 'n1', progress: { n2: known } } });
+    reply({ view: { commitIndex: 1, progress: { n3: known } } });
+    expect(view()).toMatchObject({ votedFor: 1, progress: [null, null, known, known] });
+    reply({ view: { progress: { n2: null } } });
+    expect(view().progress).toEqual([null, null, null, known]);
+    reply({ view: { term: 2, votedFor: null } });
+    expect(view()).toMatchObject({ role: 'leader', votedFor: 0, commitIndex: 1, progress: null });
+  });
+
+  test('may have a log that is ahead of the writes', () => {
+    const { reply, terms } = scripted();
+    reply({ view: { log: { after: 0, entries: noops(1, 1, 2) } } });
+    const write = { type: 'appendEntries', after: 0, entries: noops(1) };
+    reply({ effects: [write], view: { log: { after: 1, entries: noops(1, 2) } } });
+    expect(terms()).toEqual(['0/0', 1, 1, 2]);
+    reply({ view: { log: { snapshotIndex: 9, snapshotTerm: 3 } } });
+    reply({ effects: [{ type: 'saveSnapshot', snapshot: { index: 2, term: 1, data: 0 } }] });
+    expect(terms()).toEqual(['9/3']);
+  });
+
+  test('keeps trailing entries, also after a restart', () => {
+    const { reply, terms } = scripted({ ...EMPTY, entries: noops(1, 2, 3, 4, 5) });
+    const snapshot = { index: 4, term: 4, data: 0 };
+    reply({ effects: [{ type: 'saveSnapshot', snapshot, keep: 2 }] });
+    expect(terms()).toEqual(['2/2', 3, 4, 5]);
+    const restarted = scripted({ ...EMPTY, snapshot, trailing: noops(3, 4), entries: noops(5) });
+    expect([restarted.terms(), restarted.view().lastApplied]).toEqual([['3/3', 4, 5], 4]);
+  });
+});
+
+describe('a malformed reply is reported with its field, itself and its input', () => {
+  const effect = (fields: object): object => ({ effects: [{ type: 'stop' }, fields] });
+  const append = (entry: object): object =>
+    effect({ type: 'appendEntries', after: 0, entries: [entry] });
+
+  test.each<[unknown, string]>([
+    [
+      { efects: [] },
+      "efects: found an unknown field, expected one of effects, view, panic (did you mean 'effects'?)",
+    ],
+    [{ effects: null }, 'effects: found null, expected a list'],
+    [{ view: { commit_index: 1 } }, 'view.commit_index: found an unknown field'],
+    [{ view: { role: 'Leader' } }, 'view.role: found "Leader", expected one of follower'],
+    [{ view: { term: -1 } }, 'view.term: found -1, expected an integer'],
+    [{ view: { votedFor: 2 } }, "view.votedFor: found 2, expected a server's name"],
+    [{ view: { progress: {} } }, 'view.progress: found progress at a follower'],
+    [
+      { view: { role: 'leader', progress: { n4: null } } },
+      'view.progress: found "n4", expected n1 to n3',
+    ],
+    [
+      { view: { progress: { n2: { matchIndex: 1 } } } },
+      'view.progress.n2.nextIndex: found nothing',
+    ],
+    [{ view: { log: { after: 0 } } }, 'view.log.entries: found nothing'],
+    [
+      { view: { log: { after: 1, entries: [] } } },
+      'view.log.after: found 1, expected an index from 0 to 0',
+    ],
+    [effect({ type: 'settimer' }), 'effects[1].type: found "settimer"'],
+    [effect({ type: 'constructor' }), 'effects[1].type: found "constructor"'],
+    [effect({ type: 'send', dest: 'n2', body: {} }), 'effects[1].body.type: found nothing'],
+    [effect({ type: 'readReady', id: 'c1.1', index: '3' }), 'effects[1].index: found "3"'],
+    [effect({ type: 'saveBlob', key: 'k' }), 'effects[1].data: found nothing'],
+    [effect({ type: 'saveBlob', key: 'k', bytes: 'A' }), 'effects[1].bytes: found "A"'],
+    [append({ term: 1 }), 'effects[1].entries[0].command: found nothing'],
+    [
+      append({ term: 1, command: 1, index: 1 }),
+      'effects[1].entries[0].index: found an unknown field',
+    ],
+    [
+      append({ term: 1, kind: 'config', configuration: { voters: [1] } }),
+      'configuration.voters[0]: found 1',
+    ],
+  ])('%j', (value, words) => {
+    expect(failureOf(value)).toMatchObject({
+      message: expect.stringContaining(words),
+      place: `the reply ${JSON.stringify(value)}, on the line {"src":"sim","dest":"n1","body":{"type":"timer","timer":"election"},"random":7}`,
+    });
+  });
+});
+
+test('a reported panic has its reason and its source line', () => {
+  const stack = 'goroutine 1 [running]:\nmain.step()\n\t/src/raft.go:12 +0x1d';
+  expect(failureOf({ panic: { reason: 'no entry', stack } })).toMatchObject({
+    message: 'panicked: no entry',
+    place: expect.stringMatching(/^\/src\/raft.go:12, on the line .*"timer"/),
+  });
+});
+
+describe('version 1', () => {
+  test('sends the released bytes', () => {
+    const { lines, reply } = scripted({ ...EMPTY, entries: noops(1) }, {}, 1);
+    reply({}, { type: 'message', from: 2, message: { type: 'ping' } });
+    expect(lines).toEqual([
+      '{"src":"sim","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1","n2","n3"],"voters":["n1","n2"],"electionTimeoutMinUs":150,"electionTimeoutMaxUs":300,"heartbeatUs":50,"durable":{"term":0,"votedFor":null,"snapshot":null,"entries":[{"term":1,"kind":"noop"}]}},"random":7}',
+      '{"src":"n2","dest":"n1","body":{"type":"ping"},"random":7}',
+    ]);
+  });
+
+  test("ignores a program's own fields, and takes an omitted vote for none", () => {
+    const { reply, view } = scripted(EMPTY, {}, 1);
+    const shown = { role: 'follower', term: 1, commitIndex: 0, votes: [] };
+    reply({ view: { ...shown, votedFor: 'n2' }, debug: {} });
+    const write = { type: 'saveHardState', term: 1, token: 9, why: 'new term' };
+    expect(reply({ effects: [write], view: shown })).toMatchObject([{ token: 1, votedFor: 0 }]);
+    expect(view()).toMatchObject({ term: 1, votedFor: 0 });
+  });
+
+  test.each([
+    [{ efects: [] }, 'efects: found an unknown field'],
+    [{ src: 'n1', dest: 'sim', body: { type: 'init_ok' } }, 'the unknown fields src, dest, body'],
+  ])('rejects %j, whose content would be lost', (value, words) => {
+    expect(() => scripted(EMPTY, {}, 1).reply(value)).toThrow(words);
+  });
+});
