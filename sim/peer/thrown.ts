@@ -62,7 +62,7 @@ function isLibraryCode(place: string): boolean {
   const path = pathInLibrary(place);
   // Examples count as user code, because users are meant to edit them.
   if (path === null || /\.test\.|^lab[/\\]examples[/\\]/.test(path)) return false;
-  return /^(?:campaign|cli|contract|debugger|deprecated|dist|explorer|host|lab|lib|project|raft|record|search|sim|testkit)[/\\]/.test(
+  return /^(?:api|campaign|cli|contract|debugger|deprecated|dist|explorer|host|lab|lib|linearizability|project|raft|record|search|sim|testkit)[/\\]/.test(
     path,
   );
 }
