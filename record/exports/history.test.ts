@@ -3,6 +3,7 @@ import { decidedRecordingOf, recordingOf, SAMPLES } from '../../test/recordings.
 import { operated } from '../../test/peers/operated.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { describeCommand } from '../../sim/node/clients.ts';
+import { check, readHistory, register } from '../../linearizability/index.ts';
 import { Recording } from '../recording.ts';
 import { printHistory } from './history.ts';
 import { inLogOrder, operationsOf, type Operation } from './operations.ts';
@@ -167,6 +168,34 @@ function expectPorcupine(recording: AnyRecording): void {
     ]);
   }
 }
+
+ciTest(
+  'every window of a linearizable history is linearizable, and omits overwritten values',
+  () => {
+    const recording = recordingOf(['calm', 1, 3]);
+    const whole = printHistory(recording);
+    const step = Math.floor(recording.length / 12);
+    for (let from = step; from + 2 * step < recording.length; from += step) {
+      for (const window of [{ from }, { to: from + step }, { from, to: from + step }]) {
+        const text = printHistory(recording, window);
+        if (text === '') continue;
+        expect([window, check(register, readHistory(text, 'w')).verdict]).toEqual([
+          window,
+          'linearizable',
+        ]);
+        expectWellFormed(
+          text
+            .trimEnd()
+            .split('\n')
+            .map((line) => JSON.parse(line) as Line),
+        );
+      }
+    }
+    const late = printHistory(recording, { from: 6 * step });
+    expect(late).toContain('"f":"read"');
+    expect(late.length).toBeLessThan(0.7 * whole.length);
+  },
+);
 
 test('every outcome is exported', () => {
   const ends = new Set(

@@ -28,23 +28,30 @@ interface Entry {
 }
 
 /**
- * Exports the operations that begin in the window. Throws RaftSimError E_USAGE if the window is
- * invalid.
+ * Exports the operations that begin in the window, after the earlier writes that they may observe.
+ * An operation that ends after the window has an unknown outcome. The window of a linearizable
+ * history is therefore linearizable. Throws RaftSimError E_USAGE if the window is invalid.
  */
 export function printHistory(recording: AnyRecording, options: ExportOptions = {}): string {
   const { from, end } = windowOf(recording, options);
   const { events, result } = recording;
-  const entries = operationsOf(recording)
-    .filter((operation) => operation.from >= from && operation.from < end)
+  const calls = new Calls(recording);
+  const begun = operationsOf(recording)
+    .filter((operation) => operation.from < end)
+    .map((each): Operation =>
+      each.to < end || each.end === 'fail' ? each : { ...each, end: 'info', to: end, server: NONE },
+    );
+  const inside = begun.filter((operation) => operation.from >= from);
+  const earlier = inside.length === 0 ? [] : begun.filter((operation) => operation.from < from);
+  const entries = [...observableWrites(earlier, calls, from), ...inside]
     .flatMap((operation): Entry[] => [
       { at: operation.from, operation, type: 'invoke' },
       { at: operation.to, operation, type: operation.end },
     ])
     // The sort is stable, so an operation that is rejected at once still ends after it begins.
     .sort((a, b) => a.at - b.at);
-  const calls = new Calls(recording);
   const successors = new Map<number, number>();
-  let newest = Math.max(0, ...entries.map(({ operation }) => operation.process));
+  let newest = entries.reduce((most, { operation }) => Math.max(most, operation.process), 0);
   const lines = entries.map(({ at, operation, type: step }, index) => {
     const { text, server, index: place } = operation;
     const process = successors.get(operation.process) ?? operation.process;
@@ -64,6 +71,33 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
     });
   });
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Returns those of `earlier` that may affect the value of a key from event `from` on. */
+function observableWrites(earlier: readonly Operation[], calls: Calls, from: number): Operation[] {
+  const byKey = new Map<unknown, (Call & { readonly operation: Operation })[]>();
+  for (const operation of earlier) {
+    const call = calls.describe(operation, operation.end);
+    if (call.key === undefined || call.f === 'read' || call.type === 'fail') continue;
+    if (!byKey.has(call.key)) byKey.set(call.key, []);
+    byKey.get(call.key)!.push({ ...call, operation });
+  }
+  const kept = [...byKey.values()].flatMap((writes) => {
+    const swaps = writes.filter(({ f, type }) => f === 'cas' && type === 'ok');
+    // A write hides what ended before it began, unless a concurrent CAS depends on that.
+    const last = writes.findLast(
+      ({ f, type, operation }) =>
+        f === 'write' &&
+        type === 'ok' &&
+        operation.to < from &&
+        swaps.every(
+          (swap) => swap.operation.to < operation.from || swap.operation.from > operation.to,
+        ),
+    );
+    const start = last?.operation.from ?? 0;
+    return writes.filter(({ type, operation }) => type === 'info' || operation.to >= start);
+  });
+  return kept.map(({ operation }) => operation).sort((a, b) => a.number - b.number);
 }
 
 /**
