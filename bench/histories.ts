@@ -1,10 +1,12 @@
 /**
  * Measures the linearizability checker on a long history that needs no search, and on histories
- * that are hard for the search.
+ * that are hard for the search. Also measures how the time to read a file grows with its size.
  */
 import { check } from '../linearizability/check.ts';
 import type { Operation } from '../linearizability/model/operation.ts';
 import { register, type RegisterInput } from '../linearizability/model/register.ts';
+import { readHistoryFile } from '../linearizability/read/history-file.ts';
+import { ednLines, jsonLines, SHAPES } from '../linearizability/testing/files.ts';
 import { HARD_HISTORIES } from '../linearizability/testing/hard.ts';
 import { mix32 } from '../sim/random/mix.ts';
 import { R0 } from './cases.ts';
@@ -48,5 +50,38 @@ export function historiesCost(): void {
     const start = performance.now();
     const { verdict } = check(register, hard);
     console.log(`| ${name} | ${verdict} | ${((performance.now() - start) / 1000).toFixed(1)} |`);
+  }
+  readingCost();
+}
+
+function readingCost(): void {
+  console.log('\n| syntax | 20,000 events, ms | 200,000 events, ms | ratio (target 12) |');
+  console.log('| --- | --- | --- | --- |');
+  for (const syntax of ['EDN', 'JSON', 'columns'] as const) {
+    const [small, large] = [5_000, 50_000].map((writes) => {
+      const events = SHAPES.stale(writes);
+      const columns = (mark: string): string[] =>
+        events.map(
+          ([client, type, f, value]) =>
+            `${client} ${mark}${type} ${mark}${f} ${(value as number | null) ?? 'nil'}`,
+        );
+      const text = {
+        EDN: () =>
+          columns('')
+            .map((line) => ednLines(line))
+            .join('\n'),
+        JSON: () => jsonLines(events),
+        columns: () => columns(':').join('\n'),
+      }[syntax]();
+      const times = [1, 2, 3].map(() => {
+        const start = performance.now();
+        readHistoryFile(text, syntax);
+        return performance.now() - start;
+      });
+      return Math.min(...times);
+    });
+    console.log(
+      `| ${syntax} | ${small!.toFixed(0)} | ${large!.toFixed(0)} | ${(large! / small!).toFixed(1)} |`,
+    );
   }
 }

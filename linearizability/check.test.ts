@@ -4,8 +4,9 @@ import { sized } from '../test/tier.ts';
 import { check, LIMITS } from './check.ts';
 import type { Model, Operation } from './model/operation.ts';
 import { register, store, type RegisterInput } from './model/register.ts';
-import { HARD_HISTORIES } from './testing/hard.ts';
+import { crowd, HARD_HISTORIES } from './testing/hard.ts';
 import {
+  nearlyLegalHistories,
   registerHistories,
   storeHistories,
   uniqueHistories,
@@ -16,6 +17,11 @@ const RUNS = { numRuns: sized({ check: 1_000, nightly: 1_000_000 }) };
 
 /** Disables the fast path that avoids a search. */
 const searched: Model<unknown, RegisterInput> = { ...register, judge: () => null };
+
+/** Hides from the checker that a model is a register. */
+function opaque({ initial }: Model<unknown, RegisterInput>): Model<unknown, RegisterInput> {
+  return { ...searched, initial, apply: (state, input) => register.apply(state, input) };
+}
 
 function isLinearizable(
   model: Model<unknown, RegisterInput>,
@@ -39,6 +45,31 @@ describe('the verdict', () => {
     );
     expect(fitting / RUNS.numRuns).toBeGreaterThan(0.1);
     expect(fitting / RUNS.numRuns).toBeLessThan(0.9);
+  });
+
+  test('matches a brute-force search with timeouts, appends, refusals and any first value', () => {
+    let fitting = 0;
+    fc.assert(
+      fc.property(nearlyLegalHistories(8), ({ initial, history }) => {
+        const model = { ...register, initial };
+        const expected = checkByBruteForce(model, history);
+        if (expected) fitting++;
+        return [model, opaque(model)].every((each) => isLinearizable(each, history) === expected);
+      }),
+      RUNS,
+    );
+    expect(fitting / RUNS.numRuns).toBeGreaterThan(0.2);
+    expect(fitting / RUNS.numRuns).toBeLessThan(0.8);
+  });
+
+  test('is the same without the pruning for registers, on longer histories', () => {
+    fc.assert(
+      fc.property(nearlyLegalHistories(20), ({ initial, history }) => {
+        const model = { ...register, initial };
+        return isLinearizable(model, history) === isLinearizable(opaque(model), history);
+      }),
+      { numRuns: RUNS.numRuns / 20 },
+    );
   });
 
   test('for a store, checked key by key in either order, matches a brute-force search of the whole', () => {
@@ -93,12 +124,28 @@ describe('fifty concurrent clients', () => {
   });
 
   test('abort the search before it exhausts memory', () => {
-    const history = HARD_HISTORIES['appends, of which each order leaves another text'];
-    const { verdict, steps } = check(register, history, {
-      ...LIMITS,
-      steps: 100_000,
-      stateBytes: 1_000_000,
+    const history = HARD_HISTORIES['writes of values that repeat'];
+    const verdict = check(register, history, { ...LIMITS, stateBytes: 10_000 });
+    expect(verdict).toMatchObject({ verdict: 'unknown', limit: 'memory' });
+    expect(verdict.steps).toBeLessThan(10_000);
+  });
+
+  test('do not hide a violation of another key when they exhaust memory', () => {
+    const other = crowd((i) => ({ f: 'write', value: i % 2 }), undefined, [2]).map((each) => ({
+      ...each,
+      input: { ...each.input, key: 'other' },
+    }));
+    const history = [...HARD_HISTORIES['writes of values that repeat'], ...other];
+    expect(check(register, history, { ...LIMITS, stateBytes: 1 })).toMatchObject({
+      verdict: 'not-linearizable',
+      part: { name: '"other"' },
     });
-    expect([verdict, steps < 10_000]).toEqual(['unknown', true]);
+  });
+
+  test.each([
+    ['writes that time out', crowd((i) => ({ f: 'write', value: i % 2 }), undefined, [0, 1, 0, 2])],
+    ['appends', crowd((i) => ({ f: 'append', value: `${i} ` }), null, ['3 2 1 '])],
+  ])('need few steps for %s', (_name, history) => {
+    expect(check(register, history, { ...LIMITS, steps: 1_000 }).verdict).toBe('not-linearizable');
   });
 });

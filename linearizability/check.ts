@@ -1,6 +1,6 @@
 /** Decides whether a history is linearizable, one partition at a time. */
 import type { Model, Operation } from './model/operation.ts';
-import { Search } from './search.ts';
+import { Search } from './search/search.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /** The operations of one partition (see `Model.part`), in order of invocation. */
@@ -16,7 +16,7 @@ export interface Limits {
   readonly steps: number;
   /** The maximum number of visited search states to keep in memory. */
   readonly places: number;
-  /** The approximate memory for model states, in bytes. Default: 500 MB. */
+  /** The approximate memory for the search, in bytes. Default: 200 MB. */
   readonly stateBytes?: number;
 }
 
@@ -24,13 +24,19 @@ export type Verdict =
   | { readonly verdict: 'linearizable'; readonly steps: number }
   /** `part` is the first partition found not to be linearizable; there may be others. */
   | { readonly verdict: 'not-linearizable'; readonly part: Part; readonly steps: number }
-  /** The limits were reached first. `open` names the partitions that may be undecided. */
-  | { readonly verdict: 'unknown'; readonly open: readonly string[]; readonly steps: number };
+  /** The limits were reached first. `open` names the undecided partitions. */
+  | {
+      readonly verdict: 'unknown';
+      readonly open: readonly string[];
+      readonly steps: number;
+      /** The limit that ended the check: `memory` stands for `places` and `stateBytes`. */
+      readonly limit?: 'steps' | 'memory';
+    };
 
 /** The default limits: roughly ten seconds and half a gigabyte. */
 export const LIMITS: Limits = { steps: 20_000_000, places: 10_000_000 };
 
-const STATE_BYTES = 500_000_000;
+const STATE_BYTES = 200_000_000;
 
 /** Partitions take turns of this many steps, so that a hard one cannot starve the others. */
 const TURN = 1_024;
@@ -58,35 +64,54 @@ export function check<S, I, O>(
     .list('history', history)
     .object('limits', limits);
   const plain = model as Model;
-  let steps = 0;
-  let places = 0;
-  let bytesLeft = limits.stateBytes ?? STATE_BYTES;
-  let open: { readonly part: Part; readonly search: Search }[] = [];
+  let open: Task[] = [];
   for (const part of partsOf(plain, history)) {
     const known = plain.judge?.(part.operations) ?? null;
-    if (known === false) return { verdict: 'not-linearizable', part, steps };
-    if (known === null) open.push({ part, search: new Search(plain, part.operations) });
+    if (known === false) return { verdict: 'not-linearizable', part, steps: 0 };
+    if (known === null) open.push({ part, search: null });
   }
+  const abandoned: string[] = [];
+  let steps = 0;
+  let places = 0;
+  let bytes = 0;
   while (open.length > 0) {
-    const left: typeof open = [];
-    for (const each of open) {
-      const { part, search } = each;
-      const { visitedCount: before, stateBytes } = search;
-      const outcome = search.advance(TURN);
-      steps += TURN;
-      places += search.visitedCount - before;
+    const left: Task[] = [];
+    for (const [i, task] of open.entries()) {
+      if (steps >= limits.steps) {
+        const names = [...left, ...open.slice(i)].map(({ part }) => part.name);
+        return { verdict: 'unknown', open: [...abandoned, ...names], steps, limit: 'steps' };
+      }
+      const { part } = task;
+      places -= task.search?.visitedCount ?? 0;
+      bytes -= task.search?.bytes ?? 0;
+      const search = task.search ?? new Search(plain, part.operations);
+      const before = search.steps;
+      const outcome = search.advance(Math.min(TURN, limits.steps - steps));
+      steps = Math.min(steps + Math.ceil(search.steps - before), limits.steps);
       if (outcome === false) return { verdict: 'not-linearizable', part, steps };
-      if (outcome === null) left.push(each);
-      else places -= search.visitedCount;
-      bytesLeft += stateBytes - (outcome === null ? search.stateBytes : 0);
-      if (steps >= limits.steps || bytesLeft <= 0 || places >= limits.places) {
-        const names = open.map(({ part: { name } }) => name);
-        return { verdict: 'unknown', open: names, steps };
+      task.search = null;
+      if (outcome === true) continue;
+      const isTooLarge =
+        places + search.visitedCount >= limits.places ||
+        bytes + search.bytes >= (limits.stateBytes ?? STATE_BYTES);
+      // Another partition may still show a violation, so give up only this one.
+      if (isTooLarge) abandoned.push(part.name);
+      else {
+        places += search.visitedCount;
+        bytes += search.bytes;
+        left.push({ part, search });
       }
     }
     open = left;
   }
+  if (abandoned.length > 0) return { verdict: 'unknown', open: abandoned, steps, limit: 'memory' };
   return { verdict: 'linearizable', steps };
+}
+
+/** An undecided partition. Its search is created at its first turn, which is often its last. */
+interface Task {
+  readonly part: Part;
+  search: Search | null;
 }
 
 /**

@@ -2,6 +2,7 @@
 export { check, LIMITS } from './check.ts';
 export type { Limits, Part, Verdict } from './check.ts';
 export { readHistory } from './read-history.ts';
+export type { HistoryOptions } from './read-history.ts';
 export type { Model, Operation } from './model/operation.ts';
 export { register } from './model/register.ts';
 export type { RegisterInput } from './model/register.ts';

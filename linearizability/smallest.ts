@@ -3,12 +3,21 @@
  * linearizable history into a violation: a suffix of the history, read-only operations, and values
  * together with all their writers and readers.
  */
-import { check, type Limits, type Part } from './check.ts';
+import { check, type Part } from './check.ts';
 import { textOf, type Model, type Operation } from './model/operation.ts';
+import { isRegister, type RegisterInput } from './model/register.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
-/** The budget of each attempt. An attempt that exceeds it counts as failed. */
-const ATTEMPT_LIMITS: Limits = { steps: 1_000_000, places: 1_000_000 };
+/** The steps of one attempt, plus some for each operation. An attempt that needs more has failed. */
+const ATTEMPT_STEPS = 1_000_000;
+const ATTEMPT_STEPS_PER_OPERATION = 10;
+
+/** The steps of all attempts together, in the same way. After that, shrinking stops. */
+const TOTAL_STEPS = 10_000_000;
+const TOTAL_STEPS_PER_OPERATION = 400;
+
+/** What preparing one operation for an attempt costs, in steps. */
+const SETUP_STEPS = 5;
 
 /**
  * Shrinks `part`, which must not be linearizable. Returns the remaining operations in order of
@@ -17,18 +26,28 @@ const ATTEMPT_LIMITS: Limits = { steps: 1_000_000, places: 1_000_000 };
 export function smallest(model: Model, part: Part): readonly Operation[] {
   argumentsOf('smallest').object('model', model, 'apply').object('part', part, 'operations');
   const { operations } = part;
-  const isIllegal = (some: readonly Operation[]): boolean =>
-    check(model, some, ATTEMPT_LIMITS).verdict === 'not-linearizable';
+  let stepsLeft = TOTAL_STEPS + TOTAL_STEPS_PER_OPERATION * operations.length;
+  const isIllegal: IsIllegal = (some) => {
+    if (stepsLeft <= 0) return null;
+    const limit = ATTEMPT_STEPS + ATTEMPT_STEPS_PER_OPERATION * some.length;
+    const { verdict, steps } = check(model, some, { steps: limit, places: limit });
+    stepsLeft -= steps + SETUP_STEPS * some.length;
+    return verdict === 'not-linearizable';
+  };
   const withoutReads = (some: readonly Operation[]): readonly Operation[] => {
     const silent = some.filter(({ input, output }) => model.changes?.(input, output) === false);
-    const alone = silent.map((each) => new Set([each]));
-    return withoutGroups(alone, some, isIllegal);
+    return withoutGroups(
+      silent.map((each) => [each]),
+      some,
+      isIllegal,
+    );
   };
   const left = withoutReads(shortestPrefix(operations, isIllegal));
   return withoutReads(withoutGroups(groupsByValue(model, left), left, isIllegal));
 }
 
-type IsIllegal = (operations: readonly Operation[]) => boolean;
+/** Returns null once the budget is spent. */
+type IsIllegal = (operations: readonly Operation[]) => boolean | null;
 
 /** Returns the shortest prefix of the history that is not linearizable. */
 function shortestPrefix(
@@ -41,21 +60,22 @@ function shortestPrefix(
   let high = ends.length - 1;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (isIllegal(upTo(operations, ends[middle]!))) high = middle;
+    if (isIllegal(upTo(operations, ends[middle]!)) === true) high = middle;
     else low = middle + 1;
   }
-  const found = upTo(operations, ends[low]!);
-  return isIllegal(found) ? found : operations;
+  // The prefix at `high` has been shown to be illegal, unless it is the whole history.
+  const found = upTo(operations, ends[high]!);
+  return high < ends.length - 1 || isIllegal(found) === true ? found : operations;
 }
 
 /** Cuts the history at `time`. Operations that were still running become unanswered. */
-function upTo(operations: readonly Operation[], time: number): readonly Operation[] {
+export function upTo(operations: readonly Operation[], time: number): readonly Operation[] {
   return operations
     .filter(({ began }) => began < time)
     .map((each) => (each.ended <= time ? each : { ...each, ended: Infinity, output: undefined }));
 }
 
-type Group = ReadonlySet<Operation>;
+type Group = readonly Operation[];
 
 /** The limit for comparing values pairwise, which takes quadratic time. */
 const MAX_COMPARED_VALUES = 2_000;
@@ -67,6 +87,11 @@ function groupsByValue(model: Model, operations: readonly Operation[]): readonly
   const rootOf = (value: string): string => {
     let root = value;
     while (parents.has(root)) root = parents.get(root)!;
+    for (let each = value; each !== root;) {
+      const parent = parents.get(each)!;
+      parents.set(each, root);
+      each = parent;
+    }
     return root;
   };
   const values = operations.map(({ input, output }) => model.values?.(input, output) ?? null);
@@ -82,21 +107,41 @@ function groupsByValue(model: Model, operations: readonly Operation[]): readonly
       all.add(value);
     }
   }
-  if (model.contains !== undefined) {
+  const contains = containmentOf(model, operations);
+  if (contains !== null) {
     if (all.size > MAX_COMPARED_VALUES) return [];
     for (const value of all) {
-      for (const part of all) if (model.contains(value, part)) unite(value, part);
+      for (const part of all) if (value !== part && contains(value, part)) unite(value, part);
     }
   }
-  const groups = new Map<string, Set<Operation>>();
+  const groups = new Map<string, Operation[]>();
   operations.forEach((operation, i) => {
     const [value] = values[i]!;
     const root = rootOf(textOf(value ?? null));
     const group = groups.get(root);
-    if (group === undefined) groups.set(root, new Set([operation]));
-    else group.add(operation);
+    if (group === undefined) groups.set(root, [operation]);
+    else group.push(operation);
   });
   return [...groups.values()];
+}
+
+/** Returns the test whether one value may derive from another; null if none can. */
+function containmentOf(
+  model: Model,
+  operations: readonly Operation[],
+): ((value: unknown, part: unknown) => boolean) | null {
+  if (!isRegister(model)) return model.contains?.bind(model) ?? null;
+  const inputs = operations.map(({ input }) => input as RegisterInput);
+  if (!inputs.some(({ f }) => f === 'append')) return null;
+  const written = new Set(
+    inputs.flatMap((input) =>
+      input.f === 'write' ? [input.value] : input.f === 'cas' ? [input.to] : [],
+    ),
+  );
+  // Writing anything but a string clears the register for the next append.
+  return (value, part) =>
+    typeof value === 'string' &&
+    (typeof part === 'string' ? value.includes(part) : written.has(part));
 }
 
 /** Removes as many groups as possible, trying halves, then quarters, down to single groups. */
@@ -113,9 +158,11 @@ function withoutGroups(
     size = size === 1 ? 0 : Math.ceil(size / 2)
   ) {
     for (let at = 0; at < kept.length;) {
-      const gone = new Set(kept.slice(at, at + size).flatMap((group) => [...group]));
+      const gone = new Set(kept.slice(at, at + size).flat());
       const rest = left.filter((each) => !gone.has(each));
-      if (isIllegal(rest)) {
+      const isStillIllegal = isIllegal(rest);
+      if (isStillIllegal === null) return left;
+      if (isStillIllegal) {
         left = rest;
         kept = kept.filter((_, i) => i < at || i >= at + size);
       } else at += size;

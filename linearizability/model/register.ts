@@ -1,5 +1,5 @@
 /** Models of registers and of a key/value store. */
-import type { Model } from './operation.ts';
+import { isSame, textOf, type Model } from './operation.ts';
 import { checkByZones } from './zones.ts';
 
 /** An operation on a register. Omit `key` if there is only one register. */
@@ -12,7 +12,7 @@ export type RegisterInput = { readonly key?: unknown } & (
   | { readonly f: 'cas'; readonly from: unknown; readonly to: unknown }
 );
 
-/** One register per key, each initially null. */
+/** One register per key, each initially null. `{ ...register, initial: 0 }` starts them at 0. */
 export const register: Model<unknown, RegisterInput> = {
   name: 'register',
   initial: null,
@@ -25,12 +25,12 @@ export const register: Model<unknown, RegisterInput> = {
       case 'append':
         return [`${textIn(state)}${input.value}`, null];
       case 'cas': {
-        const isHeld = same(state, input.from);
+        const isHeld = isSame(state, input.from);
         return [isHeld ? input.to : state, isHeld];
       }
     }
   },
-  part: ({ key }) => (key === undefined ? '' : JSON.stringify(key)),
+  part: ({ key }) => (key === undefined ? '' : textOf(key)),
   changes: ({ f }, output) => f !== 'read' && !(f === 'cas' && output === false),
   values(input, output) {
     switch (input.f) {
@@ -47,36 +47,47 @@ export const register: Model<unknown, RegisterInput> = {
   },
   contains: (value, part) =>
     typeof value === 'string' && typeof part === 'string' && value.includes(part),
-  judge: (operations) => checkByZones(operations, null),
-  describe(input, output) {
-    const place = input.key === undefined ? '' : ` ${text(input.key)}`;
-    // A faulty server may give any answer to anything.
-    const shown = output === undefined ? ', never answered' : ` -> ${text(output)}`;
-    const answer = output === null ? '' : shown;
-    switch (input.f) {
-      case 'read':
-        return `read${place}${shown}`;
-      case 'write':
-        return `write${place} ${text(input.value)}${answer}`;
-      case 'append':
-        return `append${place} ${text(input.value)}${answer}`;
-      case 'cas': {
-        const outcome = output === true ? '' : output === false ? ' -> refused' : shown;
-        return `cas${place} ${text(input.from)} to ${text(input.to)}${outcome}`;
-      }
-    }
+  judge(this: Model | undefined, operations) {
+    // A derived model with its own `apply`, such as `store`, has states that are not values.
+    return checkByZones(operations, this !== undefined && isRegister(this) ? this.initial : null);
   },
+  describe: (input, output) => describeRegisterCall(input, output, valueText),
 };
+
+/** Whether a model behaves as `register` does, from any initial value. */
+export function isRegister(model: Model): boolean {
+  return model.apply === register.apply;
+}
+
+/** Formats an operation, such as `write "x" 3`. `text` formats its key and values. */
+export function describeRegisterCall(
+  input: RegisterInput,
+  output: unknown,
+  text: (value: unknown) => string,
+): string {
+  const place = input.key === undefined ? '' : ` ${text(input.key)}`;
+  // A faulty server may give any answer to anything.
+  const shown = output === undefined ? ', never answered' : ` -> ${text(output)}`;
+  const answer = output === null ? '' : shown;
+  switch (input.f) {
+    case 'read':
+      return `read${place}${shown}`;
+    case 'write':
+      return `write${place} ${text(input.value)}${answer}`;
+    case 'append':
+      return `append${place} ${text(input.value)}${answer}`;
+    case 'cas': {
+      const outcome = output === true ? '' : output === false ? ' -> refused' : shown;
+      return `cas${place} ${text(input.from)} to ${text(input.to)}${outcome}`;
+    }
+  }
+}
 
 function textIn(state: unknown): string {
   return typeof state === 'string' ? state : '';
 }
 
-function same(a: unknown, b: unknown): boolean {
-  return a === b || JSON.stringify(a) === JSON.stringify(b);
-}
-
-function text(value: unknown): string {
+function valueText(value: unknown): string {
   return value === null ? 'nothing' : JSON.stringify(value);
 }
 

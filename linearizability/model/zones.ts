@@ -5,7 +5,7 @@
  * between. A cluster's zone runs from its first response to its last invocation, or the other way
  * round if all its operations overlap.
  */
-import type { Operation } from './operation.ts';
+import { textOf, type Operation } from './operation.ts';
 import type { RegisterInput } from './register.ts';
 
 interface Cluster {
@@ -23,14 +23,22 @@ const START = -1;
 
 /**
  * Whether the operations are linearizable. Returns null unless all are reads, or writes of unique
- * primitive values.
+ * values.
  */
 export function checkByZones(
   operations: readonly Operation<RegisterInput>[],
   initial: unknown,
 ): boolean | null {
   const clusters = new Map<unknown, Cluster>();
-  const clusterOf = (value: unknown): Cluster => {
+  /** One representative of each collection, because a Map compares objects by identity. */
+  const collections = new Map<string, unknown>();
+  const clusterOf = (given: unknown): Cluster => {
+    let value = given;
+    if (typeof given === 'object' && given !== null) {
+      const text = textOf(given);
+      value = collections.get(text) ?? given;
+      collections.set(text, value);
+    }
     let cluster = clusters.get(value);
     if (cluster === undefined) {
       cluster = {
@@ -49,7 +57,6 @@ export function checkByZones(
     const isRead = input.f === 'read';
     if (!isRead && input.f !== 'write') return null;
     const value = isRead ? output : input.value;
-    if (typeof value === 'object' && value !== null) return null;
     const cluster = clusterOf(value);
     if (isRead) {
       cluster.isRead = true;

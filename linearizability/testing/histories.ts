@@ -1,7 +1,7 @@
 /** Generated histories for tests, and a brute-force checker to compare against. */
 import fc from 'fast-check';
 import { textOf, type Model, type Operation } from '../model/operation.ts';
-import type { RegisterInput } from '../model/register.ts';
+import { register, type RegisterInput } from '../model/register.ts';
 
 /** Decides linearizability by trying every order. */
 export function checkByBruteForce(model: Model, operations: readonly Operation[]): boolean {
@@ -114,3 +114,58 @@ export const storeHistories = fc.tuple(registerHistories, textHistories).map((pa
     })),
   ),
 );
+
+const anyValue = fc.constantFrom<unknown>(null, 1, '', 'a', 'b', 'ab', [1]);
+
+const anyInput = fc.oneof(
+  fc.constant<RegisterInput>({ f: 'read' }),
+  anyValue.map((written): RegisterInput => ({ f: 'write', value: written })),
+  fc.constantFrom('a', 'b', '').map((text): RegisterInput => ({ f: 'append', value: text })),
+  fc.tuple(anyValue, anyValue).map(([from, to]): RegisterInput => ({ f: 'cas', from, to })),
+);
+
+/**
+ * Histories of a real register with any first value, in which many operations are never answered
+ * and up to one answer is replaced. Every rule that prunes the search applies to some of them.
+ */
+export function nearlyLegalHistories(most: number): fc.Arbitrary<{
+  readonly initial: unknown;
+  readonly history: readonly Operation<RegisterInput>[];
+}> {
+  const call = fc.record({
+    input: anyInput,
+    before: fc.nat(3),
+    after: fc.nat(3),
+    fate: fc.constantFrom('answered', 'answered', 'answered', 'unanswered', 'lost'),
+  });
+  return fc
+    .record({
+      initial: anyValue,
+      hasAppends: fc.boolean(),
+      calls: fc.array(call, { minLength: 1, maxLength: most, size: 'max' }),
+      liar: fc.nat(),
+      lie: anyValue,
+    })
+    .map(({ initial, hasAppends, calls, liar, lie }) => {
+      let state = initial;
+      const history = calls.map(({ input: drawn, before, after, fate }, i) => {
+        const input: RegisterInput = drawn.f === 'append' && !hasAppends ? { f: 'read' } : drawn;
+        const [next, output] = register.apply(state, input);
+        if (fate !== 'lost') state = next;
+        // Adding the index makes all times distinct.
+        const at = (round: number): number => round * most + i;
+        const began = at(2 * (i + 3 - before));
+        const process = String(i);
+        if (fate !== 'answered')
+          return { process, input, output: undefined, began, ended: Infinity };
+        return { process, input, output, began, ended: at(2 * (i + 3 + after) + 1) };
+      });
+      const answers = history.filter(
+        ({ output, input }) => output !== undefined && /read|cas/.test(input.f),
+      );
+      const wrong = answers[liar % answers.length];
+      if (wrong !== undefined)
+        wrong.output = wrong.input.f === 'cas' ? wrong.output === false : lie;
+      return { initial, history };
+    });
+}

@@ -1,41 +1,49 @@
-/** `raft-sim check-history`: checks a client history from any system for linearizability. */
+/** `raft-sim check-history`: checks client histories from any system for linearizability. */
 import type { Command } from 'commander';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { readTextFile } from '../../../project/files/read-text.ts';
-import { printable } from '../../../lib/errors.ts';
-import { check, LIMITS, readHistory, register } from '../../../linearizability/index.ts';
+import { printable, RaftSimError } from '../../../lib/errors.ts';
+import { LIMITS } from '../../../linearizability/check.ts';
+import { readValue } from '../../../linearizability/read/history-file.ts';
+import { KEY_LAYOUTS, type KeyLayout } from '../../../linearizability/read/keys.ts';
+import { ORDERS, type Order } from '../../../linearizability/read/order.ts';
 import { fillHelp } from '../../output/help.ts';
-import { outputFile } from '../../options/output.ts';
-import { parseInteger } from '../../options/parse.ts';
+import { outputFile, requireOther } from '../../options/output.ts';
+import { parseInteger, usage } from '../../options/parse.ts';
+import { printError } from '../../output/errors.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
-import { invocation, label } from '../../output/format.ts';
+import { grouped, invocation, label } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { explainViolation, printVerdict } from './report.ts';
+import { analyse } from './analysis.ts';
+import { loadHistory, searchBytes, STDIN } from './input.ts';
+import { printAnalysis } from './report.ts';
 import { historyPage } from './page.ts';
 
 const HELP = fillHelp(`
-The history may come from any system, not only from Raft. It is checked against one register per key. It is linearizable if each
+A history may come from any system, not only from Raft. It is checked against one register per key. It is linearizable if each
 operation can take effect atomically at some instant between its invocation and its response.
 
-The file has one event per line, in Jepsen's EDN or in JSON. Each operation has an invocation event and a completion event:
+Each operation has an invocation event and a completion event, in EDN, in JSON or in the columns of Jepsen's logs:
   {:process 0, :type :invoke, :f :write, :value 3}
   {"process": 0, "type": "ok", "f": "write", "value": 3}
-f is read, write, append or cas. If every value is a pair, as with jepsen.independent, its first element is the key. JSON events
-may have a "key" field instead.
+  1  :invoke  :read  nil
+f is read, write, append, cas or txn. See docs/histories.md.
 
-The exit code is 0 if the history is linearizable, 1 if it is not, and 5 if the search reached its limit.
+Each file is checked separately. The exit code is 1 if a history is not linearizable, else 3 if a file is invalid, else 5 if a
+search reached its limit, else 0.
 
 Examples
   ${invocation()} check-history store/latest/history.edn
+  ${invocation()} check-history --initial 0 histories/*.edn
   ${invocation()} check-history history.jsonl --html history.html`);
 
 interface CheckFlags {
+  /** Wrapped, because Commander replaces an option's value of null. */
+  readonly initial?: { readonly value: unknown };
+  readonly keys?: KeyLayout;
+  readonly order?: Order;
   readonly steps: number;
   readonly html?: string;
 }
-
-/** Enough for about a million operations. */
-const MAX_BYTES = 256 * 1024 * 1024;
 
 /** Adds the command to `program`. */
 export function addCheckHistoryCommand(
@@ -46,7 +54,18 @@ export function addCheckHistoryCommand(
   program
     .command('check-history')
     .description('check that a client history is linearizable')
-    .argument('<file>', 'the history, in EDN or JSON')
+    .argument('<file...>', "histories in EDN, JSON or Jepsen's columns; - is standard input")
+    .option('--initial <value>', 'first value of every register (default: nil)', parseInitial)
+    .option(
+      '--keys <where>',
+      'none, field, or pairs of key and value (default: inferred)',
+      oneOf('--keys', KEY_LAYOUTS),
+    )
+    .option(
+      '--order <by>',
+      'file or time: what orders the events, if the two disagree',
+      oneOf('--order', ORDERS),
+    )
     .option(
       '--steps <N>',
       'give up after N search steps',
@@ -55,19 +74,87 @@ export function addCheckHistoryCommand(
     )
     .option('--html <file>', 'write a diagram of the violation to this file', outputFile('--html'))
     .addHelpText('after', HELP)
-    .action((file: string, flags: CheckFlags) => {
-      finish(checkHistory(terminal, file, flags));
+    .action(async (paths: readonly string[], flags: CheckFlags) => {
+      finish(await checkHistories(terminal, paths, flags));
     });
 }
 
-/** Returns the exit code. Throws RaftSimError if the file is not a valid history. */
-function checkHistory(terminal: Terminal, file: string, { steps, html }: CheckFlags): ExitCode {
-  const history = readHistory(readTextFile(file, 'a history', MAX_BYTES), file);
-  const verdict = check(register, history, { ...LIMITS, steps });
-  const finding = verdict.verdict === 'not-linearizable' ? explainViolation(verdict.part) : null;
-  printVerdict(terminal, { history, verdict, finding });
+function parseInitial(text: string): CheckFlags['initial'] {
+  try {
+    return { value: readValue(text, '--initial') };
+  } catch (error) {
+    if (!(error instanceof RaftSimError)) throw error;
+    throw usage('--initial', text, 'one value in EDN or JSON');
+  }
+}
+
+function oneOf<T extends string>(option: string, choices: readonly T[]): (text: string) => T {
+  return (text) => {
+    const choice = choices.find((each) => each === text);
+    if (choice === undefined) throw usage(option, text, `one of ${choices.join(', ')}`);
+    return choice;
+  };
+}
+
+/** The outcomes of a file, in the order in which they decide the exit code. */
+const OUTCOMES = [
+  [ExitCode.Violation, 'not linearizable'],
+  [ExitCode.BadInput, 'invalid'],
+  [ExitCode.Limit, 'unknown'],
+  [ExitCode.Pass, 'linearizable'],
+] as const;
+
+async function checkHistories(
+  terminal: Terminal,
+  paths: readonly string[],
+  flags: CheckFlags,
+): Promise<ExitCode> {
+  if (flags.html !== undefined) {
+    requireOther('--html', flags.html, paths, 'another file than a history');
+  }
+  if (paths.indexOf(STDIN) !== paths.lastIndexOf(STDIN)) {
+    throw usage('check-history', STDIN, 'standard input at most once');
+  }
+  if (paths.length === 1) return checkHistory(terminal, paths[0]!, flags, flags.html);
+  const codes: ExitCode[] = [];
+  for (const path of paths) {
+    terminal.out(terminal.style('bold', printable(path)));
+    // The page shows the first violation.
+    const html = codes.includes(ExitCode.Violation) ? undefined : flags.html;
+    try {
+      codes.push(await checkHistory(terminal, path, flags, html));
+    } catch (error) {
+      if (!(error instanceof RaftSimError) || error.code === 'E_WRITE') throw error;
+      codes.push(printError(terminal, error));
+    }
+    terminal.out('');
+  }
+  const outcomes = OUTCOMES.filter(([code]) => codes.includes(code));
+  const counts = outcomes.map(
+    ([code, words]) => `${grouped(codes.filter((each) => each === code).length)} ${words}`,
+  );
+  terminal.out(`${label('Files')}${counts.join(', ')}`);
+  return outcomes[0]![0];
+}
+
+/** Returns the exit code. Rejects with RaftSimError if the file is not a valid history. */
+async function checkHistory(
+  terminal: Terminal,
+  path: string,
+  { initial, keys, order, steps }: CheckFlags,
+  html: string | undefined,
+): Promise<ExitCode> {
+  const file = await loadHistory(path, { keys, order });
+  const analysis = analyse(file, {
+    initial: initial?.value,
+    order,
+    hasKeyLayout: keys !== undefined,
+    limits: { ...LIMITS, steps, stateBytes: searchBytes() },
+  });
+  printAnalysis(terminal, analysis);
+  const { verdict, finding } = analysis;
   if (html !== undefined && finding !== null) {
-    writeArtefactTo(html, historyPage(finding), '--html');
+    writeArtefactTo(html, historyPage(file.source, finding), '--html');
     terminal.out(`${label('HTML')}${printable(html)}`);
   }
   if (verdict.verdict === 'unknown') return ExitCode.Limit;

@@ -1,14 +1,19 @@
 /** Renders a linearizability violation as an HTML timeline with one lane per client. */
 import { layOutLanes, type Bar, type Lane } from '../../../linearizability/lanes.ts';
+import type { Source } from '../../../linearizability/read/source.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
 import { capitalise } from '../../output/format.ts';
-import { model, describeReason, type Finding } from './report.ts';
+import type { Finding } from './analysis.ts';
+import { describeReason, excerpt, listOperations, titleOf } from './counterexample.ts';
 
 /** Sizes in pixels: character width, lane height, bar height, and the width of the client names. */
 const COLUMN = 9;
 const LANE = 44;
 const BAR = 30;
 const NAMES = 90;
+
+/** Longer counterexamples are abridged. */
+const MAX_OPERATIONS = 100;
 
 const STYLE = `
 h1 { font-size: 1.5rem; line-height: 1.3; margin: 0; } p { margin: .4rem 0 1.6rem; overflow-wrap: anywhere; }
@@ -19,21 +24,23 @@ line { stroke: var(--line); }
 `;
 
 /** Returns a self-contained HTML page. */
-export function historyPage(finding: Finding): string {
-  const { key, operations, reason } = finding;
+export function historyPage(source: Source, finding: Finding): string {
+  const { model, reason } = finding;
+  const operations = excerpt(finding, MAX_OPERATIONS);
   const { lanes, width } = layOutLanes(model, operations);
   const wrong = reason.code === 'no-order' ? null : reason.read;
   const [across, high] = [NAMES + (width + 1) * COLUMN, lanes.length * LANE];
-  const words = describeReason(reason);
+  const words = describeReason(finding);
   const picture = `<svg role="img" aria-label="${text(words)}" width="${across}" height="${high}" viewBox="0 0 ${across} ${high}">
 ${lanes.map((lane, i) => laneSvg(lane, i * LANE, across, (bar) => bar.operation === wrong)).join('\n')}
 </svg>`;
   return htmlPage({
     title: ' history',
     style: STYLE,
-    body: `<h1 class="bad">Not linearizable${key === '' ? '' : ` for key ${text(key)}`}</h1>
+    body: `<h1 class="bad">${text(titleOf(finding))}</h1>
 <p>${text(capitalise(words))}.</p>
-${wideHtml('Operations by client', picture)}`,
+${wideHtml('Operations by client', picture)}
+${wideHtml('Operations by line', `<pre>${listOperations(source, finding, operations).map(text).join('\n')}</pre>`)}`,
   });
 }
 

@@ -1,0 +1,104 @@
+/** A model as the search sees it: states and operations are numbers. */
+import { textOf, type Model, type Operation } from '../model/operation.ts';
+
+/** The result of a transition whose output differs from the recorded one. */
+export const IMPOSSIBLE = -1;
+
+/** All methods but `after` only prune the search. `ModelTransitions` gives their neutral answers. */
+export interface Transitions {
+  readonly initial: number;
+  /** The estimated memory use, in bytes. */
+  readonly bytes: number;
+  /** Returns the state after an operation, or IMPOSSIBLE if its output does not match. */
+  after(state: number, operation: number): number;
+  /** Pending operations with equal names are interchangeable. Null if this one can never help. */
+  groupName(operation: number): string | null;
+  /** Whether the operation has the same output and effect in every state. */
+  overwrites(operation: number): boolean;
+  /** False if no output can depend on `state`, or on a state derived from it. */
+  isObservable(state: number): boolean;
+  /** Whether the operation succeeds in only one state. */
+  observes(operation: number): boolean;
+  /** False if the state that `observer` requires can be reached from `state` only by a source. */
+  leadsTo(state: number, observer: number): boolean;
+  /** Whether `operation` may set a state that leads to the one that `observer` requires. */
+  isSource(operation: number, observer: number): boolean;
+}
+
+/** Estimated sizes of a cached transition, and of a state excluding its text. */
+const TRANSITION_BYTES = 50;
+const STATE_BYTES = 150;
+
+/** Numbers the states of any model and caches the transitions between them. */
+export class ModelTransitions implements Transitions {
+  readonly initial: number;
+  bytes = 0;
+  private readonly model: Model;
+  private readonly operations: readonly Operation[];
+  private readonly numbers = new Map<string, number>();
+  private readonly states: unknown[] = [];
+  /** The next state, keyed by state and operation. */
+  private readonly known = new Map<number, number>();
+
+  constructor(model: Model, operations: readonly Operation[]) {
+    this.model = model;
+    this.operations = operations;
+    this.initial = this.numberOf(model.initial);
+  }
+
+  after(state: number, operation: number): number {
+    const key = state * this.operations.length + operation;
+    let next = this.known.get(key);
+    if (next === undefined) {
+      next = this.compute(state, operation);
+      this.known.set(key, next);
+      this.bytes += TRANSITION_BYTES;
+    }
+    return next;
+  }
+
+  groupName(operation: number): string | null {
+    const { input } = this.operations[operation]!;
+    return this.model.changes?.(input, undefined) === false ? null : String(operation);
+  }
+
+  overwrites(): boolean {
+    return false;
+  }
+
+  isObservable(): boolean {
+    return true;
+  }
+
+  observes(): boolean {
+    return false;
+  }
+
+  leadsTo(): boolean {
+    return true;
+  }
+
+  isSource(): boolean {
+    return true;
+  }
+
+  private compute(state: number, operation: number): number {
+    const { input, output } = this.operations[operation]!;
+    const before = this.states[state];
+    const [next, answer] = this.model.apply(before, input);
+    const isRight = output === undefined || answer === output || textOf(answer) === textOf(output);
+    if (!isRight) return IMPOSSIBLE;
+    return next === before ? state : this.numberOf(next);
+  }
+
+  private numberOf(state: unknown): number {
+    const text = textOf(state) ?? '';
+    let number = this.numbers.get(text);
+    if (number === undefined) {
+      number = this.states.push(state) - 1;
+      this.numbers.set(text, number);
+      this.bytes += STATE_BYTES + 2 * text.length;
+    }
+    return number;
+  }
+}
