@@ -1,0 +1,3 @@
+module raftsim
+
+go 1.16

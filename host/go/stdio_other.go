@@ -1,0 +1,8 @@
+//go:build !linux
+// +build !linux
+
+package raftsim
+
+import "os"
+
+var stdin, stdout = os.Stdin, os.Stdout
