@@ -1,0 +1,31 @@
+// Command etcd runs etcd/raft's RawNode as a server of raft-sim. It is the application that the
+// library's README describes: a ticker, a transport, a write-ahead log and the Ready loop.
+//
+// etcdPeer builds it against the user's version of the library, and replaces the import path with
+// that version's. The code must therefore compile with 3.4 to 3.6 and with Go 1.16.
+//
+// The only argument is optional: a JSON object with values for fields of raft.Config.
+package main
+
+import (
+	"os"
+
+	"raftsim"
+)
+
+func main() {
+	var overrides []byte
+	if len(os.Args) > 1 {
+		overrides = []byte(os.Args[1])
+	}
+	raftsim.Main(func(config *raftsim.Config, out *raftsim.Output) raftsim.Server {
+		return start(config, overrides, out)
+	})
+}
+
+// must panics on an error that no input can cause unless the library or this program has a bug.
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
