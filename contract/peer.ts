@@ -164,7 +164,8 @@ export interface Peer<
   /**
    * Promises that a leader with a healthy, connected quorum stays in office whatever the other
    * servers do, as PreVote with CheckQuorum ensures (dissertation §9.6, §4.2.3). An object gives the
-   * option values under which the promise holds. Enables Availability During Faults. Default: false.
+   * option values under which the promise holds. A leader without a quorum must step down. Enables
+   * Availability During Faults. Default: false.
    */
   readonly stableLeader?: boolean | OptionValues | undefined;
   /** Custom options, by name. Schedules store their values, and `config.options` provides them. */

@@ -274,7 +274,7 @@ function convertToDecisions<S, M extends PeerMessage>(
       if (aside.kind === 'crash') {
         const { node, survival, cause } = aside.crash;
         recorder.onCrash(node, survival, cause);
-      } else if (aside.kind === 'restart') recorder.onRestart(aside.node);
+      } else if (aside.kind === 'restart') recorder.onRestart(aside.node, aside.empty);
       else if (aside.kind === 'offer') recorder.onProposal(aside.node, aside.command);
       else if (aside.kind === 'ask') recorder.onRequest(aside.node, aside.request);
       else if (aside.kind === 'note') recorder.onNote(aside.note);

@@ -18,6 +18,7 @@ import { effectConsistency, peerContract } from './check/contract.ts';
 import { AUDIT_CHECKS } from './check/external-checks.ts';
 import { livenessAfterHeal } from './check/liveness/liveness.ts';
 import { economyAfterHeal } from './check/liveness/economy.ts';
+import { availabilityDuringFaults } from './check/liveness/availability.ts';
 
 export interface RunOptions<M extends PeerMessage> {
   /** The invariants to check. Default: those that the configuration selects. */
@@ -131,6 +132,7 @@ export function checkCountsOf<S, M extends PeerMessage>(simulation: Simulation<S
     livenessAfterHeal.name,
     liveness === null || liveness.verdict === 'legitimately stuck' ? 0 : 1,
   );
+  count(availabilityDuringFaults.name, recovery.wasPartial ? 1 : 0);
   count(economyAfterHeal.name, recovery.isMetered ? 1 : 0);
   count(peerContract.name, steps);
   count(effectConsistency.name, steps);

@@ -329,7 +329,7 @@ export function describeDecision(decision: Decision): string {
     case 'crash':
       return `n${decision.node} crashes${describeSurvival(decision)}`;
     case 'restart':
-      return `n${decision.node} starts from its disk`;
+      return `n${decision.node} starts ${decision.empty === true ? 'with an empty' : 'from its'} disk`;
     case 'disconnect':
       return `the connection between n${decision.node} and n${decision.other} breaks`;
   }

@@ -43,6 +43,7 @@ export function describeNote(note: Note): string {
 /** Phrases shared by all forms of the event formatter. */
 export const CRASHES = 'CRASHES';
 export const STARTS = 'STARTS from its disk';
+export const STARTS_EMPTY = 'STARTS with an empty disk';
 
 export const DISK_ERROR_TEXT: Readonly<Record<DiskError, string>> = {
   full: 'disk full',
@@ -105,7 +106,7 @@ function describeIntervention(action: Intervention): string {
     case 'crash':
       return CRASHES;
     case 'boot':
-      return STARTS;
+      return action.empty === true ? STARTS_EMPTY : STARTS;
     case 'cut':
       return `n${action.from} -> n${action.to} is cut`;
     case 'mend':
@@ -134,6 +135,8 @@ export function describeReason(reason: Reason): string {
       return `n${reason.node}'s service has applied nothing since its last snapshot`;
     case 'earlier-incarnation':
       return `it answers an earlier incarnation of n${reason.node}`;
+    case 'not-removed':
+      return `n${reason.node} may still count toward a quorum, so it must keep its disk`;
     case 'timer-stopped':
       return `n${reason.node}'s ${reason.timer} timer is not running`;
     case 'lease-over':

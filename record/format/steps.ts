@@ -17,7 +17,7 @@ import type { Discarded } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, type Change } from '../changes.ts';
 import { describeServerChange, describeReceipt, describeStart, eventPhrase } from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
-import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS } from './notes.ts';
+import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS, STARTS_EMPTY } from './notes.ts';
 
 /** A message that was sent. */
 export interface SentMessage extends Omit<Required<MessageName>, 'says'> {
@@ -117,7 +117,7 @@ function describeTrigger(step: RecordedStep): string {
     case 'crash':
       return describeCrash(step, decision);
     case 'restart':
-      return STARTS;
+      return decision.empty === true ? STARTS_EMPTY : STARTS;
     case 'disconnect':
       return `the connection between n${decision.node} and n${decision.other} breaks`;
   }

@@ -73,7 +73,7 @@ export interface RunAnswer {
 export type Aside =
   | { readonly kind: 'note'; readonly note: Note }
   | { readonly kind: 'crash'; readonly crash: RunCrash }
-  | { readonly kind: 'restart'; readonly node: PeerId }
+  | { readonly kind: 'restart'; readonly node: PeerId; readonly empty?: true }
   | { readonly kind: 'offer'; readonly node: PeerId; readonly command: Command }
   | { readonly kind: 'ask'; readonly node: PeerId; readonly request: PeerRequest }
   | {

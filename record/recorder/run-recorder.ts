@@ -104,8 +104,8 @@ export abstract class RunRecorder<
     this.note({ kind: 'crash', crash: { node, survival, cause } });
   }
 
-  onRestart(node: PeerId): void {
-    this.note({ kind: 'restart', node });
+  onRestart(node: PeerId, isEmpty = false): void {
+    this.note({ kind: 'restart', node, ...(isEmpty && { empty: true }) });
   }
 
   onProposal(node: PeerId, command: Command): void {

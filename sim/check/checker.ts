@@ -17,7 +17,7 @@ import {
   type PeerId,
 } from '../../contract/peer.ts';
 import type { Envelope } from '../node/envelope.ts';
-import type { NodeFacts, Read } from '../node/node.ts';
+import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
 import type { DisabledCheck } from './disabled.ts';
@@ -256,6 +256,13 @@ export class Checker {
   answered(node: NodeFacts, history: History): void {
     for (const hook of this.hooks.onAnswer) {
       this.noteStrictly(hook.at, node.id, hook.run(this.world, node, history));
+    }
+  }
+
+  /** Checks the answer of `node` to a membership change. */
+  changeAnswered(node: NodeFacts, answer: ChangeAnswer): void {
+    for (const hook of this.hooks.onChangeAnswer) {
+      this.note(hook.at, node.id, hook.run(this.world, node, answer));
     }
   }
 

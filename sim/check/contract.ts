@@ -92,6 +92,14 @@ const CONSISTENCY_BREACHES = {
     words: ({ request, answer }) =>
       `answered request ${request} with ${answer}, which is the wrong kind of answer`,
   }),
+  'transfer-not-made': breach<{ to: PeerId }>({
+    words: ({ to }) =>
+      `reported that the transfer to ${peerName(to)} had succeeded, but ${peerName(to)} has not been elected`,
+  }),
+  'transfer-made': breach<{ to: PeerId }>({
+    words: ({ to }) =>
+      `reported that the transfer to ${peerName(to)} had failed, but already follows ${peerName(to)}`,
+  }),
   'sent-to-nobody': breach<{ to: string }>({
     words: ({ to }) => `sent a message to n${to}, which is not another server`,
   }),
@@ -118,7 +126,7 @@ export const effectConsistency: Property = {
   name: 'Effect Consistency',
   kind: 'contract',
   statement:
-    'A peer answers each request once, sends only to other servers, and drops log entries only by a write.',
+    'A peer answers each request once, reports transfers truthfully, sends only to other servers, and drops log entries only by a write.',
   source: 'contract/peer.ts',
   breaches: CONSISTENCY_BREACHES,
   compares: 'own',

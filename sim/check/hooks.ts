@@ -54,6 +54,7 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
       onSnapshot: hooksNamed(invariants, 'onSnapshot'),
       onRead: hooksNamed(invariants, 'onRead'),
       onAnswer: hooksNamed(invariants, 'onAnswer'),
+      onChangeAnswer: hooksNamed(invariants, 'onChangeAnswer'),
       onRestart: hooksNamed(invariants, 'onRestart'),
     };
     hookCache.set(invariants, hooks);

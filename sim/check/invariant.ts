@@ -10,7 +10,7 @@ import type { Envelope } from '../node/envelope.ts';
 import type { Breaches, Finding, FindingOf } from './finding.ts';
 import type { History } from './history.ts';
 import type { Ledger } from './ledger.ts';
-import type { NodeFacts, Read } from '../node/node.ts';
+import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { Property } from './violation.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -143,6 +143,12 @@ export interface Hooks<F extends Finding> {
   ) => F | null;
   /** Called when `node` has answered a command or a read. `history` includes the answer. */
   readonly onAnswer?: (world: InvariantContext, node: NodeFacts, history: History) => F | null;
+  /** Called when `node` accepts or rejects a membership change. `node.view` is after the step. */
+  readonly onChangeAnswer?: (
+    world: InvariantContext,
+    node: NodeFacts,
+    answer: ChangeAnswer,
+  ) => F | null;
   /** Called when a new incarnation has loaded its disk. `view` is its first view. */
   readonly onRestart?: (world: InvariantContext, node: NodeFacts, view: PeerView) => F | null;
 }
@@ -199,6 +205,7 @@ const HOOK_NAMES: Readonly<Record<keyof Hooks<Finding>, true>> = {
   onSnapshot: true,
   onRead: true,
   onAnswer: true,
+  onChangeAnswer: true,
   onRestart: true,
 };
 

@@ -6,7 +6,7 @@
 import { NONE, type LogEntry, type PeerId } from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { History } from './history.ts';
-import type { RequestId } from '../../contract/index.ts';
+import type { RequestId, Configuration } from '../../contract/index.ts';
 
 /** The term of an entry that has been compacted away. */
 export const UNKNOWN_TERM = -1;
@@ -103,6 +103,10 @@ export class Ledger {
   answeredIndex = 0;
   /** For each read that no server has served yet, `answeredIndex` at its first attempt. */
   private openReads = new Map<RequestId, number>();
+  /** The same for served reads whose client may not have received the answer. */
+  private retriableReads: Map<RequestId, number> | null = null;
+  /** The committed configurations, oldest first. */
+  configurations: readonly { readonly index: number; readonly configuration: Configuration }[] = [];
   /** By peer id; slot 0 unused. */
   revealed: Revealed[];
   /** The history of client operations; null if the peer has no service. */
@@ -181,14 +185,21 @@ export class Ledger {
    * Returns the index that read `id` must reflect. A retry keeps the index of the first attempt.
    */
   beginRead(id: RequestId): number {
-    const shown = this.openReads.get(id) ?? this.answeredIndex;
+    const shown = this.openReads.get(id) ?? this.retriableReads?.get(id) ?? this.answeredIndex;
     this.openReads.set(id, shown);
     return shown;
   }
 
-  /** Read `id` has been served, so the next request with this id is a new read. */
-  endRead(id: RequestId): void {
+  /** Read `id` has been served. The next request with this id is a new read, unless `mayRetry`. */
+  endRead(id: RequestId, mayRetry = false): void {
+    const shown = mayRetry ? this.openReads.get(id) : undefined;
+    if (shown !== undefined) (this.retriableReads ??= new Map()).set(id, shown);
     this.openReads.delete(id);
+  }
+
+  /** Whether read `id` has begun and no server has served it. */
+  isReadOpen(id: RequestId): boolean {
+    return this.openReads.has(id);
   }
 
   /** Records that clients have seen the effect of everything up to `index`. */
@@ -203,6 +214,9 @@ export class Ledger {
     cell.committed = entry;
     cell.commitTerm = term;
     cell.committedBy = by;
+    if (entry.kind === 'config') {
+      this.configurations = [...this.configurations, { index, configuration: entry.configuration }];
+    }
     if (index > this.committedIndex) this.committedIndex = index;
   }
 
@@ -238,6 +252,8 @@ export class Ledger {
     copy.committedIndex = this.committedIndex;
     copy.answeredIndex = this.answeredIndex;
     copy.openReads = new Map(this.openReads);
+    copy.retriableReads = this.retriableReads && new Map(this.retriableReads);
+    copy.configurations = this.configurations;
     copy.revealed = this.revealed.map((revealed) => revealed.clone());
     return copy;
   }

@@ -4,7 +4,7 @@ import type { Peer } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
 import { wrapped } from '../../test/metamorphic/wrappers.ts';
 import { Cluster } from '../../testkit/cluster/index.ts';
-import { requestAfter } from '../faults/recovery.ts';
+import { requestAfter } from '../faults/recovery-requests.ts';
 import { describeFields } from '../peer/complete-peer.ts';
 
 const off = { default: false };

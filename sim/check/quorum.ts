@@ -37,3 +37,10 @@ export function membersOf(configuration: Configuration): readonly PeerId[] {
 export function hasVote({ id, configuration }: Pick<NodeFacts, 'id' | 'configuration'>): boolean {
   return electorateOf(configuration).includes(id);
 }
+
+/** Whether two configurations give every server the same role. */
+export function isSameConfiguration(a: Configuration, b: Configuration): boolean {
+  return (['voters', 'outgoing', 'learners'] as const).every(
+    (role) => a[role].length === b[role].length && a[role].every((id) => b[role].includes(id)),
+  );
+}

@@ -36,6 +36,8 @@ export interface Property {
   readonly judges?: OptionalInput;
   /** The check applies only to peers that have a `Peer.service`. */
   readonly judgesService?: true;
+  /** The check applies only to peers that declare `Peer.stableLeader`. */
+  readonly needsStableLeader?: true;
   /** The check reads log writes, so it is disabled for peers that store their log in blobs. */
   readonly readsDisk?: true;
   /** The check reads unapplied entries in the view, so it is disabled for `hidden` storage. */

@@ -41,9 +41,9 @@ export class Workload<S, M extends PeerMessage> {
   /**
    * Starts a probe, a client that sends commands or reads at a slow fixed rate, and returns its
    * number. Its first operation must succeed. It keeps sending commands because a leader cannot
-   * commit older entries until it has one from its own term (Raft §5.4.2).
+   * commit older entries until it has one from its own term (Raft §5.4.2), unless `isSingle`.
    */
-  probe(asks: 'commands' | 'reads'): number {
+  probe(asks: 'commands' | 'reads', isSingle = false): number {
     // Commands proposed by decisions or walkers have no Client object. Skip their client numbers,
     // or an old command reapplied after a restart would look like the probe's.
     const taken = this.ownersInLogs();
@@ -51,6 +51,8 @@ export class Workload<S, M extends PeerMessage> {
     const client = this.add(0);
     client.paceUs = PROBE_PACE_US;
     client.asks = asks;
+    // It still retries its first operation.
+    client.stopped = isSingle;
     return client.number;
   }
 

@@ -35,6 +35,7 @@ import { Outbox } from './outbox.ts';
 import { Requests } from './requests.ts';
 import type { Supplies } from './supplies.ts';
 import { Timekeeper } from './timekeeper.ts';
+import { emptyDisk } from '../faults/empty-disk.ts';
 
 const WRITE_REFUSED = faultNamed('write-refused');
 
@@ -73,7 +74,8 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.timekeeper.restored();
   }
 
-  boot(node: Node<S, M>): void {
+  boot(node: Node<S, M>, isEmpty = false): void {
+    if (isEmpty) emptyDisk(this.world, node);
     if (node.incarnation > 0) countOther(this.world.tally, node, RESTART);
     this.world.network.connections?.restarts(node.id);
     node.incarnation++;
@@ -88,7 +90,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     node.accepted = [];
     node.handedIndex = node.service.appliedIndex;
     // Notify before any peer code runs, so that a restart that throws is still recorded.
-    if (node.incarnation > 1) this.world.observer?.onRestart?.(node.id);
+    if (node.incarnation > 1) this.world.observer?.onRestart?.(node.id, isEmpty);
     this.supplies?.begin(this.stepKey(node, null, null), this.world.nowUs);
     enterStep(node.id, 'init');
     const { state, effects } = this.peer.init(node.config, durable, node.incarnation);

@@ -68,7 +68,10 @@ export class Requests<S, M extends PeerMessage> {
       this.world.ledger.history?.begin(request.id);
       this.openRead(node, request.id, shown ?? this.world.ledger.beginRead(request.id));
     } else if (request.type === 'reconfigure') {
-      node.open.push({ id: request.id, sinceStep: node.steps, asks: 'entry' });
+      const wanted = { voters: request.voters, outgoing: [], learners: request.learners };
+      node.open.push({ id: request.id, sinceStep: node.steps, asks: 'entry', wanted });
+    } else {
+      node.transfers = { ...node.transfers, [request.to]: node.view.term };
     }
     return this.peers.step(node, request).answer;
   }
@@ -131,15 +134,39 @@ export class Requests<S, M extends PeerMessage> {
     if (this.tracksAnswers && outcome.index > 0) {
       node.accepted.push({ index: outcome.index, term: outcome.term, command: request.command });
     }
-    if (input !== null && 'id' in input && input.id === id) step.answer = outcome;
+    const isImmediate = input !== null && 'id' in input && input.id === id;
+    if (request.wanted !== undefined) {
+      this.world.checker.changeAnswered(node, {
+        wanted: request.wanted,
+        accepted: type === 'proposalAccepted' ? outcome : null,
+        lastIndexBefore: isImmediate ? step.before.log.lastIndex : null,
+      });
+    }
+    if (isImmediate) step.answer = outcome;
     else this.world.workload.answered(node, id, outcome);
   }
 
-  /** Handles a peer's report of how a leadership transfer ended. */
+  /**
+   * Checks a peer's report of how a leadership transfer ended. A transfer that is reported as failed
+   * may still complete, so that is wrong only if the server already follows the new leader.
+   */
   transferResult(
-    _step: Step<M, Node<S, M>>,
-    _result: Extract<Effect, { readonly type: 'transferResult' }>,
-  ): void {}
+    { node }: Step<M, Node<S, M>>,
+    { to, succeeded }: Extract<Effect, { readonly type: 'transferResult' }>,
+  ): void {
+    const { id, view } = node;
+    const askedInTerm = node.transfers[to];
+    if (askedInTerm === undefined) {
+      this.blame(id, { code: 'answered-unasked', facts: { request: `transfer to n${to}` } });
+      return;
+    }
+    const hasLed = [...this.world.ledger.leaders].some(
+      ([term, leader]) => leader === to && term >= askedInTerm,
+    );
+    const isFollowed = view.leader === to && view.term > askedInTerm;
+    if (succeeded ? hasLed : !isFollowed) return;
+    this.blame(id, { code: succeeded ? 'transfer-not-made' : 'transfer-made', facts: { to } });
+  }
 
   /** Completes the proposal, if any, that the node accepted at the index that it just applied. */
   applied(node: Node<S, M>, index: number, { term }: LogEntry): void {
@@ -168,7 +195,7 @@ export class Requests<S, M extends PeerMessage> {
     const { state } = node.service;
     for (const read of ready) {
       const reply = replicated?.read(state, read.id);
-      ledger.endRead(read.id);
+      ledger.endRead(read.id, this.world.config.clients.losesAnswers);
       checker.read(node, read, appliedIndex, reply);
       observer?.onRead?.(node.id, read.id, appliedIndex, reply);
       workload.read(node.id, read.id, state);

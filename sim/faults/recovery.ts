@@ -5,17 +5,15 @@
  * permanently, and a probe client sends a new command. The cluster must have recovered when the
  * time is up, but gets an extension while it is still catching up.
  *
- * A recovered cluster must then serve a read, transfer leadership and change its membership, as far
- * as the peer supports these. A request may be rejected at a bad moment, so each is retried.
+ * A recovered cluster must then complete further requests (recovery-requests.ts). A run may also
+ * heal only a quorum at first (partial-heal.ts).
  */
-import { NONE, type PeerRequest } from '../../contract/index.ts';
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import { contractViolation } from '../check/contract.ts';
 import {
   livenessAfterHeal,
   checkLiveness,
   findLeader,
-  longestRoundUs,
   recoveryProgress,
   whyRecoveryIsImpossible,
   type Missing,
@@ -23,13 +21,25 @@ import {
   type Progress,
 } from '../check/liveness/liveness.ts';
 import { economyAfterHeal, Meter } from '../check/liveness/economy.ts';
-import { electorateOf } from '../check/quorum.ts';
 import { violationOf, type Violation } from '../check/violation.ts';
-import { commandOf, requestOf } from '../node/clients.ts';
+import { commandOf, requestOf, OPERATOR_CLIENT } from '../node/clients.ts';
 import type { Envelope } from '../node/envelope.ts';
-import { interventionEvent } from '../node/events.ts';
 import { lostServers } from '../schedule/lost-for-good.ts';
 import type { World } from '../world/world.ts';
+import { beginPartialHeal, pollPartialHeal, type PartialHeal } from './partial-heal.ts';
+import {
+  failedTransfer,
+  isDisrupted,
+  isDone,
+  pollIntervalUs,
+  requestAfter,
+  sendRequest,
+  unmetRequest,
+  type RecoveryRequest,
+  intervene,
+} from './recovery-requests.ts';
+import { Sequence } from '../random/choose.ts';
+import { findDisruptor } from '../check/liveness/electability.ts';
 
 /** The maximum number of extra heal phases that a slow recovery gets. */
 const MAX_EXTENSIONS = 10;
@@ -55,6 +65,11 @@ export interface RecoveryImage {
   readonly request: RecoveryRequest | null;
   readonly meter: Meter | null;
   readonly isMetered: boolean;
+  readonly partial?: PartialHeal | null;
+  readonly deadlineUs?: Us | null;
+  readonly disruptedUs?: Us;
+  readonly routineKinds?: readonly number[];
+  readonly wasPartial?: boolean;
 }
 
 export class Recovery<S, M extends PeerMessage> {
@@ -66,7 +81,11 @@ export class Recovery<S, M extends PeerMessage> {
   liveness: LivenessReport | null = null;
   /** Whether Economy After Heal has been evaluated. */
   isMetered = false;
-  /** When the chaos phase ended. */
+  /** Whether Availability During Faults has been evaluated. */
+  wasPartial = false;
+  /** The partial heal in progress, or null. */
+  private partial: PartialHeal | null = null;
+  /** When the last fault ended. */
   private healedUs: Us = 0;
   /** When the run ends. */
   endUs: Us;
@@ -78,6 +97,12 @@ export class Recovery<S, M extends PeerMessage> {
   private request: RecoveryRequest | null = null;
   /** Counts the traffic since the cluster became idle. Null until then. */
   private meter: Meter | null = null;
+  /** The end of the heal phase, while it is polled for an early recovery; otherwise null. */
+  private deadlineUs: Us | null = null;
+  /** When a server was last seen to campaign under an old configuration. */
+  private disruptedUs: Us = -Infinity;
+  /** The kinds of message that were sent since the heal, outside any transfer. */
+  private routineKinds: readonly number[] = [];
   private readonly world: World<S, M>;
   /** The servers that fail permanently. */
   private readonly lost: readonly PeerId[];
@@ -92,14 +117,12 @@ export class Recovery<S, M extends PeerMessage> {
     this.endUs = endUs;
   }
 
-  /** Ends the chaos phase and starts the probe. */
+  /** Ends the chaos phase, and starts a partial heal or the heal phase. */
   heal(): void {
     const { adversaries, injector, network, host, nodes, workload, size } = this.world;
     const { lost } = this;
     this.healed = true;
-    const { durationUs, healAtUs } = this.world.config;
-    this.healedUs = this.world.nowUs;
-    this.endUs = this.healedUs + durationUs - healAtUs;
+    this.restartClock();
     adversaries.stop();
     this.correctClocks();
     injector.endAll(lost);
@@ -109,9 +132,54 @@ export class Recovery<S, M extends PeerMessage> {
       if (!nodes[id]!.up && !lost.includes(id)) host.boot(nodes[id]!);
     }
     this.boundAftermath();
-    this.progress = recoveryProgress(this.world);
     workload.stop();
-    host.services.probeCommand = commandOf(workload.probe('commands'), 1);
+    this.partial = beginPartialHeal(this.world);
+    this.continueHealing();
+  }
+
+  private restartClock(): void {
+    const { nowUs, config } = this.world;
+    this.healedUs = nowUs;
+    this.endUs = nowUs + config.durationUs - config.healAtUs;
+  }
+
+  /** Waits for the next poll of the partial heal, or else starts the heal phase and its probe. */
+  private continueHealing(): void {
+    const { nowUs, config, host, workload } = this.world;
+    if (this.partial !== null) {
+      this.endUs = nowUs + pollIntervalUs(config);
+      return;
+    }
+    this.restartClock();
+    this.progress = recoveryProgress(this.world);
+    const { isBrief } = this;
+    host.services.probeCommand = commandOf(workload.probe('commands', isBrief), 1);
+    if (isBrief) this.pollUntil(this.endUs);
+  }
+
+  /**
+   * Whether the heal phase ends as soon as the cluster has recovered, and the probe sends only one
+   * command. That saves events, and no later command can repair a follower that is stuck. The other
+   * runs still show whether a leader stays, and what an idle cluster costs.
+   */
+  private get isBrief(): boolean {
+    const { config, seed } = this.world;
+    return config.recovery !== undefined && new Sequence(seed, 'brief recovery').chance(800_000);
+  }
+
+  private pollUntil(deadlineUs: Us): void {
+    const nextUs = this.world.nowUs + pollIntervalUs(this.world.config);
+    this.deadlineUs = nextUs < deadlineUs ? deadlineUs : null;
+    this.endUs = Math.min(nextUs, deadlineUs);
+  }
+
+  /** A leader can commit nothing until it has an entry of its own term (Raft §5.4.2). */
+  private ensureOwnEntry(): void {
+    const { world } = this;
+    const { id, view } = world.nodes[findLeader(world)]!;
+    if (id === 0 || view.log.lastTerm === view.term) return;
+    const command = commandOf(OPERATOR_CLIENT + 1, 100 + Math.min(view.term, 1_000_000));
+    intervene(world, { kind: 'propose', node: id, command });
   }
 
   /** Removes the configured clock drift. Skew faults undo their own share when they end. */
@@ -136,7 +204,9 @@ export class Recovery<S, M extends PeerMessage> {
   /** Counts a sent message for Economy After Heal. */
   sent(envelope: Envelope): void {
     const { world } = this;
+    if (this.healed && world.config.recovery !== undefined) this.noteKind(envelope);
     if (!this.healed || world.nowUs < this.endUs - METERED_US || this.request !== null) return;
+    if (this.partial !== null || this.deadlineUs !== null) return;
     if (this.meter === null && world.nowUs > this.aftermathUs) {
       const isOff = world.checker.unwatched.some(({ name }) => name === economyAfterHeal.name);
       this.meter = isOff ? null : Meter.start(world);
@@ -144,10 +214,31 @@ export class Recovery<S, M extends PeerMessage> {
     this.meter?.count(envelope, world.peer.meanings[envelope.kind] === 'snapshot');
   }
 
+  /** Recognises the order to take over (TimeoutNow) as a kind that only a transfer brings. */
+  private noteKind({ kind, to }: Envelope): void {
+    const { request, routineKinds, world } = this;
+    if (routineKinds.includes(kind)) return;
+    if (request?.kind !== 'transfer') this.routineKinds = [...routineKinds, kind];
+    else if (to === request.to && world.peer.meanings[kind] === null) {
+      this.request = { ...request, isOrdered: true };
+    }
+  }
+
   /** Checks at `endUs` whether the cluster recovered, and either finishes or extends the run. */
   timeIsUp(): void {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
+    if (this.partial !== null) {
+      this.wasPartial ||= this.partial.stage === 'serving';
+      this.partial = pollPartialHeal(world, this.partial, this.aftermathUs);
+      if (world.checker.violation === null) this.continueHealing();
+      else this.wasPartial = true;
+      return;
+    }
+    if (world.config.recovery !== undefined && findDisruptor(world.nodes) !== undefined) {
+      this.disruptedUs = world.nowUs;
+    }
+    if (this.healed && this.isBrief) this.ensureOwnEntry();
     if (this.request !== null) {
       this.continueRequest(this.request);
       return;
@@ -156,6 +247,11 @@ export class Recovery<S, M extends PeerMessage> {
       const earlier = this.progress ?? recoveryProgress(world);
       const { probeIndex } = world.host.services;
       const liveness = checkLiveness(world, probeIndex, earlier, this.healedUs, this.aftermathUs);
+      if (this.deadlineUs !== null && liveness.verdict !== 'recovered') {
+        this.pollUntil(this.deadlineUs);
+        return;
+      }
+      this.deadlineUs = null;
       this.liveness = liveness;
       const phaseUs = durationUs - healAtUs;
       const settledUs = this.aftermathUs + phaseUs;
@@ -165,12 +261,17 @@ export class Recovery<S, M extends PeerMessage> {
         this.progress = recoveryProgress(world);
         this.meter = null;
         this.endUs += phaseUs;
+        if (this.isBrief) this.pollUntil(this.endUs);
         return;
       }
+      if (liveness.verdict === 'stuck' && this.endsExcused(liveness.reason)) return;
       const violation =
         liveness.verdict === 'recovered' ? this.findUnanswered() : liveness.violation;
       if (violation !== null) world.checker.report(violation);
-      else if (liveness.verdict === 'recovered' && whyRecoveryIsImpossible(world, 0) === null) {
+      else if (
+        liveness.verdict === 'recovered' &&
+        whyRecoveryIsImpossible(world, -Infinity) === null
+      ) {
         this.isMetered = this.meter !== null;
         const waste = this.meter?.waste(world) ?? null;
         if (waste !== null) world.checker.report(waste);
@@ -186,22 +287,22 @@ export class Recovery<S, M extends PeerMessage> {
     this.request = request;
     this.progress = recoveryProgress(this.world);
     this.finished = request === null;
-    if (request !== null) this.submitRequest(request);
+    if (request !== null) this.submitRequest(request, true);
   }
 
-  /** Sends the request, and checks on it after an election timeout and a few round trips. */
-  private submitRequest(request: RecoveryRequest): void {
+  /** Sends the request, and polls it after a while. */
+  private submitRequest(request: RecoveryRequest, isFirst = false): void {
     const { world } = this;
-    const { raft } = world.config;
-    sendRequest(world, request);
-    const roundUs = longestRoundUs(world.config);
-    this.endUs = world.nowUs + raft.electionTimeoutMaxUs + 4 * roundUs;
+    sendRequest(world, request, isFirst);
+    this.endUs = world.nowUs + pollIntervalUs(world.config);
   }
 
   private continueRequest(request: RecoveryRequest): void {
     const { world } = this;
     const { healAtUs, durationUs } = world.config;
-    if (isDone(world, request)) this.beginRequest(requestAfter(world, request));
+    const failure = failedTransfer(world, request);
+    if (failure !== null) this.fail(failure);
+    else if (isDone(world, request)) this.beginRequest(requestAfter(world, request));
     else if (world.nowUs - request.sinceUs < durationUs - healAtUs) this.submitRequest(request);
     else if (
       isDisrupted(world, request) &&
@@ -212,13 +313,33 @@ export class Recovery<S, M extends PeerMessage> {
       this.progress = recoveryProgress(world);
       this.request = { ...request, sinceUs: world.nowUs };
       this.submitRequest(request);
-    } else {
-      const missing = unmetRequest(request, world.nowUs);
-      const violation = violationOf(livenessAfterHeal, findLeader(world) || 1, missing);
-      this.liveness = { verdict: 'stuck', reason: violation.message, violation, closing: false };
-      world.checker.report(violation);
-      this.finished = true;
-    }
+    } else this.fail(unmetRequest(world, request));
+  }
+
+  private fail(missing: Missing): void {
+    const { world } = this;
+    const offender = missing.code === 'not-answered' ? missing.facts.server : findLeader(world);
+    const violation = violationOf(livenessAfterHeal, offender || 1, missing);
+    if (this.endsExcused(violation.message)) return;
+    this.liveness = { verdict: 'stuck', reason: violation.message, violation, closing: false };
+    world.checker.report(violation);
+    this.finished = true;
+  }
+
+  /** Ends a stuck run without a violation if a correct Raft could be stuck too. Returns whether. */
+  private endsExcused(reason: string): boolean {
+    const { world } = this;
+    const { recovery, durationUs, healAtUs } = world.config;
+    if (recovery === undefined) return false;
+    const excuse =
+      world.nowUs - this.disruptedUs < (durationUs - healAtUs) / 4
+        ? 'a server that campaigns under an old configuration disrupts the others'
+        : whyRecoveryIsImpossible(world, -Infinity);
+    if (excuse === null) return false;
+    const verdict = 'legitimately stuck';
+    this.liveness = { verdict, reason: `${excuse}; ${reason}`, violation: null, closing: false };
+    this.finished = true;
+    return true;
   }
 
   /** Reports whether a lagging server, such as a new member, has closed part of its gap. */
@@ -261,124 +382,15 @@ export class Recovery<S, M extends PeerMessage> {
       request,
       meter,
       isMetered: this.isMetered,
+      partial: this.partial,
+      deadlineUs: this.deadlineUs,
+      disruptedUs: this.disruptedUs,
+      routineKinds: this.routineKinds,
+      wasPartial: this.wasPartial,
     };
   }
 
   load(image: RecoveryImage): void {
     Object.assign(this, image, { meter: image.meter?.clone() ?? null });
-  }
-}
-
-/** The requests that a recovered cluster must complete, in order. */
-const KINDS = ['read', 'transfer', 'reconfigure'] as const;
-
-type RequestSpec =
-  /** `client` is the number of the probe that reads. */
-  | { readonly kind: 'read'; readonly client: number }
-  | { readonly kind: 'transfer'; readonly to: PeerId }
-  | { readonly kind: 'reconfigure'; readonly voters: readonly PeerId[] };
-
-/** A request to the recovered cluster and its start time, as plain data. */
-export type RecoveryRequest = RequestSpec & { readonly sinceUs: Us };
-
-/** Returns the request after `last`, or the first one. Returns null if none is left. */
-export function requestAfter<S, M extends PeerMessage>(
-  world: World<S, M>,
-  last?: RecoveryRequest,
-): RecoveryRequest | null {
-  const first = last === undefined ? 0 : KINDS.indexOf(last.kind) + 1;
-  for (const kind of KINDS.slice(first)) {
-    const asked = world.peer.surelyHandles.includes(kind) ? chooseRequest(world, kind) : null;
-    if (asked !== null) return { ...asked, sinceUs: world.nowUs };
-  }
-  return null;
-}
-
-function chooseRequest<S, M extends PeerMessage>(
-  world: World<S, M>,
-  kind: RecoveryRequest['kind'],
-): RequestSpec | null {
-  const { nodes, workload } = world;
-  if (kind === 'read') return { kind, client: workload.probe('reads') };
-  const leader = findLeader(world);
-  if (leader === NONE) return null;
-  const { voters, learners } = nodes[leader]!.configuration;
-  const others = voters.filter((id) => id !== leader);
-  if (kind === 'transfer') {
-    const able = others.filter((id) => nodes[id]!.up);
-    const to = able.find((id) => id > leader) ?? able[0];
-    return to === undefined ? null : { kind, to };
-  }
-  if (nodes[leader]!.durable.isOpaque) return null;
-  // Remove a voter, preferably a failed one. If there is only one voter, add another instead.
-  const leaving = others.find((id) => !nodes[id]!.up) ?? others.at(-1);
-  if (leaving !== undefined && voters.length > 1) {
-    return { kind, voters: voters.filter((id) => id !== leaving) };
-  }
-  const free = nodes.find(({ id, up }) => up && !voters.includes(id) && !learners.includes(id));
-  return free === undefined
-    ? null
-    : { kind, voters: [...voters, free.id].toSorted((a, b) => a - b) };
-}
-
-/** Sends the request to the current leader. Reads are retried by their probe instead. */
-function sendRequest<S, M extends PeerMessage>(world: World<S, M>, asked: RecoveryRequest): void {
-  const node = findLeader(world);
-  if (asked.kind === 'read' || node === NONE) return;
-  const { nowUs, nodes, queue } = world;
-  const { learners } = nodes[node]!.configuration;
-  const request: PeerRequest =
-    asked.kind === 'transfer'
-      ? { type: 'transfer', to: asked.to }
-      : { type: 'reconfigure', id: `operator ${nowUs}`, voters: asked.voters, learners };
-  queue.push(interventionEvent(node, nowUs, { kind: 'ask', node, request }), 0);
-}
-
-function isDone<S, M extends PeerMessage>(world: World<S, M>, request: RecoveryRequest): boolean {
-  if (request.kind === 'read') return world.workload.hasAnswered(request.client);
-  const leader = findLeader(world);
-  if (request.kind === 'transfer') return leader === request.to;
-  if (leader === NONE) return false;
-  const node = world.nodes[leader]!;
-  const { voters, outgoing } = node.configurationAt(node.view.commitIndex);
-  const asked = request.voters;
-  return (
-    outgoing.length === 0 &&
-    voters.length === asked.length &&
-    voters.every((id) => asked.includes(id))
-  );
-}
-
-/**
- * Whether the change has added a server that campaigns under an older configuration. Without
- * PreVote, it raises its term unseen by the voters that it does not know, who win only by luck
- * (dissertation §4.2.3). A correct Raft may need many elections to get past that.
- */
-function isDisrupted<S, M extends PeerMessage>(
-  world: World<S, M>,
-  request: RecoveryRequest,
-): boolean {
-  if (request.kind !== 'reconfigure' || findLeader(world) !== NONE) return false;
-  return request.voters.some((id) => {
-    const { up, view, configuration } = world.nodes[id]!;
-    const known = electorateOf(configuration);
-    return (
-      up &&
-      view.role === 'candidate' &&
-      request.voters.some((other) => other !== id && !known.includes(other))
-    );
-  });
-}
-
-/** Returns the finding for a request that has not completed by `nowUs`. */
-function unmetRequest(request: RecoveryRequest, nowUs: Us): Missing {
-  const afterMs = Math.round((nowUs - request.sinceUs) / 1000);
-  switch (request.kind) {
-    case 'read':
-      return { code: 'not-read', facts: { afterMs } };
-    case 'transfer':
-      return { code: 'not-handed-over', facts: { afterMs, to: request.to } };
-    case 'reconfigure':
-      return { code: 'not-reconfigured', facts: { afterMs, voters: request.voters } };
   }
 }

@@ -51,11 +51,13 @@ function list(ids: readonly PeerId[]): string {
 const MAX_RECOGNISED_SEQUENCE = 1_000;
 /** The maximum number of clients, not counting recovery probes. */
 export const MAX_CLIENTS = 100;
+/** The recovery sends single requests under this client number and the 16 after it. */
+export const OPERATOR_CLIENT = 110;
 
 /** Guesses whether a number in a peer's state is a command, and not a time in microseconds. */
 export function looksLikeCommand(value: number): boolean {
   const sequence = value % SEQUENCES;
-  const isClient = value >= SEQUENCES && value < (MAX_CLIENTS + 3) * SEQUENCES;
+  const isClient = value >= SEQUENCES && value < (OPERATOR_CLIENT + 17) * SEQUENCES;
   return isClient && sequence >= 1 && sequence <= MAX_RECOGNISED_SEQUENCE;
 }
 

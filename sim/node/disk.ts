@@ -179,6 +179,15 @@ export class Disk {
     return this.pending.length;
   }
 
+  /** Returns an empty disk that is under the same faults and continues the same random draws. */
+  replacement(): Disk {
+    const empty = new Disk(this.isOpaque);
+    empty.writes = this.writes;
+    empty.stallUs = this.stallUs;
+    empty.refuses = this.refuses;
+    return empty;
+  }
+
   clone(): Disk {
     const copy = new Disk(this.isOpaque);
     copy.term = this.term;

@@ -40,6 +40,8 @@ const INITIAL_VIEW: PeerView = {
   progress: null,
 };
 
+const NO_TRANSFERS: Readonly<Record<PeerId, number>> = {};
+
 export class Node<S, M extends PeerMessage> implements NodeFacts {
   readonly id: PeerId;
   readonly config: PeerConfig;
@@ -64,6 +66,8 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   reads: readonly Read[] = [];
   /** Accepted proposals that are not yet applied. Tracked only with reads or a service. */
   accepted: Accepted[] = [];
+  /** By target, the term in which the node was last asked to transfer leadership. */
+  transfers = NO_TRANSFERS;
   /** Steps taken, over all incarnations. */
   steps = 0;
   /** Events that came due while the node was paused. */
@@ -82,6 +86,8 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   applications = 0;
   /** Number of the message that carried the newest snapshot installed by this incarnation. */
   snapshotMessage = -1;
+  /** Messages with lower numbers belong to the server as it was before its disk was replaced. */
+  firstMessage = 0;
 
   /** `hidesLog` is true if the peer keeps its log in blobs. */
   constructor(config: PeerConfig, timers: Timers, service = new Service(), hidesLog = false) {
@@ -129,6 +135,7 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
     copy.open = this.open.slice();
     copy.reads = this.reads;
     copy.accepted = this.accepted.slice();
+    copy.transfers = this.transfers;
     copy.steps = this.steps;
     copy.backlog = this.backlog.slice();
     copy.issuedToken = this.issuedToken;
@@ -138,6 +145,7 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
     copy.ratePpm = this.ratePpm;
     copy.applications = this.applications;
     copy.snapshotMessage = this.snapshotMessage;
+    copy.firstMessage = this.firstMessage;
     return copy;
   }
 }
@@ -180,6 +188,17 @@ export interface OpenRequest {
   readonly asks: 'entry' | 'state';
   /** The proposed command, if any. */
   readonly command?: Command;
+  /** The requested membership, if any. */
+  readonly wanted?: Configuration;
+}
+
+/** A server's answer to a request for the membership `wanted`. */
+export interface ChangeAnswer {
+  readonly wanted: Configuration;
+  /** Where the server says that it appended the change; null if it rejected it. */
+  readonly accepted: { readonly index: number; readonly term: number } | null;
+  /** The end of its log before the request, if it answered in the same step; otherwise null. */
+  readonly lastIndexBefore: number | null;
 }
 
 /** A read that waits at a server. */

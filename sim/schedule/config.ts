@@ -70,6 +70,11 @@ export interface ClientConfig {
   readonly readPpm?: number | undefined;
   /** The probability that a client that times out is replaced by a new one. Default: 0. */
   readonly leavePpm?: number | undefined;
+  /**
+   * Set if the answer to a read may be lost, so that a later read with its id is a retry. By default
+   * the id of a served read may name a new one.
+   */
+  readonly losesAnswers?: true | undefined;
 }
 
 export interface ClockConfig {
@@ -130,6 +135,12 @@ export interface SimulationConfig extends RuleChoice {
    * contain fewer than half of the voters. Default: none.
    */
   readonly lostForGood?: readonly PeerId[] | undefined;
+  /**
+   * Extends the heal phase. With `thorough`, every member of the recovered cluster gets requests,
+   * and the operator adds and removes voters. `partial` also heals only a quorum at first, if the
+   * peer declares `stableLeader`. Default: one read, one transfer and one removal.
+   */
+  readonly recovery?: 'thorough' | 'partial' | undefined;
 }
 
 export const DEFAULT_LIMITS: LimitConfig = { maxEvents: 10_000_000, maxEventsPerInstant: 10_000 };
@@ -259,6 +270,7 @@ export function uniformConfig(config: SimulationConfig): SimulationConfig {
       retryUs: clients.retryUs,
       readPpm: clients.readPpm,
       leavePpm: clients.leavePpm,
+      losesAnswers: clients.losesAnswers,
     },
     clocks: {
       ratePpm: clocks.ratePpm,
@@ -271,6 +283,7 @@ export function uniformConfig(config: SimulationConfig): SimulationConfig {
     options: config.options,
     bootstrap: config.bootstrap,
     lostForGood: config.lostForGood,
+    recovery: config.recovery,
     checks: config.checks,
     without: config.without,
     with: config.with,

@@ -118,8 +118,10 @@ export function eventForChoice<S, M extends PeerMessage>(
       const { node, writes, torn } = choice;
       return toInterventionEvent({ kind: 'crash', node, survival: { writes, torn } }, timeUs);
     }
-    case 'restart':
-      return toInterventionEvent({ kind: 'boot', node: choice.node }, timeUs);
+    case 'restart': {
+      const { node, empty } = choice;
+      return toInterventionEvent({ kind: 'boot', node, ...(empty && { empty }) }, timeUs);
+    }
     case 'disconnect':
       return disconnectEvent(choice.node, choice.other, timeUs);
     case 'client': {

@@ -8,6 +8,7 @@ import type { Choice } from './choice.ts';
 import { leaseBefore } from './leases.ts';
 import { canCapture } from './named-events.ts';
 import type { PendingMessage, Reason } from '../world/scheduler.ts';
+import { mayEmptyDisk, predatesDisk } from '../faults/empty-disk.ts';
 
 /** Finds a message by name, or returns the reason why it cannot arrive. */
 export type FindMessage = (name: MessageName, again: boolean) => PendingMessage | Reason;
@@ -63,6 +64,9 @@ function checkDecision<S, M extends PeerMessage>(
   if (decision.do === 'fail-write' && !peer.inputs.includes('writeFailed')) {
     return { code: 'not-handled', input: 'writeFailed' };
   }
+  if (decision.do === 'restart' && decision.empty === true && !mayEmptyDisk(world, place)) {
+    return { code: 'not-removed', node: place };
+  }
   const reason = blockedReasonAt(node, decision);
   if (reason !== null || decision.do !== 'deliver') return reason;
   const message = find(decision, decision.again === true);
@@ -72,7 +76,8 @@ function checkDecision<S, M extends PeerMessage>(
   if (inFlight?.isNext(envelope!) === false) {
     return { code: inFlight.has(envelope!) ? 'behind-another' : 'not-on-its-way' };
   }
-  return isForIncarnation(message, node) ? null : { code: 'earlier-incarnation', node: place };
+  const isMeant = isForIncarnation(message, node) && !predatesDisk(nodes, envelope!);
+  return isMeant ? null : { code: 'earlier-incarnation', node: place };
 }
 
 /** An unused connection cannot break, because that would have no observable effect. */

@@ -27,8 +27,11 @@ export type Intervention =
    * they are drawn according to the disk's crash mode.
    */
   | { readonly kind: 'crash'; readonly node: PeerId; readonly survival?: Survival }
-  /** Restarts a server from its disk, if it is down. */
-  | { readonly kind: 'boot'; readonly node: PeerId }
+  /**
+   * Restarts a server from its disk, if it is down. With `empty` it gets a new disk, which is safe
+   * only after its removal (see sim/faults/empty-disk.ts).
+   */
+  | { readonly kind: 'boot'; readonly node: PeerId; readonly empty?: true }
   /** Cuts a link in one direction. Cuts are counted, so each needs its own `mend`. */
   | { readonly kind: 'cut'; readonly from: PeerId; readonly to: PeerId }
   /** Undoes one cut of a link. */
@@ -53,7 +56,7 @@ export function perform<S, M extends PeerMessage>(
       return null;
     case 'boot': {
       const node = world.nodes[action.node]!;
-      if (!node.up) world.host.boot(node);
+      if (!node.up) world.host.boot(node, action.empty);
       return null;
     }
     case 'cut':

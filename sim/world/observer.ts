@@ -41,8 +41,8 @@ export interface Observer<M extends PeerMessage = PeerMessage> {
   onSend?(envelope: Envelope<M>, fate: SendOutcome): void;
   /** A node crashed. `survival` says which pending writes survived, and `cause` names the fault. */
   onCrash?(node: PeerId, survival: Survival, cause: FaultName): void;
-  /** A node restarted. */
-  onRestart?(node: PeerId): void;
+  /** A node restarted, with a new disk if `isEmpty`. */
+  onRestart?(node: PeerId, isEmpty?: boolean): void;
   /** A running server received a proposal. */
   onProposal?(node: PeerId, command: Command): void;
   /** A running server received another request. */
@@ -72,8 +72,8 @@ export function observers<M extends PeerMessage>(
     onCrash(node, survival, cause): void {
       for (const each of present) each.onCrash?.(node, survival, cause);
     },
-    onRestart(node): void {
-      for (const each of present) each.onRestart?.(node);
+    onRestart(node, isEmpty): void {
+      for (const each of present) each.onRestart?.(node, isEmpty);
     },
     onProposal(node, command): void {
       for (const each of present) each.onProposal?.(node, command);

@@ -112,6 +112,8 @@ export type Reason =
    * not in flight, or is deliverable and so cannot be discarded.
    */
   | { readonly code: 'arrived' | 'not-arrived' | 'not-on-its-way' | 'heard' }
+  /** The server may still count toward a quorum, so its disk cannot be replaced. */
+  | { readonly code: 'not-removed'; readonly node: PeerId }
   /** The peer does not handle this input (`Peer.inputs`). */
   | { readonly code: 'not-handled'; readonly input: OptionalInput }
   /** An earlier message on its connection must arrive first. */

@@ -30,8 +30,8 @@ import type { Scheduler } from './scheduler.ts';
 
 /** Operations on the servers. */
 export interface Host<S, M extends PeerMessage> {
-  /** Starts a new incarnation of a node from its disk. */
-  boot(node: Node<S, M>): void;
+  /** Starts a new incarnation of a node from its disk, or from an empty one. */
+  boot(node: Node<S, M>, isEmpty?: boolean): void;
   readonly timekeeper: {
     /** Queues the event for a timer whose deadline has moved forward. */
     queue(node: Node<S, M>, slot: number, atUs: Us): void;
@@ -69,7 +69,7 @@ export interface Host<S, M extends PeerMessage> {
 export interface Clients<S, M extends PeerMessage> {
   readonly clients: readonly Client[];
   /** Starts a probe, whose first operation must succeed, and returns its number. */
-  probe(asks: 'commands' | 'reads'): number;
+  probe(asks: 'commands' | 'reads', isSingle?: boolean): number;
   /** Reports whether the client with this number has received a reply. */
   hasAnswered(client: number): boolean;
   /** Stops all new requests and retries. */

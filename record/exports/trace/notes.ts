@@ -26,7 +26,7 @@ export function encodeNote(note: Note): string {
     case 'crash':
       return 'is killed';
     case 'boot':
-      return 'is started';
+      return action.empty === true ? 'is started with an empty disk' : 'is started';
     case 'mend':
       return `n${action.from} -> n${action.to} is mended`;
     default:
@@ -41,6 +41,9 @@ export function encodeNote(note: Note): string {
 export function decodeNote(text: string, node: number): Note {
   if (text === 'is killed') return { kind: 'intervention', action: { kind: 'crash', node } };
   if (text === 'is started') return { kind: 'intervention', action: { kind: 'boot', node } };
+  if (text === 'is started with an empty disk') {
+    return { kind: 'intervention', action: { kind: 'boot', node, empty: true } };
+  }
   const failed = /^n(\d+) is lost for good$/.exec(text);
   if (failed !== null) return { kind: 'lost-for-good', node: Number(failed[1]) };
   const link = /^n(\d+) -> n(\d+) is (cut|mended)$/.exec(text);

@@ -10,6 +10,7 @@ import type { DisabledCheck } from '../disabled.ts';
 import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
 import type { CheckedPeer } from './rules.ts';
+import { availabilityDuringFaults } from '../liveness/availability.ts';
 
 export type CheckGroup = 'invariant' | 'liveness' | 'contract' | 'audit' | 'lab';
 
@@ -23,6 +24,7 @@ export function allChecks(): readonly Check[] {
   return [
     ...allInvariants.map((each) => inGroup('invariant', each)),
     inGroup('liveness', livenessAfterHeal),
+    inGroup('liveness', availabilityDuringFaults),
     inGroup('liveness', economyAfterHeal),
     inGroup('contract', peerContract),
     inGroup('contract', effectConsistency),
@@ -147,7 +149,8 @@ export function checkResults(
   unwatched: readonly DisabledCheck[],
   without: readonly string[] = [],
 ): readonly CheckResult[] {
-  return buildCheckResults(counts, ({ name, group, judges, judgesService, readsView }) => {
+  return buildCheckResults(counts, (check) => {
+    const { name, group, judges, judgesService, needsStableLeader, readsView } = check;
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (group === 'audit' && peer.isAudited !== true) {
       return ['not applicable', 'the peer must be the built-in Raft of scenario audit'];
@@ -159,6 +162,9 @@ export function checkResults(
     }
     if (judgesService === true && peer.service === undefined) {
       return ['not applicable', 'the peer must provide `service`'];
+    }
+    if (needsStableLeader === true && (peer.stableLeader ?? false) === false) {
+      return ['not applicable', 'the peer must declare `stableLeader`'];
     }
     if (readsView !== undefined && counts.lacks.includes(readsView)) return lacking(readsView);
     const why = unwatched.find((each) => each.name === name)?.why;

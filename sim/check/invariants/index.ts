@@ -10,13 +10,19 @@ import {
 } from './state-machine.ts';
 import { commitDurability, commitWithinLog, leaderCompleteness, matchTruth } from './commit.ts';
 import { commitProgress, logAsWritten, nextBeyondMatch } from './bookkeeping.ts';
-import { configurationTruth, oneChangeAtATime, onlyVotersLead } from './membership.ts';
+import {
+  configurationTruth,
+  oneChangeAtATime,
+  onlyVotersLead,
+  snapshotConfiguration,
+} from './membership.ts';
 import { effectOrdering, restartTruth } from './durability.ts';
 import { electionSafety, voteOnce } from './election.ts';
 import { checkInvariant, type Invariant } from '../invariant.ts';
 import { freshReads, linearizability } from './clients.ts';
 import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './monotone.ts';
 import { Registry } from '../../../lib/registry.ts';
+import { changeAnswerTruth } from './operator.ts';
 
 /** The guarantees that the protocol gives to its users. */
 export let endToEndInvariants: readonly Invariant[] = [
@@ -53,6 +59,8 @@ export let localInvariants: readonly Invariant[] = [
   configurationTruth,
   oneChangeAtATime,
   onlyVotersLead,
+  snapshotConfiguration,
+  changeAnswerTruth,
 ];
 
 export let allInvariants: readonly Invariant[] = [...endToEndInvariants, ...localInvariants];

@@ -5,7 +5,7 @@ import type { NodeFacts } from '../../node/node.ts';
 import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { invariant } from '../invariant.ts';
-import { electorateOf } from '../quorum.ts';
+import { electorateOf, isSameConfiguration } from '../quorum.ts';
 
 /**
  * A server that uses any other configuration counts the wrong votes. If the log holds none, the
@@ -36,15 +36,43 @@ function checkConfiguration(
   { configuration }: PeerView,
 ) {
   if (configuration === undefined || configuration === newest) return null;
-  if (isSame(configuration, newest)) return null;
+  if (isSameConfiguration(configuration, newest)) return null;
   return { code: 'other-configuration', facts: { server, used: configuration, newest } } as const;
 }
 
-function isSame(a: Configuration, b: Configuration): boolean {
-  return (['voters', 'outgoing', 'learners'] as const).every(
-    (role) => a[role].length === b[role].length && a[role].every((id) => b[role].includes(id)),
-  );
-}
+/**
+ * A server that restores a snapshot takes its configuration from it. A wrong one may go unnoticed
+ * for long, because later entries usually replace it.
+ */
+export const snapshotConfiguration = invariant({
+  name: 'Snapshot Configuration',
+  kind: 'local',
+  statement: 'A snapshot holds the configuration that the committed log has at its index.',
+  source: 'dissertation §5.1',
+  breaches: {
+    'other-configuration': breach<{
+      server: PeerId;
+      index: number;
+      held: Configuration;
+      committed: Configuration;
+    }>({
+      words: ({ server, index, held, committed }) =>
+        `${peerName(server)} stored a snapshot up to ${index} with the configuration ${describeConfiguration(held)}, but the committed log has ${describeConfiguration(committed)} there.`,
+      refersTo: ({ index }) => [{ kind: 'first-commit', index }],
+      offence: ({ index }) => ({ index }),
+    }),
+  },
+  judges: 'reconfigure',
+  readsDisk: true,
+  onSnapshot: ({ ledger }, node, { index, configuration: held }) => {
+    // Snapshot Truth reports an uncommitted index, and Configuration Truth a forgotten change.
+    if (held === undefined || index > ledger.committedIndex) return null;
+    const change = ledger.configurations.findLast((each) => each.index <= index);
+    const committed = change?.configuration ?? node.configurationAt(0);
+    if (isSameConfiguration(held, committed)) return null;
+    return { code: 'other-configuration', facts: { server: node.id, index, held, committed } };
+  },
+});
 
 type Change = { readonly server: PeerId; readonly term: number; readonly index: number };
 

@@ -3,7 +3,7 @@
  * not apply to the peer, and opt-in checks that were not requested. Peer Contract cannot be
  * disabled (see ../contract.ts).
  */
-import type { OptionalInput, Service, Storage } from '../../../contract/index.ts';
+import type { OptionalInput, Service, Storage, OptionValues } from '../../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import type { RuleChoice } from '../../schedule/config.ts';
 import type { Checker } from '../checker.ts';
@@ -16,6 +16,7 @@ import type { Property } from '../violation.ts';
 import { allInvariants } from './index.ts';
 import { AUDIT_CHECKS, LAB_CHECKS } from '../external-checks.ts';
 import { argumentsOf } from '../../../lib/arguments.ts';
+import { availabilityDuringFaults } from '../liveness/availability.ts';
 
 /** The checks selected for a run. */
 export interface RuleSet {
@@ -32,12 +33,19 @@ export interface CheckedPeer {
   readonly inputs: readonly OptionalInput[];
   readonly storage: Storage | undefined;
   readonly service: Service | undefined;
+  readonly stableLeader?: boolean | OptionValues | undefined;
   readonly isAudited?: boolean | undefined;
 }
 
 /** Lists the simulator's checks that can be enabled or disabled by name. */
 export function allRules(): readonly Property[] {
-  return [...allInvariants, effectConsistency, livenessAfterHeal, economyAfterHeal];
+  return [
+    ...allInvariants,
+    effectConsistency,
+    livenessAfterHeal,
+    availabilityDuringFaults,
+    economyAfterHeal,
+  ];
 }
 
 /** The names that `without` and `with` accept: every check but Peer Contract. */

@@ -7,7 +7,7 @@ import type { PeerId } from '../../../contract/index.ts';
 import type { LogImage } from '../../node/log-image.ts';
 import type { NodeFacts } from '../../node/node.ts';
 import { peerName } from '../explain.ts';
-import { electorateOf, isQuorum } from '../quorum.ts';
+import { electorateOf, isQuorum, membersOf } from '../quorum.ts';
 
 /** Why a server that is up cannot win. */
 export interface Obstacle {
@@ -22,17 +22,19 @@ export interface Obstacle {
 
 /**
  * Returns what prevents each running server from winning, or null if one can win. `nodes` has a
- * placeholder in slot 0. `reach` says whether two servers can communicate.
+ * placeholder in slot 0. `reach` says whether two servers can communicate, and `isUp` which of them
+ * to count as running.
  */
 export function electionObstacles(
   nodes: readonly NodeFacts[],
   reach: (a: PeerId, b: PeerId) => boolean = () => true,
+  isUp: (id: PeerId) => boolean = (id) => nodes[id]!.up,
 ): readonly Obstacle[] | null {
   const obstacles: Obstacle[] = [];
-  for (const node of nodes.slice(1).filter(({ up }) => up)) {
+  for (const node of nodes.slice(1).filter(({ id }) => isUp(id))) {
     const voters = electorateOf(node.configuration);
-    const down = voters.filter((id) => !nodes[id]!.up);
-    const cutOff = voters.filter((id) => nodes[id]!.up && id !== node.id && !reach(node.id, id));
+    const down = voters.filter((id) => !isUp(id));
+    const cutOff = voters.filter((id) => isUp(id) && id !== node.id && !reach(node.id, id));
     const refusing = [...down, ...cutOff];
     const newer = voters.filter(
       (id) => !refusing.includes(id) && isNewer(nodes[id]!.memory, node.memory),
@@ -43,6 +45,26 @@ export function electionObstacles(
     obstacles.push({ candidate: node.id, isNoVoter, down, cutOff, newer });
   }
   return obstacles;
+}
+
+/**
+ * Finds a candidate that campaigns under an old configuration, unseen by a server with a newer log
+ * that needs its vote. Without PreVote it stays ahead in terms, and that server wins only by luck
+ * (dissertation §4.2.3).
+ */
+export function findDisruptor(nodes: readonly NodeFacts[]): PeerId | undefined {
+  const running = nodes.filter(({ up }) => up);
+  return running.find(
+    ({ id, view, configuration, memory }) =>
+      view.role === 'candidate' &&
+      running.some(
+        (other) =>
+          isNewer(other.memory, memory) &&
+          membersOf(other.configuration).includes(id) &&
+          mayStand(other) &&
+          !electorateOf(configuration).includes(other.id),
+      ),
+  )?.id;
 }
 
 function isNewer(a: LogImage, b: LogImage): boolean {

@@ -285,6 +285,25 @@ const MISSING = {
     words: ({ afterMs, voters }) =>
       `the cluster had recovered, and an operator wanted ${voters.map(peerName).join(', ')} to be its voters; ${afterMs} ms later they were not`,
   }),
+  'extra-election': breach<{ to: PeerId; plannedTerm: number; leader: PeerId; term: number }>({
+    words: ({ to, plannedTerm, leader, term }) =>
+      `the cluster had recovered, and an operator wanted ${peerName(to)} to lead; it should have won term ${plannedTerm}, but ${peerName(leader)} was elected in term ${term}`,
+  }),
+  'not-taken-over': breach<{ to: PeerId; leader: PeerId }>({
+    words: ({ to, leader }) =>
+      `the cluster had recovered, and leader ${peerName(leader)} told ${peerName(to)} to take over; no message was lost, but an election timeout later ${peerName(leader)} still led`,
+  }),
+  'not-answered': breach<{ afterMs: number; server: PeerId; operation: 'read' | 'proposal' }>({
+    words: ({ afterMs, server, operation }) =>
+      `the cluster had recovered, and ${peerName(server)} received a ${operation}; ${afterMs} ms later it had neither completed nor rejected it`,
+  }),
+  'not-settled': breach<{ afterMs: number; leader: PeerId; behind: readonly PeerId[] }>({
+    words: ({ afterMs, leader, behind }) => {
+      const lagging = `${behind.map(peerName).join(', ')} had not caught up`;
+      const unfinished = behind.length > 0 ? lagging : 'the configuration was still joint';
+      return `the cluster had recovered, and an operator changed its voters; ${afterMs} ms later ${leader === NONE ? 'it had no leader' : unfinished}`;
+    },
+  }),
   'leaders-change': breach<{ afterMs: number; leaderships: number }>({
     words: ({ afterMs, leaderships }) =>
       `leadership was unstable: ${leaderships} leaders were elected in the ${afterMs} ms after all faults had stopped`,

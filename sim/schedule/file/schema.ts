@@ -105,6 +105,8 @@ const config = z.strictObject({
     /** Since version 3. */
     readPpm: ppm.optional(),
     leavePpm: ppm.optional(),
+    /** Since version 4. */
+    losesAnswers: z.literal(true).optional(),
   }),
   clocks: z.strictObject({
     ratePpm: list(ratePpm),
@@ -128,6 +130,8 @@ const config = z.strictObject({
   /** Since version 3. */
   bootstrap: z.strictObject({ voters: list(node), learners: list(node) }).optional(),
   lostForGood: list(node).optional(),
+  /** Since version 4. */
+  recovery: oneOf(['thorough', 'partial']).optional(),
   ...ruleChoice.shape,
 }) satisfies z.ZodType<SimulationConfig>;
 
@@ -265,7 +269,8 @@ export const decisionSchema = z.discriminatedUnion(
       writes: count,
       torn: z.strictObject({ parts: count, entries: int(-1, 1_000_000_000) }).nullable(),
     }),
-    timed({ do: z.literal('restart'), node }),
+    /** `empty` since version 4. */
+    timed({ do: z.literal('restart'), node, empty: z.literal(true).optional() }),
     /** Since version 3. */
     timed({ do: z.literal('disconnect'), node, other: node }),
   ],

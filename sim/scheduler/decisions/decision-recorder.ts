@@ -70,8 +70,8 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
     this.sideEffects.push({ do: 'crash', node, writes: before ? writes + 1 : writes, torn });
   }
 
-  onRestart(node: PeerId): void {
-    this.sideEffects.push({ do: 'restart', node });
+  onRestart(node: PeerId, isEmpty = false): void {
+    this.sideEffects.push({ do: 'restart', node, ...(isEmpty && { empty: true }) });
   }
 
   onProposal(node: PeerId, command: Command): void {

@@ -38,6 +38,7 @@ import {
   timeoutEvent,
 } from '../named-events.ts';
 import { requestsOf } from '../requests.ts';
+import { mayEmptyDisk, predatesDisk } from '../../faults/empty-disk.ts';
 
 /** The number of recently delivered messages that can be duplicated. */
 const MAX_DUPLICABLE = 64;
@@ -130,6 +131,11 @@ export class Moves<S, M extends PeerMessage> {
     return this.past[which]!.node;
   }
 
+  /** Returns a delivered message. `which` is below {@link remembered}. */
+  delivered(which: number): SimEvent {
+    return this.past[which]!;
+  }
+
   /** Delivers a message again. `which` is below {@link remembered}. */
   deliverAgain(which: number): SimEvent | null {
     const event = this.past[which];
@@ -150,7 +156,8 @@ export class Moves<S, M extends PeerMessage> {
   }
 
   /** Whether the receiver is the incarnation that the message is meant for. */
-  private isForIncarnation({ incarnation, node }: SimEvent): boolean {
+  private isForIncarnation({ incarnation, node, envelope }: SimEvent): boolean {
+    if (predatesDisk(this.world.nodes, envelope!)) return false;
     return incarnation === ANY_INCARNATION || incarnation === this.node(node).incarnation;
   }
 
@@ -249,6 +256,12 @@ export class Moves<S, M extends PeerMessage> {
   restart(id: PeerId): SimEvent | null {
     if (this.node(id).up) return null;
     return this.act({ kind: 'boot', node: id });
+  }
+
+  /** Restarts a removed server with an empty disk, if that is safe. */
+  restartEmpty(id: PeerId): SimEvent | null {
+    if (this.node(id).up || !mayEmptyDisk(this.world, id)) return null;
+    return this.act({ kind: 'boot', node: id, empty: true });
   }
 
   private act(action: Intervention | null): SimEvent | null {

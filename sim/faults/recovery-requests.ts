@@ -1,0 +1,364 @@
+/**
+ * The requests that a recovered cluster must complete, one after the other, as far as the peer
+ * supports them. The recovery submits a request and then polls it. A request may be rejected at a
+ * bad moment, so most are submitted again at each poll.
+ */
+import { NONE, type PeerRequest } from '../../contract/index.ts';
+import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
+import { findLeader, longestRoundUs, type Missing } from '../check/liveness/liveness.ts';
+import { electorateOf, hasVote, isQuorum, membersOf } from '../check/quorum.ts';
+import { commandOf, OPERATOR_CLIENT, requestOf } from '../node/clients.ts';
+import { interventionEvent } from '../node/events.ts';
+import type { Node } from '../node/node.ts';
+import { Sequence, type Seed } from '../random/choose.ts';
+import type { SimulationConfig } from '../schedule/config.ts';
+import { interventionNode, type Intervention } from '../world/interventions.ts';
+import type { World } from '../world/world.ts';
+
+type Stage = 'read' | 'members' | 'transfer' | 'add' | 'remove' | 'catch-up';
+
+const BASIC: readonly Stage[] = ['read', 'transfer', 'remove'];
+
+/** The stages of a run with `config.recovery`, of which it omits some at random. */
+const THOROUGH: readonly Stage[] = [
+  'read',
+  'members',
+  'transfer',
+  'add',
+  'catch-up',
+  'remove',
+  'catch-up',
+  'members',
+];
+
+type RequestSpec =
+  /** `client` is the number of the probe that reads. */
+  | { readonly kind: 'read'; readonly client: number }
+  /**
+   * With `lastTerm`, nothing can disturb the election of `to`, so it needs no later term.
+   * `isOrdered` is set once the leader has told `to` to take over.
+   */
+  | {
+      readonly kind: 'transfer';
+      readonly to: PeerId;
+      readonly lastTerm?: number | undefined;
+      readonly isOrdered?: true;
+    }
+  /** An optional change is submitted once, and the peer may refuse it. */
+  | { readonly kind: 'reconfigure'; readonly voters: readonly PeerId[]; readonly optional?: true }
+  /** Each of `servers` gets one proposal and one read, while the leader of `term` stays. */
+  | { readonly kind: 'members'; readonly servers: readonly PeerId[]; readonly term: number }
+  /** Every member applies the log up to `index`. */
+  | { readonly kind: 'catch-up'; readonly index: number };
+
+/** A request to the recovered cluster, its start time and its place in the list, as plain data. */
+export type RecoveryRequest = RequestSpec & { readonly sinceUs: Us; readonly stage: number };
+
+/** The time between two polls: an election timeout and a few round trips. */
+export function pollIntervalUs(config: SimulationConfig): Us {
+  return config.raft.electionTimeoutMaxUs + 4 * longestRoundUs(config);
+}
+
+/** Queues an intervention, `afterUs` from now. */
+export function intervene<S, M extends PeerMessage>(
+  { queue, nowUs }: World<S, M>,
+  action: Intervention,
+  afterUs: Us = 0,
+): void {
+  queue.push(interventionEvent(interventionNode(action), nowUs + afterUs, action), 0);
+}
+
+/** Returns the request after `last`, or the first one. Returns null if none is left. */
+export function requestAfter<S, M extends PeerMessage>(
+  world: World<S, M>,
+  last?: RecoveryRequest,
+): RecoveryRequest | null {
+  const stages = world.config.recovery === undefined ? BASIC : THOROUGH;
+  for (let stage = (last?.stage ?? -1) + 1; stage < stages.length; stage++) {
+    if (stages === THOROUGH && isOmitted(world.seed, stage)) continue;
+    const asked = chooseRequest(world, stages[stage]!, last);
+    if (asked !== null) return { ...asked, sinceUs: world.nowUs, stage };
+  }
+  return null;
+}
+
+/** A transfer needs the stage before it, which shows what kinds of message are routine. */
+function isOmitted(seed: Seed, stage: number): boolean {
+  if (THOROUGH[stage] === 'catch-up') return false;
+  const decisive = THOROUGH[stage + 1] === 'transfer' ? stage + 1 : stage;
+  return new Sequence(seed, `recovery stage ${decisive}`).chance(600_000);
+}
+
+function chooseRequest<S, M extends PeerMessage>(
+  world: World<S, M>,
+  stage: Stage,
+  last: RecoveryRequest | undefined,
+): RequestSpec | null {
+  const handles = world.peer.surelyHandles;
+  if (stage === 'read') {
+    return handles.includes('read')
+      ? { kind: 'read', client: world.workload.probe('reads', world.config.recovery !== undefined) }
+      : null;
+  }
+  if (stage === 'catch-up') {
+    const index = world.ledger.committedIndex;
+    return last?.kind === 'reconfigure' ? { kind: 'catch-up', index } : null;
+  }
+  const id = findLeader(world);
+  if (id === NONE) return null;
+  const leader = world.nodes[id]!;
+  if (stage === 'members') {
+    if (last?.kind === 'members') return null;
+    return { kind: 'members', servers: liveMembers(world, leader), term: leader.view.term };
+  }
+  if (stage === 'transfer') return handles.includes(stage) ? chooseTransfer(world, leader) : null;
+  if (!handles.includes('reconfigure') || leader.durable.isOpaque) return null;
+  return stage === 'add' ? chooseAddition(world, leader) : chooseRemoval(world, leader);
+}
+
+function liveMembers<S, M extends PeerMessage>(world: World<S, M>, leader: Node<S, M>): PeerId[] {
+  return membersOf(leader.configuration).filter((id) => world.nodes[id]!.up);
+}
+
+function chooseTransfer<S, M extends PeerMessage>(
+  world: World<S, M>,
+  leader: Node<S, M>,
+): RequestSpec | null {
+  const { nodes, config } = world;
+  const able = leader.configuration.voters.filter((id) => id !== leader.id && nodes[id]!.up);
+  const to = able.find((id) => id > leader.id) ?? able[0];
+  if (to === undefined) return null;
+  const isChecked = config.recovery !== undefined && isUndisturbed(world, leader);
+  return { kind: 'transfer', to, lastTerm: isChecked ? leader.view.term + 1 : undefined };
+}
+
+/**
+ * Whether no election can start by itself during a transfer: no follower can time out before it
+ * gets the vote request, and no server outside the cluster believes that it votes.
+ */
+function isUndisturbed<S, M extends PeerMessage>(world: World<S, M>, leader: Node<S, M>): boolean {
+  const { electionTimeoutMinUs, heartbeatUs } = world.config.raft;
+  if (electionTimeoutMinUs < heartbeatUs + 3 * longestRoundUs(world.config)) return false;
+  const members = membersOf(leader.configuration);
+  return world.nodes.every(
+    (node) =>
+      !node.up ||
+      (members.includes(node.id) ? node.view.term === leader.view.term : !mayVote(node)),
+  );
+}
+
+function mayVote<S, M extends PeerMessage>(node: Node<S, M>): boolean {
+  const applied = node.configurationAt(node.view.lastApplied);
+  return hasVote(node) || electorateOf(applied).includes(node.id);
+}
+
+/** Promotes a learner, or adds a server from outside. */
+function chooseAddition<S, M extends PeerMessage>(
+  world: World<S, M>,
+  { configuration: { voters, learners } }: Node<S, M>,
+): RequestSpec | null {
+  const mayJoin = (id: PeerId): boolean =>
+    learners.includes(id) || !world.peer.design.includes('stops-when-removed');
+  const free = world.nodes.filter(({ id, up }) => up && !voters.includes(id) && mayJoin(id));
+  if (free.length === 0) return null;
+  const { id } = new Sequence(world.seed, 'recovery addition').pick(free);
+  return { kind: 'reconfigure', voters: [...voters, id].toSorted((a, b) => a - b) };
+}
+
+/** Removes a voter, preferably a failed one. If there is only one voter, adds another instead. */
+function chooseRemoval<S, M extends PeerMessage>(
+  world: World<S, M>,
+  leader: Node<S, M>,
+): RequestSpec | null {
+  const { nodes, config, seed } = world;
+  const { voters, learners } = leader.configuration;
+  const others = voters.filter((id) => id !== leader.id);
+  if (config.recovery !== undefined && new Sequence(seed, 'recovery removal').chance(500_000)) {
+    // Many implementations make the operator transfer leadership first.
+    const remaining = { voters: others, outgoing: [], learners };
+    if (isQuorum(remaining, (id) => nodes[id]!.up)) {
+      return { kind: 'reconfigure', voters: others, optional: true };
+    }
+  }
+  const leaving = others.find((id) => !nodes[id]!.up) ?? others.at(-1);
+  if (leaving !== undefined && voters.length > 1) {
+    return { kind: 'reconfigure', voters: voters.filter((id) => id !== leaving) };
+  }
+  const free = nodes.find(({ id, up }) => up && !voters.includes(id) && !learners.includes(id));
+  return free === undefined
+    ? null
+    : { kind: 'reconfigure', voters: [...voters, free.id].toSorted((a, b) => a - b) };
+}
+
+/** Names the proposal at `server` in a stage. The next number names its read. */
+function operationOf({ stage }: RecoveryRequest, server: PeerId): number {
+  return commandOf(OPERATOR_CLIENT + 1 + server, 2 * stage + 1);
+}
+
+/** Submits the request, for the first time or again. A read is retried by its probe instead. */
+export function sendRequest<S, M extends PeerMessage>(
+  world: World<S, M>,
+  asked: RecoveryRequest,
+  isFirst: boolean,
+): void {
+  const leader = findLeader(world);
+  if (leader === NONE) return;
+  const ask = (node: PeerId, request: PeerRequest, afterUs = 0): void =>
+    intervene(world, { kind: 'ask', node, request }, afterUs);
+  if (asked.kind === 'members' && isFirst) {
+    for (const node of asked.servers) {
+      const command = operationOf(asked, node);
+      intervene(world, { kind: 'propose', node, command });
+      if (!world.peer.surelyHandles.includes('read')) continue;
+      ask(node, { type: 'read', id: requestOf(command + 1) }, 1);
+    }
+  } else if (asked.kind === 'transfer') {
+    const isBusy = isFirst && asked.lastTerm !== undefined;
+    ask(leader, { type: 'transfer', to: asked.to }, isBusy ? longestRoundUs(world.config) : 0);
+    if (isBusy) sendAround(world, asked, leader);
+  } else if (asked.kind === 'reconfigure') {
+    const { voters } = asked;
+    const { learners: present } = world.nodes[leader]!.configuration;
+    const learners = present.filter((id) => !voters.includes(id));
+    ask(leader, { type: 'reconfigure', id: `operator ${world.nowUs}`, voters, learners });
+  }
+}
+
+/** Sends commands and a read around a transfer, which must not get in the way of its election. */
+function sendAround<S, M extends PeerMessage>(
+  world: World<S, M>,
+  asked: RecoveryRequest,
+  node: PeerId,
+): void {
+  const draw = new Sequence(world.seed, 'recovery transfer');
+  const roundUs = longestRoundUs(world.config);
+  const command = operationOf(asked, NONE);
+  const offer = (action: Intervention): void => {
+    if (draw.chance(666_667)) intervene(world, action, draw.int(0, 2 * roundUs));
+  };
+  offer({ kind: 'propose', node, command });
+  offer({ kind: 'propose', node, command: command + 1 });
+  if (!world.peer.surelyHandles.includes('read')) return;
+  offer({ kind: 'ask', node, request: { type: 'read', id: requestOf(command + 2) } });
+}
+
+/** Whether the request needs no further poll. */
+export function isDone<S, M extends PeerMessage>(
+  world: World<S, M>,
+  request: RecoveryRequest,
+): boolean {
+  const leader = world.nodes[findLeader(world)]!;
+  switch (request.kind) {
+    case 'read':
+      return world.workload.hasAnswered(request.client);
+    case 'transfer':
+      return leader.id === request.to;
+    case 'members':
+      // A change of leader may lose requests, and their clients must retry.
+      if (leader.id === NONE || leader.view.term !== request.term) return true;
+      return findUnanswered(world, request) === null;
+    case 'catch-up':
+      if (leader.id === NONE || leader.configuration.outgoing.length > 0) return false;
+      return lagging(world, leader, request.index).length === 0;
+    case 'reconfigure': {
+      if (request.optional === true) return true;
+      if (leader.id === NONE) return false;
+      const { voters, outgoing } = leader.configurationAt(leader.view.commitIndex);
+      const asked = request.voters;
+      return (
+        outgoing.length === 0 &&
+        voters.length === asked.length &&
+        voters.every((id) => asked.includes(id))
+      );
+    }
+  }
+}
+
+function lagging<S, M extends PeerMessage>(
+  world: World<S, M>,
+  leader: Node<S, M>,
+  index: number,
+): PeerId[] {
+  return liveMembers(world, leader).filter((id) => world.nodes[id]!.service.appliedIndex < index);
+}
+
+/** Finds a request that its server has neither rejected nor completed. */
+function findUnanswered<S, M extends PeerMessage>(
+  { nodes }: World<S, M>,
+  request: RecoveryRequest & { readonly kind: 'members' },
+): { readonly server: PeerId; readonly operation: 'read' | 'proposal' } | null {
+  for (const server of request.servers) {
+    const { up, open, reads, accepted, service } = nodes[server]!;
+    if (!up) continue;
+    const command = operationOf(request, server);
+    if (
+      open.some(({ id }) => id === requestOf(command)) ||
+      accepted.some((each) => each.command === command && each.index > service.appliedIndex)
+    ) {
+      return { server, operation: 'proposal' };
+    }
+    if (reads.some(({ id }) => id === requestOf(command + 1))) return { server, operation: 'read' };
+  }
+  return null;
+}
+
+/** Returns the finding for a transfer that has cost an extra election or led to none, or null. */
+export function failedTransfer<S, M extends PeerMessage>(
+  world: World<S, M>,
+  request: RecoveryRequest,
+): Missing | null {
+  if (request.kind !== 'transfer' || request.lastTerm === undefined) return null;
+  const { to, lastTerm } = request;
+  const { newestLeaderTerm: term, leaders } = world.ledger;
+  const leader = leaders.get(term) ?? NONE;
+  if (term < lastTerm) {
+    const isAbandoned = request.isOrdered === true && findLeader(world) === leader;
+    return isAbandoned ? { code: 'not-taken-over', facts: { to, leader } } : null;
+  }
+  if (term === lastTerm && leader === to) return null;
+  return { code: 'extra-election', facts: { to, plannedTerm: lastTerm, leader, term } };
+}
+
+/**
+ * Whether a change has added a server that campaigns under an older configuration. Without
+ * PreVote, it raises its term unseen by the voters that it does not know, who win only by luck
+ * (dissertation §4.2.3). A correct Raft may need many elections to get past that.
+ */
+export function isDisrupted<S, M extends PeerMessage>(
+  world: World<S, M>,
+  request: RecoveryRequest,
+): boolean {
+  if (request.kind !== 'reconfigure' || findLeader(world) !== NONE) return false;
+  return request.voters.some((id) => {
+    const { up, view, configuration } = world.nodes[id]!;
+    const known = electorateOf(configuration);
+    return (
+      up &&
+      view.role === 'candidate' &&
+      request.voters.some((other) => other !== id && !known.includes(other))
+    );
+  });
+}
+
+/** Returns the finding for a request that is not done. */
+export function unmetRequest<S, M extends PeerMessage>(
+  world: World<S, M>,
+  request: RecoveryRequest,
+): Missing {
+  const afterMs = Math.round((world.nowUs - request.sinceUs) / 1000);
+  switch (request.kind) {
+    case 'read':
+      return { code: 'not-read', facts: { afterMs } };
+    case 'transfer':
+      return { code: 'not-handed-over', facts: { afterMs, to: request.to } };
+    case 'reconfigure':
+      return { code: 'not-reconfigured', facts: { afterMs, voters: request.voters } };
+    case 'members':
+      return { code: 'not-answered', facts: { afterMs, ...findUnanswered(world, request)! } };
+    case 'catch-up': {
+      const leader = world.nodes[findLeader(world)]!;
+      const behind = leader.id === NONE ? [] : lagging(world, leader, request.index);
+      return { code: 'not-settled', facts: { afterMs, leader: leader.id, behind } };
+    }
+  }
+}
