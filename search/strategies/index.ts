@@ -6,6 +6,7 @@ import { portfolio, timed } from './portfolio.ts';
 import type { Strategy } from './strategy.ts';
 import { uniform } from './uniform.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { traffic } from './traffic.ts';
 
 const strategies = new Registry<Strategy>('strategy');
 
@@ -38,7 +39,7 @@ function checkStrategy(strategy: Strategy, source: string): void {
   argumentsOf(source).object('strategy', strategy, 'draw').text('name', strategy.name);
 }
 
-for (const each of [portfolio, uniform, links, macros, timed]) registerStrategy(each);
+for (const each of [portfolio, uniform, links, macros, timed, traffic]) registerStrategy(each);
 
 /** Returns all strategies in order of registration, starting with the built-in ones. */
 export function allStrategies(): readonly Strategy[] {

@@ -1,4 +1,4 @@
-/** The default strategy, which mixes all others, and the timed strategy. */
+/** The strategy that mixes the uniform, link and macro walks with timed runs, and the timed strategy. */
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import { links } from './links.ts';
@@ -39,7 +39,7 @@ const TOTAL = MEMBERS.reduce((sum, { weight }) => sum + weight, 0);
  */
 export const portfolio: Strategy = {
   name: 'portfolio',
-  description: 'a weighted mix of the other strategies (the default)',
+  description: 'a weighted mix of uniform, links, macros and timed',
   faults: ['crash', 'write-lost', 'write-torn', 'lost-for-good'],
   draw: (seed, peers) => memberFor(seed).draw(seed, peers),
 };

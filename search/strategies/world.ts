@@ -3,7 +3,7 @@
  * compared.
  */
 import type { Us } from '../../contract/peer.ts';
-import { Sequence, seedOf, type SeedLike } from '../../sim/random/choose.ts';
+import { Sequence, seedOf, type SeedLike, type Seed } from '../../sim/random/choose.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
 import { drawLost } from '../../sim/faults/swarm.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
@@ -90,4 +90,17 @@ export function walkOf(world: WalkWorld, walker: WalkerPlan): GeneratedSchedule 
   const { config, plan } = world;
   const { events, writesAtOnce, appliesAtOnce } = plan;
   return { config, faults: [], walk: { events, writesAtOnce, appliesAtOnce, walker } };
+}
+
+/** Gives a walk a random length of up to `maxEvents`, followed by a heal phase. */
+export function withHealPhase(
+  { config, faults, walk }: GeneratedSchedule,
+  seed: Seed,
+  maxEvents: number,
+): GeneratedSchedule {
+  const events = new Sequence(seed, 'walk-length').int(maxEvents >> 3, maxEvents);
+  const healAtUs = (events + 1) * STEP_US;
+  const healing = { ...config, healAtUs, durationUs: healAtUs + HEAL_PHASE_US };
+  const lost = drawLost(seed, config.peers, LOSING_PPM);
+  return { config: withLost(healing, lost), faults, walk: { ...walk!, events } };
 }

@@ -1,0 +1,116 @@
+/**
+ * The traffic walk keeps a cluster busy. Messages and writes mostly complete in order, so servers
+ * on both sides of a partition do real work, and between them the walker acts as client, operator
+ * and adversary (traffic/actions.ts). It reaches long histories, overlapping requests and late
+ * messages, whereas the macro walk reaches many short terms.
+ */
+import type { PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { SimEvent } from '../../sim/node/events.ts';
+import { Sequence } from '../../sim/random/choose.ts';
+import type { WalkerPlan } from '../../sim/schedule/schedule.ts';
+import type { Dice } from '../../sim/scheduler/walk/dice.ts';
+import type { Moves } from '../../sim/scheduler/walk/moves.ts';
+import { registerWalker, type Walker } from '../../sim/scheduler/walk/walker.ts';
+import type { Strategy } from './strategy.ts';
+import { ACTIONS, Actions } from './traffic/actions.ts';
+import { Delays } from './traffic/delays.ts';
+import { drawWorld, walkOf, withHealPhase } from './world.ts';
+
+/** The parameters of one walk. Serializable as JSON. */
+export interface TrafficPlan extends WalkerPlan {
+  readonly kind: 'traffic';
+  /** In the order of ACTIONS. */
+  readonly weights: readonly number[];
+  /** The walker acts although the cluster has work to do once in this many events. */
+  readonly interruptsOneIn: number;
+  /** About one in this many of the first messages of a kind is held back. 0 means none. */
+  readonly holdsOneIn: number;
+}
+
+/** What a walk multiplies the weight of an optional action by, as in swarm testing. */
+const STRENGTHS = [0, 1, 1, 4] as const;
+
+export const traffic: Strategy = {
+  name: 'traffic',
+  description: 'a walk with busy clients, moving partitions and late messages',
+  faults: ['crash', 'write-lost', 'write-torn', 'lost-for-good'],
+  draw(seed, peers) {
+    const draw = new Sequence(seed, 'traffic');
+    const walker: TrafficPlan = {
+      kind: 'traffic',
+      weights: ACTIONS.map(({ weight, isOptional }) =>
+        isOptional ? weight * draw.pick(STRENGTHS) : weight,
+      ),
+      interruptsOneIn: draw.pick([3, 6, 12]),
+      holdsOneIn: draw.pick([0, 4, 12]),
+    };
+    const { config, plan } = drawWorld(seed, peers);
+    const clients = { ...config.clients, losesAnswers: true as const };
+    return withHealPhase(walkOf({ config: { ...config, clients }, plan }, walker), seed, 600);
+  },
+};
+
+/** A walk ends after this many impossible moves in a row. */
+const TRIES = 1_000;
+
+class TrafficWalker implements Walker {
+  private readonly plan: TrafficPlan;
+  private readonly dice: Dice;
+  private readonly delays: Delays;
+  private readonly actions: Actions;
+
+  constructor(plan: TrafficPlan, dice: Dice, delays: Delays, actions?: Actions) {
+    this.plan = plan;
+    this.dice = dice;
+    this.delays = delays;
+    this.actions = actions?.clone(dice, delays) ?? new Actions(plan.weights, dice, delays);
+  }
+
+  onSend(event: SimEvent): void {
+    const { holdsOneIn } = this.plan;
+    // Rare kinds have low positions, so they are held as often as heartbeats in spite of their number.
+    const oneIn = holdsOneIn * (1 + (event.envelope!.nth >> 2));
+    if (oneIn > 0 && this.dice.below(oneIn) === 0) this.delays.hold(event);
+  }
+
+  next<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
+    const { actions, dice, plan } = this;
+    const isInterrupted = actions.hasFollowUp || dice.below(plan.interruptsOneIn) === 0;
+    for (let tries = 0; tries < TRIES; tries++) {
+      const isActing = tries > 0 || isInterrupted;
+      const event = (isActing ? actions.next(moves) : null) ?? this.work(moves);
+      if (event !== null) return event;
+    }
+    return null;
+  }
+
+  /** Returns the next event of an undisturbed cluster: local work first, then a delivery. */
+  private work<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
+    const { delays, dice } = this;
+    const { size } = moves;
+    const first = dice.below(size * size);
+    for (let i = 0; i < size; i++) {
+      const id: PeerId = 1 + ((first + i) % size);
+      const event =
+        moves.runOut(id, true) ??
+        (delays.slowDisk === id ? null : moves.persist(id)) ??
+        (delays.slowService === id ? null : moves.apply(id));
+      if (event !== null) return event;
+    }
+    for (let i = 0; i < size * size; i++) {
+      const link = (first + i) % (size * size);
+      const event = delays.deliverNext(moves, 1 + Math.floor(link / size), 1 + (link % size));
+      if (event !== null) return event;
+    }
+    return null;
+  }
+
+  clone(): TrafficWalker {
+    return new TrafficWalker(this.plan, this.dice.clone(), this.delays.clone(), this.actions);
+  }
+}
+
+registerWalker<TrafficPlan>(
+  'traffic',
+  (plan, dice, size) => new TrafficWalker(plan, dice, new Delays(size)),
+);
