@@ -20,13 +20,8 @@ import { completePeer } from '../sim/peer/complete-peer.ts';
 import { formatSeed, seedOf, type SeedLike } from '../sim/random/choose.ts';
 import { outcomeOf, runToEnd, type RunOutcome } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
-import {
-  checkOptions,
-  DEFAULT_SERVERS,
-  generateSchedule,
-  withScenario,
-  type ScenarioOptions,
-} from './run.ts';
+import { checkOptions, generateSchedule, withScenario, type ScenarioOptions } from './run.ts';
+import { defaultSizes } from '../scenarios/recipes/sizes.ts';
 
 export interface FuzzOptions extends ScenarioOptions {
   /** Runs the seeds 1 to `runs`. Default: 100. Cannot be combined with `seeds`. */
@@ -245,7 +240,9 @@ function shrinkFailure(peer: Peer, failing: Schedule, maxRuns: number): Countere
 
 function formatSummary(result: Findings, scenario: Scenario, options: ScenarioOptions): string {
   const { verdict, runs, passed, violations, limits, failures, notChecked } = result;
-  const servers = scenario.size ?? options.servers ?? DEFAULT_SERVERS;
+  const { peersMin, peersMax } = defaultSizes(scenario);
+  const sizes = peersMin === peersMax ? peersMin : `${peersMin} to ${peersMax}`;
+  const servers = scenario.size ?? options.servers ?? sizes;
   const title = { pass: 'PASS', violation: 'FAIL', limit: 'INCONCLUSIVE' }[verdict];
   const skipped = (label: string, status: CheckResult['status']): string[] => {
     const names = notChecked.filter((each) => each.status === status).map(({ name }) => name);

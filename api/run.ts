@@ -2,7 +2,7 @@
 import type { Peer, PeerMessage } from '../contract/index.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { describeValue, didYouMean, RaftSimError } from '../lib/errors.ts';
-import { scenarioNamed, scenarios } from '../scenarios/index.ts';
+import { scenarioNamed, scenarios, DEFAULT_SCENARIO } from '../scenarios/index.ts';
 import type { Scenario } from '../scenarios/recipes/scenario.ts';
 import { peerUnderTest, testPeer } from '../scenarios/subject.ts';
 import { checkPeer } from '../sim/peer/check-peer.ts';
@@ -10,12 +10,13 @@ import { seedOf, type Seed, type SeedLike } from '../sim/random/choose.ts';
 import { runSchedule, type RunResult } from '../sim/run.ts';
 import { withRules, type RuleChoice } from '../sim/schedule/config.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
+import { defaultSize } from '../scenarios/recipes/sizes.ts';
 
 /** What to simulate. `without`, `with` and `checks` select checks, as the flags do. */
 export interface ScenarioOptions extends RuleChoice {
-  /** The number of servers, 1 to 15. Default: 5. */
+  /** The number of servers, 1 to 15. Default: in `adaptive-1` the seed chooses, otherwise 5. */
   readonly servers?: number | undefined;
-  /** A name from `raft-sim list`, or `NAME@STRATEGY`. Default: `portfolio`. */
+  /** A name from `raft-sim list`, or `NAME@STRATEGY`. Default: `adaptive-1`. */
   readonly scenario?: string | undefined;
 }
 
@@ -49,8 +50,6 @@ export function run<S, M extends PeerMessage>(peer: Peer<S, M>, options: SeedOpt
   });
 }
 
-const DEFAULT_SCENARIO = 'portfolio';
-export const DEFAULT_SERVERS = 5;
 const MAX_SERVERS = 15;
 
 /** Validates the shared options, and rejects any other option that is not among `ownNames`. */
@@ -73,7 +72,7 @@ export function checkOptions(
       hint: didYouMean(unknown === 'peers' ? 'servers' : unknown, names),
     });
   }
-  const { servers = DEFAULT_SERVERS, scenario = DEFAULT_SCENARIO, checks } = options;
+  const { servers = 1, scenario = DEFAULT_SCENARIO, checks } = options;
   check.integer('servers', servers, 1, MAX_SERVERS).text('scenario', scenario);
   check.that('checks', checks, [undefined, 'end-to-end'].includes(checks), "'end-to-end'");
   for (const path of ['without', 'with'] as const) {
@@ -123,7 +122,7 @@ export function generateSchedule(
   seed: Seed,
   options: ScenarioOptions,
 ): Schedule {
-  const generated = scenario.draw(seed, options.servers ?? DEFAULT_SERVERS);
+  const generated = scenario.draw(seed, options.servers ?? defaultSize(scenario, seed));
   const config = withRules(generated.config, options);
   return { scenario: scenario.name, seed, ...generated, config };
 }

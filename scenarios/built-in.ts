@@ -21,6 +21,7 @@ import {
 } from './modern.ts';
 import { peerUnderTest } from './subject.ts';
 import { DEPRECATED_BUGS } from '../deprecated/scenarios/bugs.ts';
+import { adaptive } from './adaptive.ts';
 
 const NOTHING: SwarmOptions = {
   faults: [],
@@ -105,7 +106,6 @@ function connected(scenario: Scenario, name: string, description: string): Scena
   };
 }
 
-/** The default scenario. */
 const everyStrategy: Scenario = {
   name: 'portfolio',
   description: 'a mix of random walks, guided walks and timed runs',
@@ -125,6 +125,7 @@ const chaos = swarm(
 );
 
 export const BUILT_IN: readonly Scenario[] = [
+  adaptive,
   everyStrategy,
   chaos,
   modernPortfolio,

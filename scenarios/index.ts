@@ -9,8 +9,12 @@ import { Registry } from '../lib/registry.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 import { ownRaft, peerUnderTest } from './subject.ts';
 import { modernPeer } from './modern.ts';
+import { adaptive } from './adaptive.ts';
 
 export let scenarios: readonly Scenario[] = BUILT_IN;
+
+/** The scenario that runs if none is named. */
+export const DEFAULT_SCENARIO = adaptive.name;
 
 const registry = new Registry<Scenario>('scenario');
 for (const each of BUILT_IN) registry.add(each.name, each);

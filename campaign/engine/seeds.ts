@@ -4,6 +4,8 @@
  */
 import { below, draw, parseSeed, streamKey, type Seed } from '../../sim/random/choose.ts';
 
+export { peersOf, type PeerRange } from '../../scenarios/recipes/sizes.ts';
+
 export const MAX_SEED = (1n << 64n) - 1n;
 
 /** On average, one seed in this many is run twice. */
@@ -17,18 +19,6 @@ export function toSeed(value: bigint): Seed {
   const seed = parseSeed(value.toString());
   if (seed === undefined) throw new RangeError(`seed ${value} is out of range`);
   return seed;
-}
-
-/** An inclusive range of cluster sizes. Each seed selects one. */
-export interface PeerRange {
-  readonly peersMin: number;
-  readonly peersMax: number;
-}
-
-/** The size of the cluster that runs with this seed. */
-export function peersOf({ peersMin, peersMax }: PeerRange, seed: Seed): number {
-  const sizes = peersMax - peersMin + 1;
-  return peersMin + below(draw(streamKey(seed, 'cluster-size'), 0), sizes);
 }
 
 export interface FirstSeed {

@@ -37,12 +37,7 @@ import { isTimed, grouped, invocation, label, plural, shellQuote } from '../outp
 import { commandLine, fileTarget, ruleOptions, seedTarget } from '../output/command-lines.ts';
 import { usageError } from './parse.ts';
 import { toRuleChoice, withOption, withoutOption } from './rules.ts';
-import {
-  defaultScenario,
-  seedPeersOption,
-  seedScenarioOption,
-  strategyOption,
-} from './scenario.ts';
+import { seedPeersOption, seedScenarioOption, strategyOption } from './scenario.ts';
 import {
   applyRuleFlags,
   parseSeedTarget,
@@ -263,7 +258,7 @@ export function checkRun(
   const isStrict = options.command === 'replay' && !options.lenient;
   if (isStrict && !isSame && !hasCodeChanged(file)) requireApplicable(result, source);
   const { name } = resolved.scenario;
-  const scenario = name === defaultScenario().name ? '' : ` --scenario ${shellQuote(name)}`;
+  const scenario = ` --scenario ${shellQuote(name)} --peers ${file.schedule.config.peers}`;
   const lines = hasOtherRules ? [OTHER_RULES] : describeComparison(comparison, file, result);
   return {
     rows: [

@@ -1,27 +1,61 @@
 /** The options that select what to run: the scenario, the strategy and the number of servers. */
-import { Option } from 'commander';
-import { drawnBy as withStrategy, scenarioNamed, scenarios } from '../../scenarios/index.ts';
+import { Option, type Command } from 'commander';
+import {
+  drawnBy as withStrategy,
+  scenarioNamed,
+  scenarios,
+  DEFAULT_SCENARIO,
+} from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { didYouMean } from '../../lib/errors.ts';
 import { allStrategies, strategyNamed } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { invocation } from '../output/format.ts';
-import { parsePeerRange, parsePeers, usage, usageError } from './parse.ts';
+import { parsePeerRange, parsePeers, usage, usageError, type PeerRange } from './parse.ts';
+import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 
-const DEFAULT_SCENARIO = 'portfolio';
-export const DEFAULT_PEERS = 5;
+/** The scenario of `--strategy` without `--scenario`. It only supplies the peer under test. */
+const PLAIN_SCENARIO = 'portfolio';
 
-export function campaignScenarioOption(): Option {
+export function campaignScenarioOption(name = DEFAULT_SCENARIO): Option {
   return new Option('--scenario <name>', "the scenario to run (see 'list')")
     .argParser(parseScenario)
-    .default(defaultScenario(), DEFAULT_SCENARIO);
+    .default(parseScenario(name), name);
 }
 
 export function campaignPeersOption(): Option {
-  const text = 'number of servers; with a range, the seed chooses it';
-  return new Option('--peers <N|A..B>', text)
-    .argParser(parsePeerRange)
-    .default({ min: DEFAULT_PEERS, max: DEFAULT_PEERS }, String(DEFAULT_PEERS));
+  const text = `number of servers; with a range, the seed chooses it (${DEFAULT_SIZES})`;
+  return new Option('--peers <N|A..B>', text).argParser(parsePeerRange);
+}
+
+const DEFAULT_SIZES = `default: 1..7 in ${DEFAULT_SCENARIO}, else 5`;
+
+/** The options of a campaign that select its runs. */
+export interface PopulationFlags {
+  readonly scenario: Scenario;
+  readonly strategy?: Strategy;
+  readonly peers?: PeerRange;
+}
+
+/** Combines `--scenario`, `--strategy` and `--peers` of a campaign, whose defaults interact. */
+export function resolvePopulation(
+  command: Command,
+  flags: PopulationFlags,
+): { readonly scenario: Scenario; readonly peers: PeerRange } {
+  const isNamed = command.getOptionValueSource('scenario') !== 'default';
+  const named = isNamed || flags.strategy === undefined ? flags.scenario : undefined;
+  const scenario = selectScenario(named, flags.strategy);
+  const { peersMin: min, peersMax: max } = defaultSizes(scenario);
+  return { scenario, peers: flags.peers ?? { min, max } };
+}
+
+/** Combines `--scenario` and `--strategy`. Throws RaftSimError E_USAGE if both name a strategy. */
+export function selectScenario(
+  named: Scenario | undefined,
+  strategy: Strategy | undefined,
+): Scenario {
+  const fallback = strategy === undefined ? DEFAULT_SCENARIO : PLAIN_SCENARIO;
+  return applyStrategy(named ?? parseScenario(fallback), strategy);
 }
 
 export function seedScenarioOption(): Option {
@@ -30,7 +64,7 @@ export function seedScenarioOption(): Option {
 }
 
 export function seedPeersOption(): Option {
-  const text = `number of servers for the seed (default ${DEFAULT_PEERS})`;
+  const text = `number of servers for the seed (default: as in fuzz)`;
   return new Option('--peers <N>', text).argParser(parsePeers);
 }
 
@@ -40,7 +74,7 @@ export function strategyOption(): Option {
 }
 
 /** Applies `--strategy`, if given. Throws RaftSimError E_USAGE if the scenario already has one. */
-export function applyStrategy(scenario: Scenario, strategy: Strategy | undefined): Scenario {
+function applyStrategy(scenario: Scenario, strategy: Strategy | undefined): Scenario {
   if (strategy === undefined) return scenario;
   if (scenario.name.includes('@')) {
     throw usageError(
@@ -71,11 +105,4 @@ function parseScenario(name: string): Scenario {
     `See ${invocation()} list.`,
   );
   throw usage('--scenario', name, 'the name of a scenario', hint);
-}
-
-/** The scenario that runs if none is named. */
-export function defaultScenario(): Scenario {
-  const scenario = scenarioNamed(DEFAULT_SCENARIO);
-  if (scenario === undefined) throw new Error(`no scenario '${DEFAULT_SCENARIO}'`);
-  return scenario;
 }

@@ -14,14 +14,8 @@ import {
   withoutOption,
   type RuleFlags,
 } from './rules.ts';
-import {
-  applyStrategy,
-  DEFAULT_PEERS,
-  defaultScenario,
-  seedPeersOption,
-  seedScenarioOption,
-  strategyOption,
-} from './scenario.ts';
+import { seedPeersOption, seedScenarioOption, strategyOption, selectScenario } from './scenario.ts';
+import { defaultSize } from '../../scenarios/recipes/sizes.ts';
 
 /** The invariant options apply to every target, `lenient` to files, and the others to seeds. */
 export interface TargetFlags extends RuleFlags {
@@ -103,14 +97,8 @@ export function parseSeedTarget(
       const expected = 'a seed from 0 to 18446744073709551615, without leading zeros';
       throw usage(command, target, expected, 'To open a file of this name, write ./ before it.');
     }
-    return {
-      seed,
-      scenario: withCheckChoice(
-        applyStrategy(scenario ?? defaultScenario(), strategy),
-        toRuleChoice(flags),
-      ),
-      peers: peers ?? DEFAULT_PEERS,
-    };
+    const selected = withCheckChoice(selectScenario(scenario, strategy), toRuleChoice(flags));
+    return { seed, scenario: selected, peers: peers ?? defaultSize(selected, toSeed(seed)) };
   }
   if (scenario !== undefined || strategy !== undefined || peers !== undefined) {
     const option =

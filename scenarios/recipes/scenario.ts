@@ -19,6 +19,11 @@ export interface Scenario {
   readonly planted: boolean;
   /** A fixed number of servers, which overrides the requested one. */
   readonly size?: number | undefined;
+  /**
+   * The positive integer weights of clusters of 1, 2, 3, ... servers, among which the seed chooses
+   * unless a size is given. Larger clusters have weight 1. Default: always five servers.
+   */
+  readonly sizeWeights?: readonly number[] | undefined;
   /** Whether its runs use connections, with any strategy. Default: false. */
   readonly connected?: boolean | undefined;
   /** The faults that a large campaign of this scenario must have applied at least once. */

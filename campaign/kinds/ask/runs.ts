@@ -46,7 +46,7 @@ export interface Replies {
 export function recordSeed(population: Population, value: bigint): Recording {
   const scenario = withCheckChoice(scenarioNamed(population.scenario)!, population.rules);
   const seed = toSeed(value);
-  const drawn = scenario.draw(seed, peersOf(population, seed));
+  const drawn = scenario.draw(seed, peersOf(population, seed, scenario));
   return new Recording(
     scenario.peer,
     { scenario: scenario.name, seed, ...drawn },

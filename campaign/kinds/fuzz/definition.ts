@@ -352,7 +352,7 @@ export function schedulesDigest(scenario: Scenario, spec: FuzzSpec): string {
   const digest = createHash('sha256');
   for (let value = spec.firstSeed; value < spec.firstSeed + DRAWS && value <= MAX_SEED; value++) {
     const next = toSeed(value);
-    digest.update(JSON.stringify(scenario.draw(next, peersOf(spec, next))));
+    digest.update(JSON.stringify(scenario.draw(next, peersOf(spec, next, scenario))));
   }
   return digest.digest('hex').slice(0, 16);
 }

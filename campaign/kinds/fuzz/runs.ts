@@ -101,7 +101,7 @@ export function generateRun(
   value: bigint,
 ): { readonly peers: number; readonly schedule: Schedule } {
   const seed = toSeed(value);
-  const peers = peersOf(spec, seed);
+  const peers = peersOf(spec, seed, scenario);
   return { peers, schedule: { scenario: scenario.name, seed, ...scenario.draw(seed, peers) } };
 }
 

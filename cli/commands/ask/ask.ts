@@ -6,7 +6,6 @@ import { recordSeed, type Question, type Seeds } from '../../../campaign/kinds/a
 import { printable } from '../../../lib/errors.ts';
 import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
-import { scenarioNamed } from '../../../scenarios/index.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { boundedSeedsOption, jobsOption, type PeerRange } from '../../options/parse.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -17,7 +16,11 @@ import {
   withoutOption,
   type RuleFlags,
 } from '../../options/rules.ts';
-import { campaignPeersOption, campaignScenarioOption } from '../../options/scenario.ts';
+import {
+  campaignPeersOption,
+  campaignScenarioOption,
+  resolvePopulation,
+} from '../../options/scenario.ts';
 import { commandLine, seedTarget } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, label, plural, describeRate } from '../../output/format.ts';
@@ -54,14 +57,16 @@ export function addAskCommand(
     .argument('<query>', 'the events to look for, in order')
     .description('count the runs that match a query, and show the first')
     .addOption(boundedSeedsOption())
-    .addOption(campaignScenarioOption().default(scenarioNamed(DEFAULT_SCENARIO), DEFAULT_SCENARIO))
+    .addOption(campaignScenarioOption(DEFAULT_SCENARIO))
     .addOption(campaignPeersOption())
     .addOption(jobsOption())
     .addOption(endToEndOption())
     .addOption(withoutOption())
     .addOption(withOption())
     .addHelpText('after', HELP)
-    .action(async (query: string, flags: AskFlags) => finish(await ask(terminal, query, flags)));
+    .action(async (query: string, flags: AskFlags, command: Command) => {
+      finish(await ask(terminal, query, { ...flags, ...resolvePopulation(command, flags) }));
+    });
 }
 
 function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCode> {

@@ -22,7 +22,11 @@ import {
   withoutOption,
   type RuleFlags,
 } from '../../options/rules.ts';
-import { campaignPeersOption, campaignScenarioOption } from '../../options/scenario.ts';
+import {
+  campaignPeersOption,
+  campaignScenarioOption,
+  resolvePopulation,
+} from '../../options/scenario.ts';
 import {
   givenFailures,
   resultsDirectory,
@@ -90,9 +94,10 @@ export function addCoverageCommand(
     .addOption(withOption())
     .addHelpText('after', withShardHelp(COVERAGE_HELP, true))
     .action(async (flags: CoverageFlags, command: Command) => {
+      const { peers } = resolvePopulation(command, flags);
       const scenario = withCheckChoice(flags.scenario, toRuleChoice(flags));
       const results = resultsDirectory(flags, givenFailures(command));
-      finish(await coverage(terminal, { ...flags, scenario }, results));
+      finish(await coverage(terminal, { ...flags, scenario, peers }, results));
     });
 }
 

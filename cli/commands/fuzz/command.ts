@@ -37,10 +37,10 @@ import {
   type RuleFlags,
 } from '../../options/rules.ts';
 import {
-  applyStrategy,
   campaignPeersOption,
   campaignScenarioOption,
   strategyOption,
+  resolvePopulation,
 } from '../../options/scenario.ts';
 import {
   resultsOption,
@@ -61,9 +61,10 @@ import { fuzz, type FuzzOptions } from './fuzz.ts';
 import { reportStored } from './stored.ts';
 
 const FUZZ_HELP = fillHelp(`
-Each seed is one run, and all invariants are checked after every event. In the default scenario most runs are
-random walks, in which a strategy chooses each next event. The others are timed: 20 simulated seconds with faults,
-then 10 in which the cluster must recover. One seed in twenty is run twice to check that it is deterministic.
+Each seed is one run, and all invariants are checked after every event. The default scenario adapts to what the
+peer declares, and varies the cluster size from 1 to 7. Most runs are random walks, in which a strategy chooses each
+next event; a peer that needs a clock gets timed runs. Many runs end with a heal phase, in which the cluster must
+recover and serve requests. One seed in twenty is run twice to check that it is deterministic.
 
 Each failure is written to a schedule file. The first three are also shrunk, with a fixed effort, and printed as
 counterexamples; their schedules go to failures/.shrunk/. Apart from the line on speed, the report depends only on
@@ -167,8 +168,8 @@ export function addFuzzCommand(
         const path = flags.resume === true ? findJournal(flags.failures) : flags.resume;
         if (isLegacyCampaign(path)) return finish(reportStored(terminal, [path], flags));
       }
-      const scenario = applyStrategy(flags.scenario, flags.strategy);
-      finish(await fuzz(terminal, toFuzzOptions({ ...flags, scenario }, isGiven)));
+      const population = resolvePopulation(command, flags);
+      finish(await fuzz(terminal, toFuzzOptions({ ...flags, ...population }, isGiven)));
     });
 }
 

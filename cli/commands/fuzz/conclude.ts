@@ -130,7 +130,7 @@ async function keepingViolation(terminal: Terminal, shrink: () => Promise<void>)
 
 function print(end: FuzzConclusion, terminal: Terminal, gaps: Gaps): ExitCode {
   const { scenario, outcome, regressions, strict, missing } = end;
-  if (outcome === null) return printEndedByRegressions(terminal, regressions, scenario);
+  if (outcome === null) return printEndedByRegressions(terminal, regressions, scenario, end.spec);
   printSummary(terminal, outcome, { ...end, gaps });
   const code = fuzzExitCode(outcome, regressions.totals, gaps, strict);
   return code === ExitCode.Pass && missing !== null ? ExitCode.Untested : code;

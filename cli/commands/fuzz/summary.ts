@@ -48,6 +48,7 @@ import {
 import type { Terminal } from '../../output/terminal.ts';
 import { livenessAfterHeal } from '../../../sim/check/liveness/liveness.ts';
 import type { CheckResult } from '../../../sim/check/invariants/catalogue.ts';
+import { defaultSizes, type PeerRange } from '../../../scenarios/recipes/sizes.ts';
 
 export interface SummaryOptions {
   readonly scenario: Scenario;
@@ -379,6 +380,7 @@ export function printEndedByRegressions(
   terminal: Terminal,
   outcome: RegressionOutcome,
   scenario: Scenario,
+  { peersMin, peersMax }: PeerRange = defaultSizes(scenario),
 ): ExitCode {
   const { totals, failures, error } = outcome;
   const out = (text: string): void => terminal.out(text);
@@ -393,7 +395,7 @@ export function printEndedByRegressions(
   if (error === null) {
     const more = failures.length + 1;
     out(
-      `${label('Continue')}${commandLine(`fuzz --scenario ${scenario.name} --max-failures ${more}`)}`,
+      `${label('Continue')}${commandLine(`fuzz --scenario ${scenario.name} --peers ${peersMin}..${peersMax} --max-failures ${more}`)}`,
     );
   } else printCampaignError(terminal, error);
   return verdictExitCode(verdict, outcome);

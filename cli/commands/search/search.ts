@@ -70,7 +70,7 @@ export function addSearchCommand(
   const command = program
     .command('search')
     .description('try every order of events in a tiny cluster, up to a depth')
-    .addOption(campaignScenarioOption());
+    .addOption(campaignScenarioOption('portfolio'));
   const count = (name: string, text: string, min: number, max: number, byDefault: number): void => {
     const parse = (given: string): number => parseInteger(`--${name}`, given, min, max);
     command.option(`--${name} <N>`, text, parse, byDefault);

@@ -1,0 +1,168 @@
+/**
+ * The default scenario. It adapts to what the peer declares: its inputs and options, whether it
+ * needs a clock, and whether it promises a stable leader.
+ *
+ * A seed of a named scenario keeps its run, so a better mix needs a new name: `adaptive-2`.
+ */
+import type { Peer, Us } from '../contract/peer.ts';
+import { macros } from '../search/strategies/macros.ts';
+import { portfolio } from '../search/strategies/portfolio.ts';
+import { traffic } from '../search/strategies/traffic.ts';
+import { adaptToPeer } from '../sim/faults/adapt-to-peer.ts';
+import { drawSwarm, EVERYTHING } from '../sim/faults/swarm.ts';
+import { Sequence, type Seed } from '../sim/random/choose.ts';
+import type { SimulationConfig } from '../sim/schedule/config.ts';
+import { withLost } from '../sim/schedule/lost-for-good.ts';
+import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
+import { drawEarlySuccessors } from './recipes/adversaries.ts';
+import { onConnections } from './recipes/connections.ts';
+import type { Scenario } from './recipes/scenario.ts';
+import { peerUnderTest } from './subject.ts';
+import { withHealPhase } from '../search/strategies/world.ts';
+import { CALM_CONFIG } from '../sim/schedule/config.ts';
+
+const MS = 1_000;
+
+type Generator = (seed: Seed, peers: number) => GeneratedSchedule;
+
+/** Generators, each with its relative number of runs. */
+type Mix = readonly (readonly [Generator, number])[];
+
+const WALKS: Mix = [
+  [traffic.draw, 40],
+  [(seed, peers) => withHealPhase(macros.draw(seed, peers), seed, 300), 30],
+  [portfolio.draw, 29],
+  [drawBriefChaos, 1],
+];
+
+/** A peer that reads a clock cannot run in a walk. */
+const TIMED: Mix = [
+  [drawBriefChaos, 3],
+  [drawDeposedLeaders, 6],
+  [drawBriefIsolations, 1],
+];
+
+/**
+ * The relative frequency of clusters of 1, 2, 3, ... servers. Most bugs need only three, and a small
+ * cluster reaches them in fewer events, because one vote or one acknowledgement makes a quorum.
+ */
+const SIZE_WEIGHTS = [2, 5, 60, 10, 20, 1, 2] as const;
+
+export const adaptive: Scenario = {
+  name: 'adaptive-1',
+  description: 'walks and timed runs that suit the peer, mostly in small clusters',
+  get peer() {
+    return peerUnderTest();
+  },
+  planted: false,
+  faults: ['crash', 'write-lost', 'write-torn'],
+  thorough: false,
+  sizeWeights: SIZE_WEIGHTS,
+  draw: (seed, peers) => drawAdaptive(peerUnderTest(), seed, peers),
+};
+
+/** Generates the run of `adaptive-1` for `peer`. */
+export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {
+  const draw = new Sequence(seed, 'adaptive');
+  const generate = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : WALKS);
+  const drawn = adaptToPeer(peer, seed, generate(seed, peers));
+  const { config } = drawn;
+  const heals = config.healAtUs < config.durationUs;
+  const { stableLeader = false, inputs = [] } = peer;
+  if (heals && stableLeader !== false && peers > 2 && draw.chance(80_000)) {
+    return { ...drawn, config: withPartialHeal(config, stableLeader) };
+  }
+  const service = { ...config.service, snapshotEvery: draw.pick([0, 0, 3]) };
+  const recovering = { ...config, recovery: 'thorough' as const, ...(drawn.walk && { service }) };
+  const run = heals ? { ...drawn, config: recovering } : drawn;
+  return inputs.includes('sendFailed') && draw.chance(100_000) ? onConnections(run) : run;
+}
+
+function pickFrom(draw: Sequence, mix: Mix): Generator {
+  let rest = draw.int(
+    1,
+    mix.reduce((sum, [, weight]) => sum + weight, 0),
+  );
+  return mix.find(([, weight]) => (rest -= weight) <= 0)![0];
+}
+
+/** Sets the options under which the leader is stable, and heartbeats that leave it a margin. */
+function withPartialHeal(
+  config: SimulationConfig,
+  promise: NonNullable<Peer['stableLeader']>,
+): SimulationConfig {
+  const { raft } = config;
+  const heartbeatUs = Math.min(raft.heartbeatUs, Math.floor((raft.electionTimeoutMinUs * 2) / 5));
+  return {
+    ...withLost(config, []),
+    recovery: 'partial',
+    raft: { ...raft, heartbeatUs },
+    ...(typeof promise === 'object' && { options: { ...config.options, ...promise } }),
+  };
+}
+
+/** Chaos for five seconds, with clients that mostly read or mostly write. */
+function drawBriefChaos(seed: Seed, peers: number): GeneratedSchedule {
+  const draw = new Sequence(seed, 'brief chaos');
+  const { config, faults } = drawSwarm(seed, peers, EVERYTHING);
+  const clients = { ...config.clients, readPpm: draw.pick([250_000, 800_000]) };
+  const clocks = { ...config.clocks, uncertaintyUs: drawUncertainty(draw) };
+  return shortened({ config: { ...config, clients, clocks }, faults }, 5_000 * MS, draw);
+}
+
+/** Leaders are replaced in quick succession, and their clients keep reading. */
+function drawDeposedLeaders(seed: Seed, peers: number): GeneratedSchedule {
+  const draw = new Sequence(seed, 'deposed leaders');
+  const config: SimulationConfig = {
+    ...CALM_CONFIG,
+    peers,
+    raft: { ...CALM_CONFIG.raft, electionTimeoutMaxUs: 190 * MS, heartbeatUs: 70 * MS },
+    clients: {
+      ...CALM_CONFIG.clients,
+      count: 6,
+      thinkMaxUs: 250 * MS,
+      timeoutUs: 60 * MS,
+      readPpm: 700_000,
+    },
+    clocks: { ratePpm: [], uncertaintyUs: drawUncertainty(draw) },
+    adversaries: [{ name: 'isolate-committer', chancePpm: 300_000, forUs: 400 * MS }],
+  };
+  return shortened({ config, faults: [] }, 5_000 * MS, null);
+}
+
+/** Leaders are cut off while clients read, on clocks that use all of their tolerance. */
+function drawBriefIsolations(seed: Seed, peers: number): GeneratedSchedule {
+  if (peers < 3) return drawBriefChaos(seed, peers);
+  const draw = new Sequence(seed, 'brief isolations');
+  const { config, faults } = drawEarlySuccessors(seed, peers);
+  const clients = { ...config.clients, count: 6, thinkMaxUs: draw.pick([100, 400]) * MS };
+  const clocks = { ...config.clocks, uncertaintyUs: drawUncertainty(draw) };
+  const adversaries = [
+    { name: 'isolate-committer', chancePpm: 200_000, forUs: 2_000 * MS } as const,
+  ];
+  const drawn = { config: { ...config, clients, clocks, adversaries }, faults };
+  return shortened(drawn, 8_000 * MS, null);
+}
+
+/** From a good time service to a clock that has lost its source for hours. */
+function drawUncertainty(draw: Sequence): Us {
+  return draw.pick([1, 10, 300, 1_000]) * MS;
+}
+
+/** Ends the faults at `healAtUs`. With `draw`, one run in four keeps its heal phase. */
+function shortened(
+  { config, faults }: GeneratedSchedule,
+  healAtUs: Us,
+  draw: Sequence | null,
+): GeneratedSchedule {
+  const heals = draw?.chance(250_000) ?? false;
+  const phaseUs = Math.max(
+    config.durationUs - config.healAtUs,
+    20 * config.raft.electionTimeoutMaxUs,
+  );
+  const durationUs = healAtUs + (heals ? phaseUs : 0);
+  return {
+    config: { ...(heals ? config : withLost(config, [])), healAtUs, durationUs },
+    faults: faults.filter(({ atUs }) => atUs < healAtUs),
+  };
+}
