@@ -5,6 +5,7 @@
 import { appendFileSync } from 'node:fs';
 import {
   describeExcused,
+  describeKnown,
   type CampaignReport,
   type ReportedFailure,
 } from '../../project/config/reporter.ts';
@@ -48,6 +49,8 @@ export function formatJobSummary(report: CampaignReport): string {
   if (furtherFailures > 0) lines.push(`${furtherFailures} further runs failed.`, '');
   const missed = verdict === 'untested' ? gaps : [];
   for (const text of [...problems, ...missed]) lines.push(`- ${escapeText(text)}`);
+  for (const known of report.known ?? [])
+    lines.push(`- Known: ${escapeText(describeKnown(known))}`);
   if (report.excused != null) lines.push(`- Excused: ${describeExcused(report.excused)}`);
   lines.push(...checkTable(report.catalogue ?? []));
   lines.push('', `${runs} runs, ${events} events, hash \`${hash}\``, '');

@@ -6,6 +6,7 @@ import { hostname } from 'node:os';
 import { create } from 'xmlbuilder2';
 import {
   describeExcused,
+  describeKnown,
   type CampaignReport,
   type ReportedFailure,
 } from '../../project/config/reporter.ts';
@@ -40,11 +41,12 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
     time: seconds,
   });
   const properties = suite.ele('properties');
-  const { excused } = report;
+  const { excused, known = [] } = report;
   const facts = {
     title,
     version: engine.version,
     hash,
+    ...(known.length > 0 && { known: known.map((each) => describeKnown(each)).join('; ') }),
     ...(excused != null && { excused: describeExcused(excused) }),
     ...Object.fromEntries(
       cases.flatMap(({ name, times }) =>

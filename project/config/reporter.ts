@@ -2,6 +2,7 @@
  * The result of a campaign as plain data. Reporters receive it, and `--reporter json` prints it.
  * See docs/reference/formats.md.
  */
+import { printable } from '../../lib/errors.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
 
@@ -45,6 +46,8 @@ export interface CampaignReport {
   readonly catalogue?: readonly CheckResult[];
   /** Null if no violation was excused. Always present from format version 2 on. */
   readonly excused?: ExcusedViolations | null;
+  /** The failures given with `fuzz --known`. Their runs count as violations, but not as failures. */
+  readonly known?: readonly KnownFailureRuns[];
   /** One failure of each kind, in the order found. */
   readonly failures: readonly ReportedFailure[];
   /** The number of failing runs that are not in `failures`. */
@@ -130,4 +133,17 @@ export interface Reporter {
    * export default defineConfig({ reporters: ['console', chat] });
    */
   onEnd(report: CampaignReport): void | Promise<void>;
+}
+
+/** How many runs of a campaign ended in a known failure. */
+export interface KnownFailureRuns {
+  /** The name of its schedule file, without the directory. */
+  readonly file: string;
+  /** The check that it violates. */
+  readonly property: string;
+  readonly runs: number;
+}
+
+export function describeKnown({ file, property, runs }: KnownFailureRuns): string {
+  return `${runs} ${runs === 1 ? 'run' : 'runs'} violated ${property} like ${printable(file)}`;
 }

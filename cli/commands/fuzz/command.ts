@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
+import { readKnownFailures } from '../../../campaign/failures/known.ts';
 import {
   MAX_FAILURES,
   fuzzKind,
@@ -119,6 +120,10 @@ export function addFuzzCommand(
       '--regressions <directory>',
       `directory of schedules to replay first (default: ${CORPUS_DIRECTORY}, if it exists)`,
     )
+    .option(
+      '--known <path>',
+      'a schedule file of a known failure, or a directory of them; runs that fail in the same way are only counted',
+    )
     .optionsGroup('Checks:')
     .addOption(endToEndOption())
     .addOption(withoutOption())
@@ -188,6 +193,7 @@ interface FuzzFlags extends RuleFlags, ShardFlags {
   readonly shrink?: boolean;
   readonly maxFailures: number;
   readonly regressions?: string;
+  readonly known?: string;
   /** The history directory whose seeds this campaign continues. */
   readonly since?: string;
   /** The journal file. `true` means the one in the failures directory. */
@@ -279,6 +285,7 @@ function buildRequest(
       firstSeed: seeds?.first ?? 1n,
       lastSeed: seeds?.last ?? MAX_SEED,
       rules: toRuleChoice(flags),
+      known: flags.known === undefined ? undefined : readKnownFailures(flags.known, scenario.peer),
       shard,
     },
     timeMs: time ?? (seeds?.last === undefined ? DEFAULT_TIME_MS : null),
@@ -302,7 +309,7 @@ function resumedRequest(
 function checkContradictions(
   flags: FuzzFlags,
   isGiven: (name: keyof FuzzFlags) => boolean,
-  { request, directory }: ResumableCampaign,
+  { request, directory, scenario }: ResumableCampaign,
   path: string,
 ): void {
   const { spec, maxFailures } = request;
@@ -320,6 +327,16 @@ function checkContradictions(
   check('endToEnd', '--end-to-end', asked, before);
   check('without', '--without', asked, before);
   check('with', '--with', asked, before);
+  if (flags.known !== undefined) {
+    const names = (known: typeof spec.known = []): string =>
+      known.map(({ name }) => name).join(', ');
+    check(
+      'known',
+      '--known',
+      names(readKnownFailures(flags.known, scenario.peer)),
+      names(spec.known),
+    );
+  }
   check('maxFailures', '--max-failures', String(flags.maxFailures), String(maxFailures));
   check('failures', '--failures', resolve(flags.failures), resolve(directory));
 }

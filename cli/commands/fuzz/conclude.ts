@@ -13,6 +13,7 @@ import { seedsOf, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
 import { printable } from '../../../lib/errors.ts';
 import {
   describeExcused,
+  describeKnown,
   REPORT_FORMAT,
   REPORT_VERSION,
   type ShrunkFailure,
@@ -42,6 +43,8 @@ import {
   headline,
   printSummary,
   findExcused,
+  findKnown,
+  countRuns,
   describeGaps,
 } from './summary.ts';
 
@@ -152,6 +155,7 @@ function buildIndexHead(end: FuzzConclusion, outcome: FuzzOutcome, exitCode: Exi
     ['Reached', describeCoverage(totals, scenario)],
     ['Checks', summariseChecks(checksOf(scenario, totals))],
     ['Excused', excused == null ? undefined : describeExcused(excused)],
+    ...findKnown(outcome).map((known): [string, string] => ['Known', describeKnown(known)]),
     ['Hash', hash],
     ['Took', `${formatDuration(elapsedMs)} with ${work}`],
     ['Missing', missing ?? undefined],
@@ -202,7 +206,7 @@ function fuzzReport(end: FuzzReportInput): CampaignReport {
   const { spec, lastSeed, totals, hash, furtherFailures, elapsedMs } = outcome;
   const { tally: _, lacks: _lacks, excusedSeed: _seed, evaluations, ...counts } = totals;
   const { invariants, unwatched } = rulesOf(scenario);
-  const failed = totals.violations + regressions.totals.violations;
+  const failed = countRuns(outcome, regressions.totals).failed;
   const verdict = campaignVerdict({ runs: totals.runs, failed, limited: totals.limits }, outcome);
   return {
     format: REPORT_FORMAT,
@@ -221,6 +225,7 @@ function fuzzReport(end: FuzzReportInput): CampaignReport {
     unwatched,
     catalogue: checksOf(scenario, totals),
     excused: findExcused(outcome, scenario) ?? null,
+    known: findKnown(outcome),
     failures: failures.map((failure) =>
       toReportedFailure(failure, shrunk.get(failure.result.hash) ?? null),
     ),

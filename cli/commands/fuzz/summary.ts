@@ -2,12 +2,17 @@
 import type { RegressionOutcome, RegressionTotals } from '../../../campaign/corpus/round.ts';
 import { hasGaps, checksOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
+import { countKnown } from '../../../campaign/failures/known.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { seedsOf, generateRun, registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
 import type { Totals } from '../../../campaign/kinds/fuzz/totals.ts';
 import { printable } from '../../../lib/errors.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
-import { type CampaignReport, describeExcused } from '../../../project/config/reporter.ts';
+import {
+  type CampaignReport,
+  describeExcused,
+  describeKnown,
+} from '../../../project/config/reporter.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { countCells } from '../../../sim/coverage/matrix.ts';
@@ -79,6 +84,9 @@ export function printSummary(
   const checks = checksOf(scenario, totals);
   if (totals.runs > 0) printCheckSummary(terminal, checks);
   printExcused(terminal, outcome, scenario);
+  for (const known of findKnown(outcome)) {
+    for (const line of wrapRow(label('Known'), describeKnown(known))) terminal.out(line);
+  }
   printRegressions(terminal, regressions, scenario);
   if (totals.runs > 0) {
     printNumbers(terminal, outcome, checks, options);
@@ -127,10 +135,13 @@ function describeSeeds({ spec, lastSeed, shards }: FuzzOutcome): string {
 }
 
 /** Counts the runs. Failed and limited regressions count as failed and limited runs. */
-function countRuns({ totals }: FuzzOutcome, regressions: RegressionTotals): Counts {
+export function countRuns(
+  { totals, knownRuns }: FuzzOutcome,
+  regressions: RegressionTotals,
+): Counts {
   return {
     runs: totals.runs,
-    failed: totals.violations + regressions.violations,
+    failed: totals.violations - countKnown(knownRuns) + regressions.violations,
     limited: totals.limits + regressions.limits,
   };
 }
@@ -146,7 +157,11 @@ export function fuzzVerdict(
   const counts = countRuns(outcome, regressions);
   const verdict = campaignVerdict(counts, outcome);
   if (verdict === 'passed' && isUntested) return ['yellow', UNTESTED];
-  const words = verdictTexts(regressions.violations, outcome.totals.violations);
+  const known = countKnown(outcome.knownRuns);
+  if (verdict === 'passed' && known > 0) {
+    return ['yellow', `PASS: no new failure, but ${plural(known, 'run')} ended in a known one`];
+  }
+  const words = verdictTexts(regressions.violations, outcome.totals.violations - known);
   return verdictLine(verdict, counts, words);
 }
 
@@ -237,8 +252,16 @@ function printNextSteps(
     const words = commandLine(
       `fuzz --scenario ${scenario.name} --peers ${peers}${rules} --seeds ${seeds}`,
     );
-    terminal.out(`${label('Continue')}${words}`);
+    const known = spec.known === undefined ? '' : `\n${label('')}with the same --known`;
+    for (const line of `${label('Continue')}${words}${known}`.split('\n')) terminal.out(line);
   }
+}
+
+/** Counts the runs that ended in each known failure. */
+export function findKnown({ spec, knownRuns }: FuzzOutcome): NonNullable<CampaignReport['known']> {
+  return (spec.known ?? []).map(({ name, property, signature }) => {
+    return { file: name, property, runs: knownRuns?.[signature] ?? 0 };
+  });
 }
 
 /** Describes the violations that the campaign excused. Null if there are none. */

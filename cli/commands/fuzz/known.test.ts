@@ -1,0 +1,75 @@
+/** `fuzz --known`: a campaign continues past the failures that its user already has a file for. */
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import { run, type Outcome } from '../../../test/command-line.ts';
+import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+import { withoutSpeed } from '../../../test/timeless.ts';
+
+const folder = temporaryFolder();
+const found = join(folder, 'found');
+const SEEDS = ['fuzz', '--scenario', 'canary@uniform', '--seeds', '1..30', '--no-shrink'];
+let files: string[] = [];
+let violations = 0;
+
+function fuzz(...args: readonly string[]): Promise<Outcome> {
+  return run(...SEEDS, '--failures', join(folder, 'again'), ...args);
+}
+
+beforeAll(async () => {
+  const { out } = await run(...SEEDS, '--failures', found, '--max-failures', '100');
+  violations = Number(/VIOLATED: (\d+) run/.exec(out)![1]);
+  files = readdirSync(found).filter((name) => /-[0-9a-f]{16}\.json$/.test(name));
+});
+
+test('known failures are counted, and neither stop nor fail the campaign', async () => {
+  expect(violations).toBeGreaterThan(files.length);
+  const { code, out } = await fuzz('--known', found);
+  expect(out).toContain('seeds 1..30: 30 runs\n');
+  expect(out).toContain(`PASS: no new failure, but ${violations} runs ended in a known one`);
+  for (const name of files) expect(out.replaceAll(/\s+/g, ' ')).toContain(`like ${name}`);
+  expect(out).not.toContain('VIOLATION');
+  expect(code).toBe(0);
+});
+
+ciTest('another failure is still reported', async () => {
+  const known = 'docs/bugs/early-vote.json';
+  const other = join(folder, 'other.json');
+  const scenario = 'bug-early-vote@uniform';
+  copyFileSync(known, other);
+  const args = ['fuzz', '--scenario', scenario, '--seeds', '1..8', '--no-shrink', '--known', other];
+  const failures = ['--failures', join(folder, 'other')];
+  expect((await run(...args, ...failures)).code).toBe(0);
+  // Without the local invariant, the same bug violates a different one.
+  const { code, out } = await run(
+    ...args,
+    ...failures,
+    '--without',
+    'Effect Ordering',
+    '--seeds',
+    '1..200',
+  );
+  expect(out).toContain('0 runs violated Effect Ordering like other.json');
+  expect(code).toBe(1);
+});
+
+ciTest('merged shards count the same known failures as one campaign', async () => {
+  const results = join(folder, 'results');
+  for (const shard of ['1/2', '2/2']) {
+    await run(...SEEDS, '--known', found, '--shard', shard, '--results', results);
+  }
+  const [merged, alone] = [await run('merge', results), await fuzz('--known', found)];
+  expect(withoutSpeed(merged.out)).toBe(withoutSpeed(alone.out));
+  expect(merged.code).toBe(0);
+});
+
+test('a known failure that no longer fails is an error', async () => {
+  const fixed = join(folder, 'fixed');
+  mkdirSync(fixed);
+  const file = JSON.parse(readFileSync(join(found, files[0]!), 'utf8'));
+  writeFileSync(join(fixed, 'gone.json'), JSON.stringify({ ...file, decisions: [] }));
+  const { code, err } = await fuzz('--known', fixed);
+  expect(err.replaceAll(/\s+/g, ' ')).toContain('gone.json: found no violation');
+  expect(code).toBe(2);
+});
