@@ -23,9 +23,15 @@ import { ciTest } from '../test/tiered-test.ts';
 
 const SEEDS = sized({ check: 2, nightly: 2_000 });
 
-function python(env: Readonly<Record<string, string>> = {}): Peer {
+function python(env: Readonly<Record<string, string>> = {}, protocol: 1 | 2 = 2): Peer {
   const directory = new URL('../examples/python/', import.meta.url);
-  return processPeer({ command: ['python3', 'raft.py'], directory, startsOver: true, env });
+  return processPeer({
+    command: ['python3', 'raft.py'],
+    directory,
+    startsOver: true,
+    env,
+    protocol,
+  });
 }
 
 function drawn(strategy: string, low: number): Schedule {
@@ -53,11 +59,11 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });
 
-  ciTest('is deterministic, also as decisions and in other processes', () => {
+  ciTest('is deterministic, also as decisions, in other processes and in version 1', () => {
     const peer = python();
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
-    expect(runSchedule(python(), schedule, { strict: true }).hash).toBe(hash);
+    expect(runSchedule(python({}, 1), schedule, { strict: true }).hash).toBe(hash);
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 

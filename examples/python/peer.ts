@@ -12,7 +12,9 @@ interface Message {
 const options: ProcessOptions<Message> = {
   command: ['python3', 'raft.py'],
   directory: new URL('.', import.meta.url),
+  protocol: 2,
   startsOver: true,
+  ignores: ['applied', 'snapshot'],
   // The rest is optional. It enables more invariants and more coverage points.
   kinds: {
     request_vote: 'vote request',

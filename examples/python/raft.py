@@ -1,4 +1,4 @@
-"""Raft in Python, for `raft-sim fuzz --peer examples/python/peer.ts`.
+"""Raft in Python, as a program for raft-sim (see its docs/reference/lines.md).
 
 Reads one line of JSON per input, and answers with one line: its effects and its view.
 It has elections, replication and persistence, but no snapshots. Section numbers refer
@@ -19,6 +19,7 @@ class Raft:
         self.majority = len(init["node_ids"]) // 2 + 1
         self.election_us = (init["electionTimeoutMinUs"], init["electionTimeoutMaxUs"])
         self.heartbeat_us = init["heartbeatUs"]
+        self.diagnostics = init.get("diagnostics")
         durable = init["durable"]
         self.term = durable["term"]
         self.voted_for = durable["votedFor"]
@@ -30,7 +31,7 @@ class Raft:
         self.next = {}  # by follower: the index to send next
         self.match = {}  # by server: the last index at which its log matches ours
         self.writes = 0
-        self.under_way = {}  # by write: the last index, once it is durable
+        self.in_flight = {}  # by write: the last index, once it is durable
         self.effects = []
         self.await_leader()
 
@@ -56,7 +57,7 @@ class Raft:
         """Truncates the log to index `after`, then appends."""
         self.log[after + 1 :] = entries
         self.writes += 1
-        self.under_way[self.writes] = self.last
+        self.in_flight[self.writes] = self.last
         self.do("appendEntries", after=after, entries=entries)
 
     def await_leader(self):
@@ -94,9 +95,11 @@ class Raft:
     def count_votes(self):
         if len(self.votes) >= self.majority:
             self.role, self.leader = "leader", self.id
-            self.next = {node: self.last + 1 for node in self.others}
+            if self.diagnostics:
+                print(f"elected in term {self.term} by {sorted(self.votes)}", file=sys.stderr)
+            self.next = {node: self.last + 1 for node in [self.id, *self.others]}
             self.match = {node: 0 for node in [self.id, *self.others]}
-            self.under_way = {}
+            self.in_flight = {}
             self.do("cancelTimer", timer="election")
             self.write(self.last, [{"term": self.term, "kind": "noop"}])  # §8
             self.replicate()
@@ -149,8 +152,8 @@ class Raft:
             self.send_entries(src)
 
     def on_persisted(self, src, body):
-        for write in [write for write in self.under_way if write <= body["token"]]:
-            last = self.under_way.pop(write)
+        for write in [write for write in self.in_flight if write <= body["token"]]:
+            last = self.in_flight.pop(write)
             if self.role == "leader":
                 self.holds(self.id, last)
 
@@ -187,7 +190,12 @@ class Raft:
     def answer(self):
         effects, self.effects = self.effects, []
         view = {"role": self.role, "term": self.term, "votedFor": self.voted_for, "leader": self.leader}
-        return {"effects": effects, "view": {**view, "commitIndex": self.commit_index}}
+        view["commitIndex"] = self.commit_index
+        if self.role == "leader":
+            view["progress"] = {node: {"matchIndex": self.match[node], "nextIndex": self.next[node]} for node in self.match}
+        if self.diagnostics:
+            view["state"] = {"votes": sorted(self.votes), "writes": self.writes}
+        return {"effects": effects, "view": view}
 
 
 for line in sys.stdin:

@@ -3,8 +3,10 @@ import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { runProgramAlone } from '../../../test/program.ts';
+import { hasPython } from '../../../test/python.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
+import { TEMPLATES } from './templates.ts';
 
 const FILES = [
   '.github/workflows/raft.yml',
@@ -26,7 +28,7 @@ function packageOf(folder: string): PackageJson {
   return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as PackageJson;
 }
 
-test.each(['pure', 'lab'])('%s: writes a project into a new folder', async (kind) => {
+test.each(TEMPLATES)('%s: writes a project into a new folder', async (kind) => {
   const folder = join(temporaryFolder(), 'new');
   const { code, out } = await run('init', kind, '--directory', folder);
   expect(code).toBe(0);
@@ -37,6 +39,29 @@ test.each(['pure', 'lab'])('%s: writes a project into a new folder', async (kind
   expect(resolve(folder, pack!.replace('  npm pack ', ''))).toBe(resolve('.'));
   expect(install).toMatch(/^ {2}npm install --save-dev \.\/raft-sim-[\d.]+\.tgz$/);
   expect(packageOf(folder).type).toBe('module');
+});
+
+describe.each([
+  ['wasm', true],
+  ['process', hasPython],
+])('the %s project', (kind, canRun) => {
+  (canRun ? ciTest : test.skip)('passes a campaign as it is written', async () => {
+    const cwd = temporaryFolder();
+    await run('init', kind, '--directory', cwd);
+    const { code, out } = await runProgramAlone(['fuzz', '--seeds', '1..8', '--jobs', '1'], {
+      cwd,
+    });
+    expect([code, out]).toEqual([0, expect.stringContaining('PASS')]);
+  });
+});
+
+test('a module is copied byte for byte, also into a CommonJS project', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'package.json'), '{"type":"commonjs"}');
+  await run('init', 'wasm', '--directory', folder);
+  const module = readFileSync(join(folder, 'raft.wasm'));
+  expect(module.equals(readFileSync('cli/templates/wasm/raft.wasm'))).toBe(true);
+  expect(readdirSync(folder)).toEqual(expect.arrayContaining(['raft.mts', 'raft_sim.h']));
 });
 
 test('replaces no file: names all conflicts, and writes nothing', async () => {

@@ -15,15 +15,18 @@ import {
   libraryRoot,
   raftSimDependency,
   readManifest,
-  TEMPLATES,
   writeScaffold,
-  type Template,
 } from './scaffold.ts';
+import { specOf, TEMPLATES, type Template } from './templates.ts';
 import { fillHelp } from '../../output/help.ts';
 
+const NAME_WIDTH = Math.max(...TEMPLATES.map((kind) => kind.length));
+const KINDS = TEMPLATES.map((kind) => `  ${kind.padEnd(NAME_WIDTH)}  ${specOf(kind).summary}`).join(
+  '\n',
+);
+
 const INIT_HELP = fillHelp(`
-  pure  a peer of pure functions, for every command. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.
-  lab   the skeleton of MIT's 6.824 lab, with the same names, for 'lab'.
+${KINDS}
 
 Writes the peer, a first test, raft-sim.config.ts, tsconfig.json and a GitHub
 workflow, and adds scripts and development dependencies to package.json. An
@@ -48,9 +51,7 @@ export function addInitCommand(
   program
     .command('init')
     .description('create a project for your own Raft')
-    .addArgument(
-      new Argument('[kind]', 'pure functions, or the skeleton of the 6.824 lab').choices(TEMPLATES),
-    )
+    .addArgument(new Argument('[kind]', 'the kind of project, as listed below').choices(TEMPLATES))
     .option('--directory <directory>', 'where to write it', '.')
     .addHelpText('after', INIT_HELP)
     .action(async (kind: Template | undefined, { directory }: InitFlags) => {
@@ -66,9 +67,7 @@ async function askForKind(): Promise<Template> {
     throw new RaftSimError('E_USAGE', { source: 'init', found: 'no kind of project', expected });
   }
   const reader = createInterface({ input: process.stdin, output: process.stdout });
-  const answer = await reader.question(
-    'pure: a peer of pure functions, for every command\nlab:  the skeleton of the 6.824 lab\nWhich? ',
-  );
+  const answer = await reader.question(`${fillHelp(KINDS)}\nWhich? `);
   reader.close();
   const kind = TEMPLATES.find((each) => each === answer.trim());
   if (kind === undefined) throw usage('init', answer, expected);
@@ -87,7 +86,7 @@ function init(terminal: Terminal, template: Template, directory: string): void {
   const next = [
     ...(resolve(directory) === process.cwd() ? [] : [`cd ${shellQuote(directory)}`]),
     ...(dependsOnRaftSim ? ['npm install'] : installCommands(realpathSync(directory))),
-    ...FIRST_COMMANDS[template],
+    ...specOf(template).firstCommands,
   ];
   terminal.out('');
   terminal.out(terminal.style('bold', 'Next'));
@@ -95,11 +94,6 @@ function init(terminal: Terminal, template: Template, directory: string): void {
     terminal.out(`  ${line.startsWith('#') ? line : terminal.style('cyan', line)}`);
   }
 }
-
-const FIRST_COMMANDS: Readonly<Record<Template, readonly string[]>> = {
-  pure: ['# Run the unit test', 'npm test', '# Find the planted bug', 'npx --no -- raft-sim fuzz'],
-  lab: ['# Both fail until you write leader election', 'npm test', 'npx --no -- raft-sim lab 2A'],
-};
 
 /** Commands that install the running raft-sim and the other dependencies, when run in `project`. */
 function installCommands(project: string): readonly string[] {

@@ -3,14 +3,11 @@
  * cli/templates, where they are type-checked and formatted like any other source.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { describeValue, RaftSimError, describeSystemError } from '../../../lib/errors.ts';
-
-/** `pure`: a peer of pure functions. `lab`: a class in the style of MIT's 6.824 lab. */
-export const TEMPLATES = ['pure', 'lab'] as const;
-export type Template = (typeof TEMPLATES)[number];
+import { specOf, type Template } from './templates.ts';
 
 export interface Scaffold {
   /** The paths of the new files. */
@@ -36,8 +33,8 @@ export function writeScaffold(template: Template, directory: string): Scaffold {
   const oldText = existsSync(manifestPath) ? readFileSync(manifestPath, 'utf8') : null;
   const old = oldText === null ? null : parseManifest(oldText, manifestPath);
   const isModule = usesModules(directory, old);
-  const files = readTemplate(template, isModule).map(({ name, text }) => {
-    return { path: join(directory, name), text };
+  const files = [...readTemplate(template, isModule)].map(([name, content]) => {
+    return { path: join(directory, name), content };
   });
   const { manifest, changed, conflicts } = completeManifest(old, template, isModule);
   const taken = [
@@ -55,10 +52,10 @@ export function writeScaffold(template: Template, directory: string): Scaffold {
   }
   const indent = /^[ \t]+(?=")/m.exec(oldText ?? '')?.[0] ?? '  ';
   const manifestText = `${JSON.stringify(manifest, null, indent)}\n`;
-  if (old === null) files.push({ path: manifestPath, text: manifestText });
+  if (old === null) files.push({ path: manifestPath, content: manifestText });
   const gitignore = join(directory, '.gitignore');
-  if (!existsSync(gitignore)) files.push({ path: gitignore, text: GITIGNORE });
-  for (const { path, text } of files) write(path, text, 'wx');
+  if (!existsSync(gitignore)) files.push({ path: gitignore, content: GITIGNORE });
+  for (const { path, content } of files) write(path, content, 'wx');
   if (old !== null && changed.length > 0) write(manifestPath, manifestText, 'w');
   return {
     written: files.map(({ path }) => path),
@@ -74,22 +71,30 @@ export function libraryRoot(): string {
     .find((root) => existsSync(join(root, 'cli/templates')))!;
 }
 
-function readTemplate(template: Template, isModule: boolean): { name: string; text: string }[] {
-  return [template, 'common'].flatMap((folderName) => {
-    const folder = join(libraryRoot(), 'cli/templates', folderName);
+/** Returns the contents of a project by file name. A template's file replaces a common one. */
+function readTemplate(template: Template, isModule: boolean): Map<string, string | Uint8Array> {
+  const root = libraryRoot();
+  const list = (folderName: string): [name: string, path: string][] => {
+    const folder = join(root, 'cli/templates', folderName);
     return readdirSync(folder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
-      .map(({ parentPath, name }) => join(parentPath, name).slice(folder.length + 1))
+      .map(({ parentPath, name }) => join(parentPath, name))
       .toSorted()
-      .map((name) => {
-        const text = readFileSync(join(folder, name), 'utf8');
-        if (isModule) return { name, text };
-        return {
-          name: name.replace(/\.ts$/, '.mts'),
-          text: text.replaceAll("'./raft.ts'", "'./raft.mts'"),
-        };
-      });
-  });
+      .map((path) => [path.slice(folder.length + 1), path]);
+  };
+  const { borrows = [] } = specOf(template);
+  const borrowed = borrows.map((path) => [basename(path), join(root, path)] as const);
+  const files = new Map<string, string | Uint8Array>();
+  for (const [given, path] of [...list(template), ...borrowed, ...list('common')]) {
+    const name = isModule ? given : given.replace(/\.ts$/, '.mts');
+    if (files.has(name)) continue;
+    const bytes = readFileSync(path);
+    files.set(
+      name,
+      name === given ? bytes : bytes.toString().replaceAll("'./raft.ts'", "'./raft.mts'"),
+    );
+  }
+  return files;
 }
 
 /** Whether the project consists of ES modules. Only a project without sources is made one. */
@@ -127,10 +132,10 @@ export function findUpwards(directory: string, name: string): string | null {
   }
 }
 
-function write(path: string, text: string, flag: 'w' | 'wx'): void {
+function write(path: string, content: string | Uint8Array, flag: 'w' | 'wx'): void {
   try {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { flag });
+    writeFileSync(path, content, { flag });
   } catch (error) {
     const found = describeSystemError(error);
     throw new RaftSimError('E_WRITE', {
@@ -152,7 +157,6 @@ const MANIFEST = z.looseObject({
 type Manifest = z.infer<typeof MANIFEST>;
 
 const SCRIPTS = { 'raft-sim': 'raft-sim', typecheck: 'tsc', test: 'node run-tests.mjs' };
-const SIMULATE = { pure: 'raft-sim fuzz --seeds 1..5000', lab: 'raft-sim lab --seeds 1..100' };
 const DEV_DEPENDENCIES = { '@types/node': '^24.0.0', tsx: '^4.20.0', typescript: '^7.0.0' };
 
 /** The test script that `npm init` writes. It may be replaced. */
@@ -171,7 +175,7 @@ function completeManifest(
     manifest.type = 'module';
     changed.push('type');
   }
-  for (const [name, script] of Object.entries({ ...SCRIPTS, simulate: SIMULATE[template] })) {
+  for (const [name, script] of Object.entries({ ...SCRIPTS, ...specOf(template).scripts })) {
     const existing = manifest.scripts?.[name];
     if (existing === script) continue;
     const isFree = existing === undefined || existing === PLACEHOLDER_TEST;

@@ -1,0 +1,64 @@
+/** The kinds of project that `init` writes. The files of each are in cli/templates/KIND. */
+
+export interface TemplateSpec {
+  /** What it is, for the help and the prompt. */
+  readonly summary: string;
+  /** Further files of the package to copy into the project, by their path in the package. */
+  readonly borrows?: readonly string[];
+  /** The scripts to add to package.json, besides those of every project. */
+  readonly scripts: { readonly simulate: string; readonly [name: string]: string };
+  /** The commands to suggest after the installation. A line that starts with `#` is a comment. */
+  readonly firstCommands: readonly string[];
+}
+
+const FUZZ = 'npx --no -- raft-sim fuzz';
+
+const SPECS = {
+  pure: {
+    summary:
+      "a peer of pure functions, for every command. Leader election works; replication is left to you. It has one planted bug, which the first 'fuzz' finds.",
+    scripts: { simulate: 'raft-sim fuzz --seeds 1..5000' },
+    firstCommands: ['# Run the unit test', 'npm test', '# Find the planted bug', FUZZ],
+  },
+  lab: {
+    summary: "the skeleton of MIT's 6.824 lab, with the same names, for 'lab'.",
+    scripts: { simulate: 'raft-sim lab --seeds 1..100' },
+    firstCommands: [
+      '# Both fail until you write leader election',
+      'npm test',
+      'npx --no -- raft-sim lab 2A',
+    ],
+  },
+  etcd: {
+    summary: 'etcd/raft, in the version or fork that your Go module requires. Needs Go.',
+    scripts: { simulate: 'raft-sim fuzz --seeds 1..1000' },
+    firstCommands: [FUZZ],
+  },
+  process: {
+    summary:
+      'a working Raft in Python that speaks the line protocol. Replace it with a program in any language.',
+    borrows: ['examples/python/raft.py'],
+    scripts: { simulate: 'raft-sim fuzz --seeds 1..200' },
+    firstCommands: ['npm test', `${FUZZ} --seeds 1..20`],
+  },
+  wasm: {
+    summary:
+      'a working Raft in C, compiled to WebAssembly. It runs as it is; rebuilding it needs clang and lld.',
+    borrows: ['examples/wasm/raft_sim.h'],
+    scripts: { 'build:wasm': 'sh build.sh', simulate: 'raft-sim fuzz --seeds 1..1000' },
+    firstCommands: [
+      'npm test',
+      `${FUZZ} --seeds 1..100`,
+      '# After you edit raft.c',
+      'npm run build:wasm',
+    ],
+  },
+} as const satisfies Readonly<Record<string, TemplateSpec>>;
+
+export type Template = keyof typeof SPECS;
+
+export const TEMPLATES = Object.keys(SPECS) as readonly Template[];
+
+export function specOf(template: Template): TemplateSpec {
+  return SPECS[template];
+}

@@ -1,0 +1,30 @@
+/** Runs raft.wasm as the peer. Its lines: node_modules/raft-sim/docs/reference/lines.md. */
+import { wasmPeer } from 'raft-sim/host';
+
+/** The fields of the module's messages that `claims` reads. */
+interface Message {
+  readonly type: string;
+  readonly term: number;
+  readonly granted?: boolean;
+  readonly ok?: boolean;
+  readonly index?: number;
+}
+
+export const raft = await wasmPeer<Message>({
+  module: new URL('./raft.wasm', import.meta.url),
+  ignores: ['applied', 'snapshot'],
+  // Once the module handles them: inputs: ['read', 'transfer', 'reconfigure'],
+
+  // What the messages mean. This enables the invariants about votes and acknowledgements.
+  kinds: {
+    request_vote: 'vote request',
+    vote: 'vote reply',
+    append: 'append',
+    appended: 'append reply',
+  },
+  claims: ({ type, term, granted, ok, index = 0 }, from, to) => ({
+    term,
+    vote: type === 'request_vote' ? from : granted === true ? to : 0,
+    match: ok === true ? index : 0,
+  }),
+});
