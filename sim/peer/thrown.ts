@@ -36,12 +36,26 @@ export function thrownAt(error: unknown): string {
 /** Lists the locations in a stack, innermost first, omitting those in packages. */
 function placesIn(error: unknown): readonly string[] {
   const stack = safely('', () => (isError(error) ? String(error.stack) : ''));
-  const frames = stack.matchAll(
-    /^ +at (?:.* \()?(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]+:[0-9]+:[0-9]+)\)?$/gm,
-  );
-  return [...frames]
-    .map(([, place]) => originalLocation(place!))
+  return framesOf(stack)
+    .map((place) => originalLocation(place))
     .filter((place) => !/[/\\]node_modules[/\\]/.test(place));
+}
+
+/**
+ * `at PLACE` or `at NAME (PLACE)`. A path may contain spaces and parentheses, so the place begins
+ * at the first root. The place of evaluated code is no file's.
+ */
+const FRAME =
+  /^ +at (?!.*\(eval at )(?:async )?(?:.*? \()??((?:file:\/\/|\/|[A-Za-z]:\\).*:[0-9]+:[0-9]+)\)?$/gm;
+
+/** The `path:line:column` of each frame that has a file. */
+function framesOf(stack: string): string[] {
+  return Array.from(stack.matchAll(FRAME), ([, place = '']) => {
+    if (!place.startsWith('file://')) return place;
+    const path = place.slice('file://'.length);
+    const decoded = safely(path, () => decodeURIComponent(path));
+    return /^\/[A-Za-z]:\//.test(decoded) ? decoded.slice(1).replaceAll('/', '\\') : decoded;
+  });
 }
 
 /**
@@ -49,11 +63,9 @@ function placesIn(error: unknown): readonly string[] {
  * this file's own stack frame, which also works under source maps.
  */
 function pathInLibrary(place: string): string | null {
-  const here =
-    /(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]*)(?:sim[/\\]peer[/\\]thrown\.|dist[/\\]chunks[/\\])/.exec(
-      new Error('here').stack ?? '',
-    );
-  const root = here?.[1];
+  const root = framesOf(new Error('here').stack ?? '')
+    .map((frame) => /^(.*)(?:sim[/\\]peer[/\\]thrown\.|dist[/\\]chunks[/\\])/.exec(frame)?.[1])
+    .find((each) => each !== undefined);
   return root !== undefined && place.startsWith(root) ? place.slice(root.length) : null;
 }
 
