@@ -122,7 +122,7 @@ describe('github', () => {
       failures: [{ ...first!, message: '<img> `x`', shrunk }],
     });
     expect(summary).toContain('```mermaid\nsequenceDiagram');
-    expect(summary).toContain("```text\n'''\n# not a heading\n```");
+    expect(summary).toContain('````text\n```\n# not a heading\n````');
     expect(summary).toContain('\\<img\\> \\`x\\`');
     expect(summary).toContain('-- replay ');
   });
@@ -134,7 +134,7 @@ describe('the choice of reporters', () => {
     out: (line: string): void => void terminal.printed.push(line),
     err: (line: string): void => void terminal.printed.push(line),
     style: (_: string, text: string): string => text,
-    data: () => undefined,
+    data: (text: string): void => void terminal.printed.push(text),
     styleErr: (_: string, text: string): string => text,
   };
   const { GITHUB_ACTIONS } = process.env;

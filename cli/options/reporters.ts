@@ -1,33 +1,49 @@
 /** `--reporter`: sends the result of a campaign to reporters, with or instead of the console. */
+import { resolve } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { Option } from 'commander';
-import { writeArtefactTo } from '../../project/files/artefact.ts';
+import { isReplaceable, STDOUT, writeArtefactTo } from '../../project/files/artefact.ts';
 import type { CampaignReport, Reporter } from '../../project/config/reporter.ts';
 import { jsonText, printable, RaftSimError } from '../../lib/errors.ts';
-import { outputFile } from './output.ts';
+import { outputFile, requireOther } from './output.ts';
 import { usage } from './parse.ts';
 import { printUnwritten } from '../output/campaign.ts';
 import { ExitCode } from '../output/exit-codes.ts';
 import type { Terminal } from '../output/terminal.ts';
-import { formatAnnotation, appendSummary, formatJobSummary } from '../output/github.ts';
+import {
+  formatAnnotation,
+  appendSummary,
+  formatJobSummary,
+  stepSummaryPath,
+} from '../output/github.ts';
 import { formatJunit } from '../output/junit.ts';
+import { withoutBracketCommands, withoutLogCommands } from '../output/log-commands.ts';
 
 const OPTION = '--reporter';
 const CONSOLE = 'console';
 
-/** Factories by name. A reporter writes to `file`, or to the terminal if that is null. */
+/** Factories by name. A reporter writes to `file`, or to its default place if that is null. */
 const BUILT_IN: Readonly<Record<string, (file: string | null, terminal: Terminal) => Reporter>> = {
-  json: (file, terminal) => fileReporter(file, terminal, (report) => `${jsonText(report, 2)}\n`),
+  json: (file, terminal) =>
+    fileReporter(file, terminal, (report) =>
+      withoutBracketCommands(`${jsonText(report, 2)}\n`, '\\u005b'),
+    ),
   junit: (file, terminal) => {
     const startedAt = new Date();
-    const reporter = fileReporter(file, terminal, (report) => formatJunit(report, startedAt));
+    const reporter = fileReporter(file, terminal, (report) =>
+      withoutLogCommands(formatJunit(report, startedAt), '&#91;', '&#58;'),
+    );
     return { ...reporter, wantsStories: true };
   },
-  github: (_, terminal) => ({
+  github: (file, terminal) => ({
     wantsStories: true,
-    onEnd(report) {
-      for (const failure of report.failures) terminal.out(formatAnnotation(failure));
-      const unwritten = appendSummary(formatJobSummary(report));
+    async onEnd(report) {
+      for (const failure of report.failures) terminal.data(formatAnnotation(failure));
+      const summary = stepSummaryPath();
+      const unwritten = summary === null ? null : appendSummary(report, summary);
       if (unwritten !== null) terminal.err(`raft-sim: no summary in ${unwritten}`);
+      if (file === null || (summary !== null && resolve(file) === resolve(summary))) return;
+      await fileReporter(file, terminal, formatJobSummary).onEnd(report);
     },
   }),
 };
@@ -54,7 +70,7 @@ function fileReporter(
   return {
     onEnd(report) {
       const text = textOf(report);
-      if (file === null) terminal.out(text.trimEnd());
+      if (file === null || file === STDOUT) terminal.data(text.trimEnd());
       else writeArtefactTo(file, text, OPTION);
     },
   };
@@ -80,6 +96,10 @@ function checkReporter(text: string): void {
   if (file !== null) outputFile(OPTION)(file);
 }
 
+function isPrinted(file: string | null): boolean {
+  return file === null || file === STDOUT;
+}
+
 function split(text: string): { readonly name: string; readonly file: string | null } {
   const at = text.indexOf('=');
   return at < 0
@@ -89,30 +109,47 @@ function split(text: string): { readonly name: string; readonly file: string | n
 
 /** The reporters of one campaign. */
 export class Reporters {
-  /** The terminal for the console report. It discards stdout if the console was not chosen. */
+  /** The terminal for the console report. Its stdout goes only where that was asked for. */
   readonly console: Terminal;
+  /** Whether the console report goes anywhere. */
   readonly hasConsole: boolean;
+  private readonly printsConsole: boolean;
   private readonly terminal: Terminal;
   /** The files that built-in reporters write. */
   private readonly files: string[] = [];
   private readonly reporters: readonly Reporter[];
 
-  /** Throws RaftSimError as {@link checkReporter} does. */
+  /** Throws RaftSimError as {@link checkReporter} does, and E_USAGE if two share a file. */
   constructor(terminal: Terminal, choices: readonly ReporterChoice[] = defaultReporters()) {
     this.terminal = terminal;
-    this.hasConsole = choices.includes(CONSOLE);
-    this.console = this.hasConsole ? terminal : { ...terminal, out: () => undefined };
-    this.reporters = choices.flatMap((choice) => {
+    const consoles = choices.flatMap((choice) =>
+      typeof choice === 'string' && split(choice).name === CONSOLE ? [split(choice).file] : [],
+    );
+    const lines: string[] = [];
+    this.hasConsole = consoles.length > 0;
+    this.printsConsole = consoles.some(isPrinted);
+    const isKept = !consoles.every(isPrinted);
+    this.console = {
+      ...terminal,
+      out: (line) => {
+        if (isKept) lines.push(`${stripVTControlCharacters(line)}\n`);
+        if (this.printsConsole) terminal.out(line);
+      },
+    };
+    this.reporters = [...new Set(choices)].flatMap((choice) => {
       if (typeof choice !== 'string') return [choice];
       checkReporter(choice);
       const { name, file } = split(choice);
-      if (name === CONSOLE) return [];
-      if (file !== null && name !== 'github') this.files.push(file);
-      return [BUILT_IN[name]!(file, terminal)];
+      if (file !== null && isReplaceable(file)) {
+        requireOther(OPTION, file, this.files, 'another file for each reporter');
+      }
+      if (!isPrinted(file)) this.files.push(file!);
+      if (name !== CONSOLE) return [BUILT_IN[name]!(file, terminal)];
+      return isPrinted(file) ? [] : [fileReporter(file, terminal, () => lines.join(''))];
     });
   }
 
-  /** Whether there is no reporter other than the console. */
+  /** Whether there is no reporter other than the console on stdout. */
   get areNone(): boolean {
     return this.reporters.length === 0;
   }
@@ -124,7 +161,7 @@ export class Reporters {
   /** Calls all reporters and returns `exitCode`. If a reporter fails, a pass becomes an error. */
   async conclude(report: CampaignReport, exitCode: ExitCode): Promise<ExitCode> {
     const succeeded = await this.end(report);
-    if (!this.hasConsole) {
+    if (!this.printsConsole) {
       // Without the console, nothing else explains the exit code.
       const files = succeeded ? this.files.map((file) => printable(file)) : [];
       const see = files.length === 0 ? '' : `; see ${files.join(', ')}`;

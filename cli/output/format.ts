@@ -43,6 +43,14 @@ export function plural(count: number | bigint, word: string): string {
   return `${grouped(count)} ${word}${BigInt(count) === 1n ? '' : 's'}`;
 }
 
+/** `text`, or its start and end with a note on how much is omitted if it exceeds `max` characters. */
+export function shorten(text: string, max: number): string {
+  if (text.length <= max) return text;
+  const half = max >> 1;
+  const note = `(${plural(text.length - 2 * half, 'character')} omitted)`;
+  return `${text.slice(0, half)} ... ${note} ... ${text.slice(-half)}`;
+}
+
 /** Capitalises the first letter. */
 export function capitalise(words: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);

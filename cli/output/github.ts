@@ -2,28 +2,39 @@
  * The GitHub Actions reporter: an annotation per failure, and a job summary with counterexamples.
  * See https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, statSync } from 'node:fs';
 import {
   describeExcused,
   describeKnown,
   type CampaignReport,
   type ReportedFailure,
 } from '../../project/config/reporter.ts';
-import { systemErrorCode } from '../../lib/errors.ts';
+import { printable, systemErrorCode } from '../../lib/errors.ts';
+import { codeBlock, htmlText, markdownText } from '../../lib/markdown.ts';
 import { describeSkipped, summariseChecks } from '../../record/format/checks.ts';
 import type { CheckResult } from '../../sim/check/invariants/catalogue.ts';
+import { shorten as shortenTo } from './format.ts';
+import { withoutBracketCommands } from './log-commands.ts';
 
-/** A job summary is limited to 1 MiB, so further failures are only counted. */
+/** GitHub discards the summary of a step if it is larger than 1 MiB. */
+const MAX_SUMMARY_BYTES = 1_000_000;
+/** Further failures are only counted. */
 const MAX_FAILURES = 5;
+/** The characters of one name or message. An invariant may put a whole state into its message. */
+const MAX_TEXT = 4_000;
+/** Mermaid does not draw a longer diagram, and nobody reads a longer text. */
+const MAX_BLOCK = 50_000;
 
 /** Formats a failure as an `::error` workflow command. */
 export function formatAnnotation({ property, message, seed, regression }: ReportedFailure): string {
   const origin = regression === null ? `seed ${seed}` : `regression ${regression}`;
-  return `::error title=${escapeProperty(`${property} (${origin})`)}::${escapeData(message)}`;
+  const title = escapeProperty(`${shorten(property)} (${origin})`);
+  return `::error title=${title}::${escapeData(shorten(message))}`;
 }
 
 function escapeData(text: string): string {
-  return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+  const safe = text.replaceAll(/[^\r\n]+/g, (line) => withoutBracketCommands(printable(line)));
+  return safe.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 }
 
 function escapeProperty(text: string): string {
@@ -37,24 +48,35 @@ const SIGNS: Readonly<Partial<Record<CampaignReport['verdict'], string>>> = {
   lost: '❌',
 };
 
-/** Formats the job summary as Markdown. */
-export function formatJobSummary(report: CampaignReport): string {
+const OMITTED = 'Some of this summary is omitted, because GitHub limits its size.\n';
+
+/** Formats the job summary as Markdown, omitting the blocks that would exceed `maxBytes`. */
+export function formatJobSummary(report: CampaignReport, maxBytes = MAX_SUMMARY_BYTES): string {
   const { title, verdict, failures, furtherFailures, problems, gaps, counts, hash } = report;
   const { runs = 0, events = 0 } = counts;
-  const sign = SIGNS[verdict] ?? '⚠️';
-  const lines = [`### ${sign} raft-sim: ${escapeText(title)}`, ''];
-  for (const failure of failures.slice(0, MAX_FAILURES)) lines.push(...formatFailure(failure), '');
   const rest = failures.length - MAX_FAILURES;
-  if (rest > 0) lines.push(`And ${rest} failures of other kinds.`, '');
-  if (furtherFailures > 0) lines.push(`${furtherFailures} further runs failed.`, '');
   const missed = verdict === 'untested' ? gaps : [];
-  for (const text of [...problems, ...missed]) lines.push(`- ${escapeText(text)}`);
-  for (const known of report.known ?? [])
-    lines.push(`- Known: ${escapeText(describeKnown(known))}`);
-  if (report.excused != null) lines.push(`- Excused: ${describeExcused(report.excused)}`);
-  lines.push(...checkTable(report.catalogue ?? []));
-  lines.push('', `${runs} runs, ${events} events, hash \`${hash}\``, '');
-  return lines.join('\n');
+  const excused = report.excused == null ? [] : [`Excused: ${describeExcused(report.excused)}`];
+  const known = (report.known ?? []).map((each) => `Known: ${describeKnown(each)}`);
+  const blocks = [
+    ...failures.slice(0, MAX_FAILURES).flatMap((failure) => formatFailure(failure)),
+    rest > 0 ? [`And ${rest} failures of other kinds.`] : [],
+    furtherFailures > 0 ? [`${furtherFailures} further runs failed.`] : [],
+    ...[...problems, ...missed, ...known, ...excused].map((text) => [`- ${escapeText(text)}`]),
+    checkTable(report.catalogue ?? []),
+  ]
+    .filter((lines) => lines.length > 0)
+    .map((lines) => `${lines.join('\n')}\n`);
+  const head = `### ${SIGNS[verdict] ?? '⚠️'} raft-sim: ${escapeText(title)}\n`;
+  const foot = `${runs} runs, ${events} events, hash \`${hash}\`\n`;
+  let freeBytes = maxBytes - Buffer.byteLength([head, OMITTED, foot].join('\n'));
+  const kept = blocks.filter((block) => {
+    const bytes = Buffer.byteLength(block) + 1;
+    if (bytes > freeBytes) return false;
+    freeBytes -= bytes;
+    return true;
+  });
+  return [head, ...kept, ...(kept.length < blocks.length ? [OMITTED] : []), foot].join('\n');
 }
 
 function checkTable(checks: readonly CheckResult[]): readonly string[] {
@@ -63,9 +85,8 @@ function checkTable(checks: readonly CheckResult[]): readonly string[] {
     const result = check.times > 0 ? `evaluated ${check.times} times` : describeSkipped(check);
     return `| ${escapeText(check.name)} | ${escapeText(result)} |`;
   });
-  const summary = summariseChecks(checks).replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+  const summary = htmlText(shorten(summariseChecks(checks)));
   return [
-    '',
     `<details><summary>Checks: ${summary}</summary>`,
     '',
     '| Check | Result |',
@@ -76,51 +97,53 @@ function checkTable(checks: readonly CheckResult[]): readonly string[] {
   ];
 }
 
-const FENCE = '```';
-
-function formatFailure(failure: ReportedFailure): readonly string[] {
+/** Returns blocks of lines, each of which is complete Markdown. */
+function formatFailure(failure: ReportedFailure): readonly (readonly string[])[] {
   const { property, message, statement, source, seed, commands, shrunk } = failure;
   const replay = commands['replay'];
   return [
-    `**${escapeText(property)}** is broken in seed ${seed}: ${escapeText(message)}`,
-    '',
-    `> ${escapeText(statement)} [${escapeText(source)}]`,
-    '',
-    ...(shrunk === null
+    [`**${escapeText(property)}** is broken in seed ${seed}: ${escapeText(message)}`],
+    [`> ${escapeText(statement)} \\[${escapeText(source)}\\]`],
+    shrunk === null || shrunk.diagram.length > MAX_BLOCK
+      ? []
+      : codeBlock('mermaid', [shrunk.diagram]),
+    shrunk === null
       ? []
       : [
-          `${FENCE}mermaid`,
-          shrunk.diagram,
-          FENCE,
-          '',
           '<details><summary>Counterexample as text</summary>',
           '',
-          `${FENCE}text`,
-          ...shrunk.story.map((line) => line.replaceAll(FENCE, "'''")),
-          FENCE,
+          ...codeBlock('text', [shortenTo(shrunk.story.join('\n'), MAX_BLOCK)]),
           '',
           '</details>',
-          '',
-        ]),
-    ...(replay === undefined ? [] : [`${FENCE}sh`, replay, FENCE]),
+        ],
+    replay === undefined ? [] : codeBlock('sh', [replay]),
   ];
 }
 
-/** Escapes the characters that Markdown or HTML would interpret. */
+function shorten(text: string): string {
+  return shortenTo(text, MAX_TEXT);
+}
+
 function escapeText(text: string): string {
-  return text.replaceAll(/[\\`*_{}[\]<>|#]/g, (sign) => `\\${sign}`);
+  return markdownText(shorten(text));
+}
+
+/** The file that GitHub has named for the summary of this step, or null. */
+export function stepSummaryPath(): string | null {
+  return process.env['GITHUB_STEP_SUMMARY'] || null;
 }
 
 /**
- * Appends to the job summary, if GitHub has named a file for it. Returns a description of the error
- * if that fails, and null otherwise.
+ * Appends to the summary of a step. Earlier commands of the step count towards its limit. Returns a
+ * description of the problem if that fails, and null otherwise.
  */
-export function appendSummary(
-  text: string,
-  path = process.env['GITHUB_STEP_SUMMARY'],
-): string | null {
-  if (path === undefined || path === '') return null;
+export function appendSummary(report: CampaignReport, path: string): string | null {
   try {
+    const used = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    // A blank line ends whatever block the earlier text has left open.
+    const gap = used === 0 ? '' : '\n';
+    const text = gap + formatJobSummary(report, MAX_SUMMARY_BYTES - used - gap.length);
+    if (used + Buffer.byteLength(text) > MAX_SUMMARY_BYTES) return `${path} (it is full)`;
     appendFileSync(path, text);
     return null;
   } catch (error) {

@@ -11,6 +11,7 @@ import {
   type ReportedFailure,
 } from '../../project/config/reporter.ts';
 import { describeSkipped } from '../../record/format/checks.ts';
+import { shorten } from './format.ts';
 
 interface Case {
   readonly name: string;
@@ -29,11 +30,11 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
   const seconds = (elapsedMs / 1_000).toFixed(3);
   const xml = create({ version: '1.0', encoding: 'UTF-8', invalidCharReplacement: '?' });
   const suite = xml.ele('testsuites').ele('testsuite', {
-    name: `${peer.name}, ${scenario}`,
+    name: attribute(`${peer.name}, ${scenario}`),
     package: 'raft-sim',
     id: 0,
     timestamp: startedAt.toISOString().slice(0, 19),
-    hostname: hostname(),
+    hostname: attribute(hostname()),
     tests: cases.length + (isUndecided ? 1 : 0),
     failures: cases.filter(({ failures }) => failures.length > 0).length,
     errors: isUndecided ? 1 : 0,
@@ -50,29 +51,54 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
     ...(excused != null && { excused: describeExcused(excused) }),
     ...Object.fromEntries(
       cases.flatMap(({ name, times }) =>
-        times > 0 ? [[`evaluated: ${name}`, times] as const] : [],
+        times > 0 ? [[`evaluated: ${name}`, String(times)] as const] : [],
       ),
     ),
   };
-  for (const [name, value] of Object.entries(facts)) properties.ele('property', { name, value });
+  for (const [name, value] of Object.entries(facts)) {
+    properties.ele('property', { name: attribute(name), value: attribute(value) });
+  }
   for (const { name, kind, failures, skipped } of cases) {
-    const test = suite.ele('testcase', { name, classname: `raft-sim.${kind}`, time: 0 });
-    if (skipped !== null) test.ele('skipped').txt(skipped);
+    const test = suite.ele('testcase', {
+      name: attribute(name),
+      classname: `raft-sim.${kind}`,
+      time: 0,
+    });
+    if (skipped !== null) test.ele('skipped').txt(content(skipped));
     const [first] = failures;
     if (first === undefined) continue;
     const text = failures.flatMap((failure) => failureLines(failure)).join('\n');
-    test.ele('failure', { message: first.message, type: first.property }).txt(`\n${text}\n`);
+    test
+      .ele('failure', { message: attribute(first.message), type: attribute(first.property) })
+      .txt(content(`\n${text}\n`));
   }
   if (isUndecided) {
     const [message = 'no run was finished'] = [...problems, ...report.gaps];
     suite
       .ele('testcase', { name: 'campaign', classname: 'raft-sim', time: seconds })
-      .ele('error', { message, type: verdict })
-      .txt([...problems, ...report.gaps].join('\n'));
+      .ele('error', { message: attribute(message), type: verdict })
+      .txt(content([...problems, ...report.gaps].join('\n')));
   }
   suite.ele('system-out');
   suite.ele('system-err');
   return `${xml.end({ prettyPrint: true })}\n`;
+}
+
+/** In characters. Parsers limit the size of a node; libxml2's default is 10 MB. */
+const MAX_CONTENT = 1_000_000;
+const MAX_ATTRIBUTE = 10_000;
+
+/**
+ * Prepares text for the builder, which leaves anything that looks like a reference as it is, even
+ * `&nbsp;` and `R&D;`. A parser would turn a literal CR into LF.
+ */
+function content(text: string, max = MAX_CONTENT): string {
+  return shorten(text, max).replaceAll('&', '&amp;').replaceAll('\r', '&#13;');
+}
+
+/** In an attribute, a parser would also turn line breaks and tabs into spaces. */
+function attribute(text: string): string {
+  return content(text, MAX_ATTRIBUTE).replaceAll('\n', '&#10;').replaceAll('\t', '&#9;');
 }
 
 /** Returns a case for each check, lab test and other failure. One that never ran is skipped. */

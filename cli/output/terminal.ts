@@ -8,13 +8,14 @@ import { printable } from '../../lib/errors.ts';
 import { COLUMNS } from '../../lib/wrap.ts';
 import { ExitCode } from './exit-codes.ts';
 import { invocation, label } from './format.ts';
+import { withoutLogCommands } from './log-commands.ts';
 
 export type Style = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan';
 
 export interface Terminal {
   /** Prints a line of a report or trace to stdout. On a terminal, it is wrapped between words. */
   out(line: string): void;
-  /** Prints machine-readable text to stdout, without wrapping. */
+  /** Prints machine-readable text to stdout, unchanged. */
   data(text: string): void;
   /** Prints a line of progress or an error to stderr. */
   err(line: string): void;
@@ -64,9 +65,9 @@ export function createTerminal({
     err(`raft-sim: cannot write the output: ${error.message}\n`);
   });
   return {
-    out: (line) => out(`${fitLines(line, streamWidth(stdout))}\n`),
+    out: (line) => out(`${withoutLogCommands(fitLines(line, streamWidth(stdout)))}\n`),
     data: (text) => out(`${text}\n`),
-    err: (line) => err(`${fitLines(line, streamWidth(stderr))}\n`),
+    err: (line) => err(`${withoutLogCommands(fitLines(line, streamWidth(stderr)))}\n`),
     style: (style, text) => styleText(style, text, { stream: stdout }),
     styleErr: (style, text) => styleText(style, text, { stream: stderr }),
     columns: streamWidth(stdout),

@@ -32,6 +32,9 @@ import {
   systemErrorCode,
 } from '../../lib/errors.ts';
 
+/** As the name of an output, this means standard output. */
+export const STDOUT = '-';
+
 /**
  * Writes `text` to `directory/name`, creating the directory if needed, and returns the path. `name`
  * must not come from user input. `option` is the flag that selects the directory.
@@ -57,7 +60,7 @@ export function writeArtefact(
 
 /**
  * Writes `text` to a path that the user named, creating the directory if needed, and returns the
- * path. Follows links, and accepts a device, a FIFO or an open descriptor. Throws RaftSimError
+ * path. Follows links, and accepts a device, a FIFO, an open descriptor or {@link STDOUT}. Throws RaftSimError
  * E_WRITE.
  */
 export function writeArtefactTo(path: string, text: string, option: string): string {
@@ -265,6 +268,7 @@ const DESCRIPTOR = /^\/(?:dev\/fd|proc\/(?:self|[0-9]+)\/fd)\/([0-9]+)$/;
 
 /** Throws a system error if the path is a directory or a loop of links. */
 function resolveDestination(path: string): Destination {
+  if (path === STDOUT) return { kind: 'descriptor', descriptor: 1 };
   let place = resolve(path);
   for (let links = 0; links <= MAX_LINKS; links++) {
     const descriptor = DESCRIPTOR.exec(place)?.[1];
@@ -338,8 +342,8 @@ function writeToStream(
   }
 }
 
-/** Writes all of `text`, retrying after partial writes. */
-function writeAll(file: number, text: string): void {
+/** Writes all of `text` to a descriptor, retrying after partial writes. Throws system errors. */
+export function writeAll(file: number, text: string): void {
   const bytes = Buffer.from(text, 'utf8');
   let written = 0;
   while (written < bytes.length) {
