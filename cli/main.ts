@@ -8,6 +8,14 @@ const args = process.argv.slice(2);
 if (args.length === 1 && (args[0] === '--version' || args[0] === '-V')) {
   createTerminal().out(packageVersion());
 } else {
-  const { runProcess } = await import('./process.ts');
-  await runProcess(args);
+  const isServer = /^(?:dap|mcp)$/.test(args[0] ?? '') && !args.some(isHelpOrVersion);
+  const served = isServer
+    ? await (await import('./output/protocol-process.ts')).serveInChild()
+    : null;
+  if (served !== null) process.exitCode = served;
+  else await (await import('./process.ts')).runProcess(args);
+}
+
+function isHelpOrVersion(arg: string): boolean {
+  return /^(?:-h|--help|-V|--version)$/.test(arg);
 }

@@ -1,11 +1,24 @@
 /** Helpers for commands that speak a protocol on stdin and stdout. */
-import { Console } from 'node:console';
+import { Writable } from 'node:stream';
 import { ZodError } from 'zod';
-import { RaftSimError } from '../../lib/errors.ts';
+import { RaftSimError, systemErrorCode } from '../../lib/errors.ts';
+import { writeAll } from '../../project/files/artefact.ts';
+import { protocolDescriptor } from './protocol-process.ts';
 
-/** Sends what the code under test logs to stderr, where it cannot garble the protocol. */
-export function keepStdoutClean(): void {
-  Object.assign(console, new Console(process.stderr));
+/** The stream to the client. Writes are synchronous, so none is lost when the process exits. */
+export function protocolOutput(): Writable {
+  return new Writable({
+    decodeStrings: false,
+    write(text: string, _encoding, done) {
+      try {
+        writeAll(protocolDescriptor(), text);
+      } catch (error) {
+        // The client has gone, and the end of its input ends the server.
+        if (systemErrorCode(error) !== 'EPIPE') return done(error as Error);
+      }
+      done();
+    },
+  });
 }
 
 /** Resolves when the client closes stdin. */

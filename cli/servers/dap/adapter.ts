@@ -7,7 +7,7 @@ import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { describeRunEvent } from '../../options/open-run.ts';
-import { endOfInput, errorText, keepStdoutClean } from '../../output/protocol.ts';
+import { endOfInput, errorText, protocolOutput } from '../../output/protocol.ts';
 import { NO_CODE } from '../code/trace.ts';
 import {
   atScheduleLine,
@@ -19,6 +19,7 @@ import {
 } from './breakpoints.ts';
 import { listChoices, completions, evaluate, execute } from './console.ts';
 import { Controller, type Client } from './controller.ts';
+import { conventionsOf } from './conventions.ts';
 import { SCHEDULE_THREAD, type Debuggee } from './debuggee.ts';
 import { scheduleText, buildStackTrace, listThreads, eventTitle } from './frames.ts';
 import { stepIn, stepOut, stepOver } from './moves.ts';
@@ -26,9 +27,8 @@ import { FIELD, childPath, listScopes, listVariables } from './variables.ts';
 
 /** Serves one editor on stdin and stdout. Resolves when it disconnects. */
 export async function serve(): Promise<void> {
-  keepStdoutClean();
   const adapter = new Adapter();
-  adapter.start(process.stdin, process.stdout);
+  adapter.start(process.stdin, protocolOutput());
   await endOfInput();
   await adapter.answered;
 }
@@ -66,6 +66,8 @@ class Adapter extends DebugSession implements Client {
     } catch (error) {
       response.success = false;
       response.message = errorText(error);
+      // The protocol requires a body. Without `error` in it, editors show the message.
+      response.body = {};
     }
     this.sendResponse(response);
     for (const act of this.later.splice(0)) act();
@@ -119,13 +121,14 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
   disconnect: () => undefined,
 
   setBreakpoints(controller, { source, breakpoints = [] }: Dap.SetBreakpointsArguments) {
-    const { sourceReference, path: file = '' } = source;
-    const offset = controller.editor.linesStartAt1 === false ? 1 : 0;
+    const { sourceReference, path = '' } = source;
+    const { firstLine, toPath } = conventionsOf(controller.editor);
+    const file = sourceReference ? '' : toPath(path);
     const wanted = breakpoints.map((each) => ({
       ...each,
       at: sourceReference
         ? atScheduleLine(sourceReference, each.line)
-        : { file, line: each.line + offset },
+        : { file, line: each.line + 1 - firstLine },
     }));
     return set(controller, 'breakpoint', wanted, `${source.sourceReference || source.path}`);
   },
@@ -173,7 +176,7 @@ const REQUESTS: Readonly<Record<string, Handler>> = {
   exceptionInfo: ({ debuggee }) => ({ ...exceptionAt(debuggee), breakMode: 'always' }),
   evaluate,
   completions({ debuggee, editor }, { text, column }: Dap.CompletionsArguments) {
-    const typed = text.slice(0, editor.columnsStartAt1 === false ? column : column - 1);
+    const typed = text.slice(0, column - conventionsOf(editor).firstColumn);
     return { targets: completions(debuggee, typed) };
   },
 

@@ -5,13 +5,19 @@ import type { Direction } from '../../../debugger/session.ts';
 import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { printable } from '../../../lib/errors.ts';
 import { describeRunEvent } from '../../options/open-run.ts';
+import { ExitCode } from '../../output/exit-codes.ts';
 import { nowMs } from '../../output/progress.ts';
 import { errorText } from '../../output/protocol.ts';
 import { type Breakpoint, Breakpoints } from './breakpoints.ts';
+import { conventionsOf } from './conventions.ts';
 import { SCHEDULE_THREAD, launch, type Debuggee } from './debuggee.ts';
 
 /** While it continues, the adapter yields at this interval so that it can see a pause request. */
 const YIELD_EVERY_MS = 20;
+
+const HINT = "Step Into follows the next event through the peer's code. Type 'help' here for more.";
+
+const EXIT_CODES = { pass: ExitCode.Pass, violation: ExitCode.Violation, limit: ExitCode.Limit };
 
 /** The connection to the editor. */
 export interface Client {
@@ -28,6 +34,8 @@ export class Controller {
   /** Null before the launch. */
   opened: Debuggee | null = null;
   private isConfigured = false;
+  /** False for "Run Without Debugging". */
+  private isDebugging = true;
   /** Identifies the active `continue`, which ends when this field changes. */
   private running: { readonly threadId: number } | null = null;
 
@@ -40,16 +48,17 @@ export class Controller {
     return this.opened ?? rejectArgument('dap', 'no run', 'a launch request first');
   }
 
-  async launch(args: unknown): Promise<void> {
+  async launch(args: Dap.LaunchRequestArguments): Promise<void> {
     if (this.opened !== null) rejectArgument('launch', 'a second one', 'one run for each adapter');
-    const { supportsProgressReporting: showsProgress, linesStartAt1 = true } = this.editor;
+    const { supportsProgressReporting: showsProgress } = this.editor;
     const progressId = 'launch';
+    this.isDebugging = args.noDebug !== true;
     if (showsProgress)
       this.client.notify('progressStart', { progressId, title: 'Recording the run' });
     try {
-      const [debuggee, lines] = await launch(args, Number(linesStartAt1));
+      const [debuggee, lines] = await launch(args, conventionsOf(this.editor));
       this.opened = debuggee;
-      this.print(lines);
+      this.print(this.isDebugging ? [...lines, HINT] : lines);
     } finally {
       if (showsProgress) this.client.notify('progressEnd', { progressId });
     }
@@ -64,9 +73,16 @@ export class Controller {
     this.begin();
   }
 
-  /** Stops at the entry after both `launch` and `configurationDone`, which come in either order. */
+  /**
+   * Stops at the entry after both `launch` and `configurationDone`, which come in either order.
+   * Without debugging, it exits with the code of `replay` instead: the run is already recorded.
+   */
   private begin(): void {
-    if (this.isConfigured && this.opened !== null) this.move('entry', SCHEDULE_THREAD, () => {});
+    if (!this.isConfigured || this.opened === null) return;
+    if (this.isDebugging) return this.move('entry', SCHEDULE_THREAD, () => {});
+    const exitCode = EXIT_CODES[this.opened.session.recording.result.verdict];
+    this.client.afterwards(() => this.client.notify('exited', { exitCode }));
+    this.terminate();
   }
 
   print(lines: readonly string[], place: object = {}): void {

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { fileOfBug } from '../../../test/marked-bugs.ts';
+import { NOISY_PEER } from '../../../test/noisy-peer.ts';
 import { MAIN, runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { Editor } from './testing.ts';
@@ -321,4 +323,37 @@ test('errors are reported, and the session continues', async () => {
     { verified: false, message: expect.stringContaining("'elected'") },
   ]);
   expect(await at('next')).toBe(185);
+});
+
+test("follows the editor's conventions for paths and columns, and gives all frames for 0 levels", async () => {
+  await editor.initializeRequest({ adapterID: 'x', pathFormat: 'uri', columnsStartAt1: false });
+  await editor.send('launch', { run: 1, scenario: 'calm', peers: 1, at: 250 });
+  await editor.go('configurationDone');
+  const all = await editor.frames(0);
+  expect([all.length, all[0]!.column]).toEqual([251, 0]);
+  await editor.go('restart');
+  await editor.go('stepIn');
+  const { source: file, line, column } = (await editor.frames())[0]!;
+  expect([file!.path, column]).toEqual([expect.stringMatching(/^file:\/\/\//), 0]);
+  const { body } = await editor.setBreakpointsRequest({ source: file!, breakpoints: [{ line }] });
+  expect(body.breakpoints).toMatchObject([{ verified: true, line }]);
+  await expect(editor.send('modules')).rejects.toThrow('a request that this adapter supports');
+  expect(editor.messages.at(-1)).toMatchObject({ success: false, body: {} });
+});
+
+test('without debugging, runs to the end; what the peer prints stays out of the stream', async () => {
+  const peer = join(temporaryFolder(), 'noisy peer.ts');
+  writeFileSync(peer, NOISY_PEER);
+  await editor.initializeRequest();
+  const configuration = { run: 1, scenario: 'calm', peers: 1, noDebug: true };
+  await editor.send('launch', { ...configuration, peer: pathToFileURL(peer).href });
+  await Promise.all([once(editor, 'terminated'), editor.configurationDoneRequest()]);
+  const events = editor.messages.filter(({ type }) => type === 'event');
+  expect(events.map(({ event }) => event)).toEqual([
+    'initialized',
+    'output',
+    'exited',
+    'terminated',
+  ]);
+  expect(events[2]!.body).toEqual({ exitCode: 0 });
 });

@@ -13,6 +13,7 @@ import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import { usage } from '../../options/parse.ts';
 import { loadSetup } from '../../options/setup.ts';
 import type { Call, TracedLine } from '../code/trace.ts';
+import type { Conventions } from './conventions.ts';
 
 /** The thread of the whole cluster. Server k is thread k + 1, so this corresponds to NONE. */
 export const SCHEDULE_THREAD = 1;
@@ -36,6 +37,7 @@ export class Debuggee {
   readonly name: string;
   /** The editor's number for the first line of a file: 0 or 1. */
   readonly firstLine: number;
+  readonly conventions: Conventions;
   /** Inside the next event's code, its traced lines and the index of the current one. */
   code: { readonly lines: readonly TracedLine[]; readonly at: number } | null = null;
   /** Handles are valid until the next stop. */
@@ -44,11 +46,12 @@ export class Debuggee {
   /** Caches handlers by input kind and role, because finding one needs a trace. */
   readonly handlers = new Map<string, Call | null>();
 
-  constructor(session: Session, name: string, firstLine: number) {
+  constructor(session: Session, name: string, conventions: Conventions) {
     this.session = session;
     this.stepper = new QuietStepper(session);
     this.name = basename(name, '.json');
-    this.firstLine = firstLine;
+    this.firstLine = conventions.firstLine;
+    this.conventions = conventions;
   }
 
   /** The current run or branch as a document, with one event on each line. */
@@ -92,11 +95,18 @@ export const Launch = NamedRun.extend({
  * Opens the run at its first stop. Also returns the lines to print. Throws RaftSimError or
  * ZodError.
  */
-export async function launch(given: unknown, firstLine: number): Promise<[Debuggee, string[]]> {
+export async function launch(
+  given: unknown,
+  conventions: Conventions,
+): Promise<[Debuggee, string[]]> {
   const { at = 'cause', peer, config, cwd, ...named } = Launch.parse(given);
-  if (cwd !== undefined) enter(cwd);
+  const { toPath } = conventions;
+  if (cwd !== undefined) enter(toPath(cwd));
+  if (typeof named.run === 'string') named.run = toPath(named.run);
   const options = Object.entries({ peer, config }).flatMap(([name, value]) =>
-    value === undefined ? [] : `--${name}=${value}`,
+    value === undefined
+      ? []
+      : `--${name}=${toPath(value)}${/^file:[^#]*(#.*)/.exec(value)?.[1] ?? ''}`,
   );
   await loadSetup([...process.argv.slice(2), ...options]);
   const opened = await openNamedRun('launch', named);
@@ -111,10 +121,8 @@ export async function launch(given: unknown, firstLine: number): Promise<[Debugg
   const session = new Session(recording.peer, recording.schedule, recording);
   if (at === 'violation') session.toViolation();
   else session.seek(at === 'cause' ? (conflictOf(recording)?.cause ?? 0) : at);
-  const debuggee = new Debuggee(session, String(named.run), firstLine);
-  const hint =
-    "Step Into follows the next event through the peer's code. Type 'help' here for more.";
-  return [debuggee, [...opened.notes, ...debuggee.stepper.summary(), hint]];
+  const debuggee = new Debuggee(session, String(named.run), conventions);
+  return [debuggee, [...opened.notes, ...debuggee.stepper.summary()]];
 }
 
 function enter(directory: string): void {

@@ -15,9 +15,6 @@ import { findHandler, callStack, traceCode, type Call } from '../code/trace.ts';
 import type { Place } from '../code/scripts.ts';
 import { SCHEDULE_THREAD, type Debuggee, type Frame } from './debuggee.ts';
 
-/** For editors that ask for all frames at once. */
-const MAX_FRAMES = 200;
-
 export function listThreads({ session: { recording, position } }: Debuggee): Dap.Thread[] {
   const servers = Array.from({ length: recording.size }, (_, i) => {
     const view = recording.viewAt(i + 1, position);
@@ -46,7 +43,7 @@ export function buildStackTrace(
   const history = node === NONE ? null : recording.historyOf(node);
   const past = history === null ? position : countBelow(history, position);
   const totalFrames = top.length + past;
-  const count = Math.min(levels || MAX_FRAMES, totalFrames - startFrame);
+  const count = Math.min(levels || Infinity, totalFrames - startFrame);
   const stackFrames = Array.from({ length: count }, (_, i) => {
     const back = totalFrames - 1 - startFrame - i;
     return top[startFrame + i] ?? eventFrame(debuggee, { position: history?.[back] ?? back, node });
@@ -86,21 +83,23 @@ function handlerOfNext({ session: { recording, next }, handlers }: Debuggee): Ca
 }
 
 function eventFrame(
-  { frames, session, source, firstLine }: Debuggee,
+  { frames, session, source, conventions }: Debuggee,
   frame: Frame,
 ): Dap.StackFrame {
   const name = eventTitle(session.recording, frame.position);
-  return { id: frames.create(frame), name, source, line: frame.position + firstLine, column: 1 };
+  const { firstLine, firstColumn: column } = conventions;
+  return { id: frames.create(frame), name, source, line: frame.position + firstLine, column };
 }
 
 function codeFrame(
-  { frames, firstLine }: Debuggee,
+  { frames, conventions }: Debuggee,
   frame: Frame,
   name: string,
   { file, line }: Place,
 ): Dap.StackFrame {
-  const source = { name: basename(file), path: file };
-  return { id: frames.create(frame), name, source, line: line - 1 + firstLine, column: 1 };
+  const { firstLine, firstColumn: column, fromPath } = conventions;
+  const source = { name: basename(file), path: fromPath(file) };
+  return { id: frames.create(frame), name, source, line: line - 1 + firstLine, column };
 }
 
 /** The text of {@link Debuggee.source}. */

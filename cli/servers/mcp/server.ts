@@ -1,9 +1,9 @@
 /** The Model Context Protocol server. It serves the tools on stdio and bounds their output. */
 import { McpServer } from '@modelcontextprotocol/server';
-import { serveStdio } from '@modelcontextprotocol/server/stdio';
+import { serveStdio, StdioServerTransport } from '@modelcontextprotocol/server/stdio';
 import { printable } from '../../../lib/errors.ts';
 import { packageVersion } from '../../../project/files/package-version.ts';
-import { endOfInput, errorText, keepStdoutClean } from '../../output/protocol.ts';
+import { endOfInput, errorText, protocolOutput } from '../../output/protocol.ts';
 import { TOOLS, type ToolState } from './tools.ts';
 
 const INSTRUCTIONS = `Debugs a run of a Raft cluster that raft-sim simulates. Start with open, which goes to the likely cause of the failure, then ask for code.
@@ -12,8 +12,8 @@ In lines of events, L5 is the leader of term 5, C5 a candidate, F5 a follower. 4
 
 /** Resolves when the client disconnects. */
 export async function serve(): Promise<void> {
-  keepStdoutClean();
-  const served = serveStdio(createServer);
+  const transport = new StdioServerTransport(process.stdin, protocolOutput());
+  const served = serveStdio(createServer, { transport });
   await endOfInput();
   await served.close();
 }
