@@ -5,6 +5,7 @@
 import { Option, type Command } from 'commander';
 import { MAX_SHARDS, type Shard } from '../../campaign/engine/shard.ts';
 import { MAX_FAILURES } from '../../campaign/kinds/fuzz/definition.ts';
+import { plural } from '../output/format.ts';
 import { fillHelp } from '../output/help.ts';
 import { outputDirectory } from './output.ts';
 import { usage, usageError } from './parse.ts';
@@ -74,15 +75,15 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** The environment variables in which a job scheduler gives the shard. */
 interface Scheduler {
   readonly index: string;
-  /** The index of the first shard, or the variable that holds it. */
-  readonly first: number | string;
+  /** The index of the first shard. A Slurm array chooses its own. */
+  readonly first: number | 'array';
   /** Absent if the scheduler does not give the number of shards. */
   readonly count?: string;
 }
 
 const SCHEDULERS: readonly Scheduler[] = [
   // Slurm arrays
-  { index: 'SLURM_ARRAY_TASK_ID', first: 'SLURM_ARRAY_TASK_MIN', count: 'SLURM_ARRAY_TASK_COUNT' },
+  { index: 'SLURM_ARRAY_TASK_ID', first: 'array', count: 'SLURM_ARRAY_TASK_COUNT' },
   // GitLab CI
   { index: 'CI_NODE_INDEX', first: 1, count: 'CI_NODE_TOTAL' },
   // CircleCI
@@ -117,7 +118,7 @@ export function parseShard(text: string, environment: Environment = process.env)
 }
 
 function shardFromEnvironment(environment: Environment, shards: string | undefined): Shard {
-  const scheduler = SCHEDULERS.find(({ index }) => environment[index] !== undefined);
+  const scheduler = SCHEDULERS.find(({ index }) => (environment[index] ?? '') !== '');
   if (scheduler === undefined) {
     const names = SCHEDULERS.map(({ index }) => index).join(', ');
     const expected = `one of these variables to be set: ${names}`;
@@ -128,7 +129,7 @@ function shardFromEnvironment(environment: Environment, shards: string | undefin
     });
   }
   const { index, first, count } = scheduler;
-  const total = shards ?? (count === undefined ? undefined : environment[count]);
+  const total = shards === undefined ? readNumber(environment, count) : Number(shards);
   if (total === undefined) {
     throw usageError(`${index} gives the shard but not the number of shards; use --shard auto/N`, {
       source: '--shard',
@@ -136,6 +137,42 @@ function shardFromEnvironment(environment: Environment, shards: string | undefin
       expected: 'auto/N',
     });
   }
-  const start = typeof first === 'number' ? first : Number(environment[first] ?? 0);
-  return { index: Number(environment[index]) - start + 1, count: Number(total) };
+  const id = readNumber(environment, index)!;
+  const rank = first === 'array' ? rankInArray(environment, id, total) : id - first;
+  return { index: rank + 1, count: total };
+}
+
+/**
+ * The zero-based shard of task `id` of a Slurm array. Throws RaftSimError E_USAGE if the array does
+ * not determine it.
+ */
+function rankInArray(environment: Environment, id: number, shards: number): number {
+  const read = (name: string): number | undefined =>
+    readNumber(environment, `SLURM_ARRAY_TASK_${name}`);
+  const min = read('MIN') ?? 0;
+  const step = read('STEP') || 1;
+  const tasks = read('COUNT') ?? shards;
+  const max = read('MAX') ?? min + (tasks - 1) * step;
+  const isRegular = max === min + (tasks - 1) * step && (id - min) % step === 0;
+  if (isRegular && tasks === shards) return (id - min) / step;
+  // Some of the tasks, as when failed ones are repeated. Only task 0 shows where the others began.
+  if (min === 0 && step === 1 && tasks < shards) return id;
+  const problem = isRegular
+    ? `the array has ${plural(tasks, 'task')} for ${plural(shards, 'shard')}`
+    : 'the tasks of the array are not evenly spaced';
+  throw usageError(`--shard auto cannot tell the shard of Slurm task ${id}: ${problem}`, {
+    source: '--shard',
+    found: 'auto',
+    expected: 'an array with one task for each shard',
+    hint: `Name the shard: --shard $SLURM_ARRAY_TASK_ID/N if the tasks of all N shards count from 1, or $((SLURM_ARRAY_TASK_ID + 1))/N if from 0.`,
+  });
+}
+
+/** Undefined if the variable is unset or empty. Throws RaftSimError E_USAGE if it is no number. */
+function readNumber(environment: Environment, name: string | undefined): number | undefined {
+  if (name === undefined) return undefined;
+  const text = environment[name] ?? '';
+  if (text === '') return undefined;
+  if (/^[0-9]{1,10}$/.test(text)) return Number(text);
+  throw usage(name, text, 'a number, for --shard auto');
 }
