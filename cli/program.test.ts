@@ -50,6 +50,7 @@ describe('a usage error is reported (exit code 2)', () => {
     [['fuzz', '--seeds', '0x10'], '--seeds: found "0x10"'],
     [['fuzz', '--seeds', '18446744073709551616'], '--seeds: found "18446744073709551616"'],
     [['fuzz', '--time', '60'], '--time: found "60", expected a duration'],
+    [['fuzz', '--patience', '30'], '--patience: found "30", expected a duration'],
     [['fuzz', '--time', '0s'], '--time: found "0s"'],
     [['fuzz', '--time', '9999h'], '--time: found "9999h"'],
     [['fuzz', '--peers', '0'], '--peers: found "0", expected a number of servers from 1 to 15'],
@@ -79,10 +80,10 @@ describe('a usage error is reported (exit code 2)', () => {
     expect(code).toBe(2);
   });
 
-  test('also for an invalid RAFT_SIM_ variable', async () => {
+  test('but not for a RAFT_SIM_ variable, which is a warning', async () => {
     const { code, err } = await runIn({ PATH: '/bin', RAFT_SIM_SEED: '7' }, 'list');
-    expect(err).toContain('the variable RAFT_SIM_SEED');
-    expect(code).toBe(2);
+    expect(err).toContain('warning: the variable RAFT_SIM_SEED has no effect');
+    expect(code).toBe(0);
   });
 
   test('without corrupting the terminal', async () => {

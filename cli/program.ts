@@ -6,7 +6,8 @@ import { printableLines } from '../lib/errors.ts';
 import { COLUMNS } from '../lib/wrap.ts';
 import { BISECT, forGit } from './commands/bisect/exit-code.ts';
 import { helpHeading, loadCommands, type AddCommand } from './commands.ts';
-import { checkEnvironment, addSetupOptions, loadSetupFor } from './options/setup.ts';
+import { environmentWarnings, addSetupOptions, loadSetupFor } from './options/setup.ts';
+import { writesFileToStdout } from './options/output.ts';
 import { printError } from './output/errors.ts';
 import { createTerminal, type Terminal } from './output/terminal.ts';
 import { fillHelp } from './output/help.ts';
@@ -50,7 +51,7 @@ export async function runProgram(
     // Help must work even if the environment or the configuration file is broken.
     const asksForHelp = args.some((arg) => /^(-h|--help|-V|--version|help)$/.test(arg));
     if (!asksForHelp) {
-      checkEnvironment(environment);
+      for (const warning of environmentWarnings(environment)) terminal.err(warning);
       await loadSetupFor(args);
     }
     const program = assembleProgram(terminal, commands, (code) => (exitCode = code));
@@ -91,7 +92,13 @@ function assembleProgram(
       writeOut: (text) => terminal.out(text.trimEnd()),
       writeErr: (text) => terminal.err(printableLines(text.trimEnd())),
     });
-  for (const add of commands) add(program, terminal, finish);
+  const reports = { ...terminal };
+  program.hook('preAction', (_, command) => {
+    if (!writesFileToStdout(command)) return;
+    reports.out = (line) => terminal.err(line);
+    reports.style = (style, text) => terminal.styleErr(style, text);
+  });
+  for (const add of commands) add(program, reports, finish);
   for (const command of program.commands) command.helpGroup(helpHeading(command.name()));
   program
     .commandsGroup(helpHeading('help'))

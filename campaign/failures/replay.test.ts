@@ -317,9 +317,8 @@ describe('failure files', () => {
 
   test.each([
     ['missing', 'E_FILE', null],
-    ['UTF-16', 'E_ENCODING', Buffer.from('\u{feff}{}', 'utf16le')],
-    ['UTF-16, big end first', 'E_ENCODING', Buffer.from([0xfe, 0xff, 0, 0x7b])],
-    ['a byte order mark', 'E_ENCODING', Buffer.from('\u{feff}{}', 'utf8')],
+    ['UTF-16 without a byte order mark', 'E_ENCODING', Buffer.from('{}', 'utf16le')],
+    ['half a character of UTF-16', 'E_ENCODING', Buffer.from([0xfe, 0xff, 0, 0x7b, 0])],
     ['not UTF-8', 'E_ENCODING', Buffer.from([0x7b, 0xff, 0x7d])],
     ['nothing', 'E_EMPTY', Buffer.from('')],
     [

@@ -33,7 +33,8 @@ export function findContinuation(
   spec: FuzzSpec,
   history: History,
 ): Continuation {
-  const { results } = history;
+  // A list of seeds says nothing about the seeds between them.
+  const results = history.results.filter(({ request }) => request.skipped === undefined);
   const unread = [...history.unread];
   const alike = results
     .filter((result) => isAlike(result, scenario, spec) && nextSeed(result) <= MAX_SEED)

@@ -10,10 +10,12 @@ import { parseSeed } from '../../sim/random/choose.ts';
 import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { int, text } from '../../sim/schedule/file/fields.ts';
-import { list } from '../../sim/schedule/file/list.ts';
+import { longList } from '../../sim/schedule/file/list.ts';
+import { withCanonicalCode } from '../../project/config/under-test.ts';
 import { isCommit } from '../../project/files/commit.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
-import { name } from '../journal/fields.ts';
+import { rankOf, seedAt, type SeedSet } from '../engine/seed-set.ts';
+import { name, seedSet } from '../journal/fields.ts';
 import { JOURNAL_FORMAT } from '../journal/file.ts';
 import { isOldJournal, migrateJournal } from '../journal/compatibility.ts';
 import { resultsAt } from '../journal/merge.ts';
@@ -41,8 +43,7 @@ const schema = z.object({
     scenario: name,
     peersMin: count,
     peersMax: count,
-    firstSeed: seed,
-    lastSeed: seed,
+    ...seedSet,
     rules: z.unknown().optional(),
   }),
   ended: z.boolean(),
@@ -57,7 +58,7 @@ const schema = z.object({
       excused: count.default(0),
       tally: z.object({ situations: z.record(text(100), count) }),
     }),
-    failures: list(
+    failures: longList(
       z.object({
         seed,
         property: name,
@@ -77,8 +78,8 @@ export interface PastResult extends Pick<Raw, 'engine' | 'peer' | 'owner' | 'end
   readonly writtenMs: number;
   readonly runs: RunOptions;
   /** The requested seeds, across all shards. */
-  readonly request: { readonly firstSeed: bigint; readonly lastSeed: bigint };
-  /** The consecutive seeds that this result covers. */
+  readonly request: SeedSet;
+  /** The ends of the requested seeds that this result covers. */
   readonly firstSeed: bigint;
   readonly lastSeed: bigint;
   readonly elapsedMs: number;
@@ -147,19 +148,19 @@ function readResult(path: string): ReadResult | null {
   const { success, data, error } = schema.safeParse(parsed, { jitless: true });
   if (!success) throw schemaError(parsed, error.issues, path);
   const { engine, peer, owner, ended, commit, written, request, done } = data;
-  const { scenario, peersMin, peersMax, rules, firstSeed, lastSeed } = request;
+  const { scenario, peersMin, peersMax, rules, firstSeed, lastSeed, skipped } = request;
   const { totals, elapsedMs, failures } = done;
   return {
     path,
     engine,
-    peer,
+    peer: withCanonicalCode(peer),
     owner,
     ended,
     commit,
     writtenMs: written,
     runs: { scenario, peersMin, peersMax, rules: rulesKey(rules) },
-    request: { firstSeed, lastSeed },
-    firstSeed: done.lastSeed - BigInt(totals.runs) + 1n,
+    request: { firstSeed, lastSeed, ...(skipped && { skipped }) },
+    firstSeed: seedAt(request, rankOf(request, done.lastSeed + 1n) - BigInt(totals.runs)),
     lastSeed: done.lastSeed,
     elapsedMs,
     totals,

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type { RaftSimError } from '../../lib/errors.ts';
 import { ENGINE_SEMANTICS } from '../../sim/schedule/file/schedule-file.ts';
 import { failureFileName } from '../failures/failure.ts';
+import { hasSeed } from '../engine/seed-set.ts';
 import { campaignVersion } from '../journal/compatibility.ts';
 import { failureBound, ERROR } from './bound.ts';
 import type { History, PastResult, RunOptions } from './history.ts';
@@ -153,7 +154,10 @@ function withoutRepeats(results: readonly PastResult[]): readonly PastResult[] {
 function failuresOutside(distinct: readonly PastResult[], all: readonly PastResult[]): number {
   const seeds = new Set(all.flatMap(({ failures }) => failures.map(({ seed }) => seed)));
   const isIn = (seed: bigint): boolean =>
-    distinct.some(({ firstSeed, lastSeed }) => seed >= firstSeed && seed <= lastSeed);
+    distinct.some(
+      ({ firstSeed, lastSeed, request }) =>
+        seed >= firstSeed && seed <= lastSeed && hasSeed(request, seed),
+    );
   return [...seeds].filter((seed) => !isIn(seed)).length;
 }
 

@@ -3,7 +3,9 @@ import { z } from 'zod';
 import { parseSeed } from '../../sim/random/choose.ts';
 import { bool, int, text, oneOf } from '../../sim/schedule/file/fields.ts';
 import { MAX_FILE_SIZE, MAX_STRING } from '../../sim/schedule/file/checked-json.ts';
-import { list } from '../../sim/schedule/file/list.ts';
+import { list, longList } from '../../sim/schedule/file/list.ts';
+import { isOrdered, type SeedSet } from '../engine/seed-set.ts';
+import type { FieldCheck } from './campaign-kind.ts';
 import { MAX_SHARDS } from '../engine/shard.ts';
 import { LACK_NAMES } from '../../sim/check/invariants/catalogue.ts';
 
@@ -39,10 +41,29 @@ export function each<K extends string, T extends z.ZodType>(
   return z.strictObject(Object.fromEntries(names.map((key) => [key, schema])) as Record<K, T>);
 }
 
+/** The fields of a `SeedSet`. `skipped` since version 4. */
+export const seedSet = {
+  firstSeed: seed,
+  lastSeed: seed,
+  skipped: list(z.strictObject({ first: seed, last: seed })).optional(),
+};
+
+/** Checks that the seeds of a request are in order. */
+export function checkSeedSet(set: SeedSet, check: FieldCheck): void {
+  const { firstSeed, lastSeed, skipped } = set;
+  check(firstSeed <= lastSeed, 'request.lastSeed', lastSeed, `${firstSeed} or more`);
+  check(
+    isOrdered(set),
+    'request.skipped',
+    skipped,
+    'ascending ranges between the first and last seed',
+  );
+}
+
 export const shard = z.strictObject({ index: int(1, MAX_SHARDS), count: int(1, MAX_SHARDS) });
 
 /** Runs that were cut short. */
-export const limits = list(
+export const limits = longList(
   z.strictObject({
     seed,
     test: name.optional(),

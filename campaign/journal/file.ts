@@ -5,6 +5,7 @@
  */
 import { z } from 'zod';
 import { describeValue, jsonText, RaftSimError } from '../../lib/errors.ts';
+import { canonicalCode, withCanonicalCode } from '../../project/config/under-test.ts';
 import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, int, oneOf, text } from '../../sim/schedule/file/fields.ts';
@@ -72,7 +73,7 @@ export function parseJournal<Q, S>(
   source: string,
   kind: CampaignKind<Q, S>,
 ): JournalFile<Q, S> {
-  const parsed = addCheckFields(parseCheckedJson(input, source, 'the journal of a campaign'));
+  const parsed = addCheckFields(parseJournalJson(input, source));
   const name = kindIn(parsed, source);
   if (name !== kind.name) throw wrongKindError(source, name, kind.name);
   if (isOldJournal(parsed)) {
@@ -87,7 +88,10 @@ export function parseJournal<Q, S>(
   const schema = z.strictObject({ ...envelope, request: kind.request, done: kind.done });
   const result = schema.safeParse(parsed, { jitless: true });
   if (!result.success) throw schemaError(parsed, result.error.issues, source);
-  const { engine, peer, owner, written, commit, request, basis, ended, done } = result.data;
+  const { engine, owner, written, commit, request, ended, done } = result.data;
+  const peer = withCanonicalCode(result.data.peer);
+  const { basis } = result.data;
+  if (basis['config'] !== undefined) basis['config'] = canonicalCode(basis['config']);
   const check: FieldCheck = (ok, path, value, expected) => {
     if (ok) return;
     const found = describeValue(typeof value === 'bigint' ? String(value) : value);
@@ -99,9 +103,23 @@ export function parseJournal<Q, S>(
   return { engine, peer, owner, written, commit, request, basis, ended, state: done };
 }
 
+let latest: { readonly input: string; readonly parsed: unknown } | null = null;
+
+/**
+ * Parses a journal without validating it; the caller must not change the result. A command looks at
+ * a file's kind and engine before it reads the rest, so the latest one is kept. Throws as
+ * `parseCheckedJson` does.
+ */
+export function parseJournalJson(input: string, source: string): unknown {
+  if (latest?.input === input) return latest.parsed;
+  latest = null;
+  latest = { input, parsed: parseCheckedJson(input, source, 'the journal of a campaign') };
+  return latest.parsed;
+}
+
 /** Reads only the kind of a journal. Throws as {@link parseJournal} does. */
 export function parseKind(input: string, source: string): KindName {
-  return kindIn(parseCheckedJson(input, source, 'the result of a campaign'), source);
+  return kindIn(parseJournalJson(input, source), source);
 }
 
 function kindIn(parsed: unknown, source: string): KindName {

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
-import { currentSetup, originOf } from '../../project/config/under-test.ts';
+import { currentSetup, exportUnderTest, originOf } from '../../project/config/under-test.ts';
 import { discardTemporaries, writeArtefact } from '../../project/files/artefact.ts';
 import { commitUnderTest } from '../../project/files/commit.ts';
 import { thisEngine } from '../../project/files/recorded-run.ts';
@@ -152,7 +152,7 @@ export function writeResult<Q, S>(
   const writer = new JournalWriter({
     kind,
     directory,
-    name: resultName(kind, peer, request),
+    name: findResult(directory, kind, peer, request) ?? resultName(kind, peer, request),
     peer,
     request,
     basis: code === undefined ? {} : { config: code },
@@ -187,10 +187,34 @@ export function resultName<Q, S>(
   request: Q,
   attempt = 0,
 ): string {
+  return resultNameFor(kind, testedPeer(peer), request, attempt);
+}
+
+/** The name of the result that the same command left in `directory`, or null. */
+export function findResult<Q, S>(
+  directory: string,
+  kind: CampaignKind<Q, S>,
+  peer: { readonly name: string },
+  request: Q,
+): string | null {
+  const tested = testedPeer(peer);
+  const former = tested.code === undefined ? [] : (exportUnderTest()?.module.formerCodes ?? []);
+  const names = [tested, ...former.map((code) => ({ ...tested, code }))].map((each) =>
+    resultNameFor(kind, each, request, 0),
+  );
+  return names.find((name) => existsSync(join(directory, name))) ?? null;
+}
+
+function resultNameFor<Q, S>(
+  kind: CampaignKind<Q, S>,
+  peer: JournalFile<Q, S>['peer'],
+  request: Q,
+  attempt: number,
+): string {
   const json = kind.requestJson?.(request) ?? request;
   // The name must survive an upgrade, or a restarted shard would leave a second result.
   const engine = { ...thisEngine(), version: campaignVersion(thisEngine().version) };
-  const key = [kind.name, engine, testedPeer(peer), json];
+  const key = [kind.name, engine, peer, json];
   return fileName(JSON.stringify(withoutBigints(attempt === 0 ? key : [...key, attempt])));
 }
 

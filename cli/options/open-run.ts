@@ -17,7 +17,13 @@ import { findDivergence, nondeterminismError } from '../../campaign/failures/non
 import { compare, requireApplicable, type Comparison } from '../../campaign/failures/replay.ts';
 import { isLabRunFile, openLabRun, type OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
 import { describeValue, didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
-import { configUnderTest, originOf, subjectUnderTest } from '../../project/config/under-test.ts';
+import {
+  canonicalCode,
+  configUnderTest,
+  originOf,
+  subjectUnderTest,
+} from '../../project/config/under-test.ts';
+import { requireHeap } from '../../project/files/heap.ts';
 import { labRunIsNoSchedule } from '../../project/files/read-schedule.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
@@ -94,8 +100,19 @@ export interface OpenedRun {
 }
 
 /**
+ * The heap that each unit of a run takes, from runs of the built-in Raft. A trace is held three
+ * times: as parsed, as a recording, and as the trace of that recording.
+ */
+const HEAP_BYTES = {
+  traceCharacter: 12,
+  decision: 300,
+  recordedEvent: 1_400,
+  exportedEvent: 3_500,
+};
+
+/**
  * Reads a target. Throws RaftSimError: E_USAGE for options that do not apply to this kind of
- * target, and the errors of `readSchedule` and `parseTrace`.
+ * target, E_TOO_LARGE if it does not fit the heap, and the errors of `readSchedule` and `parseTrace`.
  */
 export function resolveRun(target: string, options: RunOptions): ResolvedRun {
   const { command, lenient } = options;
@@ -123,9 +140,16 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
   const common = { source: target, args, options };
   const text = readTextFile(target, 'a schedule file');
   if (isTrace(text)) {
+    requireHeap(
+      text.length * HEAP_BYTES.traceCharacter,
+      target,
+      `a trace of ${plural(text.length, 'character')}`,
+    );
     return { ...common, kind: 'trace', trace: parseTrace(text, target) };
   }
   const { file, scenario, hasOtherRules } = readWithRules(target, options);
+  const decisions = file.schedule.decisions?.length ?? 0;
+  requireHeap(decisions * HEAP_BYTES.decision, target, plural(decisions, 'decision'));
   return { ...common, kind: 'schedule', file, scenario, schedule: file.schedule, hasOtherRules };
 }
 
@@ -185,7 +209,7 @@ export function openRun(target: string, options: RunOptions): Promise<OpenedRun>
 
 /**
  * Records a resolved run. Throws RaftSimError: E_DIVERGED as {@link acceptStatus} does,
- * E_TOO_LARGE for more than `maxEvents` events, and E_NONDETERMINISM if two runs differ.
+ * E_TOO_LARGE for more than `maxEvents` events or than fit the heap, and E_NONDETERMINISM if two runs differ.
  */
 export async function recordResolved(
   resolved: ResolvedRun,
@@ -205,7 +229,11 @@ export async function recordResolved(
   }
   // A plain run comes first: it yields the hash checkpoints, and it fits in memory at any length.
   const run = recordRun(peer, schedule);
-  requireAtMost(maxEvents, run.result.events, source);
+  const { events } = run.result;
+  requireAtMost(maxEvents, events, source);
+  const isExport = resolved.options.command === 'export';
+  const bytes = events * (isExport ? HEAP_BYTES.exportedEvent : HEAP_BYTES.recordedEvent);
+  requireHeap(bytes, source, `a run of ${plural(events, 'event')}`);
   const recording = new Recording(peer, schedule);
   if (recording.result.hash !== run.result.hash) {
     const [first, second] = [`hash ${run.result.hash}`, `hash ${recording.result.hash}`];
@@ -330,7 +358,7 @@ type Recorded = Pick<ScheduleFile, 'engine' | 'peer' | 'expect'>;
 /** False if either digest is unknown, as it is for the built-in peers. */
 function hasCodeChanged({ peer }: Recorded): boolean {
   const { code } = originOf(peer);
-  return peer.code !== undefined && code !== undefined && code !== peer.code;
+  return peer.code !== undefined && code !== undefined && code !== canonicalCode(peer.code);
 }
 
 const OTHER_RULES = 'not compared: it was recorded with other invariants enabled';

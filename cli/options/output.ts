@@ -3,16 +3,38 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { requireWritable, requireWritableDirectory } from '../../project/files/artefact.ts';
-import { usage } from './parse.ts';
+import type { Command } from 'commander';
+import { requireWritable, requireWritableDirectory, STDOUT } from '../../project/files/artefact.ts';
+import { usage, usageError } from './parse.ts';
 
-/** Returns a parser for a file name. It throws RaftSimError E_USAGE or E_WRITE. */
+const fileParsers = new WeakSet<object>();
+
+/** Returns a parser for a file name, or `-` for stdout. It throws RaftSimError E_USAGE or E_WRITE. */
 export function outputFile(option: string): (path: string) => string {
-  return (path) => {
-    checkFileName(option, path);
+  const parse = (path: string): string => {
+    if (path !== STDOUT) checkFileName(option, path);
     requireWritable(path, option);
     return path;
   };
+  fileParsers.add(parse);
+  return parse;
+}
+
+/**
+ * Whether an option of the parsed `command` sends a file to stdout, which its report must then leave
+ * alone. Throws RaftSimError E_USAGE if several do.
+ */
+export function writesFileToStdout(command: Command): boolean {
+  const [first, second] = command.options
+    .filter((option) => command.getOptionValue(option.attributeName()) === STDOUT)
+    .filter((option) => fileParsers.has(Reflect.get(option, 'parseArg') as object))
+    .map(({ long }) => long!);
+  if (second === undefined) return first !== undefined;
+  throw usageError(`${first} and ${second} cannot both write to stdout`, {
+    source: second,
+    found: STDOUT,
+    expected: 'the name of a file',
+  });
 }
 
 /**
@@ -22,7 +44,8 @@ export function outputFile(option: string): (path: string) => string {
 export function outputDirectory(option: string): (path: string) => string {
   return (path) => {
     const isFile = statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
-    if (path === '' || isFile) throw usage(option, path, 'the name of a directory');
+    if (path === '' || path === STDOUT || isFile)
+      throw usage(option, path, 'the name of a directory');
     requireWritableDirectory(path, option);
     return path;
   };

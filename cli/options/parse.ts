@@ -2,7 +2,9 @@
 import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Option } from 'commander';
+import type { SeedSet } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
+import type { Range } from '../../campaign/engine/shard.ts';
 import { describeValue, RaftSimError, type ErrorDetails } from '../../lib/errors.ts';
 
 const MAX_PEERS = 15;
@@ -12,6 +14,8 @@ export interface SeedRange {
   readonly first: bigint;
   /** Undefined for an open range. A time limit must then end the campaign. */
   readonly last: bigint | undefined;
+  /** The gaps of a list; see {@link SeedSet}. */
+  readonly skipped?: readonly Range[];
 }
 
 export interface PeerRange {
@@ -22,14 +26,39 @@ export interface PeerRange {
 const FROM = 'from:';
 
 /**
- * Parses `7`, `1..1000`, the open range `1001..`, or `from:TEXT`, which derives the first seed from
- * a text such as a commit hash.
+ * Parses `7`, `1..1000` or `1-1000`, the open range `1001..`, a list such as `1..9,42`, or
+ * `from:TEXT`, which derives the first seed from a text such as a commit hash. The order of a list
+ * and repeats in it do not matter.
  */
 export function parseSeedRange(text: string): SeedRange {
   if (text.startsWith(FROM)) return seedsFrom(text);
+  if (THOUSANDS.test(text)) {
+    const hint = 'Write numbers without commas. For a list, put the single seeds first.';
+    throw usage('--seeds', text, 'a range or a list, not a text that could be either', hint);
+  }
+  const ranges = text.split(',').map((item) => parseListItem(item.trim(), text));
+  if (ranges.length === 1) return ranges[0]!;
+  const sorted = ranges.toSorted((a, b) => (a.first < b.first ? -1 : 1));
+  const { first } = sorted[0]!;
+  const skipped: Range[] = [];
+  let last = first;
+  for (const range of sorted) {
+    if (range.last === undefined) throw usage('--seeds', text, 'a list of ranges that end');
+    if (range.first > last + 1n) skipped.push({ first: last + 1n, last: range.first - 1n });
+    if (range.last > last) last = range.last;
+  }
+  return skipped.length === 0 ? { first, last } : { first, last, skipped };
+}
+
+/** `1..10,500`, whose comma may group the digits of 10500. */
+const THOUSANDS = /^[01](?:\.\.|-)[0-9]{1,3}(?:,[0-9]{3})+$/;
+/** What separates the ends of a range: two dots, a hyphen or an en dash. */
+const TO = /\s*(?:\.\.|-|\u{2013})\s*/u;
+
+function parseListItem(item: string, text: string): SeedRange {
   const expected =
-    'a seed or a range of seeds up to 18446744073709551615, such as 7, 1..1000 or 1001.., or from:TEXT';
-  const [from = '', to, ...rest] = text.split('..');
+    'a seed or a range of seeds up to 18446744073709551615, such as 7, 1..1000 or 1001.., a list such as 1..9,42, or from:TEXT';
+  const [from = '', to, ...rest] = item.replaceAll(/(?<=[0-9])_(?=[0-9])/g, '').split(TO);
   const first = parseSeedNumber(from);
   if (first === undefined || rest.length > 0) throw usage('--seeds', text, expected);
   if (to === undefined) return { first, last: first };
@@ -38,6 +67,11 @@ export function parseSeedRange(text: string): SeedRange {
   if (last === undefined) throw usage('--seeds', text, expected);
   if (last >= first) return { first, last };
   throw usage('--seeds', text, 'a range that does not end before it begins');
+}
+
+/** The seeds of a campaign with these `--seeds`. */
+export function toSeedSet({ first, last = MAX_SEED, skipped }: SeedRange): SeedSet {
+  return { firstSeed: first, lastSeed: last, ...(skipped && { skipped }) };
 }
 
 /** The same text always gives the same first seed, and different texts are unlikely to overlap. */
@@ -56,18 +90,37 @@ export function parseSeedNumber(text: string): bigint | undefined {
   return value > MAX_SEED ? undefined : value;
 }
 
-/** Parses `500ms`, `60s`, `5m` or `2h` into milliseconds. */
+const UNITS: readonly (readonly [name: RegExp, ms: number])[] = [
+  [/^(?:ms|msecs?|milliseconds?)$/, 1],
+  [/^(?:s|secs?|seconds?)$/, 1_000],
+  [/^(?:m|mins?|minutes?)$/, 60_000],
+  [/^(?:h|hrs?|hours?)$/, 3_600_000],
+  [/^(?:d|days?)$/, 86_400_000],
+];
+
+/** Parses the value of `--time`, such as `500ms`, `5min`, `1.5h` or `1h30m`, into milliseconds. */
 export function parseDuration(text: string): number {
-  const match = /^([0-9]{1,9})(ms|s|m|h)$/.exec(text);
-  const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-  const ms = match === null ? NaN : Number(match[1]) * (units[match[2] ?? ''] ?? NaN);
-  if (ms >= 1 && ms <= MAX_TIME_MS) return ms;
-  throw usage('--time', text, 'a duration of 1ms to 720h, such as 500ms, 60s, 5m or 2h');
+  return parseDurationOf('--time', text, 1);
 }
 
-/** Parses `5` or `3..7`. */
+/** Like {@link parseDuration}, for any option. Every number but a lone 0 needs a unit. */
+export function parseDurationOf(option: string, text: string, minMs: number): number {
+  let total = 0;
+  const rest = text.toLowerCase().replaceAll(TERM, (_, amount: string, unit: string) => {
+    total += Number(amount) * (UNITS.find(([name]) => name.test(unit))?.[1] ?? NaN);
+    return '';
+  });
+  const isWhole = text === '0' || (text !== '' && rest === '');
+  const ms = total < 1 ? total : Math.round(total);
+  if (isWhole && ms >= minMs && ms <= MAX_TIME_MS) return ms;
+  throw usage(option, text, `a duration of ${minMs}ms to 720h, such as 500ms, 60s, 5min or 1h30m`);
+}
+
+const TERM = / *([0-9]{1,12}(?:\.[0-9]+)?) *([a-z]+) */gy;
+
+/** Parses `5`, `3..7` or `3-7`. */
 export function parsePeerRange(text: string): PeerRange {
-  const match = /^([1-9][0-9]?)(?:\.\.([1-9][0-9]?))?$/.exec(text);
+  const match = /^([1-9][0-9]?)(?:(?:\.\.|-|\u{2013})([1-9][0-9]?))?$/u.exec(text);
   const min = Number(match?.[1]);
   const max = Number(match?.[2] ?? match?.[1]);
   if (min >= 1 && min <= max && max <= MAX_PEERS) return { min, max };
@@ -111,11 +164,14 @@ export function jobsOption(description = 'number of worker threads'): Option {
 
 /** `--seeds A..B` for commands that need a last seed. The default is the first thousand. */
 export function boundedSeedsOption(): Option {
-  return new Option('--seeds <A..B>', 'the seeds to run, both ends included')
+  return new Option(
+    '--seeds <A..B>',
+    'the seeds to run, both ends included, or a list such as 1..9,42',
+  )
     .argParser((text) => {
-      const { first, last } = parseSeedRange(text);
-      if (last !== undefined) return { first, last };
-      throw usage('--seeds', `${first}..`, 'a range that ends, such as 1..1000');
+      const seeds = parseSeedRange(text);
+      if (seeds.last !== undefined) return seeds;
+      throw usage('--seeds', `${seeds.first}..`, 'a range that ends, such as 1..1000');
     })
     .default({ first: 1n, last: 1_000n }, '1..1000');
 }

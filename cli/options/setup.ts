@@ -8,7 +8,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { isLabRunFile } from '../../campaign/kinds/lab/open.ts';
 import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/watchdog.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { printable } from '../../lib/errors.ts';
 import { transpileExport } from '../../project/config/load-peer.ts';
 import { transpile } from '../../project/config/transpile.ts';
 import {
@@ -19,7 +19,7 @@ import {
   useSetup,
 } from '../../project/config/under-test.ts';
 import { commandLine } from '../output/command-lines.ts';
-import { parseDuration, usageError } from './parse.ts';
+import { parseDurationOf, usageError } from './parse.ts';
 
 const PEER = '--peer';
 const CONFIG = '--config';
@@ -69,7 +69,11 @@ export async function loadSetup(args: readonly string[]): Promise<void> {
  */
 export function readStepTimeoutMs(args: readonly string[]): number {
   const text = findOptionValue(args, PATIENCE);
-  return text === null ? DEFAULT_PATIENCE_MS : parseDuration(text);
+  return text === null ? DEFAULT_PATIENCE_MS : parsePatience(text);
+}
+
+function parsePatience(text: string): number {
+  return parseDurationOf(PATIENCE, text, 0);
 }
 
 /** Finds the value of an option in unparsed arguments. The last occurrence wins. */
@@ -103,7 +107,7 @@ export function addSetupOptions(program: Command): void {
       new Option(
         `${PATIENCE} <duration>`,
         'timeout for one step of the code under test (default 30s; 0s: none)',
-      ).argParser(parseDuration),
+      ).argParser(parsePatience),
     );
     if (WITHOUT_PEER.includes(command.name())) continue;
     command.addOption(
@@ -157,19 +161,17 @@ function applyConfig(command: Command): void {
 const PREFIX = 'RAFT_SIM_';
 
 /**
- * Throws RaftSimError E_USAGE if a variable begins with `RAFT_SIM_`. raft-sim reads none, so the
- * user would otherwise believe that it had an effect.
+ * A warning for each variable that begins with `RAFT_SIM_`. raft-sim reads none, so the user might
+ * believe that it had an effect. It is no error, because the user's own scripts may read it.
  */
-export function checkEnvironment(environment: Readonly<Record<string, string | undefined>>): void {
-  const name = Object.keys(environment)
+export function environmentWarnings(
+  environment: Readonly<Record<string, string | undefined>>,
+): readonly string[] {
+  return Object.keys(environment)
+    .filter((name) => name.startsWith(PREFIX) && environment[name] !== undefined)
     .sort((a, b) => (a < b ? -1 : 1))
-    .find((each) => each.startsWith(PREFIX));
-  if (name === undefined) return;
-  throw new RaftSimError('E_USAGE', {
-    message: `the variable ${name} is set, but raft-sim reads no ${PREFIX} variables`,
-    source: 'environment',
-    found: `the variable ${name}`,
-    expected: `no variable that begins with ${PREFIX}`,
-    hint: 'Unset it, and use an option instead; see --help.',
-  });
+    .map(
+      (name) =>
+        `raft-sim: warning: the variable ${printable(name)} has no effect; raft-sim takes options, not ${PREFIX} variables`,
+    );
 }

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { findContinuation, type Continuation } from '../../campaign/history/continuation.ts';
 import { readHistory } from '../../campaign/history/history.ts';
+import { formatSeeds } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../lib/errors.ts';
@@ -29,7 +30,7 @@ export interface SinceRequest {
  */
 export function continueSince(directory: string, { scenario, spec, results }: SinceRequest): Since {
   if (spec.lastSeed !== MAX_SEED) {
-    const found = `${spec.firstSeed}..${spec.lastSeed}`;
+    const found = formatSeeds(spec);
     const expected = `no last seed, such as ${spec.firstSeed}.., with --since`;
     throw usageError(`--since needs an open range of seeds, such as --seeds ${spec.firstSeed}..`, {
       source: '--seeds',

@@ -6,7 +6,6 @@
  * This library stays external, so that the user's code shares the running copy of it. Packages from
  * node_modules stay external too.
  */
-import { createHash } from 'node:crypto';
 import {
   existsSync,
   mkdirSync,
@@ -22,7 +21,9 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
+import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
 import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
+import { digestSources } from './source-digest.ts';
 
 /** A transpiled module. It is plain data, so workers can receive it. */
 export interface UserModule {
@@ -32,9 +33,17 @@ export interface UserModule {
   readonly url: string;
   /** A digest of the user's sources in the bundle, identical on every machine. */
   readonly code: string;
+  /**
+   * The digests that versions up to 0.2.0, which hashed the bytes, gave the same sources: as they
+   * are here, and in a checkout with CRLF.
+   */
+  readonly formerCodes?: readonly string[];
 }
 
-/** Throws RaftSimError: E_FILE if the file cannot be read, E_SYNTAX if it does not transpile. */
+/**
+ * Throws RaftSimError: E_FILE if the file cannot be read, E_TOO_LARGE for more than 64 MiB of
+ * sources, and E_SYNTAX if it does not transpile.
+ */
 export async function transpile(path: string): Promise<UserModule> {
   checkFile(path);
   const file = resolve(path);
@@ -59,11 +68,15 @@ export async function transpile(path: string): Promise<UserModule> {
       plugins: [externals, ownUrls(file)],
       logLevel: 'silent',
     });
+    checkSize(
+      path,
+      Object.values(metafile.inputs).reduce((sum, { bytes }) => sum + bytes, 0),
+    );
     writeFileSync(output, outputFiles[0]!.contents);
     const sources = Object.keys(metafile.inputs)
       .filter((input) => !input.startsWith(`${SHARED}:`))
       .sort();
-    return { path, url: pathToFileURL(output).href, code: digestSources(dirname(file), sources) };
+    return { path, url: pathToFileURL(output).href, ...digestSources(dirname(file), sources) };
   } catch (error) {
     throw toSyntaxError(path, error);
   }
@@ -73,13 +86,24 @@ function checkFile(path: string): void {
   let found = 'a directory or device';
   let problem = `it is ${found}`;
   try {
-    if (statSync(path).isFile()) return;
+    const status = statSync(path);
+    if (status.isFile()) return checkSize(path, status.size);
   } catch (error) {
+    if (error instanceof RaftSimError) throw error;
     found = problem = describeSystemError(error);
   }
   const expected = 'a JavaScript or TypeScript module that exports a peer';
   const message = `${path}: cannot read ${expected}: ${problem}`;
   throw new RaftSimError('E_FILE', { source: path, found, expected, message });
+}
+
+function checkSize(source: string, bytes: number): void {
+  if (bytes <= MAX_FILE_SIZE) return;
+  throw new RaftSimError('E_TOO_LARGE', {
+    source,
+    found: `${bytes} bytes of source code`,
+    expected: `at most ${MAX_FILE_SIZE} (${MAX_FILE_SIZE >>> 20} MiB), with the files that it imports`,
+  });
 }
 
 let folder: string | null = null;
@@ -95,14 +119,6 @@ function temporaryFolder(): string {
   const own = join(folder, String(files++));
   mkdirSync(own);
   return own;
-}
-
-function digestSources(directory: string, sources: readonly string[]): string {
-  const hash = createHash('sha256');
-  for (const source of sources) {
-    hash.update(`${source}\0`).update(readFileSync(resolve(directory, source)));
-  }
-  return hash.digest('hex').slice(0, 16);
 }
 
 const SHARED = 'raft-sim-module';
@@ -172,6 +188,11 @@ function locate({ path, importer, resolveDir }: OnResolveArgs): string | null {
 }
 
 function toSyntaxError(source: string, error: unknown): unknown {
+  // The transpiler's process dies on nesting that overflows its stack.
+  if (error instanceof Error && error.message.startsWith('The service was stopped')) {
+    const found = 'code that the transpiler crashed on';
+    return new RaftSimError('E_SYNTAX', { source, found, expected: 'an ES module that loads' });
+  }
   if (typeof error !== 'object' || error === null || !('errors' in error)) return error;
   const [first] = (error as BuildFailure).errors;
   if (first === undefined) return error;

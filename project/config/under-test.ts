@@ -130,6 +130,17 @@ export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
   return { name, file: nameUnderTest() ?? module.path, code: module.code };
 }
 
+/** A stored digest, or today's if it is a former digest of a loaded module. */
+export function canonicalCode(code: string): string {
+  const modules = [current.peer?.module, current.config];
+  return modules.find((module) => module?.formerCodes?.includes(code))?.code ?? code;
+}
+
+/** A stored peer, with its {@link canonicalCode}. */
+export function withCanonicalCode<P extends Pick<PeerOrigin, 'code'>>(peer: P): P {
+  return peer.code === undefined ? peer : { ...peer, code: canonicalCode(peer.code) };
+}
+
 /** The peer under test, wrapped for the lab. */
 export function subjectUnderTest(): LabSubject {
   return subject ?? pureSubject(peerUnderTest());

@@ -2,6 +2,7 @@
 import { parseQuery } from '../../../record/predicates/query.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import type { Plan } from '../../engine/kind.ts';
+import { seedAt, seedCount, type SeedSet } from '../../engine/seed-set.ts';
 import { startThreads } from '../../engine/workers.ts';
 import {
   askJobs,
@@ -29,14 +30,10 @@ export interface QueryTally {
 }
 
 /** Validates `query` against these runs. Throws RaftSimError E_USAGE if it is invalid. */
-export function parseQuestion(
-  query: string,
-  population: Population,
-  { first, last }: Seeds,
-): Question {
-  const { peer, size } = recordSeed(population, first);
+export function parseQuestion(query: string, population: Population, seeds: SeedSet): Question {
+  const { peer, size } = recordSeed(population, seeds.firstSeed);
   // If the peer declares no message kinds, learn them from a few runs.
-  for (let seed = first + 1n; seed <= last && seed < first + SEEDS_PER_JOB; seed++) {
+  for (const seed of seedsOfJob(seeds, 0).slice(1)) {
     if (!peer.declaresKinds) recordSeed(population, seed);
   }
   const vocabulary = {
@@ -47,21 +44,25 @@ export function parseQuestion(
   return { ...population, query, vocabulary };
 }
 
+/** Empty after the last job. */
+function seedsOfJob(set: SeedSet, index: number): Seeds {
+  const first = BigInt(index) * SEEDS_PER_JOB;
+  const length = Math.min(Number(SEEDS_PER_JOB), Number(seedCount(set) - first));
+  return Array.from({ length }, (_, i) => seedAt(set, first + BigInt(i)));
+}
+
 /** Rejects only on internal errors. */
 export async function askRuns(
   question: Question,
-  seeds: Seeds,
+  seeds: SeedSet,
   jobs: number,
   host: CampaignHost,
 ): Promise<QueryTally & Pick<Outcome<never>, 'error'>> {
   const tally: QueryTally = { runs: 0, matching: 0, cut: 0, untimed: 0, first: [], nowhere: [] };
   const plan: Plan<Seeds, Replies, never, never> = {
     jobAt(index) {
-      const first = seeds.first + BigInt(index) * SEEDS_PER_JOB;
-      const last = first + SEEDS_PER_JOB - 1n;
-      return first > seeds.last
-        ? undefined
-        : { first, last: last < seeds.last ? last : seeds.last };
+      const job = seedsOfJob(seeds, index);
+      return job.length === 0 ? undefined : job;
     },
     progressOf: ({ replies }) => ({
       done: replies.length,

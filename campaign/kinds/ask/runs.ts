@@ -20,11 +20,8 @@ export interface Question extends Population {
   readonly vocabulary: Vocabulary;
 }
 
-/** An inclusive range. */
-export interface Seeds {
-  readonly first: bigint;
-  readonly last: bigint;
-}
+/** The seeds of one job, ascending. */
+export type Seeds = readonly bigint[];
 
 export interface Reply {
   readonly seed: bigint;
@@ -56,12 +53,12 @@ export function recordSeed(population: Population, value: bigint): Recording {
 
 export const askJobs: JobKind<Question, Seeds, Replies> = {
   name: 'ask',
-  sourceOf: ({ first, last }) => `seeds ${first}..${last}`,
-  run(question, { first, last }) {
+  sourceOf: (seeds) => `seeds ${seeds[0]}..${seeds.at(-1)}`,
+  run(question, seeds) {
     const query = parseQuery(question.query, question.vocabulary, 'ask');
     const measures = query.some(({ withinUs }) => withinUs !== null);
     const replies: Reply[] = [];
-    for (let seed = first; seed <= last; seed++) {
+    for (const seed of seeds) {
       const recording = recordSeed(question, seed);
       const timeline = timelineOf(recording);
       replies.push({

@@ -7,7 +7,7 @@ import { DEPRECATED_BUGS } from '../../../deprecated/scenarios/bugs.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
-import { list } from '../../../sim/schedule/file/list.ts';
+import { list, longList } from '../../../sim/schedule/file/list.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import type { Plan } from '../../engine/kind.ts';
@@ -38,7 +38,7 @@ const detection = z.strictObject({
 
 const stateSchema = z.strictObject({
   // The trials, sorted by `number`, their zero-based index in the request.
-  hunts: list(
+  hunts: longList(
     z.strictObject({
       number: count,
       caught: detection.nullable(),

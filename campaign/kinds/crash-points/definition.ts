@@ -4,7 +4,7 @@ import { jsonText } from '../../../lib/errors.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { CrashTrials } from '../../../search/crash-points/trials.ts';
 import { int, MAX_PEERS, text } from '../../../sim/schedule/file/fields.ts';
-import { list } from '../../../sim/schedule/file/list.ts';
+import { longList } from '../../../sim/schedule/file/list.ts';
 import { parseScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -50,7 +50,7 @@ const stateSchema = z.strictObject({
   limited: count,
   failed: count,
   // `point` is the zero-based index among the chosen crash points.
-  found: list(z.strictObject({ point: count, signature: hex(16) })).readonly(),
+  found: longList(z.strictObject({ point: count, signature: hex(16) })).readonly(),
   elapsedMs: amount,
 });
 

@@ -10,11 +10,13 @@ import { catalogueOf } from '../../../sim/coverage/catalogue.ts';
 import { FAULT_NAMES, SITUATION_NAMES } from '../../../sim/coverage/tally.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { bool, int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';
+import { list, longList } from '../../../sim/schedule/file/list.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { ruleChoice } from '../../../sim/schedule/file/schema.ts';
 import type { Regression } from '../../corpus/regressions.ts';
 import { CHUNK_SIZE, endsChunk, NO_HASH } from '../../engine/chunk.ts';
 import { addDigests } from '../../engine/run-digest.ts';
+import { hasSeed, seedCount } from '../../engine/seed-set.ts';
 import { MAX_SEED, peersOf, toSeed } from '../../engine/seeds.ts';
 import { triage, type FailureReport } from '../../failures/failure.ts';
 import { addKnownCounts, countKnown } from '../../failures/known.ts';
@@ -29,7 +31,18 @@ import {
   type CampaignKind,
 } from '../../journal/campaign-kind.ts';
 import { divergedError, checkEngine, requireSame } from '../../journal/compatibility.ts';
-import { count, each, hex, limits, seed, shard, checkCounts } from '../../journal/fields.ts';
+import {
+  count,
+  each,
+  hex,
+  limits,
+  name as nameField,
+  seed,
+  seedSet,
+  shard,
+  checkCounts,
+  checkSeedSet,
+} from '../../journal/fields.ts';
 import {
   toFailureNote,
   EMPTY_STATE,
@@ -59,15 +72,14 @@ export const MAX_FAILURES = 1_000_000;
 
 const requestSchema = z
   .strictObject({
-    scenario: text(100),
+    scenario: nameField,
     peersMin: int(1, MAX_PEERS),
     peersMax: int(1, MAX_PEERS),
-    firstSeed: seed,
-    lastSeed: seed,
+    ...seedSet,
     rules: ruleChoice.optional(),
-    known: z
-      .array(z.strictObject({ name: text(255), property: text(100), signature: hex(16) }))
-      .optional(),
+    known: list(
+      z.strictObject({ name: text(255), property: nameField, signature: hex(16) }),
+    ).optional(),
     shard: shard.optional(),
     timeMs: count.nullable(),
     maxFailures: int(1, MAX_FAILURES),
@@ -83,14 +95,12 @@ const requestSchema = z
  * Stored as pairs, because there can be more cells than an object in a file may have fields. The
  * valid names depend on the peer; {@link checkCells} checks them.
  */
-const cellsSchema = z
-  .array(z.tuple([text(200), count]))
+const cellsSchema = list(z.tuple([nameField, count]))
   .superRefine((all, context) => {
     const names = new Set<string>();
-    all.forEach(([name], i) => {
-      if (names.has(name)) context.addIssue({ code: 'custom', path: [i, 0], message: EACH_CELL });
-      names.add(name);
-    });
+    const repeated = all.findIndex(([name], i) => names.add(name).size <= i);
+    if (repeated >= 0)
+      context.addIssue({ code: 'custom', path: [repeated, 0], message: EACH_CELL });
   })
   .transform((all) => Object.fromEntries(all));
 const EACH_CELL = 'each cell once';
@@ -129,10 +139,10 @@ const doneSchema = z
     knownRuns: z.record(text(16), count).optional(),
     limits,
     totals: totalsSchema,
-    failures: z.array(
+    failures: longList(
       z.strictObject({
         seed,
-        property: text(100),
+        property: nameField,
         kind: oneOf(['end-to-end', 'local', 'liveness', 'contract']),
         hash: hex(16),
         signature: hex(16),
@@ -221,15 +231,16 @@ export function reproduceFailure(
 }
 
 function validate({ spec }: CampaignRequest, state: FuzzState, check: FieldCheck): void {
-  const { peersMin, peersMax, firstSeed, lastSeed } = spec;
+  const { peersMin, peersMax } = spec;
   check(peersMin <= peersMax, 'request.peersMax', peersMax, `${peersMin} or more`);
-  check(firstSeed <= lastSeed, 'request.lastSeed', lastSeed, `${firstSeed} or more`);
+  checkSeedSet(spec, check);
   const { first, last: end } = seedsOf(spec);
   const last = state.lastSeed!;
-  const isIn = (value: bigint, to: bigint): boolean => value >= first && value <= to;
+  const isIn = (value: bigint, to: bigint): boolean =>
+    value >= first && value <= to && (spec.skipped === undefined || hasSeed(spec, value));
   check(isIn(last, end), 'done.lastSeed', last, `a seed from ${first} to ${end}`);
-  const runs = last - first + 1n;
-  const isWhole = endsChunk(runs, end - first + 1n);
+  const runs = seedCount(spec, { first, last });
+  const isWhole = endsChunk(runs, runCount(spec));
   check(isWhole, 'done.lastSeed', last, `the last of ${CHUNK_SIZE} seeds`);
   const counted = state.totals.runs;
   check(BigInt(counted) === runs, 'done.totals.runs', counted, `${runs}, the seeds done`);
@@ -364,7 +375,9 @@ export const NO_CORPUS = corpusDigest([]);
 export function corpusDigest(regressions: readonly Regression[]): string {
   const digest = createHash('sha256');
   for (const { name, file } of regressions) {
-    digest.update(JSON.stringify([name, printScheduleFile(file)]));
+    // Journals store this digest, so it must not change with the version that files are printed in.
+    const printed = printScheduleFile(file).replace(/(?<="formatVersion": )[0-9]+/, '3');
+    digest.update(JSON.stringify([name, printed]));
   }
   return digest.digest('hex').slice(0, 16);
 }

@@ -13,6 +13,7 @@ import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
 import type { JobFindings, Plan, Progress, RunId, LimitNote } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.ts';
+import { rankOf, seedAt } from '../../engine/seed-set.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import { triage, type FailureReport, type SeedResult } from '../../failures/failure.ts';
 import { addKnownCounts, type KnownCounts } from '../../failures/known.ts';
@@ -90,7 +91,7 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
   sums: Sums;
   readonly found: FailureNote[];
   private readonly request: FuzzRequest;
-  /** The first seed to run. A campaign is interrupted between chunks, so no seed is skipped. */
+  /** The rank of the first seed to run. A campaign is interrupted between chunks, so no seed is skipped. */
   private readonly first: bigint;
 
   constructor(request: FuzzRequest) {
@@ -99,13 +100,14 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
     this.request = request;
     this.sums = { lastSeed, firstHash, lastHash, totals, digest, knownRuns };
     this.found = [...found];
-    this.first = lastSeed === null ? seedsOf(spec).first : lastSeed + 1n;
+    this.first = rankOf(spec, lastSeed === null ? seedsOf(spec).first : lastSeed + 1n);
   }
 
   jobAt(index: number): Chunk<RunId> | undefined {
     const { first } = this;
-    const left = seedsOf(this.request.spec).last - first + 1n;
-    return chunkAt(index, left, (number) => ({ seed: first + number }));
+    const { spec } = this.request;
+    const left = rankOf(spec, seedsOf(spec).last + 1n) - first;
+    return chunkAt(index, left, (number) => ({ seed: seedAt(spec, first + number) }));
   }
 
   progressOf({ totals }: FuzzResult): Progress {
@@ -117,9 +119,10 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
 
   add(chunk: FuzzResult): JobFindings<SeedResult> {
     const { hashes, totals, repeats } = chunk;
-    const { firstHash, lastHash, digest } = this.sums;
-    const before = this.sums.lastSeed ?? this.first - 1n;
-    const seedAt = (place: number): bigint => before + BigInt(place + 1);
+    const { lastSeed, firstHash, lastHash, digest } = this.sums;
+    const { spec } = this.request;
+    const start = lastSeed === null ? this.first : rankOf(spec, lastSeed + 1n);
+    const seedOf = (place: number): bigint => seedAt(spec, start + BigInt(place));
     let { knownRuns } = this.sums;
     const failures: SeedResult[] = [];
     for (const failure of chunk.failures) {
@@ -130,11 +133,11 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
     }
     this.sums = {
       knownRuns,
-      lastSeed: seedAt(hashes.length - 1),
+      lastSeed: seedOf(hashes.length - 1),
       firstHash: firstHash ?? hashes[0] ?? null,
       lastHash: hashes.at(-1) ?? lastHash,
       totals: addTotals(this.sums.totals, { ...totals, repeats }),
-      digest: hashes.reduce((sum, hash, place) => addRun(sum, seedAt(place), hash), digest),
+      digest: hashes.reduce((sum, hash, place) => addRun(sum, seedOf(place), hash), digest),
     };
     return { ...chunk, failures };
   }

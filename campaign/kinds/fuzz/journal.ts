@@ -1,10 +1,11 @@
 /** Keeps the journal of a `fuzz` or `coverage` campaign, and resumes the campaign from it. */
-import { existsSync, lstatSync, readdirSync } from 'node:fs';
+import { lstatSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { printable, RaftSimError, describeSystemError } from '../../../lib/errors.ts';
 import { discardTemporaries, writeArtefact } from '../../../project/files/artefact.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
+import { formatSeeds } from '../../engine/seed-set.ts';
 import { failureFileName } from '../../failures/failure.ts';
 import type { JournalFile } from '../../journal/campaign-kind.ts';
 import { parseJournal, printJournal } from '../../journal/file.ts';
@@ -18,7 +19,7 @@ import {
 import {
   JOURNAL_ENDING,
   JournalWriter,
-  resultName,
+  findResult,
   type WriterOptions,
 } from '../../journal/writer.ts';
 import {
@@ -136,8 +137,8 @@ export function openResult(
   scenario: Scenario,
   request: CampaignRequest,
 ): ResumableCampaign | null {
-  const before = join(directory, resultName(kind, scenario.peer, request));
-  return existsSync(before) ? openJournal(before, kind) : null;
+  const before = findResult(directory, kind, scenario.peer, request);
+  return before === null ? null : openJournal(join(directory, before), kind);
 }
 
 /**
@@ -218,7 +219,8 @@ function describe(path: string): string {
   try {
     const { request, state } = parseJournal(readTextFile(path, JOURNAL), path, fuzzKind);
     const { scenario, firstSeed } = request.spec;
-    return printable(`${path} (${scenario}, seeds ${firstSeed}..${state.lastSeed} done)`, 300);
+    const seeds = formatSeeds(request.spec, { first: firstSeed, last: state.lastSeed! });
+    return printable(`${path} (${scenario}, seeds ${seeds} done)`, 300);
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
     return printable(`${path} (${error.code})`, 300);

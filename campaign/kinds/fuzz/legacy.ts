@@ -1,13 +1,13 @@
 /** Reads the results of a `fuzz` campaign that ran under older engine semantics. */
 import { z } from 'zod';
-import { parseCheckedJson } from '../../../sim/schedule/file/checked-json.ts';
 import { fieldOf, schemaError } from '../../../sim/schedule/file/errors.ts';
 import { bool, text } from '../../../sim/schedule/file/fields.ts';
+import { longList } from '../../../sim/schedule/file/list.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { readTextFile } from '../../../project/files/read-text.ts';
 import { count, hex, limits, seed, shard } from '../../journal/fields.ts';
-import { parseKind } from '../../journal/file.ts';
+import { parseJournalJson, parseKind } from '../../journal/file.ts';
 import { migrateJournal } from '../../journal/compatibility.ts';
 
 const JOURNAL = 'the journal of a campaign';
@@ -48,11 +48,11 @@ const schema = z.object({
       tally: z.object({
         faults: z.record(name, z.object({ attempted: count, applied: count })),
         situations: counts,
-        cells: z.array(z.tuple([name, count])),
+        cells: longList(z.tuple([name, count])),
       }),
       evaluations: counts,
     }),
-    failures: z.array(z.object({ seed, property: name, kind: name, hash: hex(16) })),
+    failures: longList(z.object({ seed, property: name, kind: name, hash: hex(16) })),
   }),
 });
 
@@ -66,10 +66,7 @@ export function isLegacyCampaign(path: string): boolean {
   try {
     const input = readTextFile(path, JOURNAL);
     if (parseKind(input, path) !== 'fuzz') return false;
-    const semantics = fieldOf(
-      fieldOf(parseCheckedJson(input, path, JOURNAL), 'engine'),
-      'semantics',
-    );
+    const semantics = fieldOf(fieldOf(parseJournalJson(input, path), 'engine'), 'semantics');
     return typeof semantics === 'number' && semantics < ENGINE_SEMANTICS;
   } catch (error) {
     if (error instanceof RaftSimError) return false;
@@ -89,7 +86,7 @@ export function readLegacyCampaign(path: string): LegacyCampaign {
       hint: 'Merge old and new results separately.',
     });
   }
-  const parsed = migrateJournal(parseCheckedJson(input, path, JOURNAL));
+  const parsed = migrateJournal(parseJournalJson(input, path));
   const result = schema.safeParse(parsed, { jitless: true });
   if (!result.success) throw schemaError(parsed, result.error.issues, path);
   const { request, done } = result.data;

@@ -6,18 +6,16 @@ import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
+import { seedAt, seedCount, type SeedSet } from '../../engine/seed-set.ts';
 import { peersOf, toSeed, type PeerRange } from '../../engine/seeds.ts';
 import type { SeedResult } from '../../failures/failure.ts';
 import type { KnownFailure } from '../../failures/known.ts';
-import { seedsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
+import { jobsOfShard, seedsOfShard, type Range, type Shard } from '../../engine/shard.ts';
 import { RunningTotals, type Totals } from './totals.ts';
 
 /** Determines the runs of a campaign. Plain data, sent to the workers. */
-export interface FuzzSpec extends PeerRange {
+export interface FuzzSpec extends PeerRange, SeedSet {
   readonly scenario: string;
-  readonly firstSeed: bigint;
-  /** Inclusive. A campaign limited only by time has the largest possible seed here. */
-  readonly lastSeed: bigint;
   /** Checks to enable or disable, on top of the scenario's own choice. */
   readonly rules?: RuleChoice | undefined;
   /** Failures that are counted, but are not reported and do not stop the campaign. */
@@ -26,13 +24,17 @@ export interface FuzzSpec extends PeerRange {
   readonly shard?: Shard | undefined;
 }
 
-/** The seeds of the specification's shard, or all of them. */
-export function seedsOf({ firstSeed: first, lastSeed: last, shard }: FuzzSpec): Range {
-  return shard === undefined ? { first, last } : seedsOfShard({ first, last }, shard);
+/** The first and last seed of the specification's shard, or of all its seeds. */
+export function seedsOf(spec: FuzzSpec): Range {
+  const { firstSeed: first, lastSeed: last, shard, skipped } = spec;
+  if (shard === undefined) return { first, last };
+  if (skipped === undefined) return seedsOfShard({ first, last }, shard);
+  const ranks = jobsOfShard(seedCount(spec), shard);
+  return { first: seedAt(spec, ranks.first), last: seedAt(spec, ranks.last) };
 }
 
 export function runCount(spec: FuzzSpec): bigint {
-  return sizeOf(seedsOf(spec));
+  return seedCount(spec, seedsOf(spec));
 }
 
 export const fuzzRuns: ChunkedKind<FuzzSpec, RunId, SeedResult, Totals> = {

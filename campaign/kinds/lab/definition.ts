@@ -3,8 +3,9 @@ import { z } from 'zod';
 import { describeValue } from '../../../lib/errors.ts';
 import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
 import { int, oneOf, bool } from '../../../sim/schedule/file/fields.ts';
-import { list } from '../../../sim/schedule/file/list.ts';
+import { list, longList } from '../../../sim/schedule/file/list.ts';
 import type { LimitNote, RunId } from '../../engine/kind.ts';
+import { hasSeed } from '../../engine/seed-set.ts';
 import { otherPeerError } from '../../../project/files/read-schedule.ts';
 import {
   triageLabRun,
@@ -24,8 +25,10 @@ import {
   limits,
   name as nameField,
   seed,
+  seedSet,
   shard,
   checkCounts,
+  checkSeedSet,
 } from '../../journal/fields.ts';
 import {
   bySeed,
@@ -49,14 +52,13 @@ export interface LabState {
 }
 
 const test = oneOf(ALL_LAB_TESTS.map(({ name }) => name));
-const amounts = list(amount);
+const amounts = longList(amount);
 
 export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFailureReport> = {
   name: 'lab',
   request: z.strictObject({
     tests: list(test, 1),
-    firstSeed: seed,
-    lastSeed: seed,
+    ...seedSet,
     shard: shard.optional(),
     without: list(nameField).optional(),
     maxFailures: int(1, MAX_FAILURES),
@@ -81,13 +83,13 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
         }),
       ),
     }),
-    found: list(z.strictObject({ test, seed, hash: hex(16), signature: hex(16) })),
+    found: longList(z.strictObject({ test, seed, hash: hex(16), signature: hex(16) })),
     limits,
     elapsedMs: amount,
   }),
   validate(request, { sums, found }, check) {
-    const { tests, firstSeed, lastSeed } = request;
-    check(firstSeed <= lastSeed, 'request.lastSeed', lastSeed, `${firstSeed} or more`);
+    const { tests } = request;
+    checkSeedSet(request, check);
     sums.tests.forEach(({ test: name, runs, failed, limits: cut, ...passed }, i) => {
       const path = `done.sums.tests[${i}]`;
       const isNew = sums.tests.findIndex((each) => each.test === name) === i;
@@ -106,7 +108,7 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
     const max = labRunCount(request);
     check(BigInt(runs) <= max, 'done.sums.tests', runs, `${max} runs or less`);
     found.forEach(({ test: name, seed: value }, i) => {
-      const ok = tests.includes(name) && value >= firstSeed && value <= lastSeed;
+      const ok = tests.includes(name) && hasSeed(request, value);
       check(ok, `done.found[${i}]`, `${name}, seed ${value}`, 'a run of the request');
     });
   },

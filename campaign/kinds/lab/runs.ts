@@ -4,6 +4,7 @@ import type { LabRun } from '../../../lab/run.ts';
 import { labTestNamed } from '../../../lab/suite/index.ts';
 import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
+import { seedAt, seedCount, type SeedSet } from '../../engine/seed-set.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import { jobsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
 import type { LabSubject } from '../../../project/config/lab-subject.ts';
@@ -11,12 +12,9 @@ import { subjectUnderTest } from '../../../project/config/under-test.ts';
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
 
 /** Determines the runs of a campaign. Plain data, sent to the workers. */
-export interface LabSpec {
+export interface LabSpec extends SeedSet {
   /** Names of the tests to run with each seed. */
   readonly tests: readonly string[];
-  readonly firstSeed: bigint;
-  /** The last seed, included. */
-  readonly lastSeed: bigint;
   /** Execute only the runs of this shard. */
   readonly shard?: Shard | undefined;
   /** The names of the disabled checks; absent if there are none. */
@@ -29,8 +27,8 @@ export interface LabRunId extends RunId {
 }
 
 /** The zero-based indices of the runs in the specification's shard. */
-export function labRunRange({ tests, firstSeed, lastSeed, shard }: LabSpec): Range {
-  return jobsOfShard((lastSeed - firstSeed + 1n) * BigInt(tests.length), shard);
+export function labRunRange(spec: LabSpec): Range {
+  return jobsOfShard(seedCount(spec) * BigInt(spec.tests.length), spec.shard);
 }
 
 /** The number of runs in the specification's shard. */
@@ -39,9 +37,10 @@ export function labRunCount(spec: LabSpec): bigint {
 }
 
 /** All tests run with the first seed, then with the second. Failures are reported in this order. */
-export function labRunAt({ tests, firstSeed }: LabSpec, number: bigint): LabRunId {
+export function labRunAt(spec: LabSpec, number: bigint): LabRunId {
+  const { tests } = spec;
   const count = BigInt(tests.length);
-  return { test: tests[Number(number % count)]!, seed: firstSeed + number / count };
+  return { test: tests[Number(number % count)]!, seed: seedAt(spec, number / count) };
 }
 
 /** `limit` means that the run was cut short and is inconclusive. */

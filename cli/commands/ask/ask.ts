@@ -1,13 +1,20 @@
 /** `raft-sim ask`: counts the runs that match a temporal query. */
 import type { Command } from 'commander';
 import type { Progress } from '../../../campaign/engine/kind.ts';
+import { seedCount } from '../../../campaign/engine/seed-set.ts';
 import { askRuns, parseQuestion, type QueryTally } from '../../../campaign/kinds/ask/ask.ts';
-import { recordSeed, type Question, type Seeds } from '../../../campaign/kinds/ask/runs.ts';
+import { recordSeed, type Question } from '../../../campaign/kinds/ask/runs.ts';
 import { printable } from '../../../lib/errors.ts';
 import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { boundedSeedsOption, jobsOption, type PeerRange } from '../../options/parse.ts';
+import {
+  boundedSeedsOption,
+  jobsOption,
+  toSeedSet,
+  type PeerRange,
+  type SeedRange,
+} from '../../options/parse.ts';
 import { fillHelp } from '../../output/help.ts';
 import {
   toRuleChoice,
@@ -40,7 +47,7 @@ Examples
 ${PREDICATE_HELP}`);
 
 interface AskFlags extends RuleFlags {
-  readonly seeds: Seeds;
+  readonly seeds: SeedRange;
   readonly scenario: Scenario;
   readonly peers: PeerRange;
   readonly jobs: number;
@@ -70,7 +77,8 @@ export function addAskCommand(
 }
 
 function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCode> {
-  const { seeds, scenario, peers, jobs } = flags;
+  const { scenario, peers, jobs } = flags;
+  const seeds = toSeedSet(flags.seeds);
   const population = {
     scenario: scenario.name,
     peersMin: peers.min,
@@ -79,7 +87,7 @@ function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCo
   };
   const question = parseQuestion(query, population, seeds);
   const display: Display<Progress> = {
-    share: ({ done }) => done / Number(seeds.last - seeds.first + 1n),
+    share: ({ done }) => done / Number(seedCount(seeds)),
     describe: (progress, ms) => describeRate(progress, 'seeds', ms),
   };
   return withProgress(terminal, display, async (watch) => {

@@ -13,7 +13,13 @@ import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { runCount, type FuzzSpec } from '../../../campaign/kinds/fuzz/runs.ts';
 import { withCheckChoice, type Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { printResumed } from '../fuzz/fuzz.ts';
-import { boundedSeedsOption, jobsOption, type PeerRange } from '../../options/parse.ts';
+import {
+  boundedSeedsOption,
+  jobsOption,
+  toSeedSet,
+  type PeerRange,
+  type SeedRange,
+} from '../../options/parse.ts';
 import { outputDirectory, outputFile } from '../../options/output.ts';
 import {
   toRuleChoice,
@@ -57,7 +63,7 @@ Examples
   ${invocation()} coverage --scenario crashes --json coverage.json`);
 
 interface CoverageFlags extends RuleFlags, ShardFlags, CoverageFiles {
-  readonly seeds: { readonly first: bigint; readonly last: bigint };
+  readonly seeds: SeedRange;
   readonly scenario: Scenario;
   readonly peers: PeerRange;
   readonly jobs: number;
@@ -161,14 +167,12 @@ async function coverage(
 
 function specOf(flags: CoverageFlags): FuzzSpec {
   const { scenario, seeds, peers } = flags;
-  const { first, last } = seeds;
   const { min, max } = peers;
   return {
     scenario: scenario.name,
     peersMin: min,
     peersMax: max,
-    firstSeed: first,
-    lastSeed: last,
+    ...toSeedSet(seeds),
     rules: toRuleChoice(flags),
     shard: flags.shard,
   };

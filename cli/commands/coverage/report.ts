@@ -1,4 +1,5 @@
 /** Prints and writes the coverage of a campaign or a merge. */
+import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { NO_REGRESSIONS } from '../../../campaign/corpus/round.ts';
 import { findGaps, hasGaps, checksOf, rulesOf } from '../../../campaign/coverage/gaps.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
@@ -107,6 +108,7 @@ function coverageJson(outcome: FuzzOutcome, scenario: Scenario): string {
     firstSeed: spec.firstSeed.toString(),
     // Null if shards are missing.
     lastSeed: lastSeed === null ? null : String(lastSeed),
+    ...(spec.skipped && { seeds: formatSeeds(spec) }),
     runs: totals.runs,
     events: totals.events,
     unwatched: rulesOf(scenario).unwatched,

@@ -1,7 +1,7 @@
 /** `raft-sim export`: writes a run in a format that other programs read. */
 import { Option, type Command } from 'commander';
 import { printable } from '../../../lib/errors.ts';
-import { isReplaceable, writeArtefactTo } from '../../../project/files/artefact.ts';
+import { isReplaceable, STDOUT, writeArtefactTo } from '../../../project/files/artefact.ts';
 import {
   windowOf,
   type ExportOptions,
@@ -109,7 +109,7 @@ async function exportRun(
   }
   const disabled = describeDisabled(recording.result.unwatched);
   if (disabled !== '') terminal.err(`Disabled: ${printable(disabled)}`);
-  if (output === undefined) {
+  if (output === undefined || output === STDOUT) {
     // The terminal appends the final newline.
     if (text !== '') terminal.data(text.slice(0, -1));
     return ExitCode.Pass;

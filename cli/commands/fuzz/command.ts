@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
+import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import { readKnownFailures } from '../../../campaign/failures/known.ts';
 import {
@@ -24,6 +25,7 @@ import {
   parseDuration,
   parseInteger,
   parseSeedRange,
+  toSeedSet,
   usage,
   usageError,
   type PeerRange,
@@ -99,7 +101,7 @@ export function addFuzzCommand(
     .optionsGroup('What to run:')
     .option(
       '--seeds <A..B>',
-      'the seeds to run, both ends included; A.. has no end; from:TEXT derives the first seed from TEXT',
+      'the seeds to run, both ends included, or a list such as 1..9,42; A.. has no end; from:TEXT derives the first seed from TEXT',
       parseSeedRange,
     )
     .option(
@@ -179,6 +181,7 @@ export function addFuzzCommand(
 }
 
 const DEFAULT_TIME_MS = 60_000;
+const ALL_SEEDS: SeedRange = { first: 1n, last: undefined };
 
 interface FuzzFlags extends RuleFlags, ShardFlags {
   readonly seeds?: SeedRange;
@@ -282,8 +285,7 @@ function buildRequest(
       scenario: scenario.name,
       peersMin: peers.min,
       peersMax: peers.max,
-      firstSeed: seeds?.first ?? 1n,
-      lastSeed: seeds?.last ?? MAX_SEED,
+      ...toSeedSet(seeds ?? ALL_SEEDS),
       rules: toRuleChoice(flags),
       known: flags.known === undefined ? undefined : readKnownFailures(flags.known, scenario.peer),
       shard,
@@ -321,7 +323,7 @@ function checkContradictions(
   };
   check('scenario', '--scenario', flags.scenario.name, spec.scenario);
   check('peers', '--peers', formatRange(flags.peers.min, flags.peers.max), formatPeers(spec));
-  check('seeds', '--seeds', formatSeeds(flags.seeds), formatRange(spec.firstSeed, spec.lastSeed));
+  check('seeds', '--seeds', formatSeeds(toSeedSet(flags.seeds ?? ALL_SEEDS)), formatSeeds(spec));
   const asked = ruleOptions(toRuleChoice(flags));
   const before = ruleOptions(spec.rules ?? {});
   check('endToEnd', '--end-to-end', asked, before);
@@ -343,10 +345,6 @@ function checkContradictions(
 
 function formatPeers({ peersMin, peersMax }: CampaignRequest['spec']): string {
   return formatRange(peersMin, peersMax);
-}
-
-function formatSeeds(seeds: SeedRange | undefined): string {
-  return formatRange(seeds?.first ?? 1n, seeds?.last ?? MAX_SEED);
 }
 
 /** Formats a range as `3`, `3..7`, or `1..` if it has no end. */

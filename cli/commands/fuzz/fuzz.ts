@@ -9,6 +9,7 @@ import {
 import { replayRegressions } from '../../../campaign/corpus/round.ts';
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
+import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import type { FailureReport } from '../../../campaign/failures/failure.ts';
 import { corpusDigest, type CampaignRequest } from '../../../campaign/kinds/fuzz/definition.ts';
@@ -132,9 +133,10 @@ export function printResumed(
   { request, state, ...rest }: ResumableCampaign,
 ): void {
   const { scenario, firstSeed } = request.spec;
+  const seeds = formatSeeds(request.spec, { first: firstSeed, last: state.lastSeed! });
   const failures = plural(state.found.length, 'failure');
   terminal.err(
-    `raft-sim: resuming ${printable(rest.journalName)}: scenario ${scenario}, seeds ${firstSeed}..${state.lastSeed} are done, with ${failures} found`,
+    `raft-sim: resuming ${printable(rest.journalName)}: scenario ${scenario}, seeds ${seeds} are done, with ${failures} found`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** Prints the summary of a fuzz campaign. Every row except `Speed` depends only on the request. */
 import type { RegressionOutcome, RegressionTotals } from '../../../campaign/corpus/round.ts';
 import { hasGaps, checksOf, type Gaps } from '../../../campaign/coverage/gaps.ts';
-import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
+import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { countKnown } from '../../../campaign/failures/known.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { seedsOf, generateRun, registeredScenario } from '../../../campaign/kinds/fuzz/runs.ts';
@@ -124,14 +124,13 @@ export function headline(outcome: FuzzOutcome, scenario: Scenario): string {
 
 /** `seeds 1..400` or `seeds 1..100 (shard 1 of 4)`. If shards are missing, counts the others. */
 function describeSeeds({ spec, lastSeed, shards }: FuzzOutcome): string {
-  const { firstSeed, shard } = spec;
+  const { shard } = spec;
   if (lastSeed !== null) {
     const suffix = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
-    return `seeds ${seedsOf(spec).first}..${lastSeed}${suffix}`;
+    return `seeds ${formatSeeds(spec, { first: seedsOf(spec).first, last: lastSeed })}${suffix}`;
   }
   if (shards === undefined) return 'no seeds';
-  const end = spec.lastSeed === MAX_SEED ? '' : spec.lastSeed;
-  return `seeds from ${firstSeed}..${end} in ${shards.done} of ${plural(shards.count, 'shard')}`;
+  return `seeds from ${formatSeeds(spec)} in ${shards.done} of ${plural(shards.count, 'shard')}`;
 }
 
 /** Counts the runs. Failed and limited regressions count as failed and limited runs. */
@@ -244,11 +243,10 @@ function printNextSteps(
     lastSeed < spec.lastSeed &&
     (endedBy === 'time' || endedBy === 'interrupt')
   ) {
-    const end = spec.lastSeed === MAX_SEED ? '' : spec.lastSeed;
     const peers =
       spec.peersMin === spec.peersMax ? spec.peersMin : `${spec.peersMin}..${spec.peersMax}`;
     const rules = ruleOptions(spec.rules ?? {});
-    const seeds = `${lastSeed + 1n}..${end}`;
+    const seeds = formatSeeds(spec, { first: lastSeed + 1n, last: spec.lastSeed });
     const words = commandLine(
       `fuzz --scenario ${scenario.name} --peers ${peers}${rules} --seeds ${seeds}`,
     );

@@ -4,7 +4,7 @@
  */
 import { workersFor } from '../../../campaign/engine/chunk.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
-import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
+import { formatSeeds, seedAt } from '../../../campaign/engine/seed-set.ts';
 import { labKind, toLabState } from '../../../campaign/kinds/lab/definition.ts';
 import { isCompleted, writeResult } from '../../../campaign/journal/writer.ts';
 import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
@@ -202,11 +202,10 @@ function labCheckResults({ spec, sums }: LabOutcome): readonly CheckResult[] {
 
 export function headline({ spec, runs, endedBy }: LabOutcome): string {
   const peerFile = nameUnderTest();
-  const { tests, firstSeed, lastSeed, shard } = spec;
-  const to = lastSeed === MAX_SEED ? '' : lastSeed;
+  const { tests, shard } = spec;
   const part = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
   const peer = peerFile === null ? '' : ` with peer ${printable(peerFile)}`;
-  return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${firstSeed}..${to}${part}: ${plural(runs, 'run')}${ENDINGS[endedBy]}`;
+  return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${formatSeeds(spec)}${part}: ${plural(runs, 'run')}${ENDINGS[endedBy]}`;
 }
 
 interface Row {
@@ -298,13 +297,13 @@ function spread(values: Spread | null, format: (value: number) => string): reado
 
 /** Prints the command that resumes an interrupted campaign at its first incomplete seed. */
 function printNext(terminal: Terminal, { spec, runs, endedBy }: LabOutcome): void {
-  const { tests, firstSeed, lastSeed, shard, without = [] } = spec;
-  const next = firstSeed + BigInt(runs) / BigInt(tests.length);
+  const { tests, lastSeed, shard, without = [] } = spec;
+  const next = seedAt(spec, BigInt(runs) / BigInt(tests.length));
   // A shard can only be rerun as a whole.
   if (endedBy !== 'interrupt' || next > lastSeed || shard !== undefined) return;
   const isDefault = tests.join() === LAB_TESTS.map(({ name }) => name).join();
   const names = isDefault ? '' : ` ${tests.join(' ')}`;
-  const to = lastSeed === MAX_SEED ? '' : lastSeed;
-  const again = commandLine(`lab${names}${ruleOptions({ without })} --seeds ${next}..${to}`);
+  const seeds = formatSeeds(spec, { first: next, last: lastSeed });
+  const again = commandLine(`lab${names}${ruleOptions({ without })} --seeds ${seeds}`);
   terminal.out(`${label('Continue')}${again}`);
 }

@@ -4,6 +4,7 @@ import {
   jobsOption,
   parseInteger,
   parseSeedRange,
+  toSeedSet,
   usage,
   usageError,
   type SeedRange,
@@ -15,7 +16,6 @@ import {
   currentSetup,
   subjectUnderTest,
 } from '../../../project/config/under-test.ts';
-import { MAX_SEED } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, LAB_TESTS, labTestNamed } from '../../../lab/suite/index.ts';
 import { didYouMean } from '../../../lib/errors.ts';
@@ -93,7 +93,10 @@ export function addLabCommand(
     .description("run the Raft and key/value tests of MIT's 6.824 in virtual time")
     .argument('[tests...]', 'parts or test names (default: the Raft parts, 2A to 2D)')
     .addOption(
-      new Option('--seeds <A..B>', 'the seeds to run, both ends included; A.. has no end')
+      new Option(
+        '--seeds <A..B>',
+        'the seeds to run, both ends included, or a list such as 1..9,42; A.. has no end',
+      )
         .argParser(parseSeedRange)
         .default(parseSeedRange('1'), '1'),
     )
@@ -149,8 +152,7 @@ async function runLabCommand(
   if (isOne) return runSingleSeed({ ...common, tests, seed: first }, reporters);
   const spec = {
     tests: tests.map(({ name }) => name),
-    firstSeed: first,
-    lastSeed: last ?? MAX_SEED,
+    ...toSeedSet(flags.seeds),
     shard: flags.shard,
     ...(subject.disabled.length > 0 && { without: subject.disabled }),
   };
@@ -178,10 +180,18 @@ function checkTrace(tests: readonly LabTest[], isOne: boolean): void {
  */
 export function parseLabTests(words: readonly string[]): readonly LabTest[] {
   if (words.length === 0) return LAB_TESTS;
-  const selected = words.map((word) => resolveName(word));
+  const selected = words.map((word) => resolveName(withCase(word)));
   return ALL_LAB_TESTS.filter(
     ({ name, part }) => selected.includes(name) || selected.includes(part),
   );
+}
+
+/** Corrects the case of a part or test: `2a` is `2A`. */
+function withCase(word: string): string {
+  const [, stem = word, part = ''] = /^(.*)([0-9][a-z])$/i.exec(word) ?? [];
+  const stems = ALL_LAB_TESTS.map(({ name }) => name.replace(/[0-9][A-Z]$/, ''));
+  const known = stems.find((each) => each.toLowerCase() === stem.toLowerCase());
+  return known !== undefined || stem === '' ? (known ?? '') + part.toUpperCase() : word;
 }
 
 /** Returns the 2022 name of a part or test. A name that is valid in 2022 keeps its meaning. */
@@ -195,7 +205,8 @@ function resolveName(word: string): string {
 }
 
 /** Returns one-line notes about parts whose names differ between editions of the course. */
-export async function editionNotes(words: readonly string[]): Promise<readonly string[]> {
+export async function editionNotes(given: readonly string[]): Promise<readonly string[]> {
+  const words = given.map((word) => withCase(word));
   const notes = NEWER_PARTS.filter((part) => words.includes(part)).map(
     (part) =>
       `Note: ${part} is part ${resolveName(part)} in the 2022 edition, which these tests follow.`,

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { DISABLED_REASONS } from '../../../sim/check/disabled.ts';
 import { MAX_TIME_US } from '../../../sim/schedule/config.ts';
 import { int, MAX_PEERS, oneOf } from '../../../sim/schedule/file/fields.ts';
-import { list } from '../../../sim/schedule/file/list.ts';
+import { longList } from '../../../sim/schedule/file/list.ts';
 import { EFFECTS } from './trace.ts';
 
 const MAX_EVENTS = 10_000_000;
@@ -71,15 +71,15 @@ export const headerSchema = z.strictObject({
     decisions: z.unknown(),
   }),
   walk: bool,
-  unwatched: list(z.strictObject({ name: words, why: oneOf(DISABLED_REASONS) })).optional(),
+  unwatched: longList(z.strictObject({ name: words, why: oneOf(DISABLED_REASONS) })).optional(),
   from: position,
-  sends: list(send).optional(),
+  sends: longList(send).optional(),
   digest: hash,
 });
 
 export const keyframeSchema = z.strictObject({
   key: position,
-  servers: list(
+  servers: longList(
     z.strictObject({
       node,
       up: bool,
@@ -92,8 +92,8 @@ export const keyframeSchema = z.strictObject({
       lastApplied: integer,
       snapshotIndex: integer,
       snapshotTerm: integer,
-      log: list(z.tuple([integer, integer, plain])),
-      progress: list(z.tuple([number, integer, integer])),
+      log: longList(z.tuple([integer, integer, plain])),
+      progress: longList(z.tuple([number, integer, integer])),
     }),
   ),
   h: hash,
@@ -129,14 +129,14 @@ export const eventSchema = z.strictObject({
   what: words,
   body: plain.optional(),
   note: words.optional(),
-  asides: list(words).optional(),
-  crashes: list(
+  asides: longList(words).optional(),
+  crashes: longList(
     z.tuple([node, number, z.tuple([number, int(-1, 1_000_000_000)]).nullable(), words]),
   ).optional(),
-  answers: list(z.tuple([node, plain])).optional(),
-  effects: list(effect).optional(),
-  sends: list(send).optional(),
-  state: list(z.tuple([node, words, plain, plain])).optional(),
+  answers: longList(z.tuple([node, plain])).optional(),
+  effects: longList(effect).optional(),
+  sends: longList(send).optional(),
+  state: longList(z.tuple([node, words, plain, plain])).optional(),
   h: hash,
   digest: hash,
 });
