@@ -18,7 +18,7 @@ import { sizeOf } from '../sim/node/blobs.ts';
 import type { Recording } from './recording.ts';
 
 export type Change =
-  | { readonly code: 'crashed'; readonly node: PeerId }
+  | { readonly code: 'crashed' | 'stops' | 'pre-stands' | 'wants-snapshot'; readonly node: PeerId }
   | {
       readonly code: 'started';
       readonly node: PeerId;
@@ -54,6 +54,8 @@ export type Change =
       readonly node: PeerId;
       readonly term: number;
       readonly votedFor: PeerId;
+      /** Absent unless the write stores one. */
+      readonly commitIndex?: number;
       readonly token: number;
     }
   | {
@@ -98,7 +100,13 @@ export type Change =
       readonly id: RequestId;
       readonly index: number;
     }
-  | { readonly code: 'refuses'; readonly node: PeerId; readonly leader: PeerId };
+  | { readonly code: 'refuses' | 'forwards'; readonly node: PeerId; readonly leader: PeerId }
+  | {
+      readonly code: 'reports-transfer';
+      readonly node: PeerId;
+      readonly to: PeerId;
+      readonly succeeded: boolean;
+    };
 
 export type ChangeCode = Change['code'];
 
@@ -110,9 +118,12 @@ export function changesOf<S, M extends PeerMessage>(
   number: number,
 ): Change[] {
   const { touches, node, effects } = recording.events[number]!;
-  const stateChanges = touches.flatMap((touch) =>
-    statusChanges(touch.node, recording.touchAt(touch.node, number), touch),
-  );
+  // A server that shuts down did not crash.
+  const stops = effects.some((effect) => effect?.type === 'stop');
+  const stateChanges = touches.flatMap((touch) => {
+    const after = stops && touch.node === node ? { ...touch, up: true } : touch;
+    return statusChanges(touch.node, recording.touchAt(touch.node, number), after);
+  });
   if (node === NONE) return stateChanges;
   const lastIndex = recording.viewAt(node, number)?.log.lastIndex ?? 0;
   return [...stateChanges, ...dropRedundant(stateChanges, effectChanges(node, lastIndex, effects))];
@@ -152,7 +163,7 @@ export function dropRedundant(
 export interface ServerStatus {
   readonly up: boolean;
   readonly incarnation: number;
-  readonly view: Pick<PeerView, 'role' | 'term' | 'votedFor' | 'commitIndex' | 'configuration'>;
+  readonly view: Pick<PeerView, 'role' | 'term' | 'votedFor' | 'commitIndex' | 'configuration' | 'preCandidate'>;
 }
 
 /** Returns the state changes of server `node`, most important first. */
@@ -167,6 +178,9 @@ export function statusChanges(node: PeerId, before: ServerStatus, after: ServerS
   if (role !== old.role) changes.push({ code: ROLE_CODES[role], node, term, entersTerm });
   else if (entersTerm) {
     changes.push({ code: role === 'candidate' ? 'stands-again' : 'enters', node, term });
+  }
+  if (after.view.preCandidate === true && old.preCandidate !== true) {
+    changes.push({ code: 'pre-stands', node });
   }
   if (commitIndex > old.commitIndex) {
     changes.push({ code: 'commits', node, first: old.commitIndex + 1, last: commitIndex });
@@ -198,10 +212,11 @@ export function effectChanges<M extends PeerMessage>(
   return effects.flatMap((effect): Change[] => {
     const token = 'token' in effect ? effect.token : 0;
     switch (effect.type) {
-      case 'saveHardState':
-        return [
-          { code: 'writes-state', node, term: effect.term, votedFor: effect.votedFor, token },
-        ];
+      case 'saveHardState': {
+        const { term, votedFor, commitIndex } = effect;
+        const commit = commitIndex === undefined ? {} : { commitIndex };
+        return [{ code: 'writes-state', node, term, votedFor, ...commit, token }];
+      }
       case 'appendEntries': {
         const { after, entries } = effect;
         const cut: Change[] = after < last ? [{ code: 'cuts-log', node, after }] : [];
@@ -235,6 +250,15 @@ export function effectChanges<M extends PeerMessage>(
         return [{ code: 'allows-read', node, id: effect.id, index: effect.index }];
       case 'requestDropped':
         return [{ code: 'refuses', node, leader: effect.leader }];
+      case 'proposalForwarded':
+        return [{ code: 'forwards', node, leader: effect.leader }];
+      case 'transferResult':
+        return [{ code: 'reports-transfer', node, to: effect.to, succeeded: effect.succeeded }];
+      case 'requestSnapshot':
+        return [{ code: 'wants-snapshot', node }];
+      case 'stop':
+        return [{ code: 'stops', node }];
+      case 'log':
       case 'send':
       case 'setTimer':
       case 'cancelTimer':

@@ -163,8 +163,10 @@ export class Recording<S = unknown, M extends PeerMessage = PeerMessage> {
 
   /**
    * Returns the peer's private state in a touch. For a mutable state, returns a copy of its fields.
+   * The free-form `state` of the view takes its place, if the peer provides one.
    */
-  ownStateIn({ state }: Touch<S>): unknown {
+  ownStateIn({ state, view }: Touch<S>): unknown {
+    if (view !== state && view.state !== undefined) return view.state;
     if (!(state instanceof Memento)) return state;
     return (this.known.portraits ??= new StateCopies<unknown, M>(this.peer)).of(state);
   }

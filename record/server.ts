@@ -35,6 +35,8 @@ export interface Surroundings {
   readonly disk: {
     readonly term: number;
     readonly votedFor: PeerId;
+    /** Absent unless the peer has stored one. */
+    readonly commitIndex?: number;
     readonly log: LogView;
     readonly unfinishedWrites: number;
     /** The sizes of the peer's own files, by key; absent if it has none. */
@@ -180,7 +182,7 @@ function surroundingsOf<S, M extends PeerMessage>(
     const dueUs = timers.deadline(slot);
     if (dueUs !== undefined) running[name] = dueUs;
   });
-  const { term, votedFor, log, pendingWrites, blobs } = disk;
+  const { term, votedFor, commitIndex, log, pendingWrites, blobs } = disk;
   const sizes = [...blobs].map(([key, content]) => [key, sizeOf(content)] as const);
   return {
     paused,
@@ -188,6 +190,7 @@ function surroundingsOf<S, M extends PeerMessage>(
     disk: {
       term,
       votedFor,
+      ...(commitIndex === undefined ? {} : { commitIndex }),
       log,
       unfinishedWrites: pendingWrites,
       ...(sizes.length === 0 ? {} : { blobs: Object.fromEntries(sizes) }),

@@ -1,12 +1,14 @@
 /** The stepper commands that inspect the run without moving. */
 import type { PeerMessage, PeerView, PeerId } from '../../contract/peer.ts';
+import { printable } from '../../lib/errors.ts';
 import { COLUMNS } from '../../lib/wrap.ts';
 import { describeCause, printSides, conflictOf } from '../../record/cause/conflict.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
-import { sentenceOf } from '../../record/format/events.ts';
+import { describeLogLine, sentenceOf } from '../../record/format/events.ts';
 import { fatesOf } from '../../record/message-fate.ts';
 import type { Path } from '../../record/paths.ts';
+import type { RunEvent } from '../../record/recorder/run-event.ts';
 import type { Recording } from '../../record/recording.ts';
 import { serverAt, placeAt, type Server } from '../../record/server.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
@@ -70,6 +72,7 @@ export const INSPECTING: readonly StepperCommand[] = [
       const { session, io } = stepping;
       const number = parseEvent('diff', session, args);
       io.out(`   ${eventLine(session.recording, number, io.width)}`);
+      printLogs(io, session.recording.events[number]!);
       for (const { node, changes } of session.diff(number)) {
         for (const { path, before, after } of changes) {
           const kind = before === null ? 'A' : after === null ? 'D' : 'M';
@@ -90,7 +93,8 @@ export const INSPECTING: readonly StepperCommand[] = [
           ? `${server.role} t${server.term} vote ${formatServer(server.votedFor)} leader ${formatServer(server.leader)} commit ${server.commitIndex} applied ${server.lastApplied} log ${textOf(server.log)}`
           : 'down';
         const config = describeMembership(recording.viewAt(id, position), recording.size);
-        const parts = [shown, ...config, ...describeSurroundings(server)];
+        const asking = recording.viewAt(id, position)?.preCandidate === true ? ['pre-candidate'] : [];
+        const parts = [shown, ...asking, ...config, ...describeSurroundings(server)];
         io.out(`n${id} ${roleMark(recording, id, position).padEnd(5)} ${parts.join('; ')}`);
       }
     },
@@ -185,6 +189,11 @@ export const INSPECTING: readonly StepperCommand[] = [
     },
   },
 ];
+
+/** Prints the lines that peers logged in an event. */
+export function printLogs(io: Stepping<unknown, PeerMessage>['io'], { logs }: Pick<RunEvent, 'logs'>): void {
+  for (const line of logs) io.out(`      ${printable(describeLogLine(line))}`, 'dim');
+}
 
 /** The configuration that a server uses, unless all servers vote. */
 function describeMembership(view: PeerView | null, size: number): string[] {

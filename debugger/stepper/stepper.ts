@@ -10,7 +10,7 @@ import { textOf } from '../../sim/node/values.ts';
 import { findCommand, parseField, truncateLine, type StepperIo, type Stepping } from './command.ts';
 import { eventLine, headLine } from './event-line.ts';
 import { ALL_COMMANDS } from './help.ts';
-import { printConflict } from './inspecting.ts';
+import { printLogs, printConflict } from './inspecting.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
 /** After a longer move, only this many of the last events are printed. */
@@ -119,6 +119,8 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
     const isNext = number === this.session.position;
     const isViolation = number === recording.violationAt;
     this.io.out(isNext ? line : truncateLine(line, this.io.width), isViolation ? 'red' : undefined);
+    // The next event shows its log lines only if the run ends with it.
+    if (!isNext || isViolation) printLogs(this.io, recording.events[number]!);
     if (isViolation) {
       const { property, message } = recording.violation!;
       this.io.out(`   VIOLATION of ${property}: ${message}`, 'red');

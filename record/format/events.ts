@@ -16,6 +16,7 @@ import {
   waitingIn,
   type EventName,
   type RunEvent,
+  type RunLogLine,
   type RunMessage,
   type MessageNamer,
 } from '../recorder/run-event.ts';
@@ -105,6 +106,11 @@ function eventAt<S, M extends PeerMessage>(
   throw new RangeError(`event ${number} is outside 0..${events.length - 1}`);
 }
 
+/** `n2 logs: became follower at term 3`. */
+export function describeLogLine({ node, text }: RunLogLine): string {
+  return `n${node} logs: ${text}`;
+}
+
 /** `n2 <- n1`, `n3`, `world`. */
 export function describeActor({
   name,
@@ -122,7 +128,8 @@ export function describeEventWithReason(event: RunEvent): string {
 
 /** Describes what happened, without the reason for a discard. */
 function describeEventOnly(event: RunEvent): string {
-  return eventPhrase(event.name, eventSubject(event));
+  const phrase = eventPhrase(event.name, eventSubject(event));
+  return event.ticks > 1 ? `${phrase} ${event.ticks} times` : phrase;
 }
 
 /**
@@ -232,6 +239,16 @@ export function describeServerChange(change: Change): string {
   switch (change.code) {
     case 'crashed':
       return CRASHES;
+    case 'stops':
+      return 'SHUTS DOWN';
+    case 'pre-stands':
+      return 'becomes pre-candidate';
+    case 'wants-snapshot':
+      return 'asks its service for a snapshot';
+    case 'forwards':
+      return change.leader === NONE ? 'forwards it' : `forwards it to n${change.leader}`;
+    case 'reports-transfer':
+      return `reports that the transfer to n${change.to} ${change.succeeded ? 'succeeded' : 'failed'}`;
     case 'started':
       return `${STARTS} with t${change.term} ${formatVotedFor(change.votedFor)}`;
     case 'leads':
@@ -254,7 +271,7 @@ export function describeServerChange(change: Change): string {
     case 'cuts-log':
       return `DELETES its entries after ${change.after}`;
     case 'writes-state':
-      return `writes t${change.term} ${formatVotedFor(change.votedFor)} (w${change.token})`;
+      return `writes t${change.term} ${formatVotedFor(change.votedFor)}${change.commitIndex === undefined ? '' : ` commit ${change.commitIndex}`} (w${change.token})`;
     case 'writes-entries':
       return `writes ${formatEntries(change.first, change.entries) || 'no entries'} (w${change.token})`;
     case 'writes-snapshot':
@@ -288,7 +305,10 @@ export function changeLabel(change: Change): string | null {
       return `candidate t${change.term}`;
     case 'steps-down':
       return `steps down${change.entersTerm ? `, t${change.term}` : ''}`;
+    case 'pre-stands':
+      return 'pre-candidate';
     case 'crashed':
+    case 'stops':
     case 'enters':
     case 'commits':
     case 'takes-back-commit':
@@ -305,6 +325,11 @@ export function ordinal(n: number): string {
   return `${n}${teen ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')}`;
 }
 
+/** `election timer fires`, `tick timer fires until something happens`. */
+export function describeTimeout({ timer, repeat }: Extract<Decision, { do: 'timeout' }>): string {
+  return `${eventPhrase('timer', timer)}${repeat === true ? ' until something happens' : ''}`;
+}
+
 /** Describes a decision: `n2 receives the 3rd AppendEntries from n1`. */
 export function describeDecision(decision: Decision): string {
   switch (decision.do) {
@@ -313,7 +338,7 @@ export function describeDecision(decision: Decision): string {
       return `n${to} ${describeReceipt(`the ${ordinal(nth)} ${kind}`, from, again)}`;
     }
     case 'timeout':
-      return `n${decision.node}'s ${eventPhrase('timer', decision.timer)}`;
+      return `n${decision.node}'s ${describeTimeout(decision)}`;
     case 'persist':
       return `n${decision.node}'s oldest unfinished write is durable`;
     case 'fail-write':

@@ -15,7 +15,7 @@ import { describeCommand, describeEntry, describeRequest } from '../../sim/node/
 import type { Decision, MessageName } from '../../sim/schedule/decision.ts';
 import type { Discarded } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, type Change } from '../changes.ts';
-import { describeServerChange, describeReceipt, describeStart, eventPhrase } from './events.ts';
+import { describeServerChange, describeReceipt, describeStart, describeTimeout, eventPhrase } from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
 import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS, STARTS_EMPTY } from './notes.ts';
 
@@ -101,7 +101,7 @@ function describeTrigger(step: RecordedStep): string {
       return `${describeReceipt(says ?? kind, from, again)}${origin}`;
     }
     case 'timeout':
-      return eventPhrase('timer', decision.timer);
+      return describeTimeout(decision);
     case 'persist':
       return eventPhrase('persisted', describeWrites(ended));
     case 'fail-write':
@@ -241,7 +241,7 @@ function describeEffects(effects: readonly Effect[]): string {
 function describeEffect(effect: Effect): string {
   switch (effect.type) {
     case 'saveHardState':
-      return `t${effect.term}, ${formatVotedFor(effect.votedFor)}`;
+      return `t${effect.term}, ${formatVotedFor(effect.votedFor)}${effect.commitIndex === undefined ? '' : `, commit ${effect.commitIndex}`}`;
     case 'appendEntries':
       return (
         describeEntries(effect.after + 1, effect.entries) || `entries after ${effect.after} deleted`
@@ -260,6 +260,11 @@ function describeEffect(effect: Effect): string {
     case 'proposalAccepted':
     case 'readReady':
     case 'requestDropped':
+    case 'proposalForwarded':
+    case 'transferResult':
+    case 'requestSnapshot':
+    case 'stop':
+    case 'log':
     default:
       return '';
   }

@@ -23,6 +23,7 @@ import {
   sentText,
   waitingText,
   describeActor,
+  describeLogLine,
 } from './events.ts';
 import { formatAside, formatHead, formatSends, formatState } from './format.ts';
 import { describeNote } from './notes.ts';
@@ -131,6 +132,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     return [
       `${formatHead(number, timeUs, describePlace(event, subject), what)}${state}${outcome.length > 0 ? `  ${outcome.join('; ')}` : ''}`,
       ...notes.map(formatAside),
+      ...event.logs.map((line) => formatAside(describeLogLine(line))),
       ...this.source.nodes.flatMap((each) => this.describeLifecycle(each, event)).map(formatAside),
     ];
   }
@@ -201,8 +203,8 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
     // Before its first start a server has no state; the placeholder for no server never has one.
     if (incarnation === 0) return;
     // Copy the fields, because a mutable peer changes its view in place.
-    const { role, term, votedFor, commitIndex, configuration, log } = shown;
-    const view = { role, term, votedFor, commitIndex, configuration };
+    const { role, term, votedFor, commitIndex, configuration, preCandidate, log } = shown;
+    const view = { role, term, votedFor, commitIndex, configuration, preCandidate };
     this.memory[id] = { incarnation, up, view, lastIndex: log.lastIndex, waiting };
   }
 }
@@ -213,7 +215,7 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
  */
 function affectedServer({ happened, node, effects }: RunEvent): PeerId {
   if (happened.kind !== EventKind.Client) return happened.node;
-  return effects.some(({ type }) => type === 'proposalAccepted') ? node : NONE;
+  return effects.some(({ type }) => type === 'proposalAccepted' || type === 'proposalForwarded') ? node : NONE;
 }
 
 function describePlace(event: RunEvent, subject: PeerId): string {

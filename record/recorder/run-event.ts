@@ -18,7 +18,7 @@ import type { FaultName } from '../../sim/coverage/tally.ts';
 import { hex } from '../../sim/engine/trace-hash.ts';
 import type { SendOutcome } from '../../sim/network/network.ts';
 import type { MessageDescriber, Envelope } from '../../sim/node/envelope.ts';
-import { EventKind, type SimEvent } from '../../sim/node/events.ts';
+import { EventKind, type SimEvent, type Ticks } from '../../sim/node/events.ts';
 import type { MessageName, Survival } from '../../sim/schedule/decision.ts';
 import type { Discarded, Note } from '../../sim/world/observer.ts';
 
@@ -69,6 +69,12 @@ export interface RunAnswer {
   readonly command: Command;
 }
 
+/** A line of a peer's own log output. */
+export interface RunLogLine {
+  readonly node: PeerId;
+  readonly text: string;
+}
+
 /** Details that few events have. An event lists them in the order they were observed. */
 export type Aside =
   | { readonly kind: 'note'; readonly note: Note }
@@ -84,6 +90,7 @@ export type Aside =
       readonly reply: unknown;
     }
   | { readonly kind: 'answer'; readonly node: PeerId; readonly command: Command }
+  | ({ readonly kind: 'log' } & RunLogLine)
   | { readonly kind: 'discarded'; readonly why: Discarded };
 
 export const NOTHING: readonly never[] = [];
@@ -187,6 +194,17 @@ export class RunEvent<S = unknown, M extends PeerMessage = PeerMessage> {
   /** The client commands that were answered in it. */
   get answers(): readonly RunAnswer[] {
     return this.pick((aside) => (aside.kind === 'answer' ? aside : null));
+  }
+
+  /** The lines that peers logged in it. Stored traces have none. */
+  get logs(): readonly RunLogLine[] {
+    return this.pick((aside) => (aside.kind === 'log' ? aside : null));
+  }
+
+  /** How often a tick timer fired in it, if it ticked until something happened; otherwise 0. */
+  get ticks(): number {
+    const { kind, payload } = this.happened;
+    return kind === EventKind.Timer && payload !== null ? (payload as Ticks).count : 0;
   }
 
   /** The rolling hash after the event, as in `RunResult.hash`. */

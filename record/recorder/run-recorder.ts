@@ -50,6 +50,7 @@ export abstract class RunRecorder<
   M extends PeerMessage,
   W extends RecordedWorld<S> = RecordedWorld<S>,
 > implements Observer<M> {
+  readonly wantsDiagnostics = true;
   protected source!: W;
   /** Messages and asides since the last event. */
   protected readonly sent: RunMessage<M>[] = [];
@@ -95,7 +96,10 @@ export abstract class RunRecorder<
     this.sent.push(new RunMessage(this.peer, envelope, fate, position, nowUs));
   }
 
-  onStep({ input, effects }: Step<M>): void {
+  onStep({ node, input, effects }: Step<M>): void {
+    for (const effect of effects) {
+      if (effect?.type === 'log') this.note({ kind: 'log', node: node.id, text: effect.text });
+    }
     // The effects of `init` do not belong to the event.
     if (input !== null) this.effects = effects;
   }

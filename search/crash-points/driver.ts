@@ -2,6 +2,7 @@
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
+import { timeoutOf } from '../../sim/scheduler/enabled.ts';
 import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 
@@ -28,7 +29,7 @@ export class Driver<S, M extends PeerMessage> {
     const reason = blockedReason(this.simulation, decision);
     if (reason?.code === 'lease-over') {
       const { node, timer } = reason;
-      return this.offer({ do: 'timeout', node, timer }) && this.offer(decision);
+      return this.offer(timeoutOf(this.simulation.nodes[node]!, timer)) && this.offer(decision);
     }
     if (reason !== null) return false;
     this.script.push(decision);
@@ -56,8 +57,10 @@ export class Driver<S, M extends PeerMessage> {
   /** Makes `by` start an election, then delivers messages within `party` until none is left. */
   takeOver(by: PeerId, party: readonly PeerId[]): void {
     const seen = this.counts(party, party);
-    const timer = this.simulation.nodes[by]!.timers.running('election');
-    if (timer === undefined || !this.offer({ do: 'timeout', node: by, timer })) return;
+    const node = this.simulation.nodes[by]!;
+    const ticks = node.view.role === 'leader' ? undefined : node.timers.running('tick');
+    const timer = node.timers.running('election') ?? ticks;
+    if (timer === undefined || !this.offer(timeoutOf(node, timer))) return;
     for (let round = 0; round < MAX_ROUNDS; round++) {
       const settled = this.settle(party);
       if (!this.deliverSince(seen, party, party) && settled) return;

@@ -143,7 +143,8 @@ export class Engine<S, M extends PeerMessage> {
       if (next !== number) touched = now.id;
       return next;
     });
-    if (move.do === 'crash') {
+    // A server may also shut down by itself.
+    if (!node.up && move.do !== 'disconnect') {
       messages = this.orphaned(messages, node.id);
       arrived = [...new Set(this.orphaned(arrived, node.id))];
       nodes.forEach((number, i) => {
@@ -161,7 +162,7 @@ export class Engine<S, M extends PeerMessage> {
       }),
       crashes: before.crashes + (move.do === 'crash' || move.do === 'fail-write' ? 1 : 0),
       proposals: before.proposals + (move.do === 'propose' || move.do === 'ask' ? 1 : 0),
-      timeouts: before.timeouts + (isElection(move, node) ? 1 : 0),
+      timeouts: before.timeouts + (isElection(move, this.nodes.at(before.nodes[node.id - 1]!)) ? 1 : 0),
       touched: isTouched ? Math.max(before.touched, node.id, touched) : 0,
     };
   }

@@ -1,5 +1,5 @@
 /** Enumerates the moves of a state. A move is a decision with interned message numbers. */
-import type { PeerId, PeerMessage } from '../../contract/peer.ts';
+import type { PeerId, PeerMessage, PeerView } from '../../contract/peer.ts';
 import type { InFlight } from '../../sim/network/in-flight.ts';
 import { commandOf, requestOf } from '../../sim/node/clients.ts';
 import type { Envelope } from '../../sim/node/envelope.ts';
@@ -25,9 +25,13 @@ export interface MoveOptions extends SearchOptions {
 /** All commands of a search come from one client. */
 const CLIENT = 1;
 
-/** Whether the move is an election timeout, which has a separate bound. */
-export function isElection(move: Move, { timers }: { readonly timers: Timers }): boolean {
-  return move.do === 'timeout' && timers.meaningOf(move.timer) === 'election';
+/** Whether a move that `node` is about to make is an election timeout, which has its own bound. */
+export function isElection(
+  move: Move,
+  { timers, view }: { readonly timers: Timers; readonly view: PeerView },
+): boolean {
+  const meaning = move.do === 'timeout' ? timers.meaningOf(move.timer) : null;
+  return meaning === 'election' || (meaning === 'tick' && view.role !== 'leader');
 }
 
 /**
@@ -90,7 +94,7 @@ function localMoves<S, M extends PeerMessage>(
   }: MoveOptions,
 ): void {
   for (const move of enabledAt(node)) {
-    if (move.do === 'snapshot' && !snapshots) continue;
+    if (move.do === 'snapshot' && !snapshots && !node.service.isSnapshotWanted) continue;
     if (!isElection(move, node) || state.timeouts < timeouts) moves.push(move);
   }
   if (!node.up) return;

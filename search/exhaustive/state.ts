@@ -116,16 +116,20 @@ export function nodeText<S, M extends PeerMessage>(node: Node<S, M>): string {
 function leaseTexts(timers: Timers): string[] {
   return timers.leases
     .filter(({ slot }) => timers.isRunning(slot))
-    .map(({ slot, maxUs, outlastedBy, isOver }) => {
-      return `${timers.names[slot]} ${maxUs} ${isOver ? 'over' : outlastedBy.join()}`;
+    .map(({ slot, maxUs, outlastedBy, elapsedUs, provable, isOver }) => {
+      const age = `${elapsedUs}${canonical(provable)}`;
+      // A server that owes ticks differs by how many.
+      const state = isOver && !timers.isTick(slot) ? 'over' : `${outlastedBy.join()} ${age}`;
+      return `${timers.names[slot]} ${maxUs} ${state}`;
     })
     .sort();
 }
 
 function diskText(disk: Disk): string {
   const { term, votedFor, snapshot, log, blobs, durableToken } = disk;
-  const files = blobs.size === 0 ? '' : canonicalState(blobs);
-  const durable = `${term} ${votedFor} ${canonicalState(snapshot)} ${logText(log)}${files} ${durableToken}`;
+  const kept = `${disk.commitIndex ?? ''}/${disk.trailing.length}`;
+  const files = blobs.size === 0 ? kept : `${kept}${canonicalState(blobs)}`;
+  const durable = `${term} ${votedFor} ${canonicalState(snapshot)} ${logText(log)} ${files} ${durableToken}`;
   if (disk.pendingWrites === 0) return durable;
   // The completion time and the write count matter only in timed runs.
   const copy = disk.clone();

@@ -20,12 +20,14 @@ import type { Envelope } from '../node/envelope.ts';
 import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
+import { countingConfigurations, effectiveCommitIndex, provisionalCommitOf } from './commit-quorum.ts';
 import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';
 import type { History } from './history.ts';
 import { indexHooks, type HooksByName } from './hooks.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
+import type { ProvisionalCommit } from './ledger.ts';
 import { violationOf, type Violation } from './violation.ts';
 
 /** Whether any server has shown each optional view member; null until one could have. */
@@ -179,7 +181,7 @@ export class Checker {
   /** Checks a step after all its effects have been carried out. */
   stepped({ node, before, after, write }: Step): void {
     if (write !== null) this.checkWrite(node, before, after, write);
-    if (before === after) return;
+    if (before === after) return this.unchanged(node, after);
     const reelected = after.role !== before.role || after.term !== before.term;
     const committed = after.commitIndex !== before.commitIndex;
     const progressChanged = after.progress !== before.progress;
@@ -188,10 +190,17 @@ export class Checker {
       committed ||
       progressChanged ||
       after.lastApplied !== before.lastApplied ||
-      after.log !== before.log
+      after.log !== before.log ||
+      after.configuration !== before.configuration ||
+      after.preCandidate !== before.preCandidate
     ) {
       this.changed(node, before, after, reelected, progressChanged);
-    }
+    } else this.unchanged(node, after);
+  }
+
+  /** A finished write can make earlier commits count without any change of the view. */
+  private unchanged(node: NodeFacts, view: PeerView): void {
+    if (node.design['unstable-log']) this.advanceUnstableCommit(node, view, view);
   }
 
   /** Checks `work` that a peer passes to its service, which already has up to `handedIndex`. */
@@ -283,8 +292,13 @@ export class Checker {
       this.elected(node, after.term);
       this.compareMatch(node, null, after);
     }
-    const { snapshotIndex } = node.memory;
-    if (after.commitIndex > snapshotIndex) this.advanceCommit(node, snapshotIndex, after.term);
+    if (node.design['unstable-log']) this.setProvisional(node.id, null);
+    this.advanceCommit(node, 0, after.commitIndex, after.term);
+  }
+
+  /** Checks a server that shuts down at its own request. */
+  stopped(node: NodeFacts): void {
+    for (const hook of this.hooks.onStop) this.note(hook.at, node.id, hook.run(this.world, node));
   }
 
   /** Discards ledger entries below the lowest snapshot on any disk. No check needs them again. */
@@ -305,10 +319,9 @@ export class Checker {
       if (progressChanged || reelected)
         this.compareMatch(node, reelected ? null : before.progress, after);
     }
-    if (after.commitIndex > before.commitIndex) {
-      // A leader that commits and steps down in one step committed in the term that it led.
-      const resigned = before.role === 'leader' && after.role !== 'leader';
-      this.advanceCommit(node, before.commitIndex, resigned ? before.term : after.term);
+    if (node.design['unstable-log']) this.advanceUnstableCommit(node, before, after);
+    else if (after.commitIndex > before.commitIndex) {
+      this.advanceCommit(node, before.commitIndex, after.commitIndex, commitTerm(before, after));
     }
     if (this.shows.configuration === false)
       this.shows.configuration = after.configuration !== undefined;
@@ -342,10 +355,35 @@ export class Checker {
     }
   }
 
-  /** Checks that the commit index of `node` rose in `term` from `known` to its current value. */
-  private advanceCommit(node: NodeFacts, known: number, term: number): void {
+  /** Checks the commits of a server that may count its own unfinished writes, as they take effect. */
+  private advanceUnstableCommit(node: NodeFacts, before: PeerView, after: PeerView): void {
+    const { world } = this;
+    const pending = provisionalCommitOf(world, node);
+    const hasRisen = after.commitIndex > before.commitIndex;
+    if (pending === undefined && !hasRisen) return;
+    const known = pending?.after ?? before.commitIndex;
+    const term = hasRisen ? commitTerm(before, after) : pending!.term;
+    const mayCount = pending !== undefined || before.role === 'leader' || after.role === 'leader';
+    const to = mayCount ? effectiveCommitIndex(world, node, known) : after.commitIndex;
+    this.advanceCommit(node, known, to, term);
+    if (to >= after.commitIndex) {
+      if (pending !== undefined) this.setProvisional(node.id, null);
+      return;
+    }
+    const configurations = [...new Set(countingConfigurations(world, node, after.commitIndex))];
+    this.setProvisional(node.id, { server: node.id, after: to, term, configurations });
+  }
+
+  private setProvisional(id: PeerId, commit: ProvisionalCommit | null): void {
     const { ledger } = this.world;
-    const to = node.view.commitIndex;
+    const others = ledger.provisional.filter(({ server }) => server !== id);
+    ledger.provisional = commit === null ? others : [...others, commit];
+  }
+
+  /** Checks the commits of `node` in `term`, after index `known` and up to index `to`. */
+  private advanceCommit(node: NodeFacts, known: number, to: number, term: number): void {
+    const { ledger } = this.world;
+    if (node.design['trailing-entries']) this.checkTrailing(node, known, to);
     const first = to > ledger.committedIndex;
     // A snapshot replaces its entries; Snapshot Truth has already checked it.
     const from = Math.max(known, node.memory.snapshotIndex);
@@ -363,6 +401,19 @@ export class Checker {
         }
       }
       ledger.recordCommit(index, entry, term, node.id);
+    }
+  }
+
+  /** Entries that a server keeps below its snapshot must be the committed ones: it may send them. */
+  private checkTrailing(node: NodeFacts, known: number, to: number): void {
+    const { log } = node.view;
+    const last = Math.min(to, node.memory.snapshotIndex);
+    for (let index = Math.max(known, log.snapshotIndex) + 1; index <= last; index++) {
+      const entry = log.entryAt(index);
+      if (entry === undefined) continue;
+      for (const hook of this.hooks.onCommit) {
+        this.note(hook.at, node.id, hook.run(this.world, node, index, entry));
+      }
     }
   }
 
@@ -403,4 +454,9 @@ export class Checker {
     this.expected ??= violation;
     this.excused++;
   }
+}
+
+/** A leader that commits and steps down in one step committed in the term that it led. */
+function commitTerm(before: PeerView, after: PeerView): number {
+  return before.role === 'leader' && after.role !== 'leader' ? before.term : after.term;
 }

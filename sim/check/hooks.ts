@@ -56,6 +56,7 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
       onAnswer: hooksNamed(invariants, 'onAnswer'),
       onChangeAnswer: hooksNamed(invariants, 'onChangeAnswer'),
       onRestart: hooksNamed(invariants, 'onRestart'),
+      onStop: hooksNamed(invariants, 'onStop'),
     };
     hookCache.set(invariants, hooks);
   }

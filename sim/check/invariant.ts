@@ -151,6 +151,8 @@ export interface Hooks<F extends Finding> {
   ) => F | null;
   /** Called when a new incarnation has loaded its disk. `view` is its first view. */
   readonly onRestart?: (world: InvariantContext, node: NodeFacts, view: PeerView) => F | null;
+  /** Called when a server shuts down with the effect `stop`. */
+  readonly onStop?: (world: InvariantContext, node: NodeFacts) => F | null;
 }
 
 /** A safety check that is evaluated during a run. Declare one with {@link invariant}. */
@@ -207,6 +209,7 @@ const HOOK_NAMES: Readonly<Record<keyof Hooks<Finding>, true>> = {
   onAnswer: true,
   onChangeAnswer: true,
   onRestart: true,
+  onStop: true,
 };
 
 /** Throws RaftSimError E_USAGE unless `given` is an invariant. Catches misspelt hook names. */

@@ -3,10 +3,10 @@
  * can be checked in constant time. Only the checker writes it, from effects and messages. Indices
  * that every disk has compacted are discarded, so memory use stays flat in long runs.
  */
-import { NONE, type LogEntry, type PeerId } from '../../contract/peer.ts';
+import { NONE, type Configuration, type LogEntry, type PeerId } from '../../contract/peer.ts';
 import { sameEntry } from '../node/commands.ts';
 import type { History } from './history.ts';
-import type { RequestId, Configuration } from '../../contract/index.ts';
+import type { RequestId } from '../../contract/index.ts';
 
 /** The term of an entry that has been compacted away. */
 export const UNKNOWN_TERM = -1;
@@ -89,6 +89,21 @@ export class Revealed {
   }
 }
 
+export interface CommittedConfiguration {
+  readonly index: number;
+  readonly configuration: Configuration;
+}
+
+/** Commits of a leader that depend on its own unfinished write (the design `unstable-log`). */
+export interface ProvisionalCommit {
+  readonly server: PeerId;
+  /** The index up to which its commits count. */
+  readonly after: number;
+  readonly term: number;
+  /** The configurations by which it may have counted. */
+  readonly configurations: readonly Configuration[];
+}
+
 export class Ledger {
   /** `cells[i]` describes index `base + 1 + i`. */
   base = 0;
@@ -99,14 +114,16 @@ export class Ledger {
   newestLeaderTerm = 0;
   /** The highest index that any server has committed. */
   committedIndex = 0;
+  /** The committed configuration entries, in log order. They are never discarded. */
+  configurations: readonly CommittedConfiguration[] = [];
+  /** At most one for each server. */
+  provisional: readonly ProvisionalCommit[] = [];
   /** The highest index whose effect a client has seen, through an answered command or a read. */
   answeredIndex = 0;
   /** For each read that no server has served yet, `answeredIndex` at its first attempt. */
   private openReads = new Map<RequestId, number>();
   /** The same for served reads whose client may not have received the answer. */
   private retriableReads: Map<RequestId, number> | null = null;
-  /** The committed configurations, oldest first. */
-  configurations: readonly { readonly index: number; readonly configuration: Configuration }[] = [];
   /** By peer id; slot 0 unused. */
   revealed: Revealed[];
   /** The history of client operations; null if the peer has no service. */
@@ -250,6 +267,7 @@ export class Ledger {
     copy.leaders = new Map(this.leaders);
     copy.newestLeaderTerm = this.newestLeaderTerm;
     copy.committedIndex = this.committedIndex;
+    copy.provisional = this.provisional;
     copy.answeredIndex = this.answeredIndex;
     copy.openReads = new Map(this.openReads);
     copy.retriableReads = this.retriableReads && new Map(this.retriableReads);

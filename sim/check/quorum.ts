@@ -23,6 +23,16 @@ function hasMajority(voters: readonly PeerId[], has: (id: PeerId) => boolean): b
   return lead > 0;
 }
 
+/** Whether every quorum of `a` shares a server with every quorum of `b`. Exponential, but rare. */
+export function quorumsOverlap(a: Configuration, b: Configuration): boolean {
+  const voters = electorateOf(a);
+  for (let set = 0; set < 1 << voters.length; set++) {
+    const isIn = (id: PeerId): boolean => voters.includes(id) && (set >> voters.indexOf(id)) % 2 === 1;
+    if (isQuorum(a, isIn) && isQuorum(b, (id) => !isIn(id))) return false;
+  }
+  return true;
+}
+
 /** Returns all voters, including the outgoing ones of a joint configuration. */
 export function electorateOf({ voters, outgoing }: Configuration): readonly PeerId[] {
   return outgoing.length === 0 ? voters : [...new Set([...voters, ...outgoing])];

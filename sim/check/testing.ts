@@ -17,6 +17,7 @@ import { NONE, votersOnly } from '../../contract/index.ts';
 import { ANY_INCARNATION } from '../node/events.ts';
 import { Step } from '../node/step.ts';
 import { Ledger } from './ledger.ts';
+import { PAPER_DESIGN } from '../node/design.ts';
 import { LogImage } from '../node/log-image.ts';
 import { Checker } from './checker.ts';
 import { commitProgress, logAsWritten } from './invariants/bookkeeping.ts';
@@ -31,24 +32,26 @@ export type FakeMessage = PeerMessage & Claims;
 export class FakeNode implements NodeFacts {
   readonly id: PeerId;
   up = true;
+  design = PAPER_DESIGN;
+  handedIndex = 0;
   view: PeerView;
   readonly memory = new LogImage();
   readonly durable = { term: 0, votedFor: NONE, log: new LogImage(), isOpaque: false };
 
-  private readonly first: Configuration;
+  readonly bootstrap: Configuration;
 
   constructor(id: PeerId, first: Configuration) {
     this.id = id;
-    this.first = first;
+    this.bootstrap = first;
     this.view = follower(0, NONE, this.memory.clone());
   }
 
   get configuration(): Configuration {
-    return this.memory.configuration ?? this.first;
+    return this.memory.configuration ?? this.bootstrap;
   }
 
   configurationAt(index: number): Configuration {
-    return this.memory.configurationAt(index) ?? this.first;
+    return this.memory.configurationAt(index) ?? this.bootstrap;
   }
 }
 

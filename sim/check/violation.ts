@@ -1,5 +1,5 @@
 /** The description that all checks share, and the violation that reports a failed one. */
-import type { OptionalInput, PeerId } from '../../contract/peer.ts';
+import type { DesignChoice, OptionalInput, PeerId } from '../../contract/peer.ts';
 import type { Breaches, Facts, Finding, Offence, Reference } from './finding.ts';
 
 /** A check: something that must hold in every run. */
@@ -34,6 +34,8 @@ export interface Property {
   readonly judgesClaims?: true;
   /** The check applies only to peers that list this input in `Peer.inputs`. */
   readonly judges?: OptionalInput;
+  /** The check applies only to peers that list this choice in `Peer.design`. */
+  readonly needsDesign?: DesignChoice;
   /** The check applies only to peers that have a `Peer.service`. */
   readonly judgesService?: true;
   /** The check applies only to peers that declare `Peer.stableLeader`. */

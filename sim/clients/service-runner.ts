@@ -120,6 +120,13 @@ export class ServiceRunner<S, M extends PeerMessage> {
     this.queueCompaction(node, { ...node.service.capture(), content });
   }
 
+  /** Schedules the snapshot that a peer asks for. An external service takes its own instead. */
+  requestSnapshot(node: Node<S, M>): void {
+    if (node.service.isSnapshotWanted || this.world.service !== null) return;
+    node.service.isSnapshotWanted = true;
+    this.queueCompaction(node, null);
+  }
+
   private queueCompaction(node: Node<S, M>, data: unknown): void {
     const { nowUs, queue } = this.world;
     queue.push(nodeEvent(node, EventKind.Compact, nowUs, node.service.appliedIndex, data), LAST);
@@ -129,6 +136,7 @@ export class ServiceRunner<S, M extends PeerMessage> {
   compact(node: Node<S, M>, event: SimEvent): void {
     const { world } = this;
     const { appliedIndex } = node.service;
+    node.service.isSnapshotWanted = false;
     if (event.payload === null) {
       this.peers.step(node, {
         type: 'snapshot',

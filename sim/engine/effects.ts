@@ -1,5 +1,5 @@
 /** Validates and executes the effects of a step, in order. */
-import type { Effect, LogEntry, PeerMessage, Snapshot, WriteToken } from '../../contract/peer.ts';
+import type { DesignChoice, Effect, LogEntry, PeerMessage, Snapshot, WriteToken } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
 import type { ServiceRunner } from '../clients/service-runner.ts';
@@ -49,6 +49,7 @@ export class Effects<S, M extends PeerMessage> {
     const { node, effects } = step;
     const { outbox, timekeeper, services, requests } = this.executors;
     let lastToken = 0;
+    let hasLog = false;
     for (let i = 0; i < effects.length; i++) {
       const effect = effects[i]!;
       // Field types are checked inline, where each field is read anyway.
@@ -67,6 +68,7 @@ export class Effects<S, M extends PeerMessage> {
           break;
         case 'saveHardState':
           if (!isCount(effect.term) || !isCount(effect.votedFor)) checkEffect(effect, i);
+          if (effect.commitIndex !== undefined) this.permits(step, i, 'stored-commit', 'commitIndex');
           lastToken = this.issue(node, effect.token);
           step.parts++;
           break;
@@ -78,6 +80,7 @@ export class Effects<S, M extends PeerMessage> {
           break;
         case 'saveSnapshot':
           checkEffect(effect, i);
+          if ((effect.keep ?? 0) > 0) this.permits(step, i, 'trailing-entries', 'keep');
           lastToken = this.issue(node, effect.token);
           step.parts++;
           this.saveSnapshot(step, effect.snapshot);
@@ -108,6 +111,19 @@ export class Effects<S, M extends PeerMessage> {
           }
           requests.answered(step, effect);
           break;
+        case 'proposalForwarded':
+          if (this.permits(step, i, 'forwarded-proposals')) requests.answered(step, effect);
+          break;
+        case 'requestSnapshot':
+          if (this.permits(step, i, 'requested-snapshots')) services.requestSnapshot(node);
+          break;
+        case 'stop':
+          step.stops = this.permits(step, i, 'stops-when-removed');
+          break;
+        case 'log':
+          if (typeof effect.text !== 'string') checkEffect(effect, i);
+          hasLog = true;
+          break;
         case 'transferResult':
           checkEffect(effect, i);
           requests.transferResult(step, effect);
@@ -121,7 +137,19 @@ export class Effects<S, M extends PeerMessage> {
           });
       }
     }
-    if (lastToken > 0) this.write(node, effects, lastToken);
+    if (lastToken === 0) return;
+    // Searches compare pending writes, and log lines must not tell two states apart.
+    this.write(node, hasLog ? effects.filter(({ type }) => type !== 'log') : effects, lastToken);
+  }
+
+  /** Validates effect `i`, and blames the peer unless it declares the design that it belongs to. */
+  private permits(step: NodeStep<S, M>, i: number, design: DesignChoice, field = ''): boolean {
+    const { node, effects } = step;
+    checkEffect(effects[i], i);
+    if (node.design[design]) return true;
+    const effect = field === '' ? effects[i]!.type : `${effects[i]!.type} with ${field}`;
+    this.blame(node.id, { code: 'used-undeclared-design', facts: { effect, design } });
+    return false;
   }
 
   /** Performs effect `i` and returns true if it is an answer of the first contract. */
@@ -196,7 +224,9 @@ export class Effects<S, M extends PeerMessage> {
 
 function isValidAnswer(answer: AnswerEffect): boolean {
   if (typeof answer.id !== 'string') return false;
-  if (answer.type === 'requestDropped') return isCount(answer.leader);
+  if (answer.type === 'requestDropped' || answer.type === 'proposalForwarded') {
+    return isCount(answer.leader);
+  }
   return isCount(answer.index) && (answer.type === 'readReady' || isCount(answer.term));
 }
 

@@ -8,12 +8,15 @@ import type { Adversaries } from '../faults/adversaries.ts';
 import type { Replicated } from '../clients/replicated.ts';
 import type { FaultInjector } from '../faults/injector.ts';
 import type { Recovery } from '../faults/recovery.ts';
+import type { SimEvent } from '../node/events.ts';
 import type { World } from '../world/world.ts';
 
 export interface EngineWorld<S, M extends PeerMessage> extends World<S, M> {
   readonly adversaries: Adversaries;
   readonly injector: FaultInjector<S, M>;
   readonly recovery: Recovery<S, M>;
+  /** The event that is being executed; null between events. */
+  underWay: SimEvent<M> | null;
   /** The replicated service, or null if the peer has none. */
   readonly replicated: Replicated | null;
 }

@@ -13,6 +13,7 @@ import {
   type PeerId,
   type PeerMessage,
   type PeerView,
+  type StepResult,
 } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { contractViolation, type Blame, type ContractFinding } from '../check/contract.ts';
@@ -25,7 +26,7 @@ import type { Node } from '../node/node.ts';
 import { Step } from '../node/step.ts';
 import type { CompletePeer } from '../peer/complete-peer.ts';
 import { enterStep, leaveStep } from '../peer/purity-guard.ts';
-import { checkWholeView, checkChanged, findViewError } from '../peer/shapes.ts';
+import { checkWholeView, checkChanged, findViewError, requireConfiguration } from '../peer/shapes.ts';
 import { streamKey, type StreamKey, type Seed } from '../random/choose.ts';
 import { hashName, mix32 } from '../random/mix.ts';
 import type { Host as HostOfWorld } from '../world/world.ts';
@@ -98,6 +99,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     node.view = this.peer.view(state);
     // Later steps validate only what has changed.
     checkWholeView(node.view);
+    if (node.design['applied-configurations']) requireConfiguration(node.view);
     leaveStep();
     const step = new Step(node, null, null, node.view, effects);
     if (node.incarnation > 1) restarted(this.world, node);
@@ -105,8 +107,10 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     enterStep(node.id, 'init');
     this.effects.perform(step);
     leaveStep();
+    this.timekeeper.tickLeaseChanged(node);
     this.world.checker.started(step);
     this.world.observer?.onStep?.(step);
+    if (step.stops) this.stop(node);
   }
 
   /** Delivers a message to a node that is up. Returns its digest, for the trace hash. */
@@ -184,14 +188,42 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     const view = peer.view(state);
     node.state = state;
     node.view = view;
+    return this.finish(new Step(node, input, envelope, before, effects));
+  }
+
+  /** The first half of a step, for ticks (see ticks.ts). */
+  call(node: Node<S, M>, given: S, input: AnyInput<M>): StepResult<S, M> & { view: PeerView } {
+    this.supplies?.begin(this.stepKey(node, input, null), this.world.nowUs);
+    enterStep(node.id, input.type);
+    const { state, effects } = this.peer.step(node.config, given, input);
+    return { state, effects, view: this.peer.view(state) };
+  }
+
+  /** The second half of a step, for ticks. */
+  conclude(node: Node<S, M>, input: AnyInput<M>, result: StepResult<S, M>, view: PeerView): void {
+    const before = node.view;
+    node.state = result.state;
+    node.view = view;
+    this.finish(new Step(node, input, null, before, result.effects));
+  }
+
+  /** Executes and checks a step whose state and view the node has adopted. */
+  private finish(step: NodeStep<S, M>): NodeStep<S, M> {
+    const { node, before, after } = step;
     node.steps++;
-    const step = new Step(node, input, envelope, before, effects);
     this.effects.perform(step);
     this.checkView(node, before);
     leaveStep();
+    if (after.tickLease !== before.tickLease) this.timekeeper.tickLeaseChanged(node);
     this.checkStep(step);
     this.world.observer?.onStep?.(step);
+    if (step.stops) this.stop(node);
     return step;
+  }
+
+  private stop(node: Node<S, M>): void {
+    this.world.checker.stopped(node);
+    this.world.injector.stop(node);
   }
 
   private stepKey(

@@ -18,15 +18,17 @@ import type {
 } from '../../contract/index.ts';
 import { countInput, countOther, PROPOSE } from '../coverage/count.ts';
 import type { Blame } from '../check/contract.ts';
+import { wasRemoved } from '../check/configurations.ts';
 import { ownerOf, requestOf } from '../node/clients.ts';
-import { afterAnswer, type Node } from '../node/node.ts';
+import { sameCommand } from '../node/commands.ts';
+import { afterAnswer, type Accepted, type Node } from '../node/node.ts';
 import type { ProposalOutcome, Step } from '../node/step.ts';
 import type { EngineWorld } from './engine-world.ts';
 
 /** The effects with which a peer answers a request. */
 export type AnswerEffect = Extract<
   Effect,
-  { readonly type: 'proposalAccepted' | 'readReady' | 'requestDropped' }
+  { readonly type: 'proposalAccepted' | 'proposalForwarded' | 'readReady' | 'requestDropped' }
 >;
 
 /** The part of the host that this class uses. */
@@ -59,7 +61,9 @@ export class Requests<S, M extends PeerMessage> {
   }
 
   /** Sends any other request to a node that is up. Returns its answer in that step, or null. */
-  ask(node: Node<S, M>, request: PeerRequest, shown?: number): ProposalOutcome | null {
+  ask(node: Node<S, M>, given: PeerRequest, shown?: number): ProposalOutcome | null {
+    const request = node.design['stops-when-removed'] ? this.withoutRemoved(given) : given;
+    if (request === null) return null;
     const { observer, tally } = this.world;
     observer?.onRequest?.(node.id, request);
     countInput(tally, node, request.type);
@@ -74,6 +78,16 @@ export class Requests<S, M extends PeerMessage> {
       node.transfers = { ...node.transfers, [request.to]: node.view.term };
     }
     return this.peers.step(node, request).answer;
+  }
+
+  /** Leaves out the servers that were removed for good. Returns null if no voter remains. */
+  private withoutRemoved(request: PeerRequest): PeerRequest | null {
+    if (request.type !== 'reconfigure') return request;
+    const { ledger, nodes } = this.world;
+    const stays = (id: PeerId): boolean => !wasRemoved(ledger, nodes[1]!.bootstrap, id);
+    const voters = request.voters.filter(stays);
+    if (voters.length === 0 && request.voters.length > 0) return null;
+    return { ...request, voters, learners: request.learners.filter(stays) };
   }
 
   private openRead(node: Node<S, M>, id: RequestId, shown: number): void {
@@ -130,6 +144,12 @@ export class Requests<S, M extends PeerMessage> {
       this.serve(node);
       return;
     }
+    if (type === 'proposalForwarded') {
+      const { command } = request;
+      const isKnown = node.accepted.some((each) => isForwarded(each, command));
+      if (command !== undefined && !isKnown) node.accepted.push({ index: 0, term: 0, command });
+      return;
+    }
     const outcome = toOutcome(answer, node);
     if (this.tracksAnswers && outcome.index > 0) {
       node.accepted.push({ index: outcome.index, term: outcome.term, command: request.command });
@@ -169,13 +189,18 @@ export class Requests<S, M extends PeerMessage> {
   }
 
   /** Completes the proposal, if any, that the node accepted at the index that it just applied. */
-  applied(node: Node<S, M>, index: number, { term }: LogEntry): void {
-    const place = node.accepted.findIndex((each) => each.index === index);
+  applied(node: Node<S, M>, index: number, entry: LogEntry): void {
+    const { term } = entry;
+    const place = node.accepted.findIndex(
+      (each) => each.index === index || isForwarded(each, entry.command),
+    );
     if (place < 0) return;
     const accepted = node.accepted[place]!;
     if (place === 0) node.accepted.shift();
     else node.accepted.splice(place, 1);
-    if (accepted.term !== term) return;
+    if (accepted.index === 0) {
+      this.world.workload.answered(node, requestOf(entry.command), { index, term, leader: node.id });
+    } else if (accepted.term !== term) return;
     const { checker, ledger } = this.world;
     ledger.recordAnswer(index);
     const { history } = ledger;
@@ -203,13 +228,19 @@ export class Requests<S, M extends PeerMessage> {
   }
 }
 
-/** The term of a server that has a running lease timer; Infinity for any other. */
+function isForwarded(accepted: Accepted, command: Command): boolean {
+  return accepted.index === 0 && sameCommand(accepted.command, command);
+}
+
+/** The term of a server that has a running lease timer or counts a lease; otherwise Infinity. */
 function runningLeaseTerm<S, M extends PeerMessage>(node: Node<S, M> | undefined): number {
-  return node?.timers.running('lease') === undefined ? Infinity : node.view.term;
+  if (node === undefined) return Infinity;
+  const { timers, view } = node;
+  return timers.countsLease || timers.running('lease') !== undefined ? view.term : Infinity;
 }
 
 function toOutcome(
-  answer: Exclude<AnswerEffect, { readonly type: 'readReady' }>,
+  answer: Exclude<AnswerEffect, { readonly type: 'readReady' | 'proposalForwarded' }>,
   { id }: { readonly id: PeerId },
 ): ProposalOutcome {
   return answer.type === 'requestDropped'

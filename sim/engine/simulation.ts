@@ -51,6 +51,7 @@ import {
   rescheduled,
   type SimEvent,
 } from '../node/events.ts';
+import { designOf } from '../node/design.ts';
 import { Node } from '../node/node.ts';
 import { Service } from '../node/service.ts';
 import type { ProposalOutcome } from '../node/step.ts';
@@ -86,6 +87,7 @@ import type { Checkpoint } from './checkpoint.ts';
 import { Host } from './host.ts';
 import { RunLimits, type LimitReached } from './run-limits.ts';
 import { checkNeeds, Supplies } from './supplies.ts';
+import { fireTicks } from './ticks.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
 
 /** Creates the scheduler of a run. It is called after the nodes exist, before the first event. */
@@ -238,6 +240,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     const hasOptions = Object.keys(peerOptions).length > 0;
     const ids = Array.from({ length: config.peers }, (_, i) => i + 1);
     const bootstrap = bootstrapOf(config);
+    const design = designOf(peer.design);
+    const diagnostics = this.observer?.wantsDiagnostics === true;
     const hidesLog = peer.storage !== undefined && peer.storage !== 'log';
     return [NONE, ...ids].map((id) => {
       // Add members only when needed, so that ordinary configurations share one object shape.
@@ -245,9 +249,11 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       const withOptions = hasOptions ? { ...base, options: peerOptions } : base;
       const withChecks =
         peer.isAudited === true ? { ...withOptions, disabledChecks: config.without } : withOptions;
-      const peerConfig = supplies === null ? withChecks : { ...withChecks, ...supplies.members };
+      const supplied = supplies === null ? withChecks : { ...withChecks, ...supplies.members };
+      const peerConfig = diagnostics ? { ...supplied, diagnostics } : supplied;
       const timers = new Timers(streamKey(seed, 'timer', id), (name) => peer.timer(name));
       const node = new Node<S, M>(peerConfig, timers, new Service(machine), hidesLog);
+      node.design = design;
       node.ratePpm = config.clocks.ratePpm[id - 1] ?? 0;
       return node;
     });
@@ -255,7 +261,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
 
   /** Reports whether peers use leases in a run whose clocks exceed the drift bound. */
   private leasesAreUnsafe(): boolean {
-    const hasLeases = this.nodes.some(({ timers }) => timers.meanings.includes('lease'));
+    const hasLeases = this.nodes.some(({ timers }) => timers.hasLeases);
     return hasLeases && clocksExceedDrift(this.config, this.injector.faults);
   }
 
@@ -462,7 +468,8 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       view.commitIndex ^ (view.lastApplied << 16),
       view.log.lastIndex ^ (view.log.lastTerm << 20),
     );
-    this.finishEvent(event, discarded);
+    // A tick replaces its event with one that says how often it fired.
+    this.finishEvent(event.kind === EventKind.Timer ? this.underWay! : event, discarded);
     return true;
   }
 
@@ -545,6 +552,10 @@ function dispatchNodeEvent<S, M extends PeerMessage>(
       if (again > 0) world.queue.push(rescheduled(event, again), node.timers.tie(slot));
       if (again !== 0) return false;
       const meaning = node.timers.meanings[slot]!;
+      if (meaning === 'tick') {
+        fireTicks(world, world.host, node, event);
+        return true;
+      }
       if (node.view.role === 'candidate' && meaning === 'election') {
         electionSplit(world.tally, node, world.nodes);
       }

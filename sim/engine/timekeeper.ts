@@ -4,7 +4,7 @@
  */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import { between } from '../random/choose.ts';
-import { timerFired, timerSet } from '../scheduler/leases.ts';
+import { tickLeaseChanged, timerFired, timerSet } from '../scheduler/leases.ts';
 import { clocksExceedDrift, driftPpmOf } from '../schedule/clocks.ts';
 import { MAX_TIME_US } from '../schedule/config.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
@@ -37,7 +37,7 @@ export class Timekeeper<S, M extends PeerMessage> {
 
   /** Recomputes cached state after a checkpoint was restored. */
   restored(): void {
-    const hasLeases = this.world.nodes.some(({ timers }) => timers.meanings.includes('lease'));
+    const hasLeases = this.world.nodes.some(({ timers }) => timers.hasLeases);
     this.tracksLeases = hasLeases ? this.clocksAreBounded() : null;
   }
 
@@ -75,15 +75,33 @@ export class Timekeeper<S, M extends PeerMessage> {
     timers.note(slot, maxUs);
     if (this.tracksLeases !== null || timers.isLease(slot))
       this.trackLeases(node, slot, minUs, maxUs);
+    if (timers.lagUs > 0 && timers.isTick(slot)) {
+      const savedUs = Math.min(timers.lagUs, delayUs);
+      timers.lagUs -= savedUs;
+      delayUs -= savedUs;
+    }
     let deadlineUs = world.nowUs + delayUs;
     // Never delay a lease: it would last longer than its holder may assume.
-    if (maxUs > minUs && world.adversaries.aligns && !timers.isLease(slot)) {
+    if (maxUs > minUs && world.adversaries.aligns && !timers.isPunctual(slot)) {
       const aligned = world.adversaries.alignUs(node.id, deadlineUs);
       if (aligned !== deadlineUs) world.tally.struck(LOCKSTEP);
       deadlineUs = aligned;
     }
     if (timers.set(slot, deadlineUs)) this.queue(node, slot, deadlineUs);
     if (this.tracksLeases === false && timers.isLease(slot)) world.host.requests.leaseSet(node);
+  }
+
+  /** Follows a change of `PeerView.tickLease`. */
+  tickLeaseChanged(node: Node<S, M>): void {
+    const { timers, view } = node;
+    const countsLease = view.tickLease === true;
+    if (countsLease === timers.countsLease) return;
+    timers.countsLease = countsLease;
+    timers.hasCountedLease = true;
+    timers.lagUs = 0;
+    this.tracksLeases ??= this.clocksAreBounded();
+    if (this.tracksLeases) tickLeaseChanged(timers);
+    else if (countsLease) this.world.host.requests.leaseSet(node);
   }
 
   /** Records that a timer fired, just before the peer receives it. */
@@ -102,7 +120,7 @@ export class Timekeeper<S, M extends PeerMessage> {
 
   /** Queues the event for a timer whose deadline moved forward. */
   queue(node: Node<S, M>, slot: number, atUs: Us): void {
-    const isPrompt = atUs === this.world.nowUs && !node.timers.isLease(slot);
+    const isPrompt = atUs === this.world.nowUs && !node.timers.isPunctual(slot);
     const tie = isPrompt ? AT_THE_END : node.timers.tie(slot);
     this.world.queue.push(nodeEvent(node, EventKind.Timer, atUs, slot), tie);
   }

@@ -193,15 +193,26 @@ export class FaultInjector<S, M extends PeerMessage> {
     const { lost, torn } = node.disk.crash(surviving);
     if (lost > 0) world.tally.struck(WRITE_LOST);
     if (torn) world.tally.struck(WRITE_TORN);
+    this.takeDown(node);
+    world.observer?.onCrash?.(node.id, surviving, name);
+    return true;
+  }
+
+  /** Shuts a node down at its own request. Its pending writes reach the disk. */
+  stop(node: Node<S, M>): void {
+    if (!node.up) return;
+    node.disk.crash({ writes: node.disk.pendingWrites, torn: null });
+    this.takeDown(node);
+  }
+
+  private takeDown(node: Node<S, M>): void {
     node.up = false;
     node.paused = false;
     node.pausedBy = -1;
     node.backlog = [];
     node.held = [];
     node.timers.cancelAll();
-    world.network.connections?.crashed(node.id);
-    world.observer?.onCrash?.(node.id, surviving, name);
-    return true;
+    this.world.network.connections?.crashed(node.id);
   }
 
   /** Draws which pending writes survive the node's next crash. */
@@ -221,10 +232,15 @@ export class FaultInjector<S, M extends PeerMessage> {
     for (const event of backlog) {
       if (event.kind === EventKind.Timer) {
         // A timer recognises its event by the queued time, so that time must be updated.
-        if (node.timers.postpone(event.ordinal, event.timeUs, this.world.nowUs)) {
-          const tie = node.timers.isLease(event.ordinal) ? node.timers.tie(event.ordinal) : 0;
-          this.world.queue.push(rescheduled(event, this.world.nowUs), tie);
+        const { timers } = node;
+        const { ordinal: slot } = event;
+        const { nowUs } = this.world;
+        if (!timers.postpone(slot, event.timeUs, nowUs)) continue;
+        const isPunctual = timers.isPunctual(slot);
+        if (isPunctual && timers.isTick(slot)) {
+          timers.lagUs += Math.max(0, nowUs - (timers.deadline(slot) ?? nowUs));
         }
+        this.world.queue.push(rescheduled(event, nowUs), isPunctual ? timers.tie(slot) : 0);
       } else {
         this.world.queue.push(rescheduled(event, this.world.nowUs), 0);
       }

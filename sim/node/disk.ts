@@ -11,6 +11,7 @@ import {
   type DiskError,
   type Durable,
   type Effect,
+  type LogEntry,
   type PeerId,
   type Snapshot,
   type Us,
@@ -29,10 +30,16 @@ interface PendingWrite {
   readonly token: WriteToken;
 }
 
+const NO_ENTRIES: readonly LogEntry[] = [];
+
 export class Disk {
   term = 0;
   votedFor: PeerId = NONE;
+  /** Undefined until the peer stores one. */
+  commitIndex: number | undefined = undefined;
   snapshot: Snapshot | null = null;
+  /** The entries that were kept although the snapshot covers them. They end at its index. */
+  trailing: readonly LogEntry[] = NO_ENTRIES;
   readonly log = new LogImage();
   blobs: Blobs = NO_BLOBS;
   /** All writes up to this token have either become durable or failed. */
@@ -142,9 +149,11 @@ export class Disk {
       case 'saveHardState':
         this.term = effect.term;
         this.votedFor = effect.votedFor;
+        this.commitIndex = effect.commitIndex ?? this.commitIndex;
         break;
       case 'saveSnapshot': {
         const { index, term, configuration } = effect.snapshot;
+        this.trailing = this.coveredBy(effect.snapshot, effect.keep ?? 0);
         this.snapshot = effect.snapshot;
         this.log.saveSnapshot(index, term, configuration);
         break;
@@ -158,10 +167,19 @@ export class Disk {
     }
   }
 
+  /** Returns the last `count` stored entries that a new snapshot covers, if the log agrees with it. */
+  private coveredBy({ index, term }: Snapshot, count: number): readonly LogEntry[] {
+    const { log } = this;
+    if (count === 0 || log.termAt(index) !== term) return NO_ENTRIES;
+    return [...this.trailing, ...log.entries.slice(0, index - log.snapshotIndex)].slice(-count);
+  }
+
   /** Returns the durable state from which a peer restarts. */
   load(): Durable {
-    const { term, votedFor, snapshot, blobs } = this;
-    const durable = { term, votedFor, snapshot, entries: this.log.entries.slice() };
+    const { term, votedFor, commitIndex, snapshot, trailing, blobs } = this;
+    let durable: Durable = { term, votedFor, snapshot, entries: this.log.entries.slice() };
+    if (commitIndex !== undefined) durable = { ...durable, commitIndex };
+    if (trailing.length > 0) durable = { ...durable, trailing: trailing.slice() };
     return blobs.size === 0 ? durable : { ...durable, blobs: Object.fromEntries(blobs) };
   }
 
@@ -192,7 +210,9 @@ export class Disk {
     const copy = new Disk(this.isOpaque);
     copy.term = this.term;
     copy.votedFor = this.votedFor;
+    copy.commitIndex = this.commitIndex;
     copy.snapshot = this.snapshot;
+    copy.trailing = this.trailing;
     copy.log.copyFrom(this.log);
     copy.blobs = this.blobs;
     copy.durableToken = this.durableToken;

@@ -15,7 +15,7 @@ import type { Envelope } from './envelope.ts';
 export const EventKind = {
   /** `envelope` reaches `node`. `ordinal` is its number and `payload` is the message. */
   Deliver: 0,
-  /** A timer of `node` may have expired; `ordinal` is the timer's slot. */
+  /** A timer of `node` may have expired; `ordinal` is its slot. See also {@link Ticks}. */
   Timer: 1,
   /** The oldest pending write of `node` is durable; `ordinal` is its token. */
   Persisted: 2,
@@ -59,6 +59,14 @@ export const EVENT_KIND_NAMES = [
   'disconnect',
   'sendFailed',
 ] as const;
+
+/** The payload of a Timer event that ticks a server until something happens. */
+export interface Ticks {
+  /** The number of ticks that it took; 0 until the event has been executed. */
+  readonly count: number;
+}
+
+export const REPEATED_TICKS: Ticks = { count: 0 };
 
 /** Any incarnation of the receiver may handle the event. */
 export const ANY_INCARNATION = -1;

@@ -5,6 +5,7 @@
 import {
   NONE,
   type Configuration,
+  type LogEntry,
   type PeerConfig,
   type PeerId,
   type PeerMessage,
@@ -13,6 +14,7 @@ import {
   type Command,
   type RequestId,
 } from '../../contract/peer.ts';
+import { PAPER_DESIGN, type Design } from './design.ts';
 import { Disk } from './disk.ts';
 import type { SimEvent } from './events.ts';
 import { LogImage } from './log-image.ts';
@@ -45,6 +47,7 @@ const NO_TRANSFERS: Readonly<Record<PeerId, number>> = {};
 export class Node<S, M extends PeerMessage> implements NodeFacts {
   readonly id: PeerId;
   readonly config: PeerConfig;
+  design: Design = PAPER_DESIGN;
   /** Counts the starts of this node, from 1. */
   incarnation = 0;
   up = false;
@@ -99,7 +102,8 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
   }
 
   get configuration(): Configuration {
-    return this.configurationAt(Infinity);
+    if (!this.design['applied-configurations']) return this.configurationAt(Infinity);
+    return this.view.configuration ?? this.config.bootstrap;
   }
 
   configurationAt(index: number): Configuration {
@@ -118,12 +122,17 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
     return memory.configurationAt(Math.min(index, sharedIndex)) ?? this.config.bootstrap;
   }
 
+  get bootstrap(): Configuration {
+    return this.config.bootstrap;
+  }
+
   get durable(): Disk {
     return this.disk;
   }
 
   clone(): Node<S, M> {
     const copy = new Node<S, M>(this.config, this.timers.clone(), this.service.clone());
+    copy.design = this.design;
     copy.incarnation = this.incarnation;
     copy.up = this.up;
     copy.paused = this.paused;
@@ -154,21 +163,32 @@ export class Node<S, M extends PeerMessage> implements NodeFacts {
 export interface NodeFacts {
   readonly id: PeerId;
   readonly up: boolean;
+  /** The choices that the peer declares in `Peer.design`. */
+  readonly design: Design;
+  /** The last index that the current incarnation has passed to its service. */
+  readonly handedIndex: number;
   /** The newest view of the peer (of its last incarnation, while it is down). */
   readonly view: PeerView;
   /** The log that the peer has written, durably or not, rebuilt from its effects. */
   readonly memory: LogImage;
   /**
-   * The configuration in effect: the newest in its log, written or not, or else the initial one.
+   * The configuration in effect: the newest in its log, written or not, or else the initial one. With
+   * the design `applied-configurations` it is the one in the view.
    */
   readonly configuration: Configuration;
-  /** Returns the configuration in effect at `index` of its log. */
+  /** The cluster's initial configuration. */
+  readonly bootstrap: Configuration;
+  /** Returns the newest configuration at or before `index` of its log. */
   configurationAt(index: number): Configuration;
   /** The durable contents of its disk. */
   readonly durable: {
     readonly term: number;
     readonly votedFor: PeerId;
     readonly log: LogImage;
+    /** The stored commit index, if the peer has stored one. */
+    readonly commitIndex?: number | undefined;
+    /** The entries kept although the snapshot covers them. */
+    readonly trailing?: readonly LogEntry[];
     /** Whether the peer keeps all of this in blobs, which the simulator cannot interpret. */
     readonly isOpaque: boolean;
   };
@@ -219,6 +239,7 @@ export interface Read {
 
 /** A proposal that a server accepted. It completes when the server applies it. */
 export interface Accepted {
+  /** 0 for a forwarded proposal, which completes at whichever index holds its command. */
   readonly index: number;
   readonly term: number;
   /** The proposed command. A faulty server may have a different one at that index. */

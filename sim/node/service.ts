@@ -36,6 +36,8 @@ export class Service {
   busy = false;
   /** Index covered by the newest snapshot that the service captured or restored. */
   snapshotIndex = 0;
+  /** Whether the peer has asked for a snapshot and not received it yet. */
+  isSnapshotWanted = false;
   private readonly machine: StateMachine | null;
   private waiting: ServiceWork[] = [];
   /** The machine's state before the deferred entries, and its last reply. */
@@ -53,6 +55,7 @@ export class Service {
   restart(snapshot: Snapshot | null): void {
     this.waiting = [];
     this.busy = false;
+    this.isSnapshotWanted = false;
     this.appliedIndex = snapshot?.index ?? 0;
     this.snapshotIndex = this.appliedIndex;
     this.load(snapshot);
@@ -144,6 +147,7 @@ export class Service {
     copy.appliedIndex = this.appliedIndex;
     copy.digest = this.digest;
     copy.busy = this.busy;
+    copy.isSnapshotWanted = this.isSnapshotWanted;
     copy.snapshotIndex = this.snapshotIndex;
     copy.waiting = this.waiting.slice();
     return copy;

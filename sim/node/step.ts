@@ -46,6 +46,8 @@ export class Step<M extends PeerMessage = PeerMessage, N extends NodeFacts = Nod
   answer: ProposalOutcome | null = null;
   /** Whether the step handed a snapshot to the service. */
   installed = false;
+  /** Whether the server shuts down after the step. */
+  stops = false;
 
   constructor(
     node: N,

@@ -16,7 +16,10 @@ const IDLE = -1;
  */
 const FIRST = -0.5;
 
-/** The state of a lease timer, from which untimed runs infer when it has expired. */
+/**
+ * The state of a lease timer, from which untimed runs infer when it has expired. The tick timer of a
+ * server that counts a lease in ticks is treated as a lease that ends with the next tick.
+ */
 export interface Lease {
   readonly slot: number;
   /** Its maximum duration. */
@@ -26,6 +29,10 @@ export interface Lease {
    * them fires, the lease has expired.
    */
   readonly outlastedBy: readonly string[];
+  /** The time that consecutive timers prove to have passed since it was set, on its own clock. */
+  readonly elapsedUs: Us;
+  /** For the timers that add to {@link elapsedUs}: the value that their firing would prove. */
+  readonly provable: Readonly<Record<string, number>>;
   /** Whether it has expired. */
   readonly isOver: boolean;
 }
@@ -56,6 +63,12 @@ export class Timers {
 
   /** The last setting of each lease timer, maintained by sim/scheduler/leases.ts. */
   leases: readonly Lease[] = [];
+
+  /** Whether the server counts a lease in ticks now (`PeerView.tickLease`), and ever did. */
+  countsLease = false;
+  hasCountedLease = false;
+  /** In a timed run, how late the current tick of such a server is. The next ones make up for it. */
+  lagUs: Us = 0;
 
   private readonly askMeaning: MeaningOf;
 
@@ -112,11 +125,30 @@ export class Timers {
    * a server reads its clock before it acts.
    */
   tie(slot: number): number {
-    return this.ties[slot]!;
+    return this.countsLease && this.isTick(slot) ? FIRST : this.ties[slot]!;
   }
 
   isLease(slot: number): boolean {
     return this.meanings[slot] === 'lease';
+  }
+
+  isTick(slot: number): boolean {
+    return this.meanings[slot] === 'tick';
+  }
+
+  /** Whether the timer must never be late: it ends a lease, or its ticks measure one. */
+  isPunctual(slot: number): boolean {
+    return this.isLease(slot) || (this.countsLease && this.isTick(slot));
+  }
+
+  /** Whether any incarnation has had a lease of either kind. */
+  get hasLeases(): boolean {
+    return this.hasCountedLease || this.meanings.includes('lease');
+  }
+
+  /** The maximum delay with which the timer was last set. */
+  span(slot: number): Us {
+    return this.spans[slot]!;
   }
 
   /** Reports whether the timer is a lease that has expired but not fired yet. */
@@ -184,6 +216,8 @@ export class Timers {
     this.deadlines.fill(IDLE);
     this.queuedAt.fill(IDLE);
     this.leases = [];
+    this.countsLease = false;
+    this.lagUs = 0;
   }
 
   isRunning(slot: number): boolean {
@@ -232,6 +266,9 @@ export class Timers {
     copy.times = this.times.slice();
     copy.spans = this.spans.slice();
     copy.leases = this.leases;
+    copy.countsLease = this.countsLease;
+    copy.hasCountedLease = this.hasCountedLease;
+    copy.lagUs = this.lagUs;
     return copy;
   }
 }

@@ -130,6 +130,13 @@ export function checkWholeView(view: PeerView): void {
   checkLog(view);
 }
 
+/** Throws ShapeError if the view of a peer with `applied-configurations` has no configuration. */
+export function requireConfiguration({ configuration }: PeerView): void {
+  if (configuration !== undefined) return;
+  const expected = "the configuration in use, as the design is 'applied-configurations'";
+  throw new ShapeError('view, configuration', configuration, expected);
+}
+
 /** Validates what may have changed since `before`. It runs after every step. */
 export function checkChanged(view: PeerView, before: PeerView): void {
   if (view.progress !== before.progress) checkProgress(view);

@@ -36,8 +36,13 @@ export type Decision = UntimedDecision & {
 type UntimedDecision =
   /** A message is delivered. With `again`, a message that was already delivered is duplicated. */
   | ({ readonly do: 'deliver'; readonly again?: true | undefined } & MessageName)
-  /** A timer fires. */
-  | { readonly do: 'timeout'; readonly node: PeerId; readonly timer: string }
+  /** A timer fires. With `repeat`, a tick timer fires until something happens. */
+  | {
+      readonly do: 'timeout';
+      readonly node: PeerId;
+      readonly timer: string;
+      readonly repeat?: true | undefined;
+    }
   /** The node's oldest pending write becomes durable. */
   | { readonly do: 'persist'; readonly node: PeerId }
   /** The disk rejects all pending writes of the node. Requires the `writeFailed` input. */

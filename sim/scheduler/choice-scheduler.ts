@@ -9,7 +9,8 @@ import { EventKind, nodeEvent, rescheduled, worldEvent, type SimEvent } from '..
 import type { MessageName } from '../schedule/decision.ts';
 import type { World } from '../world/world.ts';
 import { EventQueue } from './event-queue.ts';
-import { leaseEndBefore } from './named-events.ts';
+import { chargeElapsedTime } from './leases.ts';
+import { leaseEndBefore, snapshotEvent } from './named-events.ts';
 import { findAmong, type Scheduler, type PendingMessage, type Reason } from '../world/scheduler.ts';
 
 export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Scheduler {
@@ -102,7 +103,7 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Sched
       const node = nodes[id]!;
       if (!node.up) continue;
       for (let slot = 0; slot < node.timers.names.length; slot++) {
-        if (node.timers.isOver(slot)) node.timers.makeDue(slot, nowUs);
+        chargeElapsedTime(node.timers, slot, nowUs);
         const atUs = node.timers.requeue(slot, nowUs);
         if (atUs === undefined) continue;
         clock.push(nodeEvent(node, EventKind.Timer, atUs, slot), node.timers.tie(slot));
@@ -115,6 +116,7 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Sched
         const appliedUs = nowUs + config.service.applyMaxUs;
         clock.push(nodeEvent(node, EventKind.Applied, appliedUs, 0), id);
       }
+      if (node.service.isSnapshotWanted) clock.push(snapshotEvent(node, nowUs), id);
     }
     this.clock = clock;
     // Messages in flight are dropped here, which a connection must report as a break.

@@ -96,7 +96,7 @@ export function eventForChoice<S, M extends PeerMessage>(
     }
     case 'timeout': {
       const node = world.nodes[choice.node]!;
-      return timeoutEvent(node, node.timers.slot(choice.timer), timeUs);
+      return timeoutEvent(node, node.timers.slot(choice.timer), timeUs, choice.repeat === true);
     }
     case 'persist':
       return persistEvent(world.nodes[choice.node]!, timeUs);

@@ -70,12 +70,21 @@ export function enabledAt<S, M extends PeerMessage>(node: Node<S, M>): LocalDeci
   const { id, timers } = node;
   const possible: LocalDecision[] = [
     { do: 'restart', node: id },
-    ...timers.names.map((timer): LocalDecision => ({ do: 'timeout', node: id, timer })),
+    ...timers.names.map((timer) => timeoutOf(node, timer)),
     { do: 'persist', node: id },
     { do: 'apply', node: id },
     { do: 'snapshot', node: id },
   ];
   return possible.filter((decision) => blockedReasonAt(node, decision) === null);
+}
+
+/** Returns the decision that fires a timer. A tick timer fires until something happens. */
+export function timeoutOf<S, M extends PeerMessage>(
+  { id: node, timers }: Node<S, M>,
+  timer: string,
+): Extract<Decision, { do: 'timeout' }> {
+  const decision = { do: 'timeout', node, timer } as const;
+  return timers.meaningOf(timer) === 'tick' ? { ...decision, repeat: true } : decision;
 }
 
 /** Lists one crash of the server for each distinct resulting disk state. */

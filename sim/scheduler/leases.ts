@@ -7,11 +7,16 @@
  * because a server reads its clock before it acts. Other servers are unaffected, and all other
  * timers may fire late.
  *
- * Timed runs satisfy this automatically while clocks stay within their bounds. Not modelled:
- * consecutive timers prove that the sum of their delays has passed.
+ * Consecutive ticks prove that the sum of their delays has passed. Each lease therefore keeps a
+ * lower bound on its age, and remembers for each tick timer what its firing would raise that to.
+ *
+ * A server that counts a lease in ticks must not fall behind either. Its next tick is tracked like a
+ * lease of one period, and each tick takes one period off the age. All timers add to that age.
+ *
+ * Timed runs satisfy this automatically while clocks stay within their bounds.
  */
 import type { PeerId, Us } from '../../contract/index.ts';
-import type { Timers } from '../node/timers.ts';
+import type { Lease, Timers } from '../node/timers.ts';
 
 /** The part of a node that lease tracking uses. */
 export interface LeaseHolder {
@@ -31,7 +36,12 @@ export function timerSet(
   for (const { id, timers } of nodes) {
     if (timers.leases.length === 0) continue;
     timers.leases = timers.leases.map((lease) => {
-      if (id === node.id && lease.slot === slot) return lease;
+      if (id === node.id && lease.slot === slot) return { ...lease, maxUs };
+      const isCounted = timers.isTick(lease.slot);
+      if (isCounted || node.timers.isTick(slot)) {
+        const provenUs = Math.floor((minUs * (1_000_000 - driftPpm)) / (1_000_000 + driftPpm));
+        return { ...lease, provable: { ...lease.provable, [timer]: lease.elapsedUs + provenUs } };
+      }
       const others = lease.outlastedBy.filter((name) => name !== timer);
       // Compare the lease on the slowest clock with the timer on the fastest.
       const isOutlasted = lease.maxUs * (1_000_000 + driftPpm) <= minUs * (1_000_000 - driftPpm);
@@ -39,20 +49,84 @@ export function timerSet(
     });
   }
   const { timers } = node;
-  if (!timers.isLease(slot)) return;
+  if (timers.isLease(slot)) beginLease(timers, slot);
+  else if (timers.isPunctual(slot) && !timers.leases.some((lease) => lease.slot === slot)) {
+    beginLease(timers, slot);
+  }
+}
+
+function beginLease(timers: Timers, slot: number): void {
   const others = timers.leases.filter((lease) => lease.slot !== slot);
-  timers.leases = [...others, { slot, maxUs, outlastedBy: [], isOver: false }];
+  const maxUs = timers.span(slot);
+  const lease = { slot, maxUs, outlastedBy: [], elapsedUs: 0, provable: {}, isOver: false };
+  timers.leases = [...others, lease];
+}
+
+/** Starts or stops tracking the ticks of a server, after `countsLease` has changed. */
+export function tickLeaseChanged(timers: Timers): void {
+  timers.leases = timers.leases.filter(({ slot }) => !timers.isTick(slot));
+  for (let slot = 0; slot < timers.names.length; slot++) {
+    if (timers.countsLease && timers.isTick(slot)) beginLease(timers, slot);
+  }
+}
+
+/** Whether the server has had fewer ticks than the time that has provably passed. */
+export function owesTicks({ leases }: Timers, slot: number): boolean {
+  return leases.some((lease) => lease.slot === slot && lease.isOver);
 }
 
 /** Marks as expired every lease that the fired timer outlasts. */
 export function timerFired(nodes: readonly LeaseHolder[], node: LeaseHolder, slot: number): void {
   const timer = timerId(node, slot);
+  const isAffected = (lease: Lease): boolean =>
+    lease.outlastedBy.includes(timer) || provenBy(lease, timer) > lease.elapsedUs;
   for (const { timers } of nodes) {
-    if (!timers.leases.some(({ outlastedBy }) => outlastedBy.includes(timer))) continue;
-    timers.leases = timers.leases.map((lease) =>
-      lease.outlastedBy.includes(timer) ? { ...lease, outlastedBy: [], isOver: true } : lease,
-    );
+    if (!timers.countsLease && !timers.leases.some(isAffected)) continue;
+    timers.leases = timers.leases.map((lease) => {
+      if (timers === node.timers && lease.slot === slot) {
+        return timers.isTick(slot) ? afterOwnTick(lease) : lease;
+      }
+      if (lease.outlastedBy.includes(timer)) return { ...lease, outlastedBy: [], isOver: true };
+      const elapsedUs = provenBy(lease, timer);
+      if (elapsedUs <= lease.elapsedUs) return lease;
+      return { ...lease, elapsedUs, isOver: lease.isOver || elapsedUs >= lease.maxUs };
+    });
   }
+}
+
+/** The age of `lease` that the firing of `timer` proves, or -1. */
+function provenBy({ provable }: Lease, timer: string): number {
+  return provable[timer] ?? -1;
+}
+
+/** A tick comes at most one period after the previous one, so all ages fall by that much. */
+function afterOwnTick(lease: Lease): Lease {
+  const { maxUs } = lease;
+  const elapsedUs = Math.max(0, lease.elapsedUs - maxUs);
+  const provable = Object.entries(lease.provable)
+    .map(([timer, us]) => [timer, us - maxUs] as const)
+    .filter(([, us]) => us > elapsedUs);
+  return {
+    ...lease,
+    elapsedUs,
+    provable: Object.fromEntries(provable),
+    isOver: elapsedUs >= maxUs,
+  };
+}
+
+/**
+ * Moves the deadline of a lease forward by the time that has provably passed, when an untimed run
+ * continues in real time. The caller queues the event.
+ */
+export function chargeElapsedTime(timers: Timers, slot: number, nowUs: Us): void {
+  const lease = timers.leases.find((each) => each.slot === slot);
+  const deadlineUs = timers.deadline(slot);
+  if (lease === undefined || deadlineUs === undefined) return;
+  const { isOver, elapsedUs, maxUs } = lease;
+  if (isOver || elapsedUs > 0) {
+    timers.makeDue(slot, isOver ? nowUs : Math.min(deadlineUs, nowUs + maxUs - elapsedUs));
+  }
+  if (timers.isTick(slot)) timers.lagUs = Math.max(0, elapsedUs - maxUs);
 }
 
 /**
@@ -65,10 +139,10 @@ export function leaseBefore({ id, timers }: LeaseHolder, slot = -1): number {
   const over = leases.find((lease) => timers.isOver(lease.slot));
   if (over !== undefined || slot < 0) return over?.slot ?? -1;
   const timer = timerId({ id, timers }, slot);
-  return (
-    leases.find((each) => timers.isRunning(each.slot) && each.outlastedBy.includes(timer))?.slot ??
-    -1
-  );
+  const endsWithIt = (lease: Lease): boolean =>
+    timers.isRunning(lease.slot) &&
+    (lease.outlastedBy.includes(timer) || provenBy(lease, timer) >= lease.maxUs);
+  return leases.find(endsWithIt)?.slot ?? -1;
 }
 
 function timerId({ id, timers }: LeaseHolder, slot: number): string {

@@ -8,20 +8,26 @@ import {
   failedWrite,
   interventionEvent,
   nodeEvent,
+  REPEATED_TICKS,
   type SimEvent,
 } from '../node/events.ts';
 import { leaseBefore } from './leases.ts';
 import { interventionNode, type Intervention } from '../world/interventions.ts';
 import type { Node } from '../node/node.ts';
 
-/** Makes a running timer due, and returns the event that fires it. */
+/**
+ * Makes a running timer due, and returns the event that fires it. With `repeats`, a tick timer fires
+ * until something happens.
+ */
 export function timeoutEvent<S, M extends PeerMessage>(
   node: Node<S, M>,
   slot: number,
   timeUs: Us,
+  repeats = true,
 ): SimEvent {
   node.timers.makeDue(slot, timeUs);
-  return nodeEvent(node, EventKind.Timer, timeUs, slot);
+  const ticks = repeats && node.timers.isTick(slot) ? REPEATED_TICKS : null;
+  return nodeEvent(node, EventKind.Timer, timeUs, slot, ticks);
 }
 
 /** Returns the expiry of a lease that must precede an immediate write or apply, or null. */
@@ -55,9 +61,9 @@ export function applyEvent<S, M extends PeerMessage>(node: Node<S, M>, timeUs: U
   return nodeEvent(node, EventKind.Applied, timeUs, 0);
 }
 
-/** Whether the service of a node has applied anything since its last snapshot. */
+/** Whether the service of a node has applied anything since its last snapshot, or was asked. */
 export function canCapture<S, M extends PeerMessage>(node: Node<S, M>): boolean {
-  return node.service.appliedIndex > node.disk.log.snapshotIndex;
+  return node.service.isSnapshotWanted || node.service.appliedIndex > node.disk.log.snapshotIndex;
 }
 
 /** Returns the event in which the node's service takes a snapshot. */

@@ -86,6 +86,8 @@ export function sameDurable(a: Durable, b: Durable): boolean {
   return (
     a.term === b.term &&
     a.votedFor === b.votedFor &&
+    a.commitIndex === b.commitIndex &&
+    a.trailing?.length === b.trailing?.length &&
     a.entries.length === b.entries.length &&
     sameCommand(a.snapshot, b.snapshot) &&
     sameCommand(a.blobs, b.blobs) &&

@@ -34,6 +34,8 @@ export interface Happening<M extends PeerMessage = PeerMessage> {
 
 /** Receives the events of a run. All other hooks are called before the `onEvent` of their event. */
 export interface Observer<M extends PeerMessage = PeerMessage> {
+  /** Whether peers should produce log lines and free-form states (`PeerConfig.diagnostics`). */
+  readonly wantsDiagnostics?: boolean;
   onEvent(happening: Happening<M>): void;
   /** A peer started or took a step, and its effects have been executed. */
   onStep?(step: Step<M>): void;
@@ -63,6 +65,7 @@ export function observers<M extends PeerMessage>(
 ): Observer<M> {
   const present = all.filter((each) => each !== undefined);
   return {
+    wantsDiagnostics: present.some((each) => each.wantsDiagnostics === true),
     onSend(envelope, fate): void {
       for (const each of present) each.onSend?.(envelope, fate);
     },

@@ -1,4 +1,5 @@
 /** Runs the correct Rafts under wrappers, and collects every verdict other than a pass. */
+import type { Peer } from '../../contract/index.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { onConnections } from '../../scenarios/recipes/connections.ts';
@@ -17,10 +18,15 @@ const TIMED_PPM = 15_000;
 /** The alarms in `count` seeds from `first` on, one line each. Odd seeds run the modern Raft. */
 export function alarmsUnder(names: readonly string[], first: number, count: number): string[] {
   const peers = RAFTS.map((peer) => wrapped(peer, ...names));
+  return alarmsOf(peers, first, count);
+}
+
+/** The alarms in `count` seeds from `first` on, one line each. The seeds take turns among `peers`. */
+export function alarmsOf(peers: readonly Peer[], first: number, count: number): string[] {
   const alarms: string[] = [];
   for (let low = first; low < first + count; low++) {
     const seed = { high: 0, low };
-    const peer = peers[low % 2]!;
+    const peer = peers[low % peers.length]!;
     const draw = new Sequence(seed, 'metamorphic');
     const size = draw.pick([1, 2, 3, 3, 3, 4, 5, 5]);
     const plain = draw.chance(TIMED_PPM)

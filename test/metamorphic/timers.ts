@@ -78,18 +78,33 @@ export function withPermanentTimers(peer: AnyPeer): AnyPeer {
 
 const TICKS_PER_TIMEOUT = 10;
 
-/**
- * Counts time in ticks of one periodic timer. A configuration with leases keeps its own timers,
- * because a walk does not add up ticks to decide when a lease is over.
- */
-export function withTicks(peer: AnyPeer): AnyPeer {
-  return layered<{ left: Readonly<Record<string, number>> }>(peer, {
+interface Countdowns {
+  /** The ticks until each timer fires. */
+  left: Readonly<Record<string, number>>;
+}
+
+export interface TickOptions {
+  /** Whether leases are counted in ticks too. By default they keep their own timers. */
+  readonly countsLeases?: boolean;
+  /** Whether the tick timer declares its meaning. Default: true. */
+  readonly isDeclared?: boolean;
+}
+
+/** Counts time in ticks of one periodic timer. */
+export function withTicks(
+  peer: AnyPeer,
+  { countsLeases = false, isDeclared = true }: TickOptions = {},
+): AnyPeer {
+  const isLease = (timer: string): boolean => meaningOf(peer, timer) === 'lease';
+  const ticked = layered<Countdowns>(peer, {
     initial: { left: {} },
     members: { needs: [...new Set([...(peer.needs ?? []), 'chance' as const])] },
-    timers: { tick: null },
+    timers: { tick: isDeclared ? 'tick' : null },
     beforeStart: ({ config, effects }) => void effects.push(setTimer('tick', tickUs(config))),
     onEffect({ config, own, effects }, effect) {
-      if (!('timer' in effect) || config.options?.['leaseReads'] === true) {
+      // Only ticks that are declared prove that a lease is over.
+      const keepsTimers = !isDeclared && config.options?.['leaseReads'] === true;
+      if (!('timer' in effect) || keepsTimers || (isLease(effect.timer) && !countsLeases)) {
         effects.push(effect);
         return;
       }
@@ -100,25 +115,38 @@ export function withTicks(peer: AnyPeer): AnyPeer {
         return;
       }
       const delayUs = effect.minUs + config.chance!.below(effect.maxUs - effect.minUs + 1);
-      // Heartbeats may come early; timeouts must not, and the next tick may be imminent.
+      // Heartbeats and leases may end early; timeouts must not, and the next tick may be imminent.
       const ticks = delayUs / tickUs(config);
-      const isHeartbeat = meaningOf(peer, effect.timer) === 'heartbeat';
-      own.left = {
-        ...others,
-        [effect.timer]: isHeartbeat ? Math.floor(ticks) : Math.ceil(ticks) + 1,
-      };
-      effects.push({ type: 'cancelTimer', timer: effect.timer });
+      const mayBeEarly = isLease(effect.timer) || meaningOf(peer, effect.timer) === 'heartbeat';
+      own.left = { ...others, [effect.timer]: mayBeEarly ? Math.floor(ticks) : Math.ceil(ticks) + 1 };
+      // It may be running without a delay.
+      if (meaningOf(peer, effect.timer) === 'election') {
+        effects.push({ type: 'cancelTimer', timer: effect.timer });
+      }
     },
     onInput(turn, input) {
       if (!isTimer(input, 'tick')) return turn.step(input);
       const { own } = turn;
       turn.effects.push(setTimer('tick', tickUs(turn.config)));
       const left = Object.entries(own.left).map(([name, ticks]) => [name, ticks - 1] as const);
-      const due = left.find(([, ticks]) => ticks <= 0);
-      own.left = Object.fromEntries(left.filter((each) => each !== due));
-      if (due !== undefined) turn.step({ type: 'timer', timer: due[0] });
+      own.left = Object.fromEntries(left);
+      for (const [timer, ticks] of left) {
+        // An earlier timer of this tick may have set or cancelled it.
+        if (ticks > 0 || own.left[timer] !== ticks) continue;
+        const { [timer]: _, ...others } = own.left;
+        own.left = others;
+        turn.step({ type: 'timer', timer });
+      }
     },
   });
+  if (!countsLeases) return ticked;
+  return {
+    ...ticked,
+    view: (state) => ({
+      ...ticked.view(state),
+      tickLease: Object.keys((state as { own: Countdowns }).own.left).some(isLease),
+    }),
+  };
 }
 
 function tickUs({ electionTimeoutMinUs }: { readonly electionTimeoutMinUs: number }): number {

@@ -21,7 +21,7 @@ import type { ProposalOutcome } from '../../sim/node/step.ts';
 import { isDecision } from '../../sim/scheduler/choice.ts';
 import { ownState } from '../../sim/peer/mutable/replaying-peer.ts';
 import { DecisionScheduler } from '../../sim/scheduler/decisions/decision-scheduler.ts';
-import { enabled, pendingDecisions } from '../../sim/scheduler/enabled.ts';
+import { enabled, pendingDecisions, timeoutOf } from '../../sim/scheduler/enabled.ts';
 import { blockedReason } from '../../sim/scheduler/preconditions.ts';
 import { summarise } from '../../sim/run.ts';
 import type { Decision, Survival } from '../../sim/schedule/decision.ts';
@@ -130,12 +130,14 @@ export class Cluster<S, M extends PeerMessage> {
     });
   }
 
-  /** Fires a timer; by default the server's election timer. */
-  timeout(
-    server: PeerId,
-    timer = this.node(server).timers.running('election') ?? 'election',
-  ): void {
-    this.execute({ do: 'timeout', node: server, timer });
+  /**
+   * Fires a timer once; by default the server's election timer. A server that has a tick timer
+   * instead is by default ticked until something happens.
+   */
+  timeout(server: PeerId, timer?: string): void {
+    const node = this.node(server);
+    const usual = node.timers.running('election') ?? node.timers.running('tick') ?? 'election';
+    this.execute(timer === undefined ? timeoutOf(node, usual) : { do: 'timeout', node: server, timer });
   }
 
   /** Proposes a command. Returns the server's immediate answer, or null if it answers later. */
@@ -252,11 +254,13 @@ export class Cluster<S, M extends PeerMessage> {
   /**
    * Lets a whole election timeout pass at one server: fires its other timers, such as that of a
    * lease, and then its election timer. Returns false, and fires nothing, if it has no such timer.
+   * A tick timer stands for the election timer of a server that does not lead.
    */
   electionTimeout(server: PeerId): boolean {
-    if (!this.runningTimers(server).some(({ meaning }) => meaning === 'election')) return false;
-    this.fireTimers(server, (meaning) => meaning !== 'election');
-    this.fireTimers(server, (meaning) => meaning === 'election');
+    const wanted = this.isLeader(server) ? 'election' : this.orTicks(server, 'election');
+    if (!this.runningTimers(server).some(({ meaning }) => meaning === wanted)) return false;
+    this.fireTimers(server, (meaning) => meaning !== wanted);
+    this.fireTimers(server, (meaning) => meaning === wanted);
     return true;
   }
 
@@ -307,11 +311,15 @@ export class Cluster<S, M extends PeerMessage> {
     this.resetBlockedConnections();
   }
 
-  /** Fires the server's heartbeat timers, if it has any, and settles; `times` times. */
+  /**
+   * Fires the server's heartbeat timers, if it has any, and settles; `times` times. A leader that has
+   * a tick timer instead is ticked until something happens.
+   */
   heartbeat(server: PeerId, times = 1): void {
     argumentsOf('heartbeat').integer('times', times, 1);
     for (let i = 0; i < times; i++) {
-      this.fireTimers(server, (meaning) => meaning === 'heartbeat');
+      const wanted = this.isLeader(server) ? this.orTicks(server, 'heartbeat') : 'heartbeat';
+      this.fireTimers(server, (meaning) => meaning === wanted);
       this.settle();
     }
   }
@@ -371,6 +379,8 @@ export class Cluster<S, M extends PeerMessage> {
         return !stalled.includes(decision.node) && !this.stalled.includes(decision.node);
       case 'apply':
         return true;
+      case 'snapshot':
+        return this.node(decision.node).service.isSnapshotWanted;
       case 'timeout':
         return this.node(decision.node).timers.isImminent(decision.timer);
       case 'deliver': {
@@ -396,12 +406,17 @@ export class Cluster<S, M extends PeerMessage> {
     for (const [one, other] of pairs) this.disconnect(one, other);
   }
 
+  /** Returns `meaning` if the server has a running timer with it, and otherwise `tick`. */
+  private orTicks(server: PeerId, meaning: TimerMeaning): TimerMeaning {
+    return this.node(server).timers.running(meaning) === undefined ? 'tick' : meaning;
+  }
+
   /** Fires the matching timers of a server, except those that an earlier one cancels. */
   private fireTimers(server: PeerId, matches: (meaning: TimerMeaning | null) => boolean): void {
     for (const { timer, meaning } of this.runningTimers(server)) {
       if (!matches(meaning)) continue;
       const isRunning = this.runningTimers(server).some((each) => each.timer === timer);
-      if (isRunning) this.timeout(server, timer);
+      if (isRunning) this.execute(timeoutOf(this.node(server), timer));
     }
   }
 

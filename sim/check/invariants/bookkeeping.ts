@@ -129,14 +129,13 @@ export const logAsWritten = invariant({
   compares: 'own',
   bookkeeping: true,
   readsDisk: true,
-  onStep: (_world, { id: server, memory }, before, { log }) => {
+  onStep: (_world, { id: server, memory, design }, before, { log }) => {
     if (log === before.log || !memory.isWritten) return null;
-    if (
-      log.lastIndex === memory.lastIndex &&
-      log.lastTerm === memory.lastTerm &&
-      log.snapshotIndex === memory.snapshotIndex &&
-      log.snapshotTerm === memory.snapshotTerm
-    ) {
+    const startsAlike =
+      log.snapshotIndex === memory.snapshotIndex
+        ? log.snapshotTerm === memory.snapshotTerm
+        : design['trailing-entries'] && log.snapshotIndex < memory.snapshotIndex;
+    if (startsAlike && log.lastIndex === memory.lastIndex && log.lastTerm === memory.lastTerm) {
       return null;
     }
     return {

@@ -150,7 +150,7 @@ export function checkResults(
   without: readonly string[] = [],
 ): readonly CheckResult[] {
   return buildCheckResults(counts, (check) => {
-    const { name, group, judges, judgesService, needsStableLeader, readsView } = check;
+    const { name, group, judges, judgesService, needsDesign, needsStableLeader, readsView } = check;
     if (without.includes(name)) return DISABLED_BY_NAME;
     if (group === 'audit' && peer.isAudited !== true) {
       return ['not applicable', 'the peer must be the built-in Raft of scenario audit'];
@@ -159,6 +159,9 @@ export function checkResults(
       return ['not applicable', "the peer must be a server in the lab's own style"];
     if (judges !== undefined && !peer.inputs.includes(judges)) {
       return ['not applicable', `the peer must have '${judges}' in its \`inputs\``];
+    }
+    if (needsDesign !== undefined && peer.design?.includes(needsDesign) !== true) {
+      return ['not applicable', `the peer must have '${needsDesign}' in its \`design\``];
     }
     if (judgesService === true && peer.service === undefined) {
       return ['not applicable', 'the peer must provide `service`'];

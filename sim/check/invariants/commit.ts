@@ -2,6 +2,7 @@
 import type { LogEntry, PeerId, PeerView } from '../../../contract/peer.ts';
 import { sameEntry } from '../../node/commands.ts';
 import type { NodeFacts } from '../../node/node.ts';
+import { countingConfigurations, holdsDurably } from '../commit-quorum.ts';
 import { entryFact, entryName, heldEntry, peerName, type EntryFact } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { invariant } from '../invariant.ts';
@@ -127,14 +128,11 @@ export const commitDurability = invariant({
   onFirstCommit: (world, node, index) => {
     const entry = heldEntry(node, index) ?? null;
     if (entry === null) return null;
-    const holds = (id: PeerId): boolean => {
-      const { log } = world.nodes[id]!.durable;
-      if (index <= log.snapshotIndex) return true;
-      const stored = log.entryAt(index);
-      return stored !== undefined && sameEntry(stored, entry);
-    };
+    const holds = (id: PeerId): boolean => holdsDurably(world.nodes[id]!, index, entry);
     const { configuration } = node;
     if (isQuorum(configuration, holds)) return null;
+    const others = countingConfigurations(world, node, index);
+    if (others.some((each) => isQuorum(each, holds))) return null;
     const voters = electorateOf(configuration);
     return {
       code: 'held-by-minority',
@@ -151,7 +149,7 @@ export const commitDurability = invariant({
 
 /**
  * A leader that overestimates `matchIndex` commits too early (Raft figure 2). Its own slot
- * describes its own disk.
+ * describes its own disk, except with the design `unstable-log`.
  *
  * Only a leader without an elected successor is checked. A successor may legitimately make the
  * follower truncate what it acknowledged: if the old leader could commit that entry, the successor
@@ -189,6 +187,7 @@ export const matchTruth = invariant({
   onMatch: (world, node, follower, matchBefore, matchAfter) => {
     const { ledger } = world;
     if (matchAfter <= matchBefore || ledger.newestLeaderTerm > node.view.term) return null;
+    if (follower === node.id && node.design['unstable-log']) return null;
     const { log } = world.nodes[follower]!.durable;
     if (matchAfter <= log.snapshotIndex) return null;
     const held = heldEntry(node, matchAfter);

@@ -135,6 +135,12 @@ export const restartTruth = invariant({
         index: matchIndex,
       }),
     }),
+    'forgot-commit': breach<{ server: PeerId; commitIndex: number; storedIndex: number }>({
+      words: ({ server, commitIndex, storedIndex }) =>
+        `${peerName(server)} restarted with commit index ${commitIndex}, but its disk holds ${storedIndex}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'term and vote' }],
+      offence: ({ storedIndex }) => ({ index: storedIndex }),
+    }),
     'disk-holds-other-term-or-vote': breach<Loaded & { storedTerm: number; storedVote: PeerId }>({
       words: ({ storedTerm, storedVote, ...loaded }) =>
         `${describeRestart(loaded)}, but its disk holds term ${storedTerm}, votedFor ${storedVote}.`,
@@ -192,7 +198,8 @@ function checkRevealed({ id: server, durable }: NodeFacts, view: PeerView, revea
   return null;
 }
 
-function checkAgainstDisk({ id: server, durable }: NodeFacts, { term, votedFor, log }: PeerView) {
+function checkAgainstDisk({ id: server, durable }: NodeFacts, view: PeerView) {
+  const { term, votedFor, commitIndex, log } = view;
   if (durable.isOpaque) return null;
   // A server may start an election on start-up. That write is among the effects of `init`.
   const hasCampaigned = term === durable.term + 1 && votedFor === server;
@@ -202,7 +209,9 @@ function checkAgainstDisk({ id: server, durable }: NodeFacts, { term, votedFor, 
     return { code: 'disk-holds-other-term-or-vote', facts } as const;
   }
   const { snapshotIndex, lastIndex } = durable.log;
-  if (log.snapshotIndex !== snapshotIndex || log.lastIndex !== lastIndex) {
+  const { commitIndex: storedIndex = 0, trailing = [] } = durable;
+  const keptCount = snapshotIndex - log.snapshotIndex;
+  if (keptCount < 0 || keptCount > trailing.length || log.lastIndex !== lastIndex) {
     const loaded: Range = [log.snapshotIndex + 1, log.lastIndex];
     const stored: Range = [snapshotIndex + 1, lastIndex];
     return { code: 'disk-holds-other-range', facts: { server, loaded, stored } } as const;
@@ -212,6 +221,9 @@ function checkAgainstDisk({ id: server, durable }: NodeFacts, { term, votedFor, 
   if (stored !== undefined && (loaded === undefined || !sameEntry(loaded, stored))) {
     const entries = { loaded: entryFact(lastIndex, loaded), stored: entryFact(lastIndex, stored) };
     return { code: 'disk-holds-other-entry', facts: { server, ...entries } } as const;
+  }
+  if (commitIndex < Math.min(storedIndex, lastIndex)) {
+    return { code: 'forgot-commit', facts: { server, commitIndex, storedIndex } } as const;
   }
   return null;
 }

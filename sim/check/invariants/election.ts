@@ -57,3 +57,33 @@ export const voteOnce = invariant({
     return { code: 'second-vote', facts: { server, term, vote, first } };
   },
 });
+
+/**
+ * The purpose of a pre-vote is that a server which cannot win disturbs nobody (dissertation §9.6).
+ * A server that raises its term as a pre-candidate deposes the leader when it rejoins.
+ */
+export const preVoteKeepsTerm = invariant({
+  name: 'Pre-Vote Keeps Term',
+  kind: 'local',
+  statement: 'A pre-candidate neither raises its term by itself nor leads.',
+  source: 'dissertation §9.6',
+  breaches: {
+    'raised-term': breach<{ server: PeerId; from: number; to: number }>({
+      words: ({ server, from, to }) =>
+        `${peerName(server)} went from term ${from} to term ${to} while it only collects pre-votes.`,
+    }),
+    'leads-as-pre-candidate': breach<{ server: PeerId; term: number }>({
+      words: ({ server, term }) => `${peerName(server)} leads term ${term} as a pre-candidate.`,
+    }),
+  },
+  needsDesign: 'pre-candidates',
+  judgesClaims: true,
+  onStep: ({ ledger }, { id: server }, { term: from }, { preCandidate, role, term }) => {
+    if (preCandidate !== true) return null;
+    if (role === 'leader') return { code: 'leads-as-pre-candidate', facts: { server, term } };
+    // It may have learned the term from another server.
+    const isKnown = ledger.revealed.some((each, id) => id !== server && each.term >= term);
+    if (term === from || isKnown) return null;
+    return { code: 'raised-term', facts: { server, from, to: term } };
+  },
+});

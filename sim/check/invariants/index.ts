@@ -15,9 +15,10 @@ import {
   oneChangeAtATime,
   onlyVotersLead,
   snapshotConfiguration,
+  stopAfterRemoval,
 } from './membership.ts';
 import { effectOrdering, restartTruth } from './durability.ts';
-import { electionSafety, voteOnce } from './election.ts';
+import { electionSafety, preVoteKeepsTerm, voteOnce } from './election.ts';
 import { checkInvariant, type Invariant } from '../invariant.ts';
 import { freshReads, linearizability } from './clients.ts';
 import { monotoneApplied, monotoneCommit, monotoneMatch, monotoneTerm } from './monotone.ts';
@@ -61,6 +62,8 @@ export let localInvariants: readonly Invariant[] = [
   onlyVotersLead,
   snapshotConfiguration,
   changeAnswerTruth,
+  stopAfterRemoval,
+  preVoteKeepsTerm,
 ];
 
 export let allInvariants: readonly Invariant[] = [...endToEndInvariants, ...localInvariants];

@@ -2,19 +2,25 @@
 import type { Configuration, PeerId, PeerView } from '../../../contract/peer.ts';
 import { describeConfiguration } from '../../node/clients.ts';
 import type { NodeFacts } from '../../node/node.ts';
+import { usableConfigurations, wasRemoved } from '../configurations.ts';
 import { peerName } from '../explain.ts';
 import { breach } from '../finding.ts';
 import { invariant } from '../invariant.ts';
-import { electorateOf, isSameConfiguration } from '../quorum.ts';
+import type { Ledger } from '../ledger.ts';
+import { electorateOf, isSameConfiguration, quorumsOverlap } from '../quorum.ts';
 
 /**
  * A server that uses any other configuration counts the wrong votes. If the log holds none, the
  * snapshot's applies, and otherwise the cluster's initial one.
+ *
+ * With the design `applied-configurations` the rule is the opposite: the configuration must be
+ * committed, or two leaders could each use a change that the other has never seen.
  */
 export const configurationTruth = invariant({
   name: 'Configuration Truth',
   kind: 'local',
-  statement: 'A server uses the newest configuration in its log, whether or not it is committed.',
+  statement:
+    'A server uses the newest configuration in its log or, if it declares so, the newest that it has applied.',
   source: 'dissertation §4.1',
   breaches: {
     'other-configuration': breach<{ server: PeerId; used: Configuration; newest: Configuration }>({
@@ -22,22 +28,43 @@ export const configurationTruth = invariant({
         `${peerName(server)} uses the configuration ${describeConfiguration(used)}, but the newest in its log is ${describeConfiguration(newest)}.`,
       refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'configuration' }],
     }),
+    'not-the-applied-one': breach<{
+      server: PeerId;
+      used: Configuration;
+      applied: Configuration;
+      lastApplied: number;
+      commitIndex: number;
+    }>({
+      words: ({ server, used, applied, lastApplied, commitIndex }) =>
+        `${peerName(server)} uses the configuration ${describeConfiguration(used)}, but has applied ${describeConfiguration(applied)} by index ${lastApplied}, and has not committed the one it uses since (commit index ${commitIndex}).`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'configuration' }],
+    }),
   },
   compares: 'own',
   readsView: 'configuration',
   judges: 'reconfigure',
   readsDisk: true,
-  onStep: (_world, node, _before, after) => checkConfiguration(node, after),
-  onRestart: (_world, node, view) => checkConfiguration(node, view),
+  onStep: ({ ledger }, node, _before, after) => checkConfiguration(ledger, node, after),
+  onRestart: ({ ledger }, node, view) => checkConfiguration(ledger, node, view),
 });
 
-function checkConfiguration(
-  { id: server, configuration: newest }: NodeFacts,
-  { configuration }: PeerView,
-) {
+function checkConfiguration(ledger: Ledger, node: NodeFacts, { configuration }: PeerView) {
+  if (node.design['applied-configurations']) return checkApplied(ledger, node);
+  const { id: server, configuration: newest } = node;
   if (configuration === undefined || configuration === newest) return null;
   if (isSameConfiguration(configuration, newest)) return null;
   return { code: 'other-configuration', facts: { server, used: configuration, newest } } as const;
+}
+
+function checkApplied(ledger: Ledger, node: NodeFacts) {
+  const { id: server, configuration: used, view } = node;
+  const { commitIndex, lastApplied } = view;
+  const usable = usableConfigurations(ledger, node, commitIndex);
+  // The ledger lacks the commits that a server is the first to show when it starts.
+  if (commitIndex > ledger.committedIndex) usable.push(node.configurationAt(commitIndex));
+  if (usable.some((each) => isSameConfiguration(each, used))) return null;
+  const facts = { server, used, applied: usable[0]!, lastApplied, commitIndex };
+  return { code: 'not-the-applied-one', facts } as const;
 }
 
 /**
@@ -68,7 +95,7 @@ export const snapshotConfiguration = invariant({
     // Snapshot Truth reports an uncommitted index, and Configuration Truth a forgotten change.
     if (held === undefined || index > ledger.committedIndex) return null;
     const change = ledger.configurations.findLast((each) => each.index <= index);
-    const committed = change?.configuration ?? node.configurationAt(0);
+    const committed = change?.configuration ?? node.bootstrap;
     if (isSameConfiguration(held, committed)) return null;
     return { code: 'other-configuration', facts: { server: node.id, index, held, committed } };
   },
@@ -83,12 +110,16 @@ type Change = { readonly server: PeerId; readonly term: number; readonly index: 
  * A leader may change a single voter only after committing an entry of its own term. Otherwise two
  * leaders can each make a change without knowing of the other's (D. Ongaro, raft-dev, 10 July
  * 2015).
+ *
+ * The design `applied-configurations` has no need for that rule, because nobody uses an uncommitted
+ * change. Instead no leader may fall two changes behind its own log: it must apply one change before
+ * it appends the next, and must not be elected by a configuration that is older than that.
  */
 export const oneChangeAtATime = invariant({
   name: 'One Change at a Time',
   kind: 'local',
   statement:
-    'A leader changes the configuration only after the previous change is committed, and either uses a joint configuration or changes one voter after committing an entry of its own term.',
+    'A leader changes the configuration only after the previous change is committed, and either uses a joint configuration or changes one voter after committing an entry of its own term. If configurations take effect when applied, a leader is instead never two changes behind its log.',
   source: 'dissertation §4.1',
   breaches: {
     'change-pending': breach<Change & { pending: number; commitIndex: number }>({
@@ -102,6 +133,25 @@ export const oneChangeAtATime = invariant({
         `${describeChange(change)} before it had committed an entry of its own term; its newest committed one is of term ${committedTerm}.`,
       refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
       offence: ({ index }) => ({ index }),
+    }),
+    'change-not-applied': breach<Change & { used: Configuration; before: Configuration }>({
+      words: ({ used, before, ...change }) =>
+        `${describeChange(change)} while it still used ${describeConfiguration(used)} instead of the previous one, ${describeConfiguration(before)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'configuration' }],
+      offence: ({ index }) => ({ index }),
+    }),
+    'elected-behind': breach<{
+      server: PeerId;
+      term: number;
+      used: Configuration;
+      newer: Configuration;
+    }>({
+      words: ({ server, term, used, newer }) =>
+        `${peerName(server)} was elected in term ${term} by the configuration ${describeConfiguration(used)}, whose majorities need not overlap with those of ${describeConfiguration(newer)} in its log.`,
+      refersTo: ({ server, term }) => [
+        { kind: 'last-write', server, of: 'configuration' },
+        { kind: 'first-of-term', server, term },
+      ],
     }),
     'several-voters': breach<Change & { before: Configuration; after: Configuration }>({
       words: ({ before, after, ...change }) =>
@@ -135,13 +185,30 @@ export const oneChangeAtATime = invariant({
       const changed = isSimple ? difference(before.voters, after.voters) : 0;
       const committedTerm = memory.termAt(commitIndex);
       if (changed > 1) return { code: 'several-voters', facts: { ...change, before, after } };
-      if (changed === 1 && committedTerm >= 0 && committedTerm !== term) {
+      if (node.design['applied-configurations']) {
+        const used = node.configuration;
+        if (!isSameConfiguration(used, before) && !isSameConfiguration(used, after)) {
+          return { code: 'change-not-applied', facts: { ...change, used, before } };
+        }
+      } else if (changed === 1 && committedTerm >= 0 && committedTerm !== term) {
         return { code: 'nothing-committed', facts: { ...change, committedTerm } };
       }
       before = after;
       pending = index;
     }
     return null;
+  },
+  onElected: (_world, node) => {
+    if (!node.design['applied-configurations']) return null;
+    const { id: server, view, memory, configuration: used } = node;
+    const changedAt = memory.changedAt(memory.lastIndex);
+    // Other leaders may use the last two configurations of its log.
+    const last = [node.configurationAt(memory.lastIndex)];
+    if (changedAt > memory.snapshotIndex) last.push(node.configurationAt(changedAt - 1));
+    if (last.some((each) => isSameConfiguration(each, used))) return null;
+    const newer = last.find((each) => !quorumsOverlap(used, each));
+    if (newer === undefined) return null;
+    return { code: 'elected-behind', facts: { server, term: view.term, used, newer } };
   },
 });
 
@@ -178,9 +245,37 @@ export const onlyVotersLead = invariant({
   onElected: (_world, node) => {
     const { id: server, view, memory, configuration } = node;
     const oldest = Math.max(Math.min(view.lastApplied, memory.lastIndex), memory.snapshotIndex);
-    for (let index = memory.lastIndex; index >= oldest; index--) {
+    if (electorateOf(configuration).includes(server)) return null;
+    const isApplied = node.design['applied-configurations'];
+    const newest = isApplied ? Math.min(view.commitIndex, memory.lastIndex) : memory.lastIndex;
+    for (let index = newest; index >= oldest; index--) {
       if (electorateOf(node.configurationAt(index)).includes(server)) return null;
     }
     return { code: 'elected-without-vote', facts: { server, term: view.term, configuration } };
+  },
+});
+
+/**
+ * A server that stops for an uncommitted removal, or for an old configuration that it replays after
+ * joining, may be needed for a majority (dissertation §4.2.2).
+ */
+export const stopAfterRemoval = invariant({
+  name: 'Stop After Removal',
+  kind: 'local',
+  statement: 'A server shuts down only after a committed configuration has removed it.',
+  source: 'dissertation §4.2.2',
+  breaches: {
+    'not-removed': breach<{ server: PeerId; committed: Configuration }>({
+      words: ({ server, committed }) =>
+        `${peerName(server)} shut down, but no committed configuration has removed it; the newest is ${describeConfiguration(committed)}.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'configuration' }],
+    }),
+  },
+  needsDesign: 'stops-when-removed',
+  readsLog: true,
+  onStop: ({ ledger }, { id: server, bootstrap }) => {
+    if (wasRemoved(ledger, bootstrap, server)) return null;
+    const committed = ledger.configurations.at(-1)?.configuration ?? bootstrap;
+    return { code: 'not-removed', facts: { server, committed } };
   },
 });

@@ -3,7 +3,7 @@
  * not apply to the peer, and opt-in checks that were not requested. Peer Contract cannot be
  * disabled (see ../contract.ts).
  */
-import type { OptionalInput, Service, Storage, OptionValues } from '../../../contract/index.ts';
+import type { DesignChoice, OptionalInput, Service, Storage, OptionValues } from '../../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import type { RuleChoice } from '../../schedule/config.ts';
 import type { Checker } from '../checker.ts';
@@ -31,6 +31,7 @@ export interface CheckedPeer {
   readonly rules: readonly string[];
   readonly makesClaims: boolean;
   readonly inputs: readonly OptionalInput[];
+  readonly design?: readonly DesignChoice[] | undefined;
   readonly storage: Storage | undefined;
   readonly service: Service | undefined;
   readonly stableLeader?: boolean | OptionValues | undefined;
@@ -68,9 +69,9 @@ export function rulesFor(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   if (knownInvariants !== allInvariants) ruleSetCache.clear();
   knownInvariants = allInvariants;
   const { checks = '', without = [], with: asked = [] } = choice;
-  const { rules: own, makesClaims, inputs, storage } = peer;
+  const { rules: own, makesClaims, inputs, design, storage } = peer;
   const serves = peer.service !== undefined;
-  const key = JSON.stringify([checks, without, asked, own, makesClaims, inputs, storage, serves]);
+  const key = JSON.stringify([checks, without, asked, own, makesClaims, inputs, design, storage, serves]);
   let rules = ruleSetCache.get(key);
   if (rules === undefined) {
     requireRules(choice, own, peer.name);
@@ -92,11 +93,12 @@ function choose(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   return { invariants, unwatched };
 }
 
-/** Whether the peer has the input or the service that a check is about. */
+/** Whether the peer has the input, the service or the design that a check is about. */
 function appliesTo(
-  { judges, judgesService }: Property,
-  { inputs, service }: Pick<CheckedPeer, 'inputs' | 'service'>,
+  { judges, judgesService, needsDesign }: Property,
+  { inputs, service, design = [] }: Pick<CheckedPeer, 'inputs' | 'service' | 'design'>,
 ): boolean {
+  if (needsDesign !== undefined && !design.includes(needsDesign)) return false;
   if (judgesService === true && service === undefined) return false;
   return judges === undefined || inputs.includes(judges);
 }
@@ -119,7 +121,7 @@ function whyDisabled(
 /** Lists the checks that apply to `peer` but are disabled in `checker`, for any reason. */
 export function disabledChecks(
   { invariants, unwatched }: Checker,
-  peer: Pick<CheckedPeer, 'inputs' | 'service'>,
+  peer: Pick<CheckedPeer, 'inputs' | 'service' | 'design'>,
 ): readonly DisabledCheck[] {
   const names = new Set([...invariants, ...unwatched].map(({ name }) => name));
   const others = allInvariants.filter((rule) => appliesTo(rule, peer) && !names.has(rule.name));

@@ -15,9 +15,17 @@ export interface CapturedView extends PeerView {
   readonly log: CapturedLog;
 }
 
-/** Copies `view`, or returns the previous copy `last` if nothing has changed. */
-export function captureView(view: PeerView, last: CapturedView | null): CapturedView {
+/**
+ * Copies `view`, with `state` as its free-form state. Returns the previous copy `last` if nothing has
+ * changed.
+ */
+export function captureView(
+  view: PeerView,
+  last: CapturedView | null,
+  state?: unknown,
+): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
+  const { preCandidate, tickLease } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
@@ -31,9 +39,15 @@ export function captureView(view: PeerView, last: CapturedView | null): Captured
     last.votedFor === votedFor &&
     last.leader === leader &&
     last.commitIndex === commitIndex &&
-    last.lastApplied === lastApplied;
+    last.lastApplied === lastApplied &&
+    last.preCandidate === preCandidate &&
+    last.tickLease === tickLease &&
+    last.state === state;
   if (isLast) return last;
   const copy = { role, term, votedFor, leader, commitIndex, lastApplied, log, progress };
+  if (preCandidate !== undefined || tickLease !== undefined || state !== undefined) {
+    return { ...copy, configuration, preCandidate, tickLease, state };
+  }
   return configuration === undefined ? copy : { ...copy, configuration };
 }
 

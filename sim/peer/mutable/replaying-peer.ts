@@ -80,7 +80,7 @@ export class ReplayingPeer<S, M extends PeerMessage> extends DecoratedPeer<Memen
     const supplied = suppliedBy(config);
     this.#living[config.id] = null;
     const { state, effects } = this.#own.init(config, durable, incarnation);
-    const view = captureView(this.#own.view(state), null);
+    const view = this.capture(state, null);
     const moment = new Moment<M>(config, { durable, incarnation }, supplied, null);
     this.#living[config.id] = { state, moment };
     return { state: new Memento(this, view, moment), effects };
@@ -97,7 +97,7 @@ export class ReplayingPeer<S, M extends PeerMessage> extends DecoratedPeer<Memen
     supplyAgain(config, supplied);
     this.#living[config.id] = null;
     const { state, effects } = this.#own.step(config, before, input);
-    const view = captureView(this.#own.view(state), memento.view);
+    const view = this.capture(state, memento.view);
     const isRepeatable = this.states !== 'unrepeatable';
     const moment = new Moment(config, input, supplied, isRepeatable ? memento.moment : null);
     this.#living[config.id] = { state, moment };
@@ -108,6 +108,12 @@ export class ReplayingPeer<S, M extends PeerMessage> extends DecoratedPeer<Memen
 
   override view(memento: Memento<S, M>): PeerView {
     return memento.view;
+  }
+
+  private capture(state: S, last: CapturedView | null): CapturedView {
+    const view = this.#own.view(state);
+    // A state that is its own view may have a member `state` for its own purposes.
+    return captureView(view, last, view === state ? undefined : view.state);
   }
 
   /** See {@link Memento.saved}. */
@@ -131,7 +137,8 @@ export class ReplayingPeer<S, M extends PeerMessage> extends DecoratedPeer<Memen
     const living = this.#living[id];
     if (living?.moment === moment) return living.state;
     const state = this.stateAt(moment);
-    if (captureView(this.#own.view(state), view) === view) return state;
+    // The free-form state is for people, and may differ between replays.
+    if (captureView(this.#own.view(state), view, view.state) === view) return state;
     this.#living[id] = null;
     throw this.changed(id);
   }

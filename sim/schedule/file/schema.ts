@@ -237,6 +237,8 @@ const request = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('transfer'), to: node }),
 ]) satisfies z.ZodType<PeerRequest>;
 
+const onlyTrue = z.custom<true>((value) => value === true, { error: 'true' });
+
 /** The fields of every decision. `atUs` exists since version 4. */
 const timed = <T extends z.ZodRawShape>(shape: T) =>
   z.strictObject({ ...shape, atUs: int(0, MAX_TIME_US).optional() });
@@ -247,14 +249,15 @@ export const decisionSchema = z.discriminatedUnion(
   [
     timed({
       do: z.literal('deliver'),
-      again: z.custom<true>((value) => value === true, { error: 'true' }).optional(),
+      again: onlyTrue.optional(),
       from: node,
       to: node,
       kind: label,
       nth: int(1, 1_000_000_000),
       says: text(10_000).optional(),
     }),
-    timed({ do: z.literal('timeout'), node, timer: label }),
+    /** `repeat` exists since version 4. */
+    timed({ do: z.literal('timeout'), node, timer: label, repeat: onlyTrue.optional() }),
     timed({ do: z.literal('persist'), node }),
     /** Since version 3. */
     timed({ do: z.literal('fail-write'), node, reason: diskError }),

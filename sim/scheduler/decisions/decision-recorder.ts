@@ -129,6 +129,7 @@ export class DecisionRecorder<M extends PeerMessage> implements Observer<M> {
           do: 'timeout',
           node,
           timer: this.source?.nodes[node]?.timers.names[ordinal] ?? '',
+          ...(payload === null ? {} : { repeat: true }),
         };
       case EventKind.Persisted:
         return this.diedBeforeSending === node ? null : { do: 'persist', node };

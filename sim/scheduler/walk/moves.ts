@@ -161,7 +161,7 @@ export class Moves<S, M extends PeerMessage> {
     return incarnation === ANY_INCARNATION || incarnation === this.node(node).incarnation;
   }
 
-  /** Fires a running timer. */
+  /** Fires a running timer. A tick timer fires until something happens. */
   timeout(id: PeerId, slot: number): SimEvent | null {
     const node = this.node(id);
     if (!node.up || slot >= node.timers.names.length || !node.timers.isRunning(slot)) return null;
@@ -178,8 +178,9 @@ export class Moves<S, M extends PeerMessage> {
    * Fires the timer that drives the protocol at a server: its flush timer if `prompt` (set with no
    * delay), else its heartbeat timer if it leads and its election timer if it does not.
    *
-   * If no running timer declares that meaning, those without a meaning come first. The choice among
-   * equal candidates is uniform, so neither the names nor the order of timers hide one from a walk.
+   * If no running timer declares that meaning, a tick timer comes first, and then those without a
+   * meaning. The choice among equal candidates is uniform, so neither the names nor the order of
+   * timers hide one from a walk.
    */
   runOut(id: PeerId, prompt: boolean): SimEvent | null {
     const { timers, view } = this.node(id);
@@ -190,7 +191,7 @@ export class Moves<S, M extends PeerMessage> {
     for (let slot = 0; slot < timers.names.length; slot++) {
       if (!timers.isRunning(slot) || timers.isPrompt(slot) !== prompt) continue;
       const meaning = timers.meanings[slot];
-      const rank = meaning === wanted ? 3 : meaning === null ? 2 : 1;
+      const rank = meaning === wanted ? 4 : meaning === 'tick' ? 3 : meaning === null ? 2 : 1;
       if (rank < bestRank) continue;
       ties = rank > bestRank ? 1 : ties + 1;
       bestRank = rank;
@@ -218,10 +219,12 @@ export class Moves<S, M extends PeerMessage> {
       : null;
   }
 
-  /** Lets the service apply its queued work. */
+  /** Lets the service apply its queued work, or take the snapshot that the peer asked for. */
   apply(id: PeerId): SimEvent | null {
     const node = this.node(id);
-    return node.up && node.service.busy ? applyEvent(node, this.nextUs()) : null;
+    if (!node.up) return null;
+    if (node.service.busy) return applyEvent(node, this.nextUs());
+    return node.service.isSnapshotWanted ? this.capture(id) : null;
   }
 
   /** Lets the service take a snapshot. */

@@ -7,7 +7,7 @@ import { FactCluster, handles } from './fact-cluster.ts';
 
 /** Each feature, and what a peer must declare to have it. */
 export const FEATURES = {
-  'timers by meaning': 'an election timer, by its name or by `timer`',
+  'timers by meaning': 'an election timer or a tick timer, by its name or by `timer`',
   'time by order': "a peer without `needs: ['clock']`",
   datagrams: "a peer without `inputs: ['sendFailed']`",
   'kinds of message': '`kinds` for votes and appends',
@@ -61,7 +61,7 @@ function sends({ kinds = {} }: Peer, ...meanings: readonly MessageMeaning[]): bo
 
 const waiting = new WeakMap<Peer, boolean>();
 
-/** Whether a server that has just started has a timer with the meaning `election`. */
+/** Whether a server that has just started has a timer with the meaning `election` or `tick`. */
 function waitsForLeader(peer: Peer): boolean {
   const known = waiting.get(peer);
   if (known !== undefined) return known;

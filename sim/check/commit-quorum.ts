@@ -1,0 +1,67 @@
+/** Determines whether the disks of a quorum hold an entry that a server commits. */
+import type { Configuration, LogEntry, PeerId } from '../../contract/peer.ts';
+import { sameEntry } from '../node/commands.ts';
+import type { NodeFacts } from '../node/node.ts';
+import { usableConfigurations } from './configurations.ts';
+import { heldEntry } from './explain.ts';
+import type { InvariantContext } from './invariant.ts';
+import type { ProvisionalCommit } from './ledger.ts';
+import { isQuorum } from './quorum.ts';
+
+export function holdsDurably({ durable: { log } }: NodeFacts, index: number, entry: LogEntry): boolean {
+  if (index <= log.snapshotIndex) return true;
+  const stored = log.entryAt(index);
+  return stored !== undefined && sameEntry(stored, entry);
+}
+
+export function provisionalCommitOf(
+  { ledger }: InvariantContext,
+  { id }: NodeFacts,
+): ProvisionalCommit | undefined {
+  return ledger.provisional.find(({ server }) => server === id);
+}
+
+/**
+ * Lists the configurations by which a server may have committed `index`. With the design
+ * `applied-configurations` it may have switched to a newer one in the same step.
+ */
+export function countingConfigurations(
+  world: InvariantContext,
+  node: NodeFacts,
+  index: number,
+): readonly Configuration[] {
+  return [
+    node.configuration,
+    ...(node.design['applied-configurations']
+      ? usableConfigurations(world.ledger, node, index - 1)
+      : []),
+    ...(provisionalCommitOf(world, node)?.configurations ?? []),
+  ];
+}
+
+/**
+ * Returns how much of the commit index of a server with the design `unstable-log` counts. An entry
+ * does not count while its quorum lacks only the server's own write, unless the server passes it to
+ * its service or another server commits it. `known` counts already.
+ */
+export function effectiveCommitIndex(
+  world: InvariantContext,
+  node: NodeFacts,
+  known: number,
+): number {
+  const counted = Math.max(known, world.ledger.committedIndex, node.handedIndex);
+  let index = node.view.commitIndex;
+  while (index > counted && awaitsOwnWrite(world, node, index)) index--;
+  return index;
+}
+
+function awaitsOwnWrite(world: InvariantContext, node: NodeFacts, index: number): boolean {
+  const entry = heldEntry(node, index) ?? null;
+  if (entry === null || holdsDurably(node, index, entry)) return false;
+  const holds = (id: PeerId): boolean => holdsDurably(world.nodes[id]!, index, entry);
+  const configurations = countingConfigurations(world, node, index);
+  return (
+    !configurations.some((each) => isQuorum(each, holds)) &&
+    configurations.some((each) => isQuorum(each, (id) => id === node.id || holds(id)))
+  );
+}
