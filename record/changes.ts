@@ -163,7 +163,10 @@ export function dropRedundant(
 export interface ServerStatus {
   readonly up: boolean;
   readonly incarnation: number;
-  readonly view: Pick<PeerView, 'role' | 'term' | 'votedFor' | 'commitIndex' | 'configuration' | 'preCandidate'>;
+  readonly view: Pick<
+    PeerView,
+    'role' | 'term' | 'votedFor' | 'commitIndex' | 'configuration' | 'preCandidate'
+  >;
 }
 
 /** Returns the state changes of server `node`, most important first. */

@@ -93,7 +93,8 @@ export const INSPECTING: readonly StepperCommand[] = [
           ? `${server.role} t${server.term} vote ${formatServer(server.votedFor)} leader ${formatServer(server.leader)} commit ${server.commitIndex} applied ${server.lastApplied} log ${textOf(server.log)}`
           : 'down';
         const config = describeMembership(recording.viewAt(id, position), recording.size);
-        const asking = recording.viewAt(id, position)?.preCandidate === true ? ['pre-candidate'] : [];
+        const asking =
+          recording.viewAt(id, position)?.preCandidate === true ? ['pre-candidate'] : [];
         const parts = [shown, ...asking, ...config, ...describeSurroundings(server)];
         io.out(`n${id} ${roleMark(recording, id, position).padEnd(5)} ${parts.join('; ')}`);
       }
@@ -191,7 +192,10 @@ export const INSPECTING: readonly StepperCommand[] = [
 ];
 
 /** Prints the lines that peers logged in an event. */
-export function printLogs(io: Stepping<unknown, PeerMessage>['io'], { logs }: Pick<RunEvent, 'logs'>): void {
+export function printLogs(
+  io: Stepping<unknown, PeerMessage>['io'],
+  { logs }: Pick<RunEvent, 'logs'>,
+): void {
   for (const line of logs) io.out(`      ${printable(describeLogLine(line))}`, 'dim');
 }
 

@@ -15,7 +15,13 @@ import { describeCommand, describeEntry, describeRequest } from '../../sim/node/
 import type { Decision, MessageName } from '../../sim/schedule/decision.ts';
 import type { Discarded } from '../../sim/world/observer.ts';
 import { effectChanges, statusChanges, type Change } from '../changes.ts';
-import { describeServerChange, describeReceipt, describeStart, describeTimeout, eventPhrase } from './events.ts';
+import {
+  describeServerChange,
+  describeReceipt,
+  describeStart,
+  describeTimeout,
+  eventPhrase,
+} from './events.ts';
 import { formatBlob, formatList, formatRange, plural, formatVotedFor } from './format.ts';
 import { CRASHES, describeDiscarded, DISK_ERROR_TEXT, STARTS, STARTS_EMPTY } from './notes.ts';
 

@@ -215,7 +215,9 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
  */
 function affectedServer({ happened, node, effects }: RunEvent): PeerId {
   if (happened.kind !== EventKind.Client) return happened.node;
-  return effects.some(({ type }) => type === 'proposalAccepted' || type === 'proposalForwarded') ? node : NONE;
+  return effects.some(({ type }) => type === 'proposalAccepted' || type === 'proposalForwarded')
+    ? node
+    : NONE;
 }
 
 function describePlace(event: RunEvent, subject: PeerId): string {

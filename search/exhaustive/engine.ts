@@ -162,7 +162,8 @@ export class Engine<S, M extends PeerMessage> {
       }),
       crashes: before.crashes + (move.do === 'crash' || move.do === 'fail-write' ? 1 : 0),
       proposals: before.proposals + (move.do === 'propose' || move.do === 'ask' ? 1 : 0),
-      timeouts: before.timeouts + (isElection(move, this.nodes.at(before.nodes[node.id - 1]!)) ? 1 : 0),
+      timeouts:
+        before.timeouts + (isElection(move, this.nodes.at(before.nodes[node.id - 1]!)) ? 1 : 0),
       touched: isTouched ? Math.max(before.touched, node.id, touched) : 0,
     };
   }

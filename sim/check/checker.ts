@@ -20,7 +20,11 @@ import type { Envelope } from '../node/envelope.ts';
 import type { NodeFacts, Read, ChangeAnswer } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
 import type { LogWrite, Step } from '../node/step.ts';
-import { countingConfigurations, effectiveCommitIndex, provisionalCommitOf } from './commit-quorum.ts';
+import {
+  countingConfigurations,
+  effectiveCommitIndex,
+  provisionalCommitOf,
+} from './commit-quorum.ts';
 import type { DisabledCheck } from './disabled.ts';
 import { heldEntry } from './explain.ts';
 import type { Finding } from './finding.ts';

@@ -8,7 +8,11 @@ import type { InvariantContext } from './invariant.ts';
 import type { ProvisionalCommit } from './ledger.ts';
 import { isQuorum } from './quorum.ts';
 
-export function holdsDurably({ durable: { log } }: NodeFacts, index: number, entry: LogEntry): boolean {
+export function holdsDurably(
+  { durable: { log } }: NodeFacts,
+  index: number,
+  entry: LogEntry,
+): boolean {
   if (index <= log.snapshotIndex) return true;
   const stored = log.entryAt(index);
   return stored !== undefined && sameEntry(stored, entry);

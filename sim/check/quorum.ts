@@ -27,7 +27,8 @@ function hasMajority(voters: readonly PeerId[], has: (id: PeerId) => boolean): b
 export function quorumsOverlap(a: Configuration, b: Configuration): boolean {
   const voters = electorateOf(a);
   for (let set = 0; set < 1 << voters.length; set++) {
-    const isIn = (id: PeerId): boolean => voters.includes(id) && (set >> voters.indexOf(id)) % 2 === 1;
+    const isIn = (id: PeerId): boolean =>
+      voters.includes(id) && (set >> voters.indexOf(id)) % 2 === 1;
     if (isQuorum(a, isIn) && isQuorum(b, (id) => !isIn(id))) return false;
   }
   return true;

@@ -10,7 +10,8 @@ import { runSchedule } from '../run.ts';
 import { CALM_CONFIG, withRules, type RuleChoice } from '../schedule/config.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { allInvariants, endToEndInvariants } from './invariants/index.ts';
-import { configurationTruth, oneChangeAtATime, onlyVotersLead } from './invariants/membership.ts';
+import { configurationTruth, oneChangeAtATime, onlyVotersLead, stopAfterRemoval } from './invariants/membership.ts';
+import { preVoteKeepsTerm } from './invariants/election.ts';
 import { freshReads, linearizability } from './invariants/clients.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';
 
@@ -38,10 +39,11 @@ function saying(
   return peer;
 }
 
-/** Handles every input that some invariant covers. */
+/** Has every input and design that some invariant covers. */
 const reading = completePeer({
   ...raft,
   inputs: ['read', 'reconfigure'],
+  design: ['stops-when-removed', 'pre-candidates'],
   service: keyValue,
 });
 
@@ -60,6 +62,8 @@ describe('which checks are enabled', () => {
       configurationTruth,
       oneChangeAtATime,
       onlyVotersLead,
+      stopAfterRemoval,
+      preVoteKeepsTerm,
     ]);
   });
 

@@ -1,5 +1,12 @@
 /** Validates and executes the effects of a step, in order. */
-import type { DesignChoice, Effect, LogEntry, PeerMessage, Snapshot, WriteToken } from '../../contract/peer.ts';
+import type {
+  DesignChoice,
+  Effect,
+  LogEntry,
+  PeerMessage,
+  Snapshot,
+  WriteToken,
+} from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
 import type { ServiceRunner } from '../clients/service-runner.ts';
@@ -68,7 +75,8 @@ export class Effects<S, M extends PeerMessage> {
           break;
         case 'saveHardState':
           if (!isCount(effect.term) || !isCount(effect.votedFor)) checkEffect(effect, i);
-          if (effect.commitIndex !== undefined) this.permits(step, i, 'stored-commit', 'commitIndex');
+          if (effect.commitIndex !== undefined)
+            this.permits(step, i, 'stored-commit', 'commitIndex');
           lastToken = this.issue(node, effect.token);
           step.parts++;
           break;

@@ -26,7 +26,12 @@ import type { Node } from '../node/node.ts';
 import { Step } from '../node/step.ts';
 import type { CompletePeer } from '../peer/complete-peer.ts';
 import { enterStep, leaveStep } from '../peer/purity-guard.ts';
-import { checkWholeView, checkChanged, findViewError, requireConfiguration } from '../peer/shapes.ts';
+import {
+  checkWholeView,
+  checkChanged,
+  findViewError,
+  requireConfiguration,
+} from '../peer/shapes.ts';
 import { streamKey, type StreamKey, type Seed } from '../random/choose.ts';
 import { hashName, mix32 } from '../random/mix.ts';
 import type { Host as HostOfWorld } from '../world/world.ts';

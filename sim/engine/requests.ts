@@ -199,7 +199,11 @@ export class Requests<S, M extends PeerMessage> {
     if (place === 0) node.accepted.shift();
     else node.accepted.splice(place, 1);
     if (accepted.index === 0) {
-      this.world.workload.answered(node, requestOf(entry.command), { index, term, leader: node.id });
+      this.world.workload.answered(node, requestOf(entry.command), {
+        index,
+        term,
+        leader: node.id,
+      });
     } else if (accepted.term !== term) return;
     const { checker, ledger } = this.world;
     ledger.recordAnswer(index);

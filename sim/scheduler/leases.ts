@@ -49,15 +49,14 @@ export function timerSet(
     });
   }
   const { timers } = node;
-  if (timers.isLease(slot)) beginLease(timers, slot);
+  if (timers.isLease(slot)) beginLease(timers, slot, maxUs);
   else if (timers.isPunctual(slot) && !timers.leases.some((lease) => lease.slot === slot)) {
-    beginLease(timers, slot);
+    beginLease(timers, slot, maxUs);
   }
 }
 
-function beginLease(timers: Timers, slot: number): void {
+function beginLease(timers: Timers, slot: number, maxUs: Us): void {
   const others = timers.leases.filter((lease) => lease.slot !== slot);
-  const maxUs = timers.span(slot);
   const lease = { slot, maxUs, outlastedBy: [], elapsedUs: 0, provable: {}, isOver: false };
   timers.leases = [...others, lease];
 }
@@ -66,7 +65,7 @@ function beginLease(timers: Timers, slot: number): void {
 export function tickLeaseChanged(timers: Timers): void {
   timers.leases = timers.leases.filter(({ slot }) => !timers.isTick(slot));
   for (let slot = 0; slot < timers.names.length; slot++) {
-    if (timers.countsLease && timers.isTick(slot)) beginLease(timers, slot);
+    if (timers.countsLease && timers.isTick(slot)) beginLease(timers, slot, timers.span(slot));
   }
 }
 

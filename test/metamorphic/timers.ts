@@ -118,7 +118,10 @@ export function withTicks(
       // Heartbeats and leases may end early; timeouts must not, and the next tick may be imminent.
       const ticks = delayUs / tickUs(config);
       const mayBeEarly = isLease(effect.timer) || meaningOf(peer, effect.timer) === 'heartbeat';
-      own.left = { ...others, [effect.timer]: mayBeEarly ? Math.floor(ticks) : Math.ceil(ticks) + 1 };
+      own.left = {
+        ...others,
+        [effect.timer]: mayBeEarly ? Math.floor(ticks) : Math.ceil(ticks) + 1,
+      };
       // It may be running without a delay.
       if (meaningOf(peer, effect.timer) === 'election') {
         effects.push({ type: 'cancelTimer', timer: effect.timer });

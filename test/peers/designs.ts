@@ -204,7 +204,13 @@ export function storingCommit(mistake?: 'stores its last index' | 'ignores it'):
       work.edit(({ state, effects }) => {
         const { term, votedFor, log } = state;
         const commitIndex = mistake === 'stores its last index' ? log.lastIndex : state.commitIndex;
-        effects.push({ type: 'saveHardState', token: ++state.lastToken, term, votedFor, commitIndex });
+        effects.push({
+          type: 'saveHardState',
+          token: ++state.lastToken,
+          term,
+          votedFor,
+          commitIndex,
+        });
       });
     },
   });
@@ -212,38 +218,43 @@ export function storingCommit(mistake?: 'stores its last index' | 'ignores it'):
 
 /** A leader counts its own entries at once, and acts on a commit when its writes are durable. */
 export function countingUnstable(mistake?: 'applies at once' | 'sends at once'): AnyPeer {
-  return variantOf<{ waiting: readonly (readonly [token: number, work: Effect])[] }>('unstable-log', {
-    initial: { waiting: [] },
-    handle(work, input) {
-      const { own, config } = work;
-      work.step(input);
-      const count = (turn: Turn): void => {
-        const { progress, log, commitIndex } = turn.state;
-        if (progress === null || progress[config.id]!.matchIndex === log.lastIndex) return;
-        setProgress(turn, config.id, replicating(log.lastIndex));
-        commitByCounting(turn);
-        if (turn.state.commitIndex > commitIndex) afterCommit(turn);
-        count(turn);
-      };
-      work.edit(count);
-      const { lastToken, durableToken, commitIndex, stableIndex } = work.state;
-      const isAhead = commitIndex > stableIndex && mistake !== 'sends at once';
-      work.effects = work.effects.flatMap((effect): Effect[] => {
-        if (effect.type === 'send' && isAhead) return [];
-        const isWork = effect.type === 'apply' || effect.type === 'applySnapshot';
-        if (!isWork || mistake === 'applies at once') return [effect];
-        own.waiting = [...own.waiting, [lastToken, effect]];
-        return [];
-      }).concat(
-        work.effects.flatMap((effect) =>
-          effect.type === 'send' && isAhead ? [{ ...effect, requires: lastToken }] : [],
-        ),
-      );
-      const due = own.waiting.filter(([token]) => token <= durableToken);
-      work.effects.push(...due.map(([, effect]) => effect));
-      own.waiting = own.waiting.slice(due.length);
+  return variantOf<{ waiting: readonly (readonly [token: number, work: Effect])[] }>(
+    'unstable-log',
+    {
+      initial: { waiting: [] },
+      handle(work, input) {
+        const { own, config } = work;
+        work.step(input);
+        const count = (turn: Turn): void => {
+          const { progress, log, commitIndex } = turn.state;
+          if (progress === null || progress[config.id]!.matchIndex === log.lastIndex) return;
+          setProgress(turn, config.id, replicating(log.lastIndex));
+          commitByCounting(turn);
+          if (turn.state.commitIndex > commitIndex) afterCommit(turn);
+          count(turn);
+        };
+        work.edit(count);
+        const { lastToken, durableToken, commitIndex, stableIndex } = work.state;
+        const isAhead = commitIndex > stableIndex && mistake !== 'sends at once';
+        work.effects = work.effects
+          .flatMap((effect): Effect[] => {
+            if (effect.type === 'send' && isAhead) return [];
+            const isWork = effect.type === 'apply' || effect.type === 'applySnapshot';
+            if (!isWork || mistake === 'applies at once') return [effect];
+            own.waiting = [...own.waiting, [lastToken, effect]];
+            return [];
+          })
+          .concat(
+            work.effects.flatMap((effect) =>
+              effect.type === 'send' && isAhead ? [{ ...effect, requires: lastToken }] : [],
+            ),
+          );
+        const due = own.waiting.filter(([token]) => token <= durableToken);
+        work.effects.push(...due.map(([, effect]) => effect));
+        own.waiting = own.waiting.slice(due.length);
+      },
     },
-  });
+  );
 }
 
 type Forward = { readonly type: 'Forward'; readonly command: unknown };
@@ -276,7 +287,9 @@ export function forwarding(mistake?: 'guesses the index'): AnyPeer {
       } else if (!('message' in input) || !isForward(input.message)) work.step(input);
       else if (input.type === 'message') {
         work.step({ type: 'propose', id: 'forwarded', command: input.message.command });
-        work.effects = work.effects.filter((effect) => !('id' in effect && effect.id === 'forwarded'));
+        work.effects = work.effects.filter(
+          (effect) => !('id' in effect && effect.id === 'forwarded'),
+        );
       }
     },
   });
@@ -333,7 +346,13 @@ export function keepingEntries(mistake?: 'keeps a conflicting log'): AnyPeer {
         return index > start ? kept[index - start] : undefined;
       };
       const { lastIndex, lastTerm } = log;
-      const longer = { snapshotIndex: start, snapshotTerm: first.term, lastIndex, lastTerm, entryAt };
+      const longer = {
+        snapshotIndex: start,
+        snapshotTerm: first.term,
+        lastIndex,
+        lastTerm,
+        entryAt,
+      };
       return { ...state, log: longer };
     },
   });

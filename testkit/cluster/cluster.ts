@@ -137,7 +137,9 @@ export class Cluster<S, M extends PeerMessage> {
   timeout(server: PeerId, timer?: string): void {
     const node = this.node(server);
     const usual = node.timers.running('election') ?? node.timers.running('tick') ?? 'election';
-    this.execute(timer === undefined ? timeoutOf(node, usual) : { do: 'timeout', node: server, timer });
+    this.execute(
+      timer === undefined ? timeoutOf(node, usual) : { do: 'timeout', node: server, timer },
+    );
   }
 
   /** Proposes a command. Returns the server's immediate answer, or null if it answers later. */

@@ -41,9 +41,12 @@ const SCRIPTED = [
   'Commit Before Apply',
 ];
 
+/** These apply only to other designs than ours. test/peers/designs.test.ts violates each. */
+const OF_DESIGNS = ['Stop After Removal', 'Pre-Vote Keeps Term'];
+
 test('every invariant is covered', () => {
   const names = allInvariants.map(({ name }) => name);
-  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED].toSorted()).toEqual(names.toSorted());
+  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS].toSorted()).toEqual(names.toSorted());
 });
 
 test.each(Object.entries(COUNTEREXAMPLES))('%s reports %s', (property, bug) => {

@@ -71,7 +71,17 @@ export function rulesFor(choice: RuleChoice, peer: CheckedPeer): RuleSet {
   const { checks = '', without = [], with: asked = [] } = choice;
   const { rules: own, makesClaims, inputs, design, storage } = peer;
   const serves = peer.service !== undefined;
-  const key = JSON.stringify([checks, without, asked, own, makesClaims, inputs, design, storage, serves]);
+  const key = JSON.stringify([
+    checks,
+    without,
+    asked,
+    own,
+    makesClaims,
+    inputs,
+    design,
+    storage,
+    serves,
+  ]);
   let rules = ruleSetCache.get(key);
   if (rules === undefined) {
     requireRules(choice, own, peer.name);

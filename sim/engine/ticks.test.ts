@@ -1,0 +1,167 @@
+/** Peers that are driven by a periodic tick. */
+import { describe, expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/index.ts';
+import { createModernRaftPeer, modernRaft, raft } from '../../raft/index.ts';
+import { sentenceOf } from '../../record/format/events.ts';
+import { Recording } from '../../record/recording.ts';
+import { withClients } from '../../scenarios/subject.ts';
+import { portfolio } from '../../search/strategies/portfolio.ts';
+import { alarmsOf } from '../../test/metamorphic/alarms.ts';
+import { isTimer, layered, type AnyPeer } from '../../test/metamorphic/layer.ts';
+import { withTicks, type TickOptions } from '../../test/metamorphic/timers.ts';
+import { sized } from '../../test/tier.ts';
+import { Cluster } from '../../testkit/cluster/index.ts';
+import { runSchedule } from '../run.ts';
+import { CALM_CONFIG } from '../schedule/config.ts';
+import type { Fault } from '../schedule/fault.ts';
+import { simulate } from '../simulate.ts';
+import { toDecisions, withDecisions } from '../to-decisions.ts';
+
+function ticking(peer: object, options?: TickOptions): Peer {
+  return withTicks(peer as AnyPeer, options) as Peer;
+}
+
+const ticked = ticking(raft);
+const seed = { high: 0, low: 1 };
+
+function timed(durationUs: number, faults: readonly Fault[] = [], options = {}) {
+  const config = { ...CALM_CONFIG, peers: 3, durationUs, healAtUs: durationUs, options };
+  return { scenario: 'ticks', seed, config, faults };
+}
+
+describe('ticking until something happens', () => {
+  test('is one decision and one event', () => {
+    const cluster = new Cluster(ticked);
+    cluster.timeout(1);
+    expect(cluster.view(1)).toMatchObject({ role: 'candidate', term: 1 });
+    const schedule = cluster.schedule();
+    expect(schedule.decisions).toEqual([{ do: 'timeout', node: 1, timer: 'tick', repeat: true }]);
+    const recording = new Recording(ticked, schedule);
+    expect(recording.length).toBe(1);
+    expect(recording.events[0]!.ticks).toBeGreaterThan(10);
+    expect(sentenceOf(recording, 0)).toMatch(/tick timer fires \d+ times: becomes candidate/);
+  });
+
+  test('is not what a timeout without `repeat` does', () => {
+    const cluster = new Cluster(ticked);
+    cluster.timeout(1, 'tick');
+    expect(cluster.view(1).term).toBe(0);
+  });
+
+  test('gives up after two election timeouts', () => {
+    const peer = ticking(modernRaft);
+    const cluster = new Cluster(peer, { bootstrap: { voters: [1, 2], learners: [3] } });
+    cluster.timeout(3);
+    const { electionTimeoutMinUs, electionTimeoutMaxUs } = CALM_CONFIG.raft;
+    const ticks = Math.ceil((20 * electionTimeoutMaxUs) / electionTimeoutMinUs);
+    expect(new Recording(peer, cluster.schedule()).events[0]!.ticks).toBe(ticks);
+  });
+
+  test('ignores log lines, and keeps them', () => {
+    const chatty = layered(ticked as AnyPeer, {
+      initial: {},
+      onInput(turn, input) {
+        turn.effects.push({ type: 'log', text: 'tick' });
+        turn.step(input);
+      },
+    }) as Peer;
+    const cluster = new Cluster(chatty);
+    cluster.timeout(1);
+    const [event] = new Recording(chatty, cluster.schedule()).events;
+    expect(cluster.view(1).role).toBe('candidate');
+    expect(event!.logs).toHaveLength(event!.ticks);
+  });
+
+  test('replays from the decisions of a walk', () => {
+    const schedule = { scenario: 'ticks', seed, ...portfolio.draw(seed, 3) };
+    const walk = simulate({ peer: ticked, ...schedule });
+    walk.run();
+    const written = toDecisions(ticked, schedule).schedule;
+    const replay = runSchedule(ticked, written);
+    expect(written.decisions).toContainEqual(expect.objectContaining({ repeat: true }));
+    expect(replay.inapplicable).toEqual([]);
+    expect(replay.committed).toBe(walk.ledger.committedIndex);
+  });
+
+  test('replaces the quiet ticks of a timed run', () => {
+    const schedule = toDecisions(ticked, timed(400_000)).schedule;
+    const all = schedule.decisions!;
+    const loud = all.filter((each) => each.do !== 'timeout' || each.timer !== 'tick' || each.repeat);
+    expect(loud.length).toBeLessThan(all.length - 30);
+    const { committed } = runSchedule(ticked, timed(400_000));
+    expect(committed).toBeGreaterThan(0);
+    for (const decisions of [all, loud]) {
+      expect(runSchedule(ticked, withDecisions(schedule, decisions, false)).committed).toBe(committed);
+    }
+  });
+});
+
+describe.each([
+  ['has its own timer', {}],
+  ['is counted in ticks', { countsLeases: true }],
+])('a lease that %s', (_, options) => {
+  const LEASED = { leaseReads: true, checkQuorum: false, preVote: false };
+
+  /** n1 holds a lease, the others elect n2 by ticking, and a client then reads at n1. */
+  function readAtDeposedLeader(peer: Peer): void {
+    const cluster = new Cluster(peer, { options: LEASED });
+    cluster.elect(1);
+    cluster.ask(1, { type: 'read', id: 'first' });
+    cluster.heartbeat(1);
+    cluster.isolate(1);
+    cluster.elect(2);
+    cluster.propose(2, 'a');
+    cluster.settle();
+    cluster.ask(1, { type: 'read', id: 'second' });
+  }
+
+  test('is over once other servers have ticked for longer', () => {
+    expect(() => readAtDeposedLeader(ticking(modernRaft, options))).not.toThrow();
+  });
+
+  test('is caught if it is too long', () => {
+    const greedy = createModernRaftPeer({ leaseUs: (promiseUs) => 20 * promiseUs });
+    expect(() => readAtDeposedLeader(ticking(greedy, options))).toThrow('Fresh Reads');
+  });
+
+  test('would look too long if the ticks were not declared', () => {
+    const peer = ticking(modernRaft, options);
+    const hidden: Peer = {
+      ...peer,
+      timer: (name) => (name.startsWith('lease') ? null : peer.timer!(name)),
+      view: (state) => ({ ...peer.view(state), tickLease: false }),
+    };
+    expect(() => readAtDeposedLeader(hidden)).toThrow('Fresh Reads');
+  });
+
+  test('raises no alarm in campaigns', () => {
+    const always = { ...modernRaft.options, leaseReads: { default: true } };
+    const peer = withClients(ticking({ ...modernRaft, options: always }, options));
+    expect(alarmsOf([peer], 1, sized({ check: 3, ci: 15, nightly: 5_000 }))).toEqual([]);
+  });
+});
+
+test('a paused server that counts a lease gets its missed ticks before anything else', () => {
+  function ticksAfterPause(tickLease: boolean): number {
+    const inputs: string[] = [];
+    const peer = ticking(raft);
+    const counting: Peer = { ...peer, view: (state) => ({ ...peer.view(state), tickLease }) };
+    const pause: Fault = { kind: 'pause', node: 1, atUs: 400_000, forUs: 600_000 };
+    const simulation = simulate({
+      peer: counting,
+      ...timed(1_010_000, [pause]),
+      observer: {
+        onEvent() {},
+        onStep({ node, input }) {
+          if (node.id !== 1 || input === null || simulation.nowUs !== 1_000_000) return;
+          inputs.push(isTimer(input, 'tick') ? 'tick' : 'other');
+        },
+      },
+    });
+    simulation.run();
+    return tickLease ? inputs.indexOf('other') : inputs.filter((each) => each === 'tick').length;
+  }
+  const missed = (600_000 * 10) / CALM_CONFIG.raft.electionTimeoutMinUs;
+  expect(ticksAfterPause(true)).toBe(missed);
+  expect(ticksAfterPause(false)).toBe(1);
+});
