@@ -95,7 +95,7 @@ test('log lines do not multiply the states of a search', () => {
   };
   const config = plainConfig(2, { noop: false });
   const slow = { ...config, disk: { ...config.disk, writeMaxUs: 1 } };
-  const bounds = { depth: 6, crashes: 0, proposals: 0, timeouts: 2 };
+  const bounds = { depth: 6, maxStates: 10_000, crashes: 0, proposals: 0, timeouts: 2 };
   const [one, other] = [plain, noisy].map((peer) => searchExhaustively(peer, slow, bounds).states);
   expect(one).toBeGreaterThan(20);
   expect(other).toBe(one);

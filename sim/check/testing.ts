@@ -62,9 +62,9 @@ export interface FakeWrite {
 }
 
 /** The invariants that fit fake servers, which commit in a separate step and have no service. */
-export const fakeClusterInvariants = allInvariants.filter(({ needsDesign }) => needsDesign === undefined).filter(
-  (each) => each !== commitProgress && each !== logAsWritten && each !== linearizability,
-);
+export const fakeClusterInvariants = allInvariants
+  .filter(({ needsDesign }) => needsDesign === undefined)
+  .filter((each) => each !== commitProgress && each !== logAsWritten && each !== linearizability);
 
 export class FakeCluster implements InvariantContext {
   ledger: Ledger;

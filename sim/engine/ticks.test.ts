@@ -86,12 +86,16 @@ describe('ticking until something happens', () => {
   test('replaces the quiet ticks of a timed run', () => {
     const schedule = toDecisions(ticked, timed(400_000)).schedule;
     const all = schedule.decisions!;
-    const loud = all.filter((each) => each.do !== 'timeout' || each.timer !== 'tick' || each.repeat);
+    const loud = all.filter(
+      (each) => each.do !== 'timeout' || each.timer !== 'tick' || each.repeat,
+    );
     expect(loud.length).toBeLessThan(all.length - 30);
     const { committed } = runSchedule(ticked, timed(400_000));
     expect(committed).toBeGreaterThan(0);
     for (const decisions of [all, loud]) {
-      expect(runSchedule(ticked, withDecisions(schedule, decisions, false)).committed).toBe(committed);
+      expect(runSchedule(ticked, withDecisions(schedule, decisions, false)).committed).toBe(
+        committed,
+      );
     }
   });
 });

@@ -184,6 +184,7 @@ function chooseRemoval<S, M extends PeerMessage>(
   if (leaving !== undefined && voters.length > 1) {
     return { kind: 'reconfigure', voters: voters.filter((id) => id !== leaving) };
   }
+  if (world.peer.design.includes('stops-when-removed')) return null;
   const free = nodes.find(({ id, up }) => up && !voters.includes(id) && !learners.includes(id));
   return free === undefined
     ? null

@@ -51,19 +51,74 @@ test.each(CORRECT)('the correct variant with $name raises no alarm', (peer) => {
 });
 
 test.each([
-  ['uses a configuration when appended', { ...modern, design: ['applied-configurations'] }, 2, 'has not committed the one it uses'],
-  ['changes before it has applied', applyingConfigurations('changes before it has applied'), 68, 'while it still used'],
-  ['campaigns before it has applied', applyingConfigurations('campaigns before it has applied'), 30, 'need not overlap'],
-  ['stores its last index as committed', storingCommit('stores its last index'), 9, 'Commit Durability'],
-  ['ignores its stored commit index', storingCommit('ignores it'), 2, 'restarted with commit index 0'],
+  [
+    'uses a configuration when appended',
+    { ...modern, design: ['applied-configurations'] },
+    2,
+    'has not committed the one it uses',
+  ],
+  [
+    'changes before it has applied',
+    applyingConfigurations('changes before it has applied'),
+    68,
+    'while it still used',
+  ],
+  [
+    'campaigns before it has applied',
+    applyingConfigurations('campaigns before it has applied'),
+    30,
+    'need not overlap',
+  ],
+  [
+    'stores its last index as committed',
+    storingCommit('stores its last index'),
+    9,
+    'Commit Durability',
+  ],
+  [
+    'ignores its stored commit index',
+    storingCommit('ignores it'),
+    2,
+    'restarted with commit index 0',
+  ],
   ['applies an unstable entry', countingUnstable('applies at once'), 1, 'Commit Durability'],
   ['reveals an unstable commit', countingUnstable('sends at once'), 30, 'Commit Durability'],
-  ['guesses the index of a forwarded proposal', forwarding('guesses the index'), 3, 'Linearizability'],
-  ['mislabels a requested snapshot', requestingSnapshots('keeps the index of its request'), 1, 'Snapshot Truth'],
-  ['keeps a conflicting log', keepingEntries('keeps a conflicting log'), 71, 'State Machine Safety'],
-  ['raises its term for a pre-vote', showingPreCandidates('raises its term'), 2, 'Pre-Vote Keeps Term'],
-  ['stops before its removal commits', stoppingWhenRemoved('stops before the commit'), 2, 'Stop After Removal'],
-  ['stops before it has joined', stoppingWhenRemoved('stops before it has joined'), 8, 'Stop After Removal'],
+  [
+    'guesses the index of a forwarded proposal',
+    forwarding('guesses the index'),
+    3,
+    'Linearizability',
+  ],
+  [
+    'mislabels a requested snapshot',
+    requestingSnapshots('keeps the index of its request'),
+    1,
+    'Snapshot Truth',
+  ],
+  [
+    'keeps a conflicting log',
+    keepingEntries('keeps a conflicting log'),
+    71,
+    'State Machine Safety',
+  ],
+  [
+    'raises its term for a pre-vote',
+    showingPreCandidates('raises its term'),
+    2,
+    'Pre-Vote Keeps Term',
+  ],
+  [
+    'stops before its removal commits',
+    stoppingWhenRemoved('stops before the commit'),
+    2,
+    'Stop After Removal',
+  ],
+  [
+    'stops before it has joined',
+    stoppingWhenRemoved('stops before it has joined'),
+    8,
+    'Stop After Removal',
+  ],
 ] as const)('a server that %s is caught', (_, peer, seed, words) => {
   expect(alarms(peer, seed)).toEqual([expect.stringContaining(words)]);
 });
@@ -72,8 +127,16 @@ describe('without the declaration', () => {
   test.each([
     [applyingConfigurations(), 2, /Configuration Truth|One Change/],
     [countingUnstable(), 2, /Match Truth|Commit Durability/],
-    [keepingEntries(), 1, "returned saveSnapshot with keep, but its `design` lacks 'trailing-entries'"],
-    [storingCommit(), 2, "returned saveHardState with commitIndex, but its `design` lacks 'stored-commit'"],
+    [
+      keepingEntries(),
+      1,
+      "returned saveSnapshot with keep, but its `design` lacks 'trailing-entries'",
+    ],
+    [
+      storingCommit(),
+      2,
+      "returned saveHardState with commitIndex, but its `design` lacks 'stored-commit'",
+    ],
   ] as const)('a correct variant fails (%#)', (peer, seed, words) => {
     const [alarm] = alarms({ ...peer, design: [] }, seed);
     expect(alarm).toMatch(words);
@@ -84,7 +147,10 @@ describe('without the declaration', () => {
     { type: 'requestSnapshot' },
     { type: 'proposalForwarded', id: 'c1.1', leader: 2 },
   ])('$type violates the contract', (effect) => {
-    const peer = layered(modern, { initial: {}, onInput: ({ effects }) => void effects.push(effect) });
+    const peer = layered(modern, {
+      initial: {},
+      onInput: ({ effects }) => void effects.push(effect),
+    });
     expect(() => new Cluster(peer as Peer).timeout(1)).toThrow(`returned ${effect.type}, but`);
   });
 });

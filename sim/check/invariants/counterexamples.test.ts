@@ -46,7 +46,9 @@ const OF_DESIGNS = ['Stop After Removal', 'Pre-Vote Keeps Term'];
 
 test('every invariant is covered', () => {
   const names = allInvariants.map(({ name }) => name);
-  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS].toSorted()).toEqual(names.toSorted());
+  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS].toSorted()).toEqual(
+    names.toSorted(),
+  );
 });
 
 test.each(Object.entries(COUNTEREXAMPLES))('%s reports %s', (property, bug) => {

@@ -3,7 +3,13 @@
  * not apply to the peer, and opt-in checks that were not requested. Peer Contract cannot be
  * disabled (see ../contract.ts).
  */
-import type { DesignChoice, OptionalInput, Service, Storage, OptionValues } from '../../../contract/index.ts';
+import type {
+  DesignChoice,
+  OptionalInput,
+  Service,
+  Storage,
+  OptionValues,
+} from '../../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import type { RuleChoice } from '../../schedule/config.ts';
 import type { Checker } from '../checker.ts';
