@@ -28,11 +28,21 @@ type Generator = (seed: Seed, peers: number) => GeneratedSchedule;
 /** Generators, each with its relative number of runs. */
 type Mix = readonly (readonly [Generator, number])[];
 
-const WALKS: Mix = [
-  [traffic.draw, 40],
-  [(seed, peers) => withHealPhase(macros.draw(seed, peers), seed, 300), 30],
-  [portfolio.draw, 29],
+const healingMacros: Generator = (seed, peers) =>
+  withHealPhase(macros.draw(seed, peers), seed, 300);
+
+const SMALL_CLUSTERS: Mix = [
+  [traffic.draw, 110],
+  [healingMacros, 40],
+  [portfolio.draw, 49],
   [drawBriefChaos, 1],
+];
+
+/** The bugs that need four or more servers are mostly in elections, which macros reach best. */
+const LARGE_CLUSTERS: Mix = [
+  [traffic.draw, 40],
+  [healingMacros, 30],
+  [portfolio.draw, 130],
 ];
 
 /** A peer that reads a clock cannot run in a walk. */
@@ -46,7 +56,7 @@ const TIMED: Mix = [
  * The relative frequency of clusters of 1, 2, 3, ... servers. Most bugs need only three, and a small
  * cluster reaches them in fewer events, because one vote or one acknowledgement makes a quorum.
  */
-const SIZE_WEIGHTS = [2, 5, 60, 10, 20, 1, 2] as const;
+const SIZE_WEIGHTS = [2, 5, 54, 12, 24, 1, 2] as const;
 
 export const adaptive: Scenario = {
   name: 'adaptive-1',
@@ -64,7 +74,8 @@ export const adaptive: Scenario = {
 /** Generates the run of `adaptive-1` for `peer`. */
 export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {
   const draw = new Sequence(seed, 'adaptive');
-  const generate = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : WALKS);
+  const walks = peers <= 3 ? SMALL_CLUSTERS : LARGE_CLUSTERS;
+  const generate = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
   const drawn = adaptToPeer(peer, seed, generate(seed, peers));
   const { config } = drawn;
   const heals = config.healAtUs < config.durationUs;
@@ -146,7 +157,7 @@ function drawBriefIsolations(seed: Seed, peers: number): GeneratedSchedule {
 
 /** From a good time service to a clock that has lost its source for hours. */
 function drawUncertainty(draw: Sequence): Us {
-  return draw.pick([1, 10, 300, 1_000]) * MS;
+  return draw.pick([10, 300, 1_000]) * MS;
 }
 
 /** Ends the faults at `healAtUs`. With `draw`, one run in four keeps its heal phase. */

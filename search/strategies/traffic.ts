@@ -12,15 +12,13 @@ import type { Dice } from '../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../sim/scheduler/walk/moves.ts';
 import { registerWalker, type Walker } from '../../sim/scheduler/walk/walker.ts';
 import type { Strategy } from './strategy.ts';
-import { ACTIONS, Actions } from './traffic/actions.ts';
+import { ACTIONS, Actions, type ActionPlan } from './traffic/actions.ts';
 import { Delays } from './traffic/delays.ts';
 import { drawWorld, walkOf, withHealPhase } from './world.ts';
 
 /** The parameters of one walk. Serializable as JSON. */
-export interface TrafficPlan extends WalkerPlan {
+export interface TrafficPlan extends WalkerPlan, ActionPlan {
   readonly kind: 'traffic';
-  /** In the order of ACTIONS. */
-  readonly weights: readonly number[];
   /** The walker acts although the cluster has work to do once in this many events. */
   readonly interruptsOneIn: number;
   /** About one in this many of the first messages of a kind is held back. 0 means none. */
@@ -28,7 +26,7 @@ export interface TrafficPlan extends WalkerPlan {
 }
 
 /** What a walk multiplies the weight of an optional action by, as in swarm testing. */
-const STRENGTHS = [0, 1, 1, 4] as const;
+const STRENGTHS = [0, 0, 1, 1, 1, 3] as const;
 
 export const traffic: Strategy = {
   name: 'traffic',
@@ -42,6 +40,7 @@ export const traffic: Strategy = {
         isOptional ? weight * draw.pick(STRENGTHS) : weight,
       ),
       interruptsOneIn: draw.pick([3, 6, 12]),
+      steering: draw.pick([0, 2, 3]),
       holdsOneIn: draw.pick([0, 4, 12]),
     };
     const { config, plan } = drawWorld(seed, peers);
@@ -63,7 +62,7 @@ class TrafficWalker implements Walker {
     this.plan = plan;
     this.dice = dice;
     this.delays = delays;
-    this.actions = actions?.clone(dice, delays) ?? new Actions(plan.weights, dice, delays);
+    this.actions = actions?.clone(dice, delays) ?? new Actions(plan, dice, delays);
   }
 
   onSend(event: SimEvent): void {
@@ -75,10 +74,11 @@ class TrafficWalker implements Walker {
 
   next<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
     const { actions, dice, plan } = this;
+    actions.countDown(moves);
     const isInterrupted = actions.hasFollowUp || dice.below(plan.interruptsOneIn) === 0;
     for (let tries = 0; tries < TRIES; tries++) {
       const isActing = tries > 0 || isInterrupted;
-      const event = (isActing ? actions.next(moves) : null) ?? this.work(moves);
+      const event = (isActing ? actions.next(moves, tries > 0) : null) ?? this.work(moves);
       if (event !== null) return event;
     }
     return null;

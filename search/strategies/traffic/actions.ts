@@ -3,7 +3,11 @@
  *
  * Many bugs need several actions in quick succession at one server, such as a read, a retry and a
  * late reply at a deposed leader. An action is therefore often followed at once by another at the
- * same server, and servers in an unusual state are chosen more often.
+ * same server.
+ *
+ * Random partitions rarely last until both sides have done something. Most walks therefore steer
+ * through a cycle: cut off the leader in the middle of an operation, let a successor answer a write, send a burst of requests and
+ * late messages to the old leader, and heal. Random actions continue throughout.
  */
 import type { PeerId, PeerMessage, PeerRequest } from '../../../contract/peer.ts';
 import { hasVote, isQuorum } from '../../../sim/check/quorum.ts';
@@ -25,7 +29,7 @@ export const ACTIONS = [
   { name: 'read', weight: 10, isOptional: true },
   { name: 'retry', weight: 4, isOptional: true },
   { name: 'late', weight: 6, isOptional: true },
-  { name: 'duplicate', weight: 3, isOptional: true },
+  { name: 'duplicate', weight: 5, isOptional: true },
   { name: 'reconfigure', weight: 4, isOptional: true },
   { name: 'transfer', weight: 2, isOptional: true },
   { name: 'replace', weight: 4, isOptional: true },
@@ -37,8 +41,26 @@ export const ACTIONS = [
 
 type Action = (typeof ACTIONS)[number]['name'];
 
-/** The actions that may follow another at the same server. */
-const FOLLOW_UPS: readonly Action[] = ['read', 'retry', 'late', 'duplicate', 'propose'];
+/** Sets of actions that may follow another at the same server. */
+const FOLLOW_UPS: readonly (readonly Action[])[] = [
+  ['read', 'retry', 'late', 'duplicate', 'propose'],
+  ['read', 'retry', 'late', 'duplicate'],
+  ['propose', 'propose', 'retry', 'late', 'reconfigure', 'snapshot'],
+];
+
+/** The operations during which a leader is cut off. */
+const OPERATIONS: readonly Action[] = ['read', 'read', 'read', 'propose', 'heartbeat', 'reconfigure', 'transfer'];
+
+/** The maximum number of actions in a burst at a deposed leader. */
+const MAX_BURST = 20;
+
+/** How the actions of one walk are chosen. */
+export interface ActionPlan {
+  /** In the order of ACTIONS. */
+  readonly weights: readonly number[];
+  /** How many of four actions in an idle cluster steer it through the cycle. */
+  readonly steering: number;
+}
 
 type Request = Extract<Intervention, { readonly kind: 'propose' | 'ask' }>;
 
@@ -47,37 +69,107 @@ const MAX_RETRIABLE = 12;
 
 const CLIENTS = 3;
 
+/** How a server is cut off: alone, with others, in one direction, or not in particular. */
+type Shape = 'none' | 'alone' | 'halves' | 'deaf' | 'mute' | 'links';
+const SHAPES: readonly Shape[] = ['none', 'none', 'alone', 'alone', 'halves', 'deaf', 'mute', 'links'];
+const CUT_OFF: readonly Shape[] = ['alone', 'alone', 'halves'];
+
 export class Actions {
-  private readonly weights: readonly number[];
+  private readonly plan: ActionPlan;
   private readonly total: number;
   private readonly dice: Dice;
   private readonly delays: Delays;
   /** The most recent requests, oldest first. */
   private requests: readonly Request[] = [];
-  /** The server at which the next action happens at once, or 0. */
+  /** The last requests before the partition began, whose messages may still be in flight. */
+  private interrupted: readonly Request[] = [];
+  /** The server of the current burst, the actions that it consists of, and how many are left. */
   private focus: PeerId = 0;
+  private followUps = FOLLOW_UPS[0]!;
+  private left = 0;
+  /** The term of the last deposed leader that has had its burst. */
+  private burstTerm = 0;
+  /** The server that is about to be cut off, and the number of events until then. */
+  private cut: { readonly server: PeerId; readonly inEvents: number } | null = null;
 
-  constructor(weights: readonly number[], dice: Dice, delays: Delays) {
-    this.weights = weights;
-    this.total = weights.reduce((sum, weight) => sum + weight, 0);
+  constructor(plan: ActionPlan, dice: Dice, delays: Delays) {
+    this.plan = plan;
+    this.total = plan.weights.reduce((sum, weight) => sum + weight, 0);
     this.dice = dice;
     this.delays = delays;
   }
 
   get hasFollowUp(): boolean {
-    return this.focus !== 0;
+    return this.left > 0;
   }
 
-  /** Takes a random action. Returns null if it was impossible or needs no event. */
-  next<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
-    const { dice, focus } = this;
-    const action =
-      focus === 0 ? ACTIONS[dice.weighed(this.weights, this.total)]!.name : dice.pick(FOLLOW_UPS);
-    const event = this.take(moves, action, focus);
-    const server = event?.node ?? focus;
-    const continues =
-      server !== 0 && (this.isDeposed(moves, server) ? !this.oneIn(4) : this.oneIn(6));
-    this.focus = continues && action !== 'elect' ? server : 0;
+  /** Called before each event. */
+  countDown<S, M extends PeerMessage>(moves: Moves<S, M>): void {
+    const { cut } = this;
+    if (cut === null) return;
+    this.cut = cut.inEvents === 0 ? null : { ...cut, inEvents: cut.inEvents - 1 };
+    if (this.cut === null) this.partition(moves, cut.server, this.dice.pick(CUT_OFF));
+  }
+
+  /** Takes an action. Returns null if it was impossible or needs no event. */
+  next<S, M extends PeerMessage>(moves: Moves<S, M>, isIdle: boolean): SimEvent | null {
+    const { dice, plan } = this;
+    if (this.left > 0) {
+      this.left--;
+      return this.take(moves, dice.pick(this.followUps), this.focus);
+    }
+    if (isIdle && dice.below(4) < plan.steering) return this.steer(moves);
+    const { name } = ACTIONS[dice.weighed(plan.weights, this.total)]!;
+    // While the walk steers, random partitions would break the cycle.
+    if (name === 'partition' && plan.steering > 0 && !this.oneIn(8)) return null;
+    const event = this.take(moves, name, 0);
+    if (event !== null && name !== 'elect' && this.oneIn(8)) this.beginBurst(event.node, 3);
+    return event;
+  }
+
+  private beginBurst(server: PeerId, maxActions: number): void {
+    this.focus = server;
+    this.followUps = this.dice.pick(FOLLOW_UPS);
+    this.left = server === 0 ? 0 : 1 + this.dice.below(maxActions);
+  }
+
+  /** Takes the next action of the cycle. */
+  private steer<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
+    const { ledger, nodes } = moves.world;
+    const leaders = nodes.filter(({ up, view }) => up && view.role === 'leader');
+    const current = leaders.find(({ view }) => view.term === ledger.newestLeaderTerm);
+    if (current === undefined || !this.reachesQuorum(moves, current.id)) {
+      const anyone = 1 + this.dice.below(moves.size);
+      const mayElect = nodes.some((node) => node.up && this.reachesQuorum(moves, node.id));
+      if (this.oneIn(mayElect ? 100 : 6)) this.partition(moves, anyone, 'none');
+      return moves.restart(anyone) ?? this.elect(moves, anyone);
+    }
+    const { id, view } = current;
+    const hasAnswered = view.log.entryAt(ledger.answeredIndex)?.term === view.term;
+    if (!hasAnswered && !this.oneIn(30)) {
+      return this.take(moves, this.oneIn(4) ? 'heartbeat' : 'propose', id);
+    }
+    const deposed = leaders.find((each) => each !== current && each.view.term > this.burstTerm);
+    if (deposed !== undefined) {
+      this.burstTerm = deposed.view.term;
+      this.beginBurst(deposed.id, MAX_BURST);
+      return null;
+    }
+    if (this.delays.isPartitioned) {
+      // A snapshot now means that the servers that are cut off have to install one.
+      if (!this.oneIn(3)) return this.take(moves, this.oneIn(2) ? 'snapshot' : 'propose', id);
+      this.partition(moves, id, 'none');
+      return moves.runOut(id, false);
+    }
+    // With fewer than three voters, the others cannot replace the leader.
+    const isSmall = current.configuration.voters.length < 3 && moves.size >= 3;
+    const operation = isSmall ? 'reconfigure' : this.dice.pick(OPERATIONS);
+    const isEnabled = this.plan.weights[ACTIONS.findIndex(({ name }) => name === operation)]! > 0;
+    const event = this.take(moves, isEnabled || isSmall ? operation : 'propose', id);
+    if (event !== null && !isSmall && this.oneIn(2)) {
+      const server = this.oneIn(3) ? 1 + this.dice.below(moves.size) : id;
+      this.cut ??= { server, inEvents: this.dice.below(2 * moves.size + 2) };
+    }
     return event;
   }
 
@@ -88,7 +180,7 @@ export class Actions {
   ): SimEvent | null {
     const { dice, delays } = this;
     const anyone = 1 + dice.below(moves.size);
-    const leader = this.someLeader(moves, anyone);
+    const leader = this.someLeader(moves, focus || anyone);
     const server = focus || (leader === 0 || this.oneIn(2) ? anyone : leader);
     const client = focus || (leader === 0 || this.oneIn(5) ? anyone : leader);
     switch (action) {
@@ -125,7 +217,7 @@ export class Actions {
       case 'restart':
         return (this.oneIn(2) ? moves.restartEmpty(anyone) : null) ?? moves.restart(anyone);
       case 'partition':
-        this.partition(moves, server);
+        this.partition(moves, server, dice.pick(SHAPES));
         return null;
       case 'stall':
         delays.slowDisk = this.oneIn(3) ? server : 0;
@@ -147,12 +239,12 @@ export class Actions {
     return 0;
   }
 
-  /** Whether a server still leads although a successor has committed more than it has. */
-  private isDeposed<S, M extends PeerMessage>(moves: Moves<S, M>, id: PeerId): boolean {
-    const { up, view } = moves.node(id);
-    const { newestLeaderTerm, committedIndex } = moves.world.ledger;
-    const isBehind = view.term < newestLeaderTerm && view.commitIndex < committedIndex;
-    return up && view.role === 'leader' && isBehind;
+  private reachesQuorum<S, M extends PeerMessage>(moves: Moves<S, M>, id: PeerId): boolean {
+    const { delays } = this;
+    return isQuorum(
+      moves.node(id).configuration,
+      (other) => moves.node(other).up && !delays.isBlocked(id, other) && !delays.isBlocked(other, id),
+    );
   }
 
   /** Times out a server that hears from no leader, mostly one that can reach a quorum. */
@@ -166,9 +258,7 @@ export class Actions {
       // A leader with an older term learns of the newer one from the reply to its heartbeat.
       return view.term < node.view.term && this.oneIn(4) ? moves.runOut(other, false) : null;
     }
-    const reaches = (other: PeerId): boolean =>
-      moves.node(other).up && !delays.isBlocked(id, other) && !delays.isBlocked(other, id);
-    const mayWin = hasVote(node) && isQuorum(node.configuration, reaches);
+    const mayWin = hasVote(node) && this.reachesQuorum(moves, id);
     return mayWin || this.oneIn(8) ? moves.runOut(id, false) : null;
   }
 
@@ -180,9 +270,9 @@ export class Actions {
   }
 
   /** Replaces the partition: by none, by one that cuts off `server`, or by random links. */
-  private partition<S, M extends PeerMessage>(moves: Moves<S, M>, server: PeerId): void {
+  private partition<S, M extends PeerMessage>(moves: Moves<S, M>, server: PeerId, shape: Shape): void {
     const { dice, delays } = this;
-    const shape = dice.pick(['none', 'none', 'alone', 'alone', 'halves', 'deaf', 'mute', 'links']);
+    this.interrupted = this.requests.slice(-2);
     const side = (1 << server) | (shape === 'halves' ? dice.below(2 << moves.size) : 0);
     const isInside = (id: PeerId): boolean => ((side >> id) & 1) === 1;
     const blocks = (from: PeerId, to: PeerId): boolean => {
@@ -201,9 +291,12 @@ export class Actions {
     subject: PeerId,
   ): SimEvent | null {
     if (!moves.world.peer.inputs.includes('reconfigure')) return null;
-    if (this.oneIn(4)) return moves.ask(at, 'reconfigure');
     const { configuration } = moves.node(at);
-    const roles = (['voters', 'learners', 'none'] as const).filter(
+    // Favour growth, or most walks would spend their time with one or two voters.
+    const keeps = configuration.voters.includes(subject) && configuration.voters.length <= 3;
+    if (keeps && !this.oneIn(configuration.voters.length === 3 ? 2 : 5)) return null;
+    if (this.oneIn(6)) return moves.ask(at, 'reconfigure');
+    const roles = (['voters', 'voters', 'learners', 'none'] as const).filter(
       (each) => each === 'none' || !configuration[each].includes(subject),
     );
     const role = this.dice.pick(roles);
@@ -220,7 +313,8 @@ export class Actions {
   /** Repeats a recent request at `node`, preferably one that went there before. */
   private retry<S, M extends PeerMessage>(moves: Moves<S, M>, node: PeerId): SimEvent | null {
     const own = this.requests.filter((each) => each.node === node);
-    const among = own.length === 0 || this.oneIn(3) ? this.requests : own;
+    const recent = own.length === 0 || this.oneIn(3) ? this.requests : own;
+    const among = this.interrupted.length > 0 && this.oneIn(2) ? this.interrupted : recent;
     return among.length === 0 ? null : moves.request({ ...this.dice.pick(among), node });
   }
 
@@ -240,9 +334,14 @@ export class Actions {
   }
 
   clone(dice: Dice, delays: Delays): Actions {
-    const copy = new Actions(this.weights, dice, delays);
+    const copy = new Actions(this.plan, dice, delays);
     copy.requests = this.requests;
+    copy.interrupted = this.interrupted;
     copy.focus = this.focus;
+    copy.followUps = this.followUps;
+    copy.left = this.left;
+    copy.burstTerm = this.burstTerm;
+    copy.cut = this.cut;
     return copy;
   }
 }

@@ -28,6 +28,10 @@ export class Delays {
     this.blocked = Array.from({ length: size + 1 }, () => 0);
   }
 
+  get isPartitioned(): boolean {
+    return this.blocked.some((mask) => mask !== 0);
+  }
+
   isBlocked(from: PeerId, to: PeerId): boolean {
     return ((this.blocked[from]! >> to) & 1) === 1;
   }
@@ -84,10 +88,13 @@ export class Delays {
     to: PeerId,
     duplicates: boolean,
   ): SimEvent | null {
-    const newestTerm = dice.below(8) === 0 ? Infinity : moves.node(to).view.term;
-    const all = this.lateMessages(moves, to, duplicates).filter(
-      ({ event }) => moves.termOf(event) <= newestTerm,
-    );
+    const { term } = moves.node(to).view;
+    const newestTerm = dice.below(24) === 0 ? Infinity : term;
+    const oldestTerm = dice.below(2) === 0 ? 0 : term;
+    const all = this.lateMessages(moves, to, duplicates).filter(({ event }) => {
+      const claimed = moves.termOf(event);
+      return claimed === 0 || (claimed >= oldestTerm && claimed <= newestTerm);
+    });
     if (all.length === 0) return null;
     const kind = dice.pick([...new Set(all.map(({ event }) => event.envelope!.kind))]);
     const ofKind = all.filter(({ event }) => event.envelope!.kind === kind);
