@@ -48,11 +48,16 @@ type RequestSpec =
   | { readonly kind: 'reconfigure'; readonly voters: readonly PeerId[]; readonly optional?: true }
   /** Each of `servers` gets one proposal and one read, while the leader of `term` stays. */
   | { readonly kind: 'members'; readonly servers: readonly PeerId[]; readonly term: number }
-  /** Every member applies the log up to `index`. */
-  | { readonly kind: 'catch-up'; readonly index: number };
+  /** Every member applies the log up to `index`, and the requests around a change are answered. */
+  | { readonly kind: 'catch-up'; readonly index: number; readonly change: RecoveryRequest };
 
-/** A request to the recovered cluster, its start time and its place in the list, as plain data. */
-export type RecoveryRequest = RequestSpec & { readonly sinceUs: Us; readonly stage: number };
+/** A request to the recovered cluster, as plain data. */
+export type RecoveryRequest = RequestSpec & {
+  readonly sinceUs: Us;
+  /** Its place in the list of stages, and the newest term with a leader when it began. */
+  readonly stage?: number;
+  readonly leaderTerm?: number;
+};
 
 /** The time between two polls: an election timeout and a few round trips. */
 export function pollIntervalUs(config: SimulationConfig): Us {
@@ -77,7 +82,10 @@ export function requestAfter<S, M extends PeerMessage>(
   for (let stage = (last?.stage ?? -1) + 1; stage < stages.length; stage++) {
     if (stages === THOROUGH && isOmitted(world.seed, stage)) continue;
     const asked = chooseRequest(world, stages[stage]!, last);
-    if (asked !== null) return { ...asked, sinceUs: world.nowUs, stage };
+    if (asked !== null) {
+      const leaderTerm = stages === THOROUGH ? world.ledger.newestLeaderTerm : 0;
+      return { ...asked, sinceUs: world.nowUs, stage, leaderTerm };
+    }
   }
   return null;
 }
@@ -102,7 +110,7 @@ function chooseRequest<S, M extends PeerMessage>(
   }
   if (stage === 'catch-up') {
     const index = world.ledger.committedIndex;
-    return last?.kind === 'reconfigure' ? { kind: 'catch-up', index } : null;
+    return last?.kind === 'reconfigure' ? { kind: 'catch-up', index, change: last } : null;
   }
   const id = findLeader(world);
   if (id === NONE) return null;
@@ -191,9 +199,9 @@ function chooseRemoval<S, M extends PeerMessage>(
     : { kind: 'reconfigure', voters: [...voters, free.id].toSorted((a, b) => a - b) };
 }
 
-/** Names the proposal at `server` in a stage. The next number names its read. */
-function operationOf({ stage }: RecoveryRequest, server: PeerId): number {
-  return commandOf(OPERATOR_CLIENT + 1 + server, 2 * stage + 1);
+/** Names the first request at `server` in a stage: a proposal. A read and a proposal may follow. */
+function operationOf({ stage = 0 }: RecoveryRequest, server: PeerId): number {
+  return commandOf(OPERATOR_CLIENT + 1 + server, 3 * stage + 1);
 }
 
 /** Submits the request, for the first time or again. A read is retried by its probe instead. */
@@ -221,26 +229,29 @@ export function sendRequest<S, M extends PeerMessage>(
     const { voters } = asked;
     const { learners: present } = world.nodes[leader]!.configuration;
     const learners = present.filter((id) => !voters.includes(id));
-    ask(leader, { type: 'reconfigure', id: `operator ${world.nowUs}`, voters, learners });
+    const request = { type: 'reconfigure', id: `operator ${world.nowUs}`, voters, learners } as const;
+    const isBusy = isFirst && world.config.recovery !== undefined;
+    ask(leader, request, isBusy ? longestRoundUs(world.config) : 0);
+    if (isBusy) sendAround(world, asked, leader);
   }
 }
 
-/** Sends commands and a read around a transfer, which must not get in the way of its election. */
+/** Sends commands and a read around an operation, at random times within two rounds. */
 function sendAround<S, M extends PeerMessage>(
   world: World<S, M>,
   asked: RecoveryRequest,
   node: PeerId,
 ): void {
-  const draw = new Sequence(world.seed, 'recovery transfer');
+  const draw = new Sequence(world.seed, `recovery requests ${asked.stage}`);
   const roundUs = longestRoundUs(world.config);
   const command = operationOf(asked, NONE);
   const offer = (action: Intervention): void => {
     if (draw.chance(666_667)) intervene(world, action, draw.int(0, 2 * roundUs));
   };
   offer({ kind: 'propose', node, command });
-  offer({ kind: 'propose', node, command: command + 1 });
+  offer({ kind: 'propose', node, command: command + 2 });
   if (!world.peer.surelyHandles.includes('read')) return;
-  offer({ kind: 'ask', node, request: { type: 'read', id: requestOf(command + 2) } });
+  offer({ kind: 'ask', node, request: { type: 'read', id: requestOf(command + 1) } });
 }
 
 /** Whether the request needs no further poll. */
@@ -260,7 +271,7 @@ export function isDone<S, M extends PeerMessage>(
       return findUnanswered(world, request) === null;
     case 'catch-up':
       if (leader.id === NONE || leader.configuration.outgoing.length > 0) return false;
-      return lagging(world, leader, request.index).length === 0;
+      return lagging(world, leader, request.index).length === 0 && !findUnanswered(world, request);
     case 'reconfigure': {
       if (request.optional === true) return true;
       if (leader.id === NONE) return false;
@@ -285,13 +296,17 @@ function lagging<S, M extends PeerMessage>(
 
 /** Finds a request that its server has neither rejected nor completed. */
 function findUnanswered<S, M extends PeerMessage>(
-  { nodes }: World<S, M>,
-  request: RecoveryRequest & { readonly kind: 'members' },
+  world: World<S, M>,
+  request: RecoveryRequest & { readonly kind: 'members' | 'catch-up' },
 ): { readonly server: PeerId; readonly operation: 'read' | 'proposal' } | null {
-  for (const server of request.servers) {
+  const { nodes } = world;
+  const leader = nodes[findLeader(world)]!;
+  const isMembers = request.kind === 'members';
+  const hasStayed = !isMembers && leader.view.term === request.change.leaderTerm && hasVote(leader);
+  for (const server of isMembers ? request.servers : hasStayed ? [leader.id] : []) {
     const { up, open, reads, accepted, service } = nodes[server]!;
     if (!up) continue;
-    const command = operationOf(request, server);
+    const command = isMembers ? operationOf(request, server) : operationOf(request.change, NONE);
     if (
       open.some(({ id }) => id === requestOf(command)) ||
       accepted.some((each) => each.command === command && each.index > service.appliedIndex)
@@ -357,6 +372,8 @@ export function unmetRequest<S, M extends PeerMessage>(
     case 'members':
       return { code: 'not-answered', facts: { afterMs, ...findUnanswered(world, request)! } };
     case 'catch-up': {
+      const unanswered = findUnanswered(world, request);
+      if (unanswered !== null) return { code: 'not-answered', facts: { afterMs, ...unanswered } };
       const leader = world.nodes[findLeader(world)]!;
       const behind = leader.id === NONE ? [] : lagging(world, leader, request.index);
       return { code: 'not-settled', facts: { afterMs, leader: leader.id, behind } };

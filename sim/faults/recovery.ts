@@ -39,7 +39,8 @@ import {
   intervene,
 } from './recovery-requests.ts';
 import { Sequence } from '../random/choose.ts';
-import { findDisruptor } from '../check/liveness/electability.ts';
+import { findDisruptor, findBlockingLeader } from '../check/liveness/electability.ts';
+import { promisesStableLeader } from '../check/liveness/availability.ts';
 
 /** The maximum number of extra heal phases that a slow recovery gets. */
 const MAX_EXTENSIONS = 10;
@@ -328,18 +329,26 @@ export class Recovery<S, M extends PeerMessage> {
 
   /** Ends a stuck run without a violation if a correct Raft could be stuck too. Returns whether. */
   private endsExcused(reason: string): boolean {
-    const { world } = this;
-    const { recovery, durationUs, healAtUs } = world.config;
-    if (recovery === undefined) return false;
-    const excuse =
-      world.nowUs - this.disruptedUs < (durationUs - healAtUs) / 4
-        ? 'a server that campaigns under an old configuration disrupts the others'
-        : whyRecoveryIsImpossible(world, -Infinity);
+    const excuse = this.world.config.recovery === undefined ? null : this.findExcuse();
     if (excuse === null) return false;
     const verdict = 'legitimately stuck';
     this.liveness = { verdict, reason: `${excuse}; ${reason}`, violation: null, closing: false };
     this.finished = true;
     return true;
+  }
+
+  private findExcuse(): string | null {
+    const { world } = this;
+    const { nodes, peer, config, nowUs } = world;
+    if (!promisesStableLeader(peer.stableLeader, nodes[1]!.config.options)) {
+      if (nowUs - this.disruptedUs < (config.durationUs - config.healAtUs) / 4) {
+        return 'without PreVote, a server that campaigns under an old configuration disrupts the others';
+      }
+      if (findBlockingLeader(nodes) !== undefined) {
+        return 'without CheckQuorum, a leader that has lost its quorum ignores the only possible successor';
+      }
+    }
+    return whyRecoveryIsImpossible(world, -Infinity);
   }
 
   /** Reports whether a lagging server, such as a new member, has closed part of its gap. */

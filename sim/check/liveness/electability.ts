@@ -67,6 +67,20 @@ export function findDisruptor(nodes: readonly NodeFacts[]): PeerId | undefined {
   )?.id;
 }
 
+/**
+ * Finds a leader without a running quorum that blocks every election, because it ignores candidates
+ * from outside its configuration (dissertation §4.2.3). Only CheckQuorum makes it step down.
+ */
+export function findBlockingLeader(nodes: readonly NodeFacts[]): PeerId | undefined {
+  return nodes.find(({ id, up, view, configuration }) => {
+    if (!up || view.role !== 'leader' || isQuorum(configuration, (each) => nodes[each]!.up)) {
+      return false;
+    }
+    const voters = electorateOf(configuration);
+    return electionObstacles(nodes, (from, to) => to !== id || voters.includes(from)) !== null;
+  })?.id;
+}
+
 function isNewer(a: LogImage, b: LogImage): boolean {
   return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex > b.lastIndex);
 }
