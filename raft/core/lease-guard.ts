@@ -20,6 +20,8 @@ export interface Inheritance {
   readonly lastIndex: number;
   /** When the last of their leases ends, at the latest. */
   readonly untilUs: Us;
+  /** Whether the guard timer is running. */
+  readonly isWaiting?: boolean;
 }
 
 /** The expiry time if no entry carries a lease. */
@@ -70,7 +72,9 @@ export function inherit(turn: Turn): void {
     untilUs = Math.max(untilUs, written.latestUs + leaseUs);
   }
   state.inheritance = { lastIndex, untilUs };
-  if (isHeldBack(turn)) startGuardTimer(turn, own.leaseUs);
+  if (!isHeldBack(turn)) return;
+  state.inheritance = { lastIndex, untilUs, isWaiting: true };
+  startGuardTimer(turn, own.leaseUs);
 }
 
 /** Whether a predecessor may still serve reads under its lease, which forbids any commit. */

@@ -37,8 +37,23 @@ export function commitByCounting(turn: Turn): void {
 
 /** Commits if the inherited lease has expired, and otherwise waits another heartbeat interval. */
 export function onGuardTimeout(turn: Turn): void {
-  if (isHeldBack(turn)) startGuardTimer(turn, turn.config.heartbeatUs);
-  else commitByCounting(turn);
+  const { state } = turn;
+  if (isHeldBack(turn)) {
+    startGuardTimer(turn, turn.config.heartbeatUs);
+    return;
+  }
+  state.inheritance &&= { ...state.inheritance, isWaiting: false };
+  commitByCounting(turn);
+}
+
+/**
+ * The clock may read earlier than it did before, and hold a commit back after the guard timer has
+ * ended. Any reply retries that commit, but a leader without followers gets none.
+ */
+export function retryHeldCommit(turn: Turn): void {
+  const { inheritance, progress } = turn.state;
+  if (inheritance === null || inheritance.isWaiting === true) return;
+  if (progress?.every((each, id) => each === null || id === turn.config.id)) commitByCounting(turn);
 }
 
 /** Sorts the match indices by insertion, which is fast for small clusters and needs no callback. */

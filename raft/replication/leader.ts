@@ -29,7 +29,7 @@ import {
   type InstallSnapshotReply,
 } from '../messages/messages.ts';
 import { batchSize } from './batch.ts';
-import { commitByCounting } from './commit.ts';
+import { commitByCounting, retryHeldCommit } from './commit.ts';
 import { isSilent } from './unreachable.ts';
 
 /** Sends the periodic heartbeats. */
@@ -37,6 +37,7 @@ export function onHeartbeatTimeout(turn: Turn): void {
   if (turn.state.role !== 'leader') return;
   restartHeartbeatTimer(turn);
   askForLease(turn);
+  retryHeldCommit(turn);
   sendHeartbeats(turn);
 }
 
