@@ -209,7 +209,7 @@ export interface OpenRequest {
   /** The proposed command, if any. */
   readonly command?: Command;
   /** The requested membership, if any. */
-  readonly wanted?: Configuration;
+  readonly wanted?: Configuration | undefined;
 }
 
 /** A server's answer to a request for the membership `wanted`. */

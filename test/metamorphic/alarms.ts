@@ -9,6 +9,7 @@ import { adaptToPeer } from '../../sim/faults/adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from '../../sim/faults/swarm.ts';
 import { outcomeOf, runToEnd } from '../../sim/run.ts';
 import { wrapped } from './wrappers.ts';
+import { drawAdaptive } from '../../scenarios/adaptive.ts';
 
 const RAFTS = [withClients(raft), withClients(modernRaft)];
 
@@ -21,7 +22,8 @@ export function alarmsUnder(names: readonly string[], first: number, count: numb
   return alarmsOf(peers, first, count);
 }
 
-/** The alarms in `count` seeds from `first` on, one line each. The seeds take turns among `peers`. */
+/** The alarms in `count` seeds from `first` on, one line each. The seeds take turns among `peers`,
+ * and in pairs between the default scenario and portfolio. */
 export function alarmsOf(peers: readonly Peer[], first: number, count: number): string[] {
   const alarms: string[] = [];
   for (let low = first; low < first + count; low++) {
@@ -32,7 +34,8 @@ export function alarmsOf(peers: readonly Peer[], first: number, count: number): 
     const plain = draw.chance(TIMED_PPM)
       ? drawSwarm(seed, size, EVERYTHING)
       : portfolio.draw(seed, size);
-    const drawn = adaptToPeer(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
+    const drawn =
+ low % 4 < 2 ? drawAdaptive(peer, seed, size) : adaptToPeer(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
     const { violation, limit } = outcomeOf(
       runToEnd(peer, { scenario: 'metamorphic', seed, ...drawn }),
     );
