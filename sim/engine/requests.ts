@@ -155,7 +155,10 @@ export class Requests<S, M extends PeerMessage> {
       node.accepted.push({ index: outcome.index, term: outcome.term, command: request.command });
     }
     const isImmediate = input !== null && 'id' in input && input.id === id;
-    if (named.length > 1 && named.some((each) => (each.wanted === undefined) !== (request.wanted === undefined))) {
+    if (
+      named.length > 1 &&
+      named.some((each) => (each.wanted === undefined) !== (request.wanted === undefined))
+    ) {
       // A change and a proposal are open under one id, so no answer can be attributed to either.
       node.open = node.open.map((each) => (each.id === id ? { ...each, wanted: undefined } : each));
     } else if (request.wanted !== undefined) {

@@ -229,7 +229,12 @@ export function sendRequest<S, M extends PeerMessage>(
     const { voters } = asked;
     const { learners: present } = world.nodes[leader]!.configuration;
     const learners = present.filter((id) => !voters.includes(id));
-    const request = { type: 'reconfigure', id: `operator ${world.nowUs}`, voters, learners } as const;
+    const request = {
+      type: 'reconfigure',
+      id: `operator ${world.nowUs}`,
+      voters,
+      learners,
+    } as const;
     const isBusy = isFirst && world.config.recovery !== undefined;
     ask(leader, request, isBusy ? longestRoundUs(world.config) : 0);
     if (isBusy) sendAround(world, asked, leader);

@@ -35,7 +35,9 @@ export function alarmsOf(peers: readonly Peer[], first: number, count: number): 
       ? drawSwarm(seed, size, EVERYTHING)
       : portfolio.draw(seed, size);
     const drawn =
- low % 4 < 2 ? drawAdaptive(peer, seed, size) : adaptToPeer(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
+      low % 4 < 2
+        ? drawAdaptive(peer, seed, size)
+        : adaptToPeer(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
     const { violation, limit } = outcomeOf(
       runToEnd(peer, { scenario: 'metamorphic', seed, ...drawn }),
     );

@@ -49,7 +49,15 @@ const FOLLOW_UPS: readonly (readonly Action[])[] = [
 ];
 
 /** The operations during which a leader is cut off. */
-const OPERATIONS: readonly Action[] = ['read', 'read', 'read', 'propose', 'heartbeat', 'reconfigure', 'transfer'];
+const OPERATIONS: readonly Action[] = [
+  'read',
+  'read',
+  'read',
+  'propose',
+  'heartbeat',
+  'reconfigure',
+  'transfer',
+];
 
 /** The maximum number of actions in a burst at a deposed leader. */
 const MAX_BURST = 20;
@@ -71,7 +79,16 @@ const CLIENTS = 3;
 
 /** How a server is cut off: alone, with others, in one direction, or not in particular. */
 type Shape = 'none' | 'alone' | 'halves' | 'deaf' | 'mute' | 'links';
-const SHAPES: readonly Shape[] = ['none', 'none', 'alone', 'alone', 'halves', 'deaf', 'mute', 'links'];
+const SHAPES: readonly Shape[] = [
+  'none',
+  'none',
+  'alone',
+  'alone',
+  'halves',
+  'deaf',
+  'mute',
+  'links',
+];
 const CUT_OFF: readonly Shape[] = ['alone', 'alone', 'halves'];
 
 export class Actions {
@@ -243,7 +260,8 @@ export class Actions {
     const { delays } = this;
     return isQuorum(
       moves.node(id).configuration,
-      (other) => moves.node(other).up && !delays.isBlocked(id, other) && !delays.isBlocked(other, id),
+      (other) =>
+        moves.node(other).up && !delays.isBlocked(id, other) && !delays.isBlocked(other, id),
     );
   }
 
@@ -270,7 +288,11 @@ export class Actions {
   }
 
   /** Replaces the partition: by none, by one that cuts off `server`, or by random links. */
-  private partition<S, M extends PeerMessage>(moves: Moves<S, M>, server: PeerId, shape: Shape): void {
+  private partition<S, M extends PeerMessage>(
+    moves: Moves<S, M>,
+    server: PeerId,
+    shape: Shape,
+  ): void {
     const { dice, delays } = this;
     this.interrupted = this.requests.slice(-2);
     const side = (1 << server) | (shape === 'halves' ? dice.below(2 << moves.size) : 0);
