@@ -15,9 +15,12 @@ function programIn(cwd: string): (words: string) => Promise<Ended> {
   return (words) => runProgramAlone(words.split(' '), { cwd });
 }
 
-test('20 million empty decisions are rejected with a heap of 512 MB', () => {
+test.each([
+  ['{}', 20_000_000, 'too many values'],
+  ['{"do":"apply","node":1}', 2_000_000, '--max-old-space-size='],
+])('the decision %s, %d times, is rejected with a heap of 512 MB', (item, count, words) => {
   const path = join(temporaryFolder(), 'x.json');
-  const items = '{},'.repeat(20_000_000);
+  const items = `${item},`.repeat(count);
   writeFileSync(path, readFileSync(SCHEDULE, 'utf8').replace('"decisions": [', `$&${items}`));
   const { status, stderr } = spawnSync(process.execPath, [
     '--max-old-space-size=512',
@@ -25,7 +28,7 @@ test('20 million empty decisions are rejected with a heap of 512 MB', () => {
     'replay',
     path,
   ]);
-  expect([status, stderr.toString()]).toEqual([3, expect.stringContaining('too many values')]);
+  expect([status, stderr.toString()]).toEqual([3, expect.stringContaining(words)]);
 });
 
 test('a file sent to stdout is not mixed with the report', async () => {

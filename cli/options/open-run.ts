@@ -105,7 +105,6 @@ export interface OpenedRun {
  */
 const HEAP_BYTES = {
   traceCharacter: 12,
-  decision: 300,
   recordedEvent: 1_400,
   exportedEvent: 3_500,
 };
@@ -148,8 +147,6 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
     return { ...common, kind: 'trace', trace: parseTrace(text, target) };
   }
   const { file, scenario, hasOtherRules } = readWithRules(target, options);
-  const decisions = file.schedule.decisions?.length ?? 0;
-  requireHeap(decisions * HEAP_BYTES.decision, target, plural(decisions, 'decision'));
   return { ...common, kind: 'schedule', file, scenario, schedule: file.schedule, hasOtherRules };
 }
 

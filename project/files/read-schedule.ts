@@ -10,6 +10,7 @@ import {
   type PeerOrigin,
   type ScheduleFile,
 } from '../../sim/schedule/file/schedule-file.ts';
+import { requireHeap } from './heap.ts';
 import { isLabRun } from './lab-run-file.ts';
 import { unreadable, readTextFile } from './read-text.ts';
 
@@ -23,6 +24,7 @@ export interface LoadedSchedule {
 
 /**
  * Throws RaftSimError: E_FILE if the file cannot be read, E_USAGE for a lab run file,
+ * E_TOO_LARGE if its decisions do not fit the heap,
  * E_UNKNOWN_SCENARIO, E_SCHEMA if the scenario runs another peer, and the errors of
  * `parseScheduleFile`.
  */
@@ -36,6 +38,7 @@ export function readSchedule(path: string): LoadedSchedule {
 export function readForAnyPeer(path: string): LoadedSchedule {
   const text = readTextFile(path, 'a schedule file');
   if (isLabRun(text)) throw labRunIsNoSchedule(path);
+  requireHeapForDecisions(text, path);
   const file = parseScheduleFile(text, path);
   const scenario = scenarioNamed(file.schedule.scenario);
   if (scenario !== undefined) return { file, scenario };
@@ -47,6 +50,16 @@ export function readForAnyPeer(path: string): LoadedSchedule {
     expected: 'the name of a scenario, as shown by raft-sim list',
     hint: didYouMean(file.schedule.scenario, names),
   });
+}
+
+/** The heap that it takes to read and replay one decision. */
+const BYTES_PER_DECISION = 400;
+
+/** Counts the decisions without parsing them, which is what might not fit. */
+function requireHeapForDecisions(text: string, source: string): void {
+  let count = 0;
+  for (let at = text.indexOf('"do"'); at >= 0; at = text.indexOf('"do"', at + 4)) count++;
+  requireHeap(count * BYTES_PER_DECISION, source, `${count} decisions`);
 }
 
 /** The error for a lab run file that was given where a schedule is needed. */

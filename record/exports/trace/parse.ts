@@ -30,9 +30,9 @@ import {
   type TraceSend,
 } from './trace.ts';
 
-/** Whether a file that begins with `start` is a trace. */
-export function isTrace(start: string): boolean {
-  return /^\s*\{\s*"format"\s*:\s*"raft-sim\/trace"/.test(start);
+/** Whether `text` is a trace, or was one before it was reformatted. */
+export function isTrace(text: string): boolean {
+  return /"format"\s*:\s*"raft-sim\/([a-z-]+)"/.exec(text)?.[1] === 'trace';
 }
 
 /**
