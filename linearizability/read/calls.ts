@@ -118,7 +118,7 @@ export class Calls {
       throw this.reject(at, 'a completion', `an earlier invocation by process ${process}`);
     }
     if (fields.f !== undefined && fields.f !== null && f !== call.f) {
-      const expected = `that of the ${call.f} from ${this.placeOf(call)}`;
+      const expected = `that of ${briefValue(call.f)} from ${this.placeOf(call)}`;
       throw this.reject(at, `the completion of ${briefValue(fields.f)}`, expected);
     }
     const { key = null } = fields;

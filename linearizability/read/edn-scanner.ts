@@ -4,7 +4,7 @@
  * few tokens, such as `\;` or a number directly before a comment. The scanner finds where each form
  * ends, rejects malformed ones, and respells the tokens that would be misread.
  */
-import { describeValue, RaftSimError, type ErrorCode } from '../../lib/errors.ts';
+import { describeValue, type RaftSimError } from '../../lib/errors.ts';
 import { positionIn } from '../../lib/json-scanner.ts';
 import { MAX_DEPTH, type Source } from './source.ts';
 
@@ -12,6 +12,9 @@ import { MAX_DEPTH, type Source } from './source.ts';
 export const NUMBER_TAG = 'number';
 export const CHARACTER_TAG = 'character';
 export const TAG_PREFIX = 'tag:';
+
+/** The values in one form. Each takes some hundred bytes until the event has been read. */
+const MAX_VALUES = 250_000;
 
 const CLOSERS: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
 
@@ -43,6 +46,8 @@ export class EdnScanner {
   /** The respelled text of the current form, up to the offset `copied`. */
   private respelled = '';
   private copied = 0;
+  /** The number of values in the current form so far. */
+  private values = 0;
 
   /** Scans the text from offset `start` up to `end`, which is the end of a line or of the text. */
   constructor(source: Source, start = 0, end = source.text.length) {
@@ -85,11 +90,12 @@ export class EdnScanner {
    *
    * @throws RaftSimError E_SYNTAX, E_TRUNCATED, E_TOO_DEEP or E_TOO_LARGE.
    */
-  form(depth: number): string {
+  form(): string {
     this.start = this.at;
     this.copied = this.at;
     this.respelled = '';
-    this.skipForm(depth);
+    this.values = 0;
+    this.skipForm(0);
     this.source.checkLength(this.start, this.at);
     this.start = -1;
     return this.respelled + this.text.slice(this.copied, this.at);
@@ -120,16 +126,19 @@ export class EdnScanner {
   private skipForm(depth: number): void {
     if (depth >= MAX_DEPTH) {
       const found = `values nested more than ${MAX_DEPTH} deep`;
-      throw this.error('E_TOO_DEEP', this.at, found, `at most ${MAX_DEPTH}`);
+      throw this.source.syntaxError('E_TOO_DEEP', this.at, found, `at most ${MAX_DEPTH}`);
     }
     const first = this.peek(depth);
     const from = this.at;
-    if (this.start >= 0) this.source.checkLength(this.start, from);
+    if (this.start >= 0 && ++this.values > MAX_VALUES) {
+      const found = `an event with more than ${MAX_VALUES} values`;
+      throw this.source.error('E_TOO_LARGE', this.start, found, `at most ${MAX_VALUES}`);
+    }
     if (first === '"') this.skipString(true);
     else if (first === '[' || first === '(') this.collection(depth);
     else if (first === '{') {
       if (this.collection(depth) % 2 === 0) return;
-      throw this.error(
+      throw this.source.syntaxError(
         'E_SYNTAX',
         from,
         'a map with an odd number of items',
@@ -149,10 +158,11 @@ export class EdnScanner {
     if (isDigit(first) || ((first === '-' || first === '+') && isDigit(second))) {
       const token = this.text.slice(from, this.at);
       if (SMALL_INTEGER.test(token)) return;
-      if (!NUMBER.test(token)) throw this.error('E_SYNTAX', from, describeValue(token), 'a number');
+      if (!NUMBER.test(token))
+        throw this.source.syntaxError('E_SYNTAX', from, describeValue(token), 'a number');
       this.respell(from, `#${NUMBER_TAG} "${token}"`);
     } else if (first === ':' && this.at === from + 1) {
-      throw this.error('E_SYNTAX', from, 'a colon', 'a keyword such as :value');
+      throw this.source.syntaxError('E_SYNTAX', from, 'a colon', 'a keyword such as :value');
     } else if (this.text[this.at - 1] === '#') this.respell(this.at, ' ');
   }
 
@@ -169,7 +179,7 @@ export class EdnScanner {
       ESCAPE.lastIndex = at++;
       if (!checksEscapes || at >= this.end || ESCAPE.test(text)) continue;
       const found = describeValue(text.slice(at - 1, at + 1));
-      throw this.error('E_SYNTAX', at - 1, found, 'an escape such as \\n or \\\\');
+      throw this.source.syntaxError('E_SYNTAX', at - 1, found, 'an escape such as \\n or \\\\');
     }
     this.at = this.end;
     throw this.unexpected(`" to close the string at ${positionIn(text, open)}`);
@@ -184,7 +194,7 @@ export class EdnScanner {
       ? String.fromCharCode(Number.parseInt(name.slice(1), 16))
       : (NAMED_CHARACTERS.get(name) ?? name);
     if (character.length > 1) {
-      throw this.error('E_SYNTAX', from, describeValue(`\\${name}`), 'a character');
+      throw this.source.syntaxError('E_SYNTAX', from, describeValue(`\\${name}`), 'a character');
     }
     this.respell(from, ` #${CHARACTER_TAG} ${JSON.stringify(character)}`);
   }
@@ -227,15 +237,10 @@ export class EdnScanner {
 
   /** The error for the character at the current offset, or for the end of the text. */
   unexpected(expected: string): RaftSimError {
-    const { at, text } = this;
-    if (at < this.end) return this.error('E_SYNTAX', at, describeValue(text[at]), expected);
-    if (this.end < text.length) return this.error('E_SYNTAX', at, 'the end of the line', expected);
-    return this.error('E_TRUNCATED', at, 'the end of the file', expected);
-  }
-
-  private error(code: ErrorCode, at: number, found: string, expected: string): RaftSimError {
-    const path = positionIn(this.text, at);
-    return new RaftSimError(code, { source: this.source.name, path, found, expected });
+    const { at, source } = this;
+    return at >= this.end && this.end < this.text.length
+      ? source.syntaxError('E_SYNTAX', at, 'the end of the line', expected)
+      : source.unexpected(at, expected);
   }
 }
 

@@ -37,13 +37,13 @@ export class EdnReader {
   /** Throws RaftSimError E_SYNTAX, E_TRUNCATED, E_KEY, E_TOO_DEEP, E_TOO_LARGE or E_SCHEMA. */
   events(onEvent: EventListener): void {
     const scanner = new EdnScanner(this.source);
-    const read = (depth: number): void => {
+    const read = (): void => {
       this.at = scanner.at;
-      onEvent(this.fieldsOf(parseEDNString(scanner.form(depth)) as Parsed), this.at);
+      onEvent(this.fieldsOf(parseEDNString(scanner.form()) as Parsed), this.at);
     };
     for (let next = scanner.peek(0); next !== ''; next = scanner.peek(0)) {
-      if (next === '[' || next === '(') scanner.collection(0, () => read(1));
-      else read(0);
+      if (next === '[' || next === '(') scanner.collection(0, read);
+      else read();
     }
   }
 
@@ -51,7 +51,7 @@ export class EdnReader {
   value(scanner: EdnScanner): unknown {
     scanner.peek(0);
     this.at = scanner.at;
-    return this.convert(parseEDNString(scanner.form(1)) as Parsed);
+    return this.convert(parseEDNString(scanner.form()) as Parsed);
   }
 
   private fieldsOf(form: Parsed): Fields {

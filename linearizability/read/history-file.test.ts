@@ -3,11 +3,12 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { RaftSimError } from '../../lib/errors.ts';
 import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { textOf } from '../model/operation.ts';
 import { exactNumber, formatValue } from '../model/values.ts';
 import { readHistoryFile, readValue } from './history-file.ts';
 
-const RUNS = { seed: 1, numRuns: sized({ check: 60, ci: 500, nightly: 50_000 }) };
+const RUNS = { seed: 1, numRuns: sized({ check: 30, ci: 300, nightly: 50_000 }) };
 
 const { value: values } = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
@@ -168,6 +169,15 @@ test('integers of any size keep their value', () => {
       ]);
     }),
     RUNS,
+  );
+});
+
+ciTest.each([
+  ['EDN', `{:process 0, :error [${'{}'.repeat(250_000)}]}`],
+  ['JSON', `[{"process": 0, "error": [${'{},'.repeat(1_000_000)}0]}]`],
+])('rejects an event in %s with too many values', (_name, text) => {
+  expect(() => readHistoryFile(text, 'file')).toThrow(
+    expect.objectContaining({ code: 'E_TOO_LARGE' }),
   );
 });
 

@@ -5,10 +5,15 @@ import { JsonScanner } from '../../lib/json-scanner.ts';
 import { exactNumber, mapOf } from '../model/values.ts';
 import { AN_EVENT, MAX_DEPTH, type EventListener, type Fields, type Source } from './source.ts';
 
+/** The estimated memory of one parsed event. */
+const MAX_EVENT_BYTES = 32 * 1024 * 1024;
+
+/** How many characters one scanner checks. Their values take a small share of MAX_EVENT_BYTES. */
+const RENEWAL_LENGTH = 64 * 1024;
+
 /** Throws RaftSimError E_SYNTAX, E_TRUNCATED, E_KEY, E_TOO_DEEP, E_TOO_LARGE or E_SCHEMA. */
 export function readJsonEvents(source: Source, onEvent: EventListener): void {
   const { text } = source;
-  const scanner = scannerOf(source);
   const read = (start: number, end: number): void => {
     source.checkLength(start, end);
     const json = text.slice(start, end);
@@ -28,14 +33,27 @@ export function readJsonEvents(source: Source, onEvent: EventListener): void {
     };
     onEvent(fields, start);
   };
-  let at = 0;
-  for (;;) {
-    at = scanner.skipSpace(at);
+  let scanner = scannerOf(source);
+  let scannedFrom = 0;
+  /** Reads the event at `start`, and returns the offset of the next token. */
+  const next = (start: number): number => {
+    // A scanner remembers all field names and adds up all values, but its limits are for one event.
+    if (start - scannedFrom > RENEWAL_LENGTH) [scanner, scannedFrom] = [scannerOf(source), start];
+    const end = scanner.value(start);
+    read(start, end);
+    return scanner.skipSpace(end);
+  };
+  for (let at = scanner.skipSpace(0); at < text.length; at = scanner.skipSpace(at)) {
     // Concatenated files may each start with a byte order mark.
     if (text[at] === '\u{feff}') at++;
-    else if (at >= text.length) return;
-    else if (text[at] === '[') at = scanner.value(at, read);
-    else read(at, (at = scanner.value(at)));
+    else if (text[at] !== '[') at = next(at);
+    else {
+      at = scanner.skipSpace(at + 1);
+      if (text[at] !== ']') at = next(at);
+      while (text[at] === ',') at = next(scanner.skipSpace(at + 1));
+      if (text[at] !== ']') throw source.unexpected(at, 'a comma or ]');
+      at++;
+    }
   }
 }
 
@@ -46,7 +64,11 @@ export function readJsonValue(source: Source): unknown {
 }
 
 function scannerOf({ text, name }: Source): JsonScanner {
-  return new JsonScanner(text, name, { depth: MAX_DEPTH, fields: Infinity, parsedBytes: Infinity });
+  return new JsonScanner(text, name, {
+    depth: MAX_DEPTH,
+    fields: Infinity,
+    parsedBytes: MAX_EVENT_BYTES,
+  });
 }
 
 function hasNumber(value: unknown): boolean {

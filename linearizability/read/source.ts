@@ -1,7 +1,8 @@
 /** What the readers of all syntaxes share: the text, its events, its limits and its errors. */
-import { RaftSimError, type ErrorCode } from '../../lib/errors.ts';
+import { describeValue, RaftSimError, type ErrorCode } from '../../lib/errors.ts';
+import { positionIn } from '../../lib/json-scanner.ts';
 
-/** Levels of nesting, counting the event itself and a list around it. */
+/** Levels of nesting, counting the event itself. */
 export const MAX_DEPTH = 64;
 
 /** The characters of one event. Parsing it takes up to fifty times as many bytes. */
@@ -32,6 +33,19 @@ export class Source {
   error(code: ErrorCode, at: number, found: string, expected: string, hint = ''): RaftSimError {
     const path = this.place(at);
     return new RaftSimError(code, { source: this.name, path, found, expected, hint });
+  }
+
+  /** An error at the character at offset `at`. */
+  syntaxError(code: ErrorCode, at: number, found: string, expected: string): RaftSimError {
+    const path = positionIn(this.text, at);
+    return new RaftSimError(code, { source: this.name, path, found, expected });
+  }
+
+  /** The error for the character at offset `at`, or for the end of the text. */
+  unexpected(at: number, expected: string): RaftSimError {
+    return at < this.text.length
+      ? this.syntaxError('E_SYNTAX', at, describeValue(this.text[at]), expected)
+      : this.syntaxError('E_TRUNCATED', at, 'the end of the file', expected);
   }
 
   /** Throws RaftSimError E_TOO_LARGE if the event from `start` to `end` exceeds the limit. */

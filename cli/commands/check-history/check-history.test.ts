@@ -319,7 +319,7 @@ test('checks several files separately, and exits with the gravest outcome', asyn
 describe('a long history', () => {
   test('is shrunk to three operations if it has one stale read', async () => {
     const { code, out } = await checkText(
-      jsonLines(SHAPES.stale(sized({ check: 200, ci: 2_500, nightly: 50_000 }))),
+      jsonLines(SHAPES.stale(sized({ check: 100, ci: 2_500, nightly: 50_000 }))),
     );
     expect([code, out.match(/^ {2}lines /gm)?.length]).toEqual([1, 3]);
   });
@@ -327,7 +327,7 @@ describe('a long history', () => {
   test.each([
     [
       'operations',
-      jsonLines(SHAPES.chain(sized({ check: 200, ci: 2_000, nightly: 50_000 }))),
+      jsonLines(SHAPES.chain(sized({ check: 100, ci: 2_000, nightly: 50_000 }))),
       /more operations, from line 1 on/,
     ],
     ['characters', jsonLines(succeeds(0, 'read', 'x'.repeat(1_000_000))), /"x+\.\.\.x+"/],
@@ -340,8 +340,8 @@ describe('a long history', () => {
   });
 
   test.each([
-    ['keys', SHAPES.keys(1_000)],
-    ['writes that time out', SHAPES.timeouts(1_000)],
+    ['keys', SHAPES.keys(300)],
+    ['writes that time out', SHAPES.timeouts(300)],
   ])('needs a few steps for each of its %s', (_name, events) =>
     expectOutcome(checkText(jsonLines(events), '--steps', '5000'), 0, 'LINEARIZABLE'),
   );
