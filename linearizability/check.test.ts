@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { sized } from '../test/tier.ts';
-import { check, LIMITS } from './check.ts';
+import { check, LIMITS, partsOf } from './check.ts';
 import type { Model, Operation } from './model/operation.ts';
 import { register, store, type RegisterInput } from './model/register.ts';
+import { Search } from './search/search.ts';
 import { crowd, HARD_HISTORIES } from './testing/hard.ts';
 import {
   nearlyLegalHistories,
@@ -72,6 +73,21 @@ describe('the verdict', () => {
     );
   });
 
+  test('of a relaxed search is never a false alarm', () => {
+    let refuted = 0;
+    fc.assert(
+      fc.property(nearlyLegalHistories(8), ({ initial, history }) => {
+        const model = { ...register, initial };
+        const operations = partsOf(model, history)[0]?.operations ?? [];
+        if (new Search(model, operations, true).advance(Infinity) === true) return true;
+        refuted++;
+        return !checkByBruteForce(model, history);
+      }),
+      { numRuns: RUNS.numRuns / 2 },
+    );
+    expect(refuted).toBeGreaterThan(RUNS.numRuns / 20);
+  });
+
   test('for a store, checked key by key in either order, matches a brute-force search of the whole', () => {
     const numRuns = RUNS.numRuns / 10;
     let fitting = 0;
@@ -112,6 +128,39 @@ describe('the verdict', () => {
         return isLinearizable(searched, other) === isLinearizable(searched, history);
       }),
     );
+  });
+});
+
+describe('many writes that time out', () => {
+  /** Each of `reads` rounds uses up one of twenty pairs of a write and a CAS that timed out. */
+  function rounds(reads: number, last: number): readonly Operation<RegisterInput>[] {
+    const history: Operation<RegisterInput>[] = [];
+    const add = (input: RegisterInput, output: unknown): void => {
+      const began = 2 * history.length;
+      const ended = output === undefined ? Infinity : began + 1;
+      history.push({ process: `c${began}`, input, output, began, ended });
+    };
+    for (let i = 0; i < 20; i++) {
+      add({ f: 'write', value: 10 + i }, undefined);
+      add({ f: 'cas', from: 10 + i, to: 1 }, undefined);
+    }
+    for (let i = 0; i < reads; i++) {
+      add({ f: 'write', value: 0 }, null);
+      add({ f: 'read' }, 1);
+    }
+    add({ f: 'read' }, last);
+    return history;
+  }
+
+  test('do not delay a violation that they cannot explain', () => {
+    const { verdict } = check(register, rounds(10, 0), { ...LIMITS, steps: 50_000 });
+    expect(verdict).toBe('not-linearizable');
+  });
+
+  test('do not pass for legal by taking effect twice', () => {
+    const limits = { ...LIMITS, steps: 50_000 };
+    expect(check(register, rounds(20, 1), limits).verdict).toBe('linearizable');
+    expect(check(register, rounds(21, 1), limits).verdict).not.toBe('linearizable');
   });
 });
 

@@ -1,6 +1,6 @@
 /** Decides whether a history is linearizable, one partition at a time. */
 import type { Model, Operation } from './model/operation.ts';
-import { Search } from './search/search.ts';
+import { PartitionSearch } from './search/partition-search.ts';
 import { argumentsOf } from '../lib/arguments.ts';
 
 /** The operations of one partition (see `Model.part`), in order of invocation. */
@@ -84,7 +84,7 @@ export function check<S, I, O>(
       const { part } = task;
       places -= task.search?.visitedCount ?? 0;
       bytes -= task.search?.bytes ?? 0;
-      const search = task.search ?? new Search(plain, part.operations);
+      const search = task.search ?? new PartitionSearch(plain, part.operations);
       const before = search.steps;
       const outcome = search.advance(Math.min(TURN, limits.steps - steps));
       steps = Math.min(steps + Math.ceil(search.steps - before), limits.steps);
@@ -111,7 +111,7 @@ export function check<S, I, O>(
 /** An undecided partition. Its search is created at its first turn, which is often its last. */
 interface Task {
   readonly part: Part;
-  search: Search | null;
+  search: PartitionSearch | null;
 }
 
 /**

@@ -12,9 +12,9 @@ import { argumentsOf } from '../lib/arguments.ts';
 const ATTEMPT_STEPS = 1_000_000;
 const ATTEMPT_STEPS_PER_OPERATION = 10;
 
-/** The steps of all attempts together, in the same way. After that, shrinking stops. */
-const TOTAL_STEPS = 10_000_000;
-const TOTAL_STEPS_PER_OPERATION = 400;
+/** The steps of one pass over the history, in the same way. After that, the next pass starts. */
+const PASS_STEPS = 4_000_000;
+const PASS_STEPS_PER_OPERATION = 200;
 
 /** What preparing one operation for an attempt costs, in steps. */
 const SETUP_STEPS = 5;
@@ -26,28 +26,32 @@ const SETUP_STEPS = 5;
 export function smallest(model: Model, part: Part): readonly Operation[] {
   argumentsOf('smallest').object('model', model, 'apply').object('part', part, 'operations');
   const { operations } = part;
-  let stepsLeft = TOTAL_STEPS + TOTAL_STEPS_PER_OPERATION * operations.length;
-  const isIllegal: IsIllegal = (some) => {
+  const newPass = (): IsIllegal => budgetedCheck(model, operations.length);
+  const withoutReads = (some: readonly Operation[]): readonly Operation[] => {
+    const silent = some.filter(({ input, output }) => model.changes?.(input, output) === false);
+    return withoutGroups(
+      silent.map((each) => [each]),
+      some,
+      newPass(),
+    );
+  };
+  const left = withoutReads(shortestPrefix(operations, newPass()));
+  return withoutReads(withoutGroups(groupsByValue(model, left), left, newPass()));
+}
+
+/** Returns null once the budget is spent. */
+type IsIllegal = (operations: readonly Operation[]) => boolean | null;
+
+function budgetedCheck(model: Model, size: number): IsIllegal {
+  let stepsLeft = PASS_STEPS + PASS_STEPS_PER_OPERATION * size;
+  return (some) => {
     if (stepsLeft <= 0) return null;
     const limit = ATTEMPT_STEPS + ATTEMPT_STEPS_PER_OPERATION * some.length;
     const { verdict, steps } = check(model, some, { steps: limit, places: limit });
     stepsLeft -= steps + SETUP_STEPS * some.length;
     return verdict === 'not-linearizable';
   };
-  const withoutReads = (some: readonly Operation[]): readonly Operation[] => {
-    const silent = some.filter(({ input, output }) => model.changes?.(input, output) === false);
-    return withoutGroups(
-      silent.map((each) => [each]),
-      some,
-      isIllegal,
-    );
-  };
-  const left = withoutReads(shortestPrefix(operations, isIllegal));
-  return withoutReads(withoutGroups(groupsByValue(model, left), left, isIllegal));
 }
-
-/** Returns null once the budget is spent. */
-type IsIllegal = (operations: readonly Operation[]) => boolean | null;
 
 /** Returns the shortest prefix of the history that is not linearizable. */
 function shortestPrefix(

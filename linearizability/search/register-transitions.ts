@@ -33,6 +33,7 @@ const STATE_BYTES = 80;
 export class RegisterTransitions implements Transitions {
   readonly initial: number;
   bytes = 0;
+  readonly isHopeless: boolean;
   private readonly kinds: Uint8Array;
   /** The state that a read returns or a CAS compares with. */
   private readonly required: Int32Array;
@@ -84,9 +85,12 @@ export class RegisterTransitions implements Transitions {
         this.required[i] = this.stateOf(input.from);
         if (output !== false) this.written[i] = this.stateOf(input.to);
       }
-      // JavaScript callers may append a number.
-      return input.f === 'append' ? String(input.value as unknown) : '';
+      return input.f === 'append' ? suffixOf(input.value) : '';
     });
+    const reachable = new Set(this.written).add(this.initial);
+    this.isHopeless =
+      !this.hasAppends &&
+      this.required.some((state, i) => this.observes(i) && !reachable.has(state));
   }
 
   after(state: number, operation: number): number {
@@ -205,6 +209,11 @@ export class RegisterTransitions implements Transitions {
     this.highs.push(high);
     return this.lengths.push(length) - 1;
   }
+}
+
+/** `register` also accepts a number from a JavaScript caller. */
+function suffixOf(value: string | number): string {
+  return String(value);
 }
 
 function kindOf({ input, output }: Operation<RegisterInput>): number {

@@ -32,6 +32,7 @@ interface PendingGroup {
 export class Search {
   /** The steps taken so far. */
   steps = 0;
+  private readonly isRelaxed: boolean;
   private readonly transitions: Transitions;
   private readonly timeline: Timeline;
   /** The remaining operations that require one particular state, in order of response. */
@@ -53,8 +54,12 @@ export class Search {
   private candidate: number;
   private group = 0;
 
-  /** `operations` are those of one partition, in order of invocation. */
-  constructor(model: Model, operations: readonly Operation[]) {
+  /**
+   * `operations` are those of one partition, in order of invocation. A relaxed search lets each
+   * pending operation take effect any number of times.
+   */
+  constructor(model: Model, operations: readonly Operation[], isRelaxed = false) {
+    this.isRelaxed = isRelaxed;
     const transitions: Transitions = isRegister(model)
       ? new RegisterTransitions(model.initial, operations)
       : new ModelTransitions(model, operations);
@@ -81,6 +86,10 @@ export class Search {
     this.candidate = this.timeline.byInvocation.first;
   }
 
+  get hasPending(): boolean {
+    return this.groups.length > 0;
+  }
+
   /** The number of visited search states that are kept in memory. */
   get visitedCount(): number {
     return this.visited.size;
@@ -93,6 +102,7 @@ export class Search {
 
   /** Runs about `steps` steps. Returns whether a linearization exists, or null if undecided. */
   advance(steps: number): boolean | null {
+    if (this.transitions.isHopeless) return false;
     const { timeline, groups } = this;
     for (const last = this.steps + steps; !timeline.isEmpty; this.steps++) {
       if (this.steps >= last) return null;
@@ -123,7 +133,11 @@ export class Search {
     this.take(operation, next);
     const isNew =
       this.canSatisfyObservers() &&
-      visited.enter(next, this.timeline.byResponse.first, isOptional ? operation : -1);
+      visited.enter(
+        next,
+        this.timeline.byResponse.first,
+        isOptional && !this.isRelaxed ? operation : -1,
+      );
     this.steps += SCAN_COST * visited.takeWork();
     if (!isNew) {
       this.undo();
@@ -191,6 +205,7 @@ export class Search {
     this.before.push(this.state);
     this.state = next;
     const group = this.groupOf[operation]!;
+    if (group >= 0 && this.isRelaxed) return;
     if (group >= 0) this.groups[group]!.used++;
     else {
       this.timeline.remove(operation);
@@ -204,6 +219,7 @@ export class Search {
     const operation = this.order.pop()!;
     this.state = this.before.pop()!;
     const group = this.groupOf[operation]!;
+    if (group >= 0 && this.isRelaxed) return operation;
     if (group >= 0) this.groups[group]!.used--;
     else {
       this.timeline.restore(operation);

@@ -9,6 +9,8 @@ export interface Transitions {
   readonly initial: number;
   /** The estimated memory use, in bytes. */
   readonly bytes: number;
+  /** Whether an operation requires a state that none of the others can bring about. */
+  readonly isHopeless: boolean;
   /** Returns the state after an operation, or IMPOSSIBLE if its output does not match. */
   after(state: number, operation: number): number;
   /** Pending operations with equal names are interchangeable. Null if this one can never help. */
@@ -33,6 +35,7 @@ const STATE_BYTES = 150;
 export class ModelTransitions implements Transitions {
   readonly initial: number;
   bytes = 0;
+  readonly isHopeless = false;
   private readonly model: Model;
   private readonly operations: readonly Operation[];
   private readonly numbers = new Map<string, number>();
