@@ -1,6 +1,6 @@
 /**
  * Traces a violation from the event that detected it back to the events that matter: the two facts
- * that contradict each other, and the first step that went wrong. The explorer, the stepper,
+ * that contradict each other, and the step that went wrong or the suspects. The explorer, the stepper,
  * reports, counterexamples and editors all open with this.
  */
 import { NONE } from '../../contract/peer.ts';
@@ -8,10 +8,13 @@ import { argumentsOf } from '../../lib/arguments.ts';
 import { printable } from '../../lib/errors.ts';
 import { wrap } from '../../lib/wrap.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { Causality } from '../causality.ts';
 import { Recording } from '../recording.ts';
+import { traceOffence } from './data-flow.ts';
 import { findDeviation, type Misstep } from './deviations.ts';
+import { findIrregularities } from './irregularities.ts';
 import { resolveReference, type Side } from './references.ts';
+import { traceStall } from './stalls.ts';
+import { inputOf, lead, Steps, type Lead, type ServerStep } from './steps.ts';
 
 export type { Misstep, Side };
 
@@ -23,14 +26,16 @@ export interface Conflict {
   /** Null if the later fact is wrong by itself, as when a peer throws. */
   readonly earlier: Side | null;
   readonly later: Side;
-  /**
-   * The first step leading to the conflict that deviates from the Raft specification, or null if
-   * none is known.
-   */
+  /** The cause: the first step that provably breaks a rule of Raft, or null if none is known. */
   readonly misstep: Misstep | null;
   /**
-   * The event to look at first: the misstep if there is one, otherwise the later fact. For a
-   * liveness violation, the end of the faults.
+   * At most three steps that may be at fault, most likely first, each with its reason. If there is
+   * a misstep, it is the only one. Absent in pages written by earlier versions.
+   */
+  readonly suspects?: readonly Side[];
+  /**
+   * The event to look at first: the first suspect. If a liveness violation has none, the end of the
+   * faults.
    */
   readonly cause: number;
   /** The event in which the check failed. */
@@ -62,17 +67,14 @@ function explain(recording: Recording, violation: Violation): Conflict {
   const detection = Math.max(0, recording.violationAt);
   const offence = findOffence(recording, violation, detection);
   const index = violation.offence?.index ?? null;
+  const steps = new Steps(recording);
   if (violation.kind === 'liveness') {
     const event = recording.events.findIndex(({ name }) => name === 'heal');
     const earlier = event < 0 ? null : { event, node: NONE, text: 'all faults stopped' };
-    return {
-      earlier,
-      later: { ...offence, node: NONE },
-      misstep: null,
-      cause: earlier?.event ?? detection,
-      detection,
-      index,
-    };
+    const { misstep, suspects } = weigh(steps, steps.all, null, () => traceStall(steps, violation));
+    const cause = suspects[0]?.event ?? earlier?.event ?? detection;
+    const later = { ...offence, node: NONE };
+    return { earlier, later, misstep, suspects, cause, detection, index };
   }
   const other = violation.refersTo
     .map((reference) =>
@@ -87,11 +89,69 @@ function explain(recording: Recording, violation: Violation): Conflict {
       : other.event < offence.event
         ? [other, offence]
         : [offence, other];
-  const misstep =
-    violation.kind === 'contract'
-      ? null
-      : firstDeviation(recording, [(earlier ?? later).event, later.event]);
-  return { earlier, later, misstep, cause: (misstep ?? later).event, detection, index };
+  const local = violation.kind === 'contract' ? null : findLocalViolation(recording);
+  const roots = [(earlier ?? later).event, later.event, detection].filter(
+    (event) => event < recording.length,
+  );
+  const { inside } = steps.causality.coneOf(roots);
+  // A finding about a missing event, or about the whole cluster, depends on every server.
+  const isOwn = violation.compares !== undefined || violation.kind === 'contract';
+  const past = steps.all.filter(
+    ({ number }) => (inside[number] === true || !isOwn) && number <= (local?.event ?? detection),
+  );
+  const last = steps.at(detection);
+  const detected = (weight: number): Lead =>
+    last === undefined
+      ? { event: detection, node: violation.peer, text: 'the check failed here', weight }
+      : lead(last, weight, `handled ${inputOf(last)}, and the check failed`);
+  const { misstep, suspects } = weigh(steps, past, local, () => [
+    ...traceOffence(steps, violation, offence),
+    offence.event === detection ? detected(OFFENCE_WEIGHT) : { ...offence, weight: OFFENCE_WEIGHT },
+    detected(DETECTION_WEIGHT),
+    ...(other === undefined ? [] : [{ ...other, weight: OTHER_FACT_WEIGHT }]),
+  ]);
+  const cause = suspects[0]?.event ?? later.event;
+  return { earlier, later, misstep, suspects, cause, detection, index };
+}
+
+const MAX_SUSPECTS = 3;
+/** The weights of the two facts of a conflict among the other leads. */
+const OFFENCE_WEIGHT = 67;
+const DETECTION_WEIGHT = 56;
+const OTHER_FACT_WEIGHT = 51;
+
+/**
+ * Picks the cause: the first deviation among `candidates`, else the violation of a disabled local
+ * invariant, else a lead that proves its step wrong. Without one, it picks the heaviest leads.
+ */
+function weigh(
+  steps: Steps,
+  candidates: readonly ServerStep[],
+  local: Misstep | null,
+  trace: () => readonly Lead[],
+): { readonly misstep: Misstep | null; readonly suspects: readonly Side[] } {
+  const proven = (misstep: Misstep): ReturnType<typeof weigh> => ({
+    misstep,
+    suspects: [sideOf(misstep)],
+  });
+  for (const step of candidates) {
+    const deviation = findDeviation(steps, step);
+    if (deviation !== null) return proven(deviation);
+  }
+  if (local !== null) return proven(local);
+  const leads = [...findIrregularities(steps, candidates), ...trace()]
+    .filter(({ event }) => event < steps.recording.length)
+    .sort((a, b) => b.weight - a.weight || a.event - b.event);
+  const [best] = leads;
+  if (best?.rule !== undefined) return proven({ ...sideOf(best), rule: best.rule });
+  const distinct = leads.filter(
+    ({ event }, at) => leads.findIndex((each) => each.event === event) === at,
+  );
+  return { misstep: null, suspects: distinct.slice(0, MAX_SUSPECTS).map(sideOf) };
+}
+
+function sideOf({ event, node, text }: Side): Side {
+  return { event, node, text };
 }
 
 function findOffence(recording: Recording, violation: Violation, detection: number): Side {
@@ -103,16 +163,6 @@ function findOffence(recording: Recording, violation: Violation, detection: numb
 /** The message of a violation without its full stop. */
 function violationClause({ message }: Violation): string {
   return message.replace(/\.$/, '');
-}
-
-function firstDeviation(recording: Recording, sides: readonly number[]): Misstep | null {
-  const local = findLocalViolation(recording);
-  const { inside } = new Causality(recording).coneOf(sides);
-  for (let event = 0; event <= (local?.event ?? recording.length); event++) {
-    const misstep = inside[event] === true ? findDeviation(recording, event) : null;
-    if (misstep !== null) return misstep;
-  }
-  return local;
 }
 
 /** Returns the violation that the local invariants would have found had they been enabled. */
@@ -160,13 +210,21 @@ export function printSides({ earlier, later }: Conflict, width: number, name = N
   );
 }
 
-/**
- * Says where to start looking and why. Returns null if that is simply the event in which the check
- * failed.
- */
-export function describeCause(conflict: Conflict, name = NUMBERED): string | null {
-  const { misstep, later, cause, detection } = conflict;
-  if (misstep !== null) return printable(`${name(cause)}: ${misstep.text} [${misstep.rule}]`);
-  if (cause === detection || cause !== later.event) return null;
-  return `${name(cause)}; detected in ${name(detection)}`;
+/** States the cause with its evidence. Returns null unless a step provably breaks a rule. */
+export function describeCause(
+  { misstep }: Pick<Conflict, 'misstep'>,
+  name = NUMBERED,
+): string | null {
+  return misstep && printable(`${name(misstep.event)}: ${misstep.text} [${misstep.rule}]`);
+}
+
+/** Returns the labelled rows of a report: the cause, or else each suspect with its reason. */
+export function describeSuspects(
+  conflict: Pick<Conflict, 'misstep' | 'suspects'>,
+  name = NUMBERED,
+): (readonly [label: 'Cause' | 'Suspect', text: string])[] {
+  const cause = describeCause(conflict, name);
+  if (cause !== null) return [['Cause', cause]];
+  const { suspects = [] } = conflict;
+  return suspects.map(({ event, text }) => ['Suspect', printable(`${name(event)}: ${text}`)]);
 }

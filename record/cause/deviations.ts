@@ -1,15 +1,28 @@
 /**
- * Deviations from figure 2 of the Raft paper that no invariant checks, because a variant of Raft
- * may be safe despite them. They never fail a run. But once an invariant is violated, the first
- * deviation in its causal past is the best place to start looking.
+ * Checks single steps against Raft's local rules. A deviation never fails a run, but once a check
+ * has failed, the first one in its causal past is the cause.
+ *
+ * A rule belongs here only if the step is wrong whatever the other servers did, and in every known
+ * design. What is merely unusual, or may be the fault of a message's sender, is in
+ * irregularities.ts.
  */
-import { NONE, type PeerView } from '../../contract/peer.ts';
-import { electorateOf, isQuorum } from '../../sim/check/quorum.ts';
-import { describeConfiguration } from '../../sim/node/clients.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
+import { electorateOf, isQuorum, isSameConfiguration } from '../../sim/check/quorum.ts';
+import { describeConfiguration, describeEntry } from '../../sim/node/clients.ts';
 import { bootstrapOf } from '../../sim/schedule/bootstrap.ts';
-import type { RunEvent } from '../recorder/run-event.ts';
-import type { Recording } from '../recording.ts';
-import { findSendRequest, type Side } from './references.ts';
+import type { Side } from './references.ts';
+import {
+  endOf,
+  holds,
+  inputOf,
+  isFromLeader,
+  isUpToDate,
+  namesOf,
+  takesOffice,
+  termAt,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
 
 /** A step that deviates from the Raft specification. */
 export interface Misstep extends Side {
@@ -17,108 +30,260 @@ export interface Misstep extends Side {
   readonly rule: string;
 }
 
-/** A step of a server that is up before and after it. */
-interface StepContext {
-  readonly recording: Recording;
-  readonly event: RunEvent;
-  readonly before: PeerView;
-  readonly after: PeerView;
-}
+/** Describes what the server did wrong, without naming it, or returns false. */
+export type StepRule = (step: ServerStep, steps: Steps) => string | false;
 
-/** Each function describes what the server did wrong, without naming it, or returns false. */
-const DEVIATIONS: readonly (readonly [
-  rule: string,
-  audit: (look: StepContext) => string | false,
-])[] = [
+const DEVIATIONS: readonly (readonly [rule: string, check: StepRule])[] = [
+  ['Raft figure 2', goesBack],
   ['Raft §5.1', obeysOlderTerm],
-  ['Raft §5.2', forgetsVote],
+  ['Raft §5.2', changesVote],
+  ['Raft §5.2', keepsVote],
   ['Raft §5.2', leadsWithoutMajority],
   ['Raft §5.3', appendsWithoutLeading],
+  ['Raft §5.3', dropsMatchingEntries],
+  ['Raft §5.3', inventsMatch],
+  ['Raft §5.3', commitsWithoutMajority],
   ['Raft §5.4.1', votesForOlderLog],
   ['Raft §5.4.2', commitsByCounting],
+  ['Raft §7', takesWrongSnapshot],
+  ['Raft figure 13', keepsConflictingSuffix],
+  ['dissertation §4.2.1', campaignsWithoutVote],
+  ['dissertation §4.1', acceptsWithoutChange],
 ];
 
-/**
- * Returns how event `number` deviates from Raft, or null if views and messages show no deviation.
- */
-export function findDeviation(recording: Recording, number: number): Misstep | null {
-  const event = recording.events[number]!;
-  const { node } = event;
-  if (node === NONE) return null;
-  const before = recording.viewAt(node, number);
-  const after = recording.viewAt(node, number + 1);
-  if (before === null || after === null) return null;
-  for (const [rule, audit] of DEVIATIONS) {
-    const words = audit({ recording, event, before, after });
-    if (words !== false) return { event: number, node, rule, text: `n${node} ${words}` };
+/** Returns how a step deviates from Raft, or null if views and messages show no deviation. */
+export function findDeviation(steps: Steps, step: ServerStep): Misstep | null {
+  const { number: event, node } = step;
+  // A server may take back whatever its disk refused.
+  if (step.event.name === 'refused') return null;
+  for (const [rule, check] of DEVIATIONS) {
+    const words = check(step, steps);
+    if (words !== false) return { event, node, rule, text: `n${node} ${words}` };
   }
   return null;
 }
 
-function obeysOlderTerm({
-  event: { arrived, effects },
-  before,
-  after,
-}: StepContext): string | false {
+function goesBack({ before, after }: ServerStep): string | false {
+  if (after.term < before.term) return `lowered its term from ${before.term} to ${after.term}`;
+  return (
+    after.commitIndex < before.commitIndex &&
+    `lowered its commit index from ${before.commitIndex} to ${after.commitIndex}`
+  );
+}
+
+function obeysOlderTerm({ arrived, meaning, event, before, after }: ServerStep): string | false {
   if (arrived === null || arrived.term === 0 || arrived.term >= before.term) return false;
-  const writes = after.role !== 'leader' && effects.some(({ type }) => type === 'appendEntries');
-  return writes && `changed its log in term ${before.term} for a message of term ${arrived.term}`;
+  const why = `in term ${before.term} for a message of term ${arrived.term}`;
+  if (after.role !== 'leader' && event.effects.some(({ type }) => type === 'appendEntries')) {
+    return `changed its log ${why}`;
+  }
+  if (meaning === 'vote request') {
+    const votes = after.votedFor === arrived.from && before.votedFor !== arrived.from;
+    return votes && `voted for n${arrived.from} ${why}`;
+  }
+  const follows = after.leader === arrived.from && before.leader !== arrived.from;
+  return isFromLeader(meaning) && follows && `took n${arrived.from} for the leader ${why}`;
 }
 
-function forgetsVote({ event, before: { term, votedFor }, after }: StepContext): string | false {
-  // A vote that could not be written was never granted.
-  if (event.name === 'refused' || after.term !== term || after.votedFor !== NONE) return false;
-  return votedFor !== NONE && `forgot its vote for n${votedFor} within term ${term}`;
+function changesVote({ before: { term, votedFor }, after }: ServerStep): string | false {
+  if (after.term !== term || votedFor === NONE || after.votedFor === votedFor) return false;
+  if (after.votedFor === NONE) return `forgot its vote for n${votedFor} within term ${term}`;
+  // Some designs record the elected leader as their vote.
+  if (after.votedFor === after.leader) return false;
+  return `voted for n${after.votedFor} in term ${term}, in which it had voted for n${votedFor}`;
 }
 
-function leadsWithoutMajority({ recording, event, before, after }: StepContext): string | false {
-  if (before.role === 'leader' || after.role !== 'leader') return false;
-  const { node, number } = event;
-  const claimed = recording.messages.filter(({ vote }) => vote !== NONE);
-  // Votes cannot be counted if the peer's messages claim none.
-  if (claimed.length === 0) return false;
-  const received = claimed.filter(
-    ({ vote, term, arrivals }) =>
-      vote === node && term === after.term && arrivals.some((at) => at <= number),
-  );
-  const voters = new Set([node, ...received.map(({ from }) => from)]);
-  const configuration = before.configuration ?? bootstrapOf(recording.schedule.config);
+function keepsVote({ node, arrived, before, after }: ServerStep): string | false {
+  const { votedFor, term, role, leader } = after;
+  if (term <= before.term || votedFor === NONE || votedFor !== before.votedFor) return false;
+  if (arrived === null || votedFor === arrived.from || votedFor === leader) return false;
+  if (votedFor === node && role !== 'follower') return false;
+  return `carried its vote for n${votedFor} from term ${before.term} into term ${term}`;
+}
+
+/** The servers whose vote for `step`'s server in its term has arrived, and that server itself. */
+export function votersFor({ node, number, after }: ServerStep, steps: Steps): Set<PeerId> {
+  const votes = steps
+    .of(node, 0, number)
+    .flatMap(({ arrived }) =>
+      arrived?.vote === node && arrived.term === after.term ? arrived.from : [],
+    );
+  return new Set([node, ...votes]);
+}
+
+function leadsWithoutMajority(step: ServerStep, steps: Steps): string | false {
+  if (!takesOffice(step)) return false;
+  const { before, after, node, number } = step;
+  if (before.role === 'leader' && step.arrived?.term === after.term && step.arrived.vote !== node) {
+    return `adopted term ${after.term} from n${step.arrived.from} and remained leader`;
+  }
+  const configuration = steps.configurationOf(before);
+  if (!steps.claimsVotes || configuration === null) return false;
+  const voters = votersFor(step, steps);
   if (isQuorum(configuration, (id) => voters.has(id))) return false;
-  const names = [...voters].map((id) => `n${id}`).join(', ');
-  const repeated = received.find(
-    ({ arrivals }) => arrivals[1] !== undefined && arrivals[1] <= number,
-  );
-  const remark = repeated === undefined ? '' : `; the vote of n${repeated.from} had arrived twice`;
-  return `took the lead in term ${after.term} with the votes of ${names} only, which is no majority of ${describeConfiguration(configuration)}${remark}`;
+  const repeated = steps
+    .of(node, 0, number)
+    .find(
+      ({ arrived, number: at }) =>
+        arrived?.vote === node && arrived.term === after.term && arrived.arrivals[0] !== at,
+    )?.arrived;
+  const remark = repeated == null ? '' : `; the vote of n${repeated.from} had arrived twice`;
+  return `took the lead in term ${after.term} with the votes of ${namesOf(voters)} only, which is no majority of ${describeConfiguration(configuration)}${remark}`;
 }
 
-function appendsWithoutLeading({ event, before, after }: StepContext): string | false {
+function appendsWithoutLeading({ event, before, after }: ServerStep): string | false {
   if (event.name !== 'propose' || before.role === 'leader' || after.role === 'leader') return false;
   return after.log.lastIndex > before.log.lastIndex && `appended a command as a ${before.role}`;
 }
 
-function votesForOlderLog({
-  recording,
-  event: { arrived },
-  before,
-  after,
-}: StepContext): string | false {
+function dropsMatchingEntries(
+  { arrived, before, after }: ServerStep,
+  steps: Steps,
+): string | false {
+  const first = after.log.lastIndex + 1;
+  const dropped = before.log.entryAt(first);
+  const sender = dropped === undefined ? undefined : steps.senderOf(arrived);
+  if (sender?.after.role !== 'leader' || !steps.showsLog) return false;
+  // A delayed message may be older than the entry, so look at the leader's last log of that term.
+  const { log } = steps
+    .of(sender.node, sender.number)
+    .findLast(({ after: { term } }) => term === sender.after.term)!.after;
+  if ((termAt(sender.after.log, first) ?? termAt(log, first)) !== dropped!.term) return false;
+  return `dropped its entries from ${first}/${dropped!.term} on, which do not conflict with the log of leader n${sender.node}`;
+}
+
+/** Whether `follower` holds the entry that the server of `step` has at `index`, or has said so. */
+function isReplicated(step: ServerStep, steps: Steps, follower: PeerId, index: number): boolean {
+  const { node, number, after, arrived } = step;
+  const acknowledges = (message: ServerStep['arrived']): boolean =>
+    message?.from === follower && message.term === after.term && message.match >= index;
+  if (acknowledges(arrived)) return true;
+  if (holds(steps.recording.touchAt(follower, number).view.log, after.log, index)) return true;
+  return steps.of(node, 0, number).some((each) => acknowledges(each.arrived));
+}
+
+function inventsMatch(step: ServerStep, steps: Steps): string | false {
+  const { node, before, after } = step;
+  if (after.role !== 'leader' || after.progress === before.progress) return false;
+  if (!steps.recording.peer.makesClaims || !steps.showsLog) return false;
+  for (const id of steps.ids) {
+    const match = after.progress?.[id]?.matchIndex ?? 0;
+    const known = takesOffice(step) ? 0 : (before.progress?.[id]?.matchIndex ?? 0);
+    if (id === node || match <= known || isReplicated(step, steps, id, match)) continue;
+    return `set the match index of n${id} to ${match}, which n${id} neither holds nor has acknowledged in term ${after.term}`;
+  }
+  return false;
+}
+
+function commitsWithoutMajority(step: ServerStep, steps: Steps): string | false {
+  const { node, number, before, after } = step;
+  const { commitIndex, progress } = after;
+  if (before.role !== 'leader' && after.role !== 'leader') return false;
+  if (commitIndex <= before.commitIndex || after.term > before.term + 1) return false;
+  if (isFromLeader(step.meaning) || (after.role !== 'leader' && after.term > before.term)) {
+    return false;
+  }
+  if (!steps.showsLog || !steps.recording.peer.makesClaims) return false;
+  const has = (id: PeerId): boolean =>
+    id === node ||
+    (progress?.[id] == null
+      ? isReplicated(step, steps, id, commitIndex)
+      : progress[id].matchIndex >= commitIndex);
+  const [old, used] = [steps.configurationOf(before), steps.configurationOf(after)];
+  if (old === null || used === null || isQuorum(old, has)) return false;
+  // A new configuration may count at once, but not for the joint one that it replaces.
+  const entry = after.log.entryAt(commitIndex);
+  const isJoint =
+    entry?.kind === 'config' &&
+    isSameConfiguration(entry.configuration, old) &&
+    old.outgoing.length > 0;
+  if (!isJoint && isQuorum(used, has)) return false;
+  // A new leader may learn from its voters what is committed.
+  const isKnown = (id: PeerId): boolean =>
+    steps.recording.touchAt(id, number).view.commitIndex >= commitIndex;
+  if (steps.ids.some(isKnown)) return false;
+  return `committed index ${commitIndex}, which it knew only ${namesOf(steps.ids.filter(has))} to hold: no majority of ${describeConfiguration(old)}`;
+}
+
+function votesForOlderLog({ arrived, before, after }: ServerStep, steps: Steps): string | false {
   if (arrived === null || after.votedFor !== arrived.from || after.leader === arrived.from)
     return false;
   if (before.votedFor === after.votedFor && before.term === after.term) return false;
-  const own = before.log;
-  const { log } = recording.touchAt(arrived.from, findSendRequest(recording, arrived) + 1).view;
-  if ((log.lastTerm - own.lastTerm || log.lastIndex - own.lastIndex) >= 0) return false;
-  return `voted for n${arrived.from}, whose log ends at ${log.lastIndex}/${log.lastTerm}, although its own ends at ${own.lastIndex}/${own.lastTerm}`;
+  const log = steps.senderOf(arrived)?.after.log;
+  if (log === undefined || !steps.showsLog || isUpToDate(log, before.log)) return false;
+  return `voted for n${arrived.from}, whose log ends at ${endOf(log)}, although its own ends at ${endOf(before.log)}`;
 }
 
-function commitsByCounting({ recording, before, after }: StepContext): string | false {
-  const { role, term, commitIndex, log, progress } = after;
-  if (role !== 'leader' || commitIndex <= before.commitIndex) return false;
+function commitsByCounting(step: ServerStep, steps: Steps): string | false {
+  const { role, term, commitIndex, log } = step.after;
+  if (role !== 'leader' || commitIndex <= step.before.commitIndex) return false;
   const entryTerm = log.entryAt(commitIndex)?.term ?? term;
-  if (entryTerm === term) return false;
+  const configuration = steps.configurationOf(step.after);
+  if (entryTerm === term || configuration === null || !steps.showsLog) return false;
   // The paper allows this for an entry that every server holds.
-  const voters = electorateOf(after.configuration ?? bootstrapOf(recording.schedule.config));
-  if (voters.every((id) => (progress?.[id]?.matchIndex ?? 0) >= commitIndex)) return false;
+  if (electorateOf(configuration).every((id) => isReplicated(step, steps, id, commitIndex))) {
+    return false;
+  }
+  // A design may also commit in small steps once an entry of its own term is safe.
+  let own = commitIndex + 1;
+  while (own <= log.lastIndex && termAt(log, own) !== term) own++;
+  const progress = step.after.progress;
+  if (isQuorum(configuration, (id) => (progress?.[id]?.matchIndex ?? 0) >= own)) return false;
   return `committed entry ${commitIndex} of term ${entryTerm} as leader of term ${term}, before any entry of its own term`;
+}
+
+function takesWrongSnapshot(step: ServerStep, steps: Steps): string | false {
+  const { node, number, event, before } = step;
+  if (event.name !== 'snapshot') return false;
+  const snapshot = event.effects.find((each) => each.type === 'saveSnapshot')?.snapshot;
+  if (snapshot === undefined) return false;
+  const { index, term } = snapshot;
+  const taken = Number(event.what);
+  if (index > taken)
+    return `stored its service's state at index ${taken} as a snapshot up to ${index}`;
+  const actual = termAt(before.log, index) ?? term;
+  if (actual !== term) {
+    return `stored a snapshot up to ${index}/${term}, although that entry is of term ${actual}`;
+  }
+  const stored = snapshot.configuration ?? bootstrapOf(steps.recording.schedule.config);
+  const logged = steps.configurationAt(node, number, index);
+  if (logged === null || isSameConfiguration(stored, logged)) return false;
+  return `stored the configuration ${describeConfiguration(stored)} in its snapshot up to ${index}, where its log has ${describeConfiguration(logged)}`;
+}
+
+function keepsConflictingSuffix({ meaning, before, after }: ServerStep): string | false {
+  const { snapshotIndex: index, snapshotTerm: term } = after.log;
+  if (meaning !== 'snapshot' || index <= before.log.snapshotIndex) return false;
+  const [own, next] = [before.log.entryAt(index), before.log.entryAt(index + 1)];
+  if (own === undefined || own.term === term || next === undefined) return false;
+  return (
+    after.log.entryAt(index + 1)?.term === next.term &&
+    `installed a snapshot up to ${index}/${term} and kept the entries after its own ${index}/${own.term}`
+  );
+}
+
+function campaignsWithoutVote(step: ServerStep, steps: Steps): string | false {
+  const { node, number, before, after } = step;
+  const stands = after.term > before.term && after.votedFor === node && after.role !== 'follower';
+  const polls = steps.sentBy(number).some((each) => steps.meaningOf(each) === 'pre-vote request');
+  if (!(stands || polls) || steps.mayVote(step, before.lastApplied)) return false;
+  // A campaign may be under way when the server learns of its removal.
+  if (step.meaning === 'pre-vote reply') return false;
+  return `campaigned, although it has no vote in ${describeConfiguration(steps.configurationOf(before)!)}`;
+}
+
+function acceptsWithoutChange(step: ServerStep): string | false {
+  const { event, after } = step;
+  if (event.name !== 'ask') return false;
+  const asked = event.asides.find((each) => each.kind === 'ask')?.request;
+  const answer = event.effects.find((each) => each.type === 'proposalAccepted');
+  if (asked?.type !== 'reconfigure' || answer?.id !== asked.id) return false;
+  const entry = after.log.entryAt(answer.index);
+  const { voters, learners } = asked;
+  const isCurrent =
+    after.configuration !== undefined &&
+    isSameConfiguration(after.configuration, { voters, learners, outgoing: [] });
+  // A peer may keep its configurations in commands.
+  if (entry?.kind !== 'noop' || isCurrent) return false;
+  return `accepted ${inputOf(step)} at index ${answer.index}, where its log has a ${describeEntry(entry)}`;
 }

@@ -61,6 +61,8 @@ describe('a counterexample', () => {
       '',
       '  step 1                    | step 3',
       '  n1 voted for n1 in term 1 | n1 voted for n2 in term 1',
+      '  Cause: step 3: n1 voted for n2 in term 1, in which it had voted for n1 [Raft',
+      '    §5.2]',
       '',
       "Steps (in the stepper, 'goto step N' finds the event of step N):",
       ' 1 n1  election timer fires: becomes candidate in t1,   | candidate t1 n1 c0 -',

@@ -12,7 +12,8 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Conflict } from '../cause/conflict.ts';
-import { compactLog } from '../format/format.ts';
+import { compactLog, formatMicros } from '../format/format.ts';
+import { diagnosisOf, type Diagnosis } from './diagnosis.ts';
 import { lostMessages, type Necessity, type NecessityVerdict } from './necessity.ts';
 import { recordSteps, type Exchange, type RunRecord } from './record.ts';
 import { normalise } from './settle.ts';
@@ -109,6 +110,8 @@ export interface CounterexampleTrace {
   readonly header: CounterexampleHeader;
   /** The contradicting facts, with step numbers in place of event numbers. */
   readonly conflict: Conflict | null;
+  /** The cause or the suspects, or null if there is no violation. */
+  readonly diagnosis?: Diagnosis | null;
   readonly steps: readonly CounterexampleStep[];
   /** All messages, in the order they were sent. */
   readonly messages: readonly CounterexampleMessage[];
@@ -153,11 +156,12 @@ export function buildCounterexample<S, M extends PeerMessage>(
   return {
     header: buildHeader(record),
     conflict: conflictBySteps(record),
+    diagnosis: diagnosisOf(record.recording),
     steps: record.steps.map((step, at) => ({
       number: at + 1,
       node: step.node,
       decision: step.decision,
-      what: describeStep(step, record.messages),
+      what: `${describeTime(step.decision)}${describeStep(step, record.messages)}`,
       state: stateAfter(step),
       changes: describeStepChanges(step),
       arrival: arrivals.get(at) ?? -1,
@@ -172,6 +176,11 @@ export function buildCounterexample<S, M extends PeerMessage>(
     healing: settled.heals ? buildHealing(record) : null,
     necessityRuns: necessity?.runs ?? 0,
   };
+}
+
+/** Only the decisions of a peer that reads a clock have times. */
+function describeTime({ atUs }: Decision): string {
+  return atUs === undefined ? '' : `at ${formatMicros(atUs)}, `;
 }
 
 function buildHealing({ settled, aftermath }: RunRecord): CounterexampleHealing {

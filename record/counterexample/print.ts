@@ -1,12 +1,13 @@
 /** Renders a counterexample as text, one row per step in fixed-width columns, or as Markdown. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
-import { describeCause, printSides } from '../cause/conflict.ts';
+import { describeSuspects, printSides } from '../cause/conflict.ts';
 import type {
   CounterexampleTrace,
   CounterexampleState,
   CounterexampleStep,
 } from './counterexample.ts';
+import type { Diagnosis } from './diagnosis.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
 import {
@@ -89,14 +90,22 @@ function headLines(
 
 const stepName = (step: number): string => `step ${step}`;
 
-function conflictLines({ conflict }: CounterexampleTrace, width: number): string[] {
-  if (conflict === null) return [];
-  const cause = describeCause(conflict, stepName);
+function conflictLines({ conflict, diagnosis }: CounterexampleTrace, width: number): string[] {
   const lines = [
-    ...printSides(conflict, width - 2, stepName),
-    ...(cause === null ? [] : wrap(`Cause: ${cause}`, width - 2)),
+    ...(conflict === null ? [] : printSides(conflict, width - 2, stepName)),
+    ...(diagnosis == null ? [] : diagnosisLines(diagnosis, width - 2)),
   ];
   return lines.length === 0 ? [] : [...lines.map((line) => `  ${line}`), ''];
+}
+
+function diagnosisLines({ cause, suspects }: Diagnosis, width: number): string[] {
+  const name = (event: number): string => {
+    const { step } = suspects.find((each) => each.event === event)!;
+    return step === null ? `event #${event}, after the faults stop` : stepName(step);
+  };
+  return describeSuspects({ misstep: cause, suspects }, name).flatMap(([label, text]) =>
+    wrapBelow(`${label}: ${text}`, 2, width),
+  );
 }
 
 interface Layout {

@@ -9,6 +9,7 @@ import {
   type PeerMessage,
   type PeerView,
 } from '../../contract/peer.ts';
+import { countBelow } from '../../lib/arrays.ts';
 import { isWrite } from '../../sim/node/disk.ts';
 import type { Node } from '../../sim/node/node.ts';
 import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
@@ -48,10 +49,11 @@ export function recordSteps<S, M extends PeerMessage>(
   const events = decidedEvents(recording.events);
   const isHealed = events.length < recording.length;
   const last = settled.decisions.length - 1;
-  /** The k-th decision happens at time k * STEP_US. Heal-phase events map to the last step. */
+  const timesUs = settled.decisions.map(({ atUs }, at) => atUs ?? (at + 1) * STEP_US);
+  /** Each decision has its own instant. Heal-phase events map to the last step. */
   const stepOf = (event: number): number => {
     if (event < 0) return -1;
-    return event < events.length ? events[event]!.timeUs / STEP_US - 1 : last;
+    return event < events.length ? countBelow(timesUs, events[event]!.timeUs + 1) - 1 : last;
   };
   const messages = recording.messages
     .filter(({ sentIn }) => !isHealed || sentIn < events.length)

@@ -2,8 +2,9 @@
 import type { Command } from 'commander';
 import { wilson } from '../../../campaign/kinds/bugs/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
+import { wrapRow } from '../../../lib/wrap.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { withLocalRules } from '../../../record/cause/conflict.ts';
+import { conflictOf, describeSuspects, withLocalRules } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
 import { blame, type BlameOptions, type Blame } from '../../../search/blame/blame.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -18,7 +19,8 @@ import type { Terminal } from '../../output/terminal.ts';
 
 const HELP = fillHelp(`
 Starts random walks from points along the run. The share of walks that violate the same invariant estimates how likely the
-failure was at that point. The largest rise is narrowed down to one event.
+failure was at that point. The largest rise is narrowed down to one event. That is the event that exposes the bug, such as a
+crash, and need not be the faulty step. The report therefore starts with the cause or the suspects.
 
 A longer --horizon finds earlier causes, because the walks have more time to reach their consequences.
 
@@ -66,7 +68,8 @@ export function addBlameCommand(
       if (output !== undefined) writeArtefactTo(output, `${jsonText(curve, 2)}\n`, '--output');
       if (flags.json === true) terminal.data(jsonText(curve, 2));
       else {
-        const step = commandLine(`step ${opened.resolved.args} --at ${curve.jump?.event ?? 0}`);
+        const at = conflictOf(recording)!.misstep?.event ?? curve.jump?.event ?? 0;
+        const step = commandLine(`step ${opened.resolved.args} --at ${at}`);
         for (const line of blameLines(recording, curve, step)) terminal.out(printable(line));
       }
       finish(ExitCode.Pass);
@@ -81,7 +84,7 @@ const percent = (share: number): string => String(Math.round(100 * share));
 const eventBefore = (position: number): string => (position === 0 ? 'start' : `#${position - 1}`);
 
 /**
- * The blamed event, the command that opens it, and the curve with equal neighbours merged into one
+ * The cause or the suspects, the blamed event, the command that opens it, and the curve with equal neighbours merged into one
  * row. The caller must make the lines printable.
  */
 export function blameLines(recording: Recording, curve: Blame, stepCommand?: string): string[] {
@@ -102,7 +105,10 @@ export function blameLines(recording: Recording, curve: Blame, stepCommand?: str
   });
   const then = recording.violation?.kind === 'liveness' ? ', then the faults stop' : '';
   return [
-    `Cause of the violation of ${property}`,
+    `Blame for the violation of ${property}`,
+    ...describeSuspects(conflictOf(recording)!).flatMap(([name, text]) =>
+      wrapRow(label(name), text),
+    ),
     ...describeJump(recording, curve),
     ...(stepCommand === undefined ? [] : [`${label('Step')}${stepCommand}`]),
     '',

@@ -4,12 +4,14 @@ import { conflictOfRun } from '../../../campaign/failures/failure.ts';
 import { replay, type TraceSink } from '../../../campaign/failures/replay.ts';
 import { openLabRun } from '../../../campaign/kinds/lab/open.ts';
 import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
+import type { Peer } from '../../../contract/peer.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { subjectUnderTest } from '../../../project/config/under-test.ts';
-import { conflictOf, type Conflict } from '../../../record/cause/conflict.ts';
+import { conflictOf } from '../../../record/cause/conflict.ts';
 import { describeExpected } from '../../../record/format/checks.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { PREDICATE_HELP } from '../../../record/predicates/predicate.ts';
+import { Recording } from '../../../record/recording.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
 import type { RunResult } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -22,6 +24,7 @@ import { printConflict } from '../../output/violation.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation, grouped, label, plural } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { describeStalledHandler } from '../../servers/code/handler.ts';
 import { inspect, wantsInspector, type InspectOptions } from './inspect.ts';
 
 const REPLAY_HELP = fillHelp(`
@@ -98,8 +101,8 @@ async function replayTarget(
   const { rows, divergence } = checkRun(resolved, run);
   if (inspects) inspect(terminal, { peer, schedule, source, run }, flags, sink);
   const name = resolved.kind === 'seed' ? `Seed ${resolved.seed}` : printable(source);
-  const conflict = conflictOfRun(peer, schedule, run.result);
-  printResult(terminal, `${name}: ${describeSchedule(schedule)}`, schedule, run.result, conflict);
+  const explain = await explainRun(terminal, peer, schedule, run.result);
+  printResult(terminal, `${name}: ${describeSchedule(schedule)}`, schedule, run.result, explain);
   // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.
   if (divergence !== null) throw divergence;
   for (const row of rows) terminal.out(row);
@@ -131,7 +134,9 @@ async function replayLabRun(
   await requireSameRun(subject, { test: test.name, seed }, run, again);
   const { schedule, result } = recording;
   const title = `${printable(path)}: ${test.name}, seed ${seed}`;
-  printResult(terminal, title, schedule, result, conflictOf(recording));
+  printResult(terminal, title, schedule, result, () =>
+    printConflict(terminal, conflictOf(recording)),
+  );
   for (const row of checkLabRun(labRun).rows) terminal.out(row);
   return exitCodeForRun(result);
 }
@@ -164,12 +169,36 @@ function describeSchedule({ scenario, config, faults, decisions, walk }: Schedul
   return `scenario ${printable(scenario)}, ${plural(config.peers, 'server')}, ${content}`;
 }
 
+/** A recording holds every state, so a longer run is not explained. */
+const MAX_EXPLAINED_EVENTS = 200_000;
+
+/** Returns a function that prints the conflict of a run, and its cause or suspects. */
+async function explainRun(
+  terminal: Terminal,
+  peer: Peer,
+  schedule: Schedule,
+  result: RunResult,
+): Promise<() => void> {
+  const isStall = result.violation?.kind === 'liveness';
+  if (!isStall || result.events > MAX_EXPLAINED_EVENTS || peer.states === 'unrepeatable') {
+    const conflict = conflictOfRun(peer, schedule, result);
+    return () => printConflict(terminal, conflict);
+  }
+  const recording = new Recording(peer, schedule, { strict: false });
+  const handler = await describeStalledHandler(recording);
+  return () => {
+    // The two facts of a liveness failure only repeat the violation.
+    printConflict(terminal, { ...conflictOf(recording)!, earlier: null });
+    if (handler !== null) terminal.out(`${label('Handler')}${printable(handler)}`);
+  };
+}
+
 function printResult(
   terminal: Terminal,
   title: string,
   schedule: Schedule,
   result: RunResult,
-  conflict: Conflict | null,
+  explain: () => void,
 ): void {
   const row = (name: string, text: string): void => terminal.out(`${label(name)}${text}`);
   // Walks and decisions have no clock, so their virtual times mean nothing.
@@ -182,7 +211,7 @@ function printResult(
     row('Invariant', `${printable(statement)} [${printable(source)}]`);
     row('Violation', printable(message));
     row('When', describeWhen(result, time));
-    printConflict(terminal, conflict);
+    explain();
   }
   if (result.expected !== null) {
     row('Expected', printable(describeExpected(result.expected)));

@@ -3,6 +3,10 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { createRaftPeer } from '../../../raft/index.ts';
+import { buildCounterexample } from '../../../record/counterexample/counterexample.ts';
+import { decided, TWO_VOTES } from '../../../record/counterexample/testing.ts';
+import { toMarkdown } from './shrink.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
 function runLine(line: string): Promise<Outcome> {
@@ -141,4 +145,13 @@ describe('raft-sim shrink', () => {
     expect(refused.code).toBe(2);
     expect(refused.err).toContain('a run of scenario canary');
   });
+});
+
+test('the Markdown heading keeps the name of a check as text', () => {
+  const story = buildCounterexample(createRaftPeer({ mayVoteFor: () => true }), decided(TWO_VOTES));
+  const violation = { ...story.header.violation!, property: `Rule <u id="mark">'a', b: c</u>` };
+  const [heading] = toMarkdown({ ...story, header: { ...story.header, violation } }, '').split(
+    '\n',
+  );
+  expect(heading).toBe(`## Rule \\<u id="mark"\\>'a', b: c\\</u\\> is broken`);
 });

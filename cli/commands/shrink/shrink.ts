@@ -2,11 +2,13 @@
 import type { Command } from 'commander';
 import { shrinkFailure, type ShrinkReport } from '../../../campaign/failures/shrink-failure.ts';
 import { printable } from '../../../lib/errors.ts';
+import { inlineCode, markdownText } from '../../../lib/markdown.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { requireWritable, writeArtefactTo } from '../../../project/files/artefact.ts';
 import { recordRun } from '../../../project/files/recorded-run.ts';
 import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
+import { Recording } from '../../../record/recording.ts';
 import type { ShrinkProgress } from '../../../search/shrink/shrink.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -20,11 +22,12 @@ import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation, formatDuration, label, plural, shellQuote } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { describeStalledHandler } from '../../servers/code/handler.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 
 const SHRINK_HELP = fillHelp(`
 Converts the run to a list of decisions and removes what it can: decisions, kinds of decisions, servers, and disk and service
-delays. It then searches nearby orders for a shorter one. Every candidate must violate the same invariant in the same way. The
+delays. If the run stays long, it also reenacts it with fewer leaders, servers and options. It then searches nearby orders for a shorter one. Every candidate must violate the same invariant in the same way. The
 output file always holds the best result so far: Ctrl-C keeps it, and --resume continues from it. At the end it prints the
 counterexample and marks the necessary steps.
 
@@ -112,9 +115,17 @@ async function shrinkTarget(
     const request = { scenario, schedule, source, output, maxRuns, timeMs, resume };
     const report = await shrinkFailure(request, watch);
     watch.pause();
-    print(terminal, report, source, output, nowMs() - startMs);
+    print(terminal, report, source, nowMs() - startMs);
+    const { best } = report.result;
+    if (best.violation.kind === 'liveness' && !report.interrupted) {
+      const recording = new Recording(scenario.peer, best.schedule, { strict: false });
+      const handler = await describeStalledHandler(recording);
+      if (handler !== null) terminal.out(`${label('Handler')}${printable(handler)}`);
+    }
+    const replay = commandLine(`replay ${output === '-' ? 'FILE' : shellQuote(output)}`);
+    terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
     if (markdown !== undefined) {
-      const text = toMarkdown(report.story, commandLine(`replay ${shellQuote(output)}`));
+      const text = toMarkdown(report.story, replay);
       writeArtefactTo(markdown, text, '--markdown');
       terminal.out(`${label('Markdown')}${printable(markdown)}`);
     }
@@ -126,7 +137,6 @@ function print(
   terminal: Terminal,
   { result, recorded, story, interrupted, timeIsUp, isEarlier }: ShrinkReport,
   source: string,
-  output: string,
   elapsedMs: number,
 ): void {
   const { first, eventsGiven, best, runs, isMinimal } = result;
@@ -150,17 +160,16 @@ function print(
   out('');
   for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
   out('');
-  out(`${label('Replay')}${terminal.style('cyan', commandLine(`replay ${shellQuote(output)}`))}`);
 }
 
 /** The counterexample as text and as a diagram, for a pull request comment. */
-function toMarkdown(story: CounterexampleTrace, replay: string): string {
+export function toMarkdown(story: CounterexampleTrace, replay: string): string {
   return [
-    `## ${story.header.violation?.property ?? 'Nothing'} is broken`,
+    `## ${markdownText(story.header.violation?.property ?? 'Nothing')} is broken`,
     '',
     ...printMarkdown(story),
     '',
-    `Replay: \`${replay}\``,
+    `Replay: ${inlineCode(replay)}`,
     '',
   ].join('\n');
 }

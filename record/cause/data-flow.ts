@@ -1,0 +1,128 @@
+/**
+ * Follows the data behind a safety violation backwards: to the step that sent the offending
+ * message, wrote what a restart read, took a snapshot, or let a command take effect twice.
+ */
+import { NONE } from '../../contract/peer.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { describeCommand } from '../../sim/node/clients.ts';
+import { traceRead } from './reads.ts';
+import type { Side } from './references.ts';
+import { inputOf, lead, leadAt, type Lead, type ServerStep, type Steps } from './steps.ts';
+import { findTurningPoints } from './turning-point.ts';
+
+/** The checks that compare the states and answers of services, and not logs. */
+const SERVICE_CHECKS = ['Linearizability', 'Replica Agreement', 'Snapshot Truth'];
+
+/** Returns the leads for a safety violation whose offending action is `offence`. */
+export function traceOffence(steps: Steps, violation: Violation, offence: Side): Lead[] {
+  const detection = steps.recording.violationAt;
+  const step = steps.at(offence.event);
+  const isRead = ['Fresh Reads', 'Linearizability'].includes(violation.property);
+  const isService = SERVICE_CHECKS.includes(violation.property);
+  const read = isRead ? traceRead(steps, detection) : [];
+  // A non-linearizable answer to a read need not be a stale one.
+  const isStale = violation.property === 'Fresh Reads';
+  return [
+    ...read.map(({ rule, ...each }) => (isStale && rule !== undefined ? { ...each, rule } : each)),
+    ...(isService ? traceService(steps, offence) : []),
+    ...(step === undefined ? traceRestart(steps, offence) : traceInput(steps, step)),
+  ];
+}
+
+function traceInput(steps: Steps, step: ServerStep): Lead[] {
+  const { node, number, arrived } = step;
+  const restart = steps.restartOf(node, number);
+  return [
+    ...leadAt(
+      steps.senderOf(arrived),
+      45,
+      () => `sent the ${arrived!.says} that n${node} acted on`,
+    ),
+    ...findTurningPoints(steps, step, 48),
+    ...leadAt(
+      restart,
+      42,
+      () => 'restarted, and rebuilt from its disk the state that it then used',
+    ),
+    ...leadAt(lastSnapshot(steps, node, number - 1), 41, describeSnapshot),
+    ...leadAt(
+      steps.of(node, 0, number).findLast(({ event }) => event.name === 'refused'),
+      52,
+      (each) => `handled ${inputOf(each)}`,
+    ),
+  ];
+}
+
+/** A server that starts in a wrong state either misread its disk or had written the wrong thing. */
+function traceRestart(steps: Steps, { node, event: number }: Side): Lead[] {
+  if (node === NONE) return [];
+  const own = steps.of(node, 0, number);
+  return [
+    ...leadAt(lastSnapshot(steps, node, number), 50, describeSnapshot),
+    ...leadAt(own.findLast(writes), 46, () => 'issued its last write before the restart'),
+    ...leadAt(
+      own.findLast(({ number: at }) =>
+        steps.sentBy(at).some(({ vote, match }) => vote + match > 0),
+      ),
+      44,
+      () => 'made its last promise to another server before the restart',
+    ),
+  ];
+}
+
+function writes({ event }: ServerStep): boolean {
+  return event.effects.some((each) => 'token' in each);
+}
+
+function lastSnapshot(steps: Steps, node: number, to: number): ServerStep | undefined {
+  return steps
+    .of(node, 0, to)
+    .findLast(({ before, after }) => after.log.snapshotIndex !== before.log.snapshotIndex);
+}
+
+function describeSnapshot({ event, after }: ServerStep): string {
+  const verb = event.name === 'snapshot' ? 'took' : 'installed';
+  return `${verb} the snapshot up to ${after.log.snapshotIndex} that its state rests on`;
+}
+
+function traceService(steps: Steps, { node, event: number }: Side): Lead[] {
+  const restored = lastSnapshot(steps, node, number);
+  const index = restored?.after.log.snapshotIndex;
+  const taken = steps.all.find(
+    ({ event, after }) => event.name === 'snapshot' && after.log.snapshotIndex === index,
+  );
+  const accepted = steps
+    .of(node, 0, number)
+    .findLast(({ event }) => event.effects.some(({ type }) => type === 'proposalAccepted'));
+  return [
+    ...traceRepetition(steps),
+    ...leadAt(taken, 69, () => `took the snapshot up to ${index} that n${node}'s service rests on`),
+    ...leadAt(restored, 55, describeSnapshot),
+    ...leadAt(accepted, 47, () => 'accepted its last request before the violation'),
+  ];
+}
+
+/** A command that is in the log twice must take effect only once (dissertation §6.3). */
+function traceRepetition(steps: Steps): Lead[] {
+  const firstIndex = new Map<string, number>();
+  for (const step of steps.all) {
+    const { event, before, after } = step;
+    if (event.name !== 'applied') continue;
+    for (let index = before.lastApplied + 1; index <= after.lastApplied; index++) {
+      const entry = after.log.entryAt(index);
+      if (entry === undefined || (entry.kind ?? 'command') !== 'command') continue;
+      const name = describeCommand(entry.command);
+      const first = firstIndex.get(name) ?? index;
+      firstIndex.set(name, first);
+      if (first === index) continue;
+      const appended = steps.all.find(
+        ({ after: { log } }) => log.entryAt(index)?.term === entry.term,
+      );
+      return [
+        lead(step, 71, `applied ${name} at index ${index}, a retry of the entry at ${first}`),
+        ...leadAt(appended, 58, () => `appended ${name} a second time, at index ${index}`),
+      ];
+    }
+  }
+  return [];
+}

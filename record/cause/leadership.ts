@@ -1,0 +1,142 @@
+/** Explains why a healthy leader loses office, or why one without a quorum keeps it. */
+import type { PeerId } from '../../contract/peer.ts';
+import { isQuorum } from '../../sim/check/quorum.ts';
+import { hasLiveLeader } from './stalled-elections.ts';
+import { repeated } from './stalled-replication.ts';
+import {
+  inputOf,
+  isFromLeader,
+  lead,
+  leadAt,
+  namesOf,
+  takesOffice,
+  type Lead,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
+import { findTurningPoints } from './turning-point.ts';
+
+/**
+ * Returns the leads for the step `deposed`, in which `leader` stepped down from `term` or another
+ * server entered a later term.
+ */
+export function traceDeposition(
+  steps: Steps,
+  deposed: ServerStep,
+  leader: PeerId,
+  term: number,
+): Lead[] {
+  const { node, number, after } = deposed;
+  const down = `${node === leader ? `stepped down as leader of term ${term}` : `entered term ${after.term}`} on ${inputOf(deposed)}`;
+  if (after.term === term) {
+    const heard = steps
+      .of(leader, 0, number - 1)
+      .findLast(({ meaning }) => meaning?.endsWith(' reply'));
+    return [
+      lead(deposed, 80, down),
+      ...findTurningPoints(steps, deposed, 60),
+      ...leadAt(
+        heard,
+        62,
+        (step) => `received ${inputOf(step)}, its last reply before it stepped down`,
+      ),
+    ];
+  }
+  const raises = ({ before: old, after: now }: ServerStep): boolean =>
+    old.term <= term && now.term > term;
+  // Follow the newer term back through the messages that carried it.
+  const path = [deposed];
+  for (let step = deposed; step.arrived !== null && step.after.votedFor !== step.node;) {
+    const source = steps.of(step.arrived.from, 0, step.number).findLast(raises);
+    if (source === undefined || path.includes(source)) break;
+    path.push((step = source));
+  }
+  const origin = path.at(-1)!;
+  const yielding = path.findLast(
+    (step) => step.meaning?.endsWith('vote request') === true && hasLiveLeader(step, steps),
+  );
+  const supporter =
+    origin.meaning === 'pre-vote reply' ? steps.senderOf(origin.arrived) : undefined;
+  const heard = steps
+    .of(origin.node, 0, origin.number)
+    .findLast(({ arrived, meaning }) => arrived?.from === leader && isFromLeader(meaning));
+  const poll = supporter && steps.senderOf(supporter.arrived);
+  const resets = steps.all.some((step) => steps.setsTimer(step, 'election'));
+  const beat = steps
+    .of(leader, 0, number)
+    .findLast((step) => steps.timerOf(step) === 'heartbeat' || step.before.role !== 'leader');
+  const isMute = beat !== undefined && !steps.setsTimer(beat, 'heartbeat') && resets;
+  return [
+    ...leadAt(
+      yielding,
+      80,
+      (step) =>
+        `adopted term ${step.after.term} from ${inputOf(step)}, although n${step.before.leader} was still leading`,
+    ),
+    ...leadAt(
+      supporter && hasLiveLeader(supporter, steps) ? supporter : null,
+      79,
+      (step) =>
+        `answered ${inputOf(step)} with ${origin.arrived!.says}, although n${leader} was still leading`,
+    ),
+    ...leadAt(
+      heard && resets && !steps.setsTimer(heard, 'election') ? heard : null,
+      78,
+      (step) => `did not restart its election timer on ${inputOf(step)}`,
+    ),
+    ...leadAt(isMute ? beat : null, 78, () => 'did not schedule its next heartbeat'),
+    lead(
+      origin,
+      72,
+      `raised its term to ${origin.after.term} on ${inputOf(origin)}, which deposes n${leader}`,
+    ),
+    lead(deposed, 70, down),
+    ...leadAt(poll, 58, (step) => `started the pre-vote that succeeded, on ${inputOf(step)}`),
+    ...(supporter === undefined ? [] : findTurningPoints(steps, supporter, 74)),
+    ...findTurningPoints(steps, origin, 62),
+  ];
+}
+
+/** Returns the leads for a leader that has not heard from a quorum for long; otherwise none. */
+export function traceIsolatedLeader(steps: Steps, leader: PeerId): Lead[] {
+  const elected = steps.of(leader).findLast(takesOffice);
+  const view = steps.finalView(leader);
+  const configuration = view && steps.configurationOf(view);
+  if (elected === undefined || configuration === null) return [];
+  const own = steps.of(leader, elected.number);
+  const heard = new Set([leader]);
+  const contact = own.findLast(({ arrived, meaning }) => {
+    if (meaning?.endsWith(' reply') === true) heard.add(arrived!.from);
+    return isQuorum(configuration, (id) => heard.has(id));
+  });
+  const isCheck = (step: ServerStep): boolean =>
+    step.event.name === 'timer' && [null, 'election', 'tick'].includes(steps.timerOf(step));
+  const since = own.filter(({ number }) => number > (contact ?? elected).number);
+  // The first check still sees the replies from before the contact was lost.
+  const [first, ...checks] = since.filter(isCheck);
+  const missed =
+    contact?.meaning === 'vote reply' && first !== undefined ? [first, ...checks] : checks;
+  const isBlamed = steps.recording.violation?.code === 'not-stepped-down';
+  if (missed.length < 2 && !isBlamed) return [];
+  const callers = new Set(since.flatMap(({ arrived }) => arrived?.from ?? []));
+  const from = callers.size === 0 ? 'no server' : `only ${namesOf(callers)}`;
+  return [
+    ...leadAt(
+      missed[0],
+      80,
+      (step) =>
+        `stayed leader on ${inputOf(step)}, although it hears from ${from}${repeated(missed)}`,
+    ),
+    ...leadAt(
+      missed[0] === first ? undefined : (first ?? own.findLast(isCheck)),
+      70,
+      (step) => `handled ${inputOf(step)}, its last check that could count a quorum`,
+    ),
+    ...leadAt(
+      since.find(({ arrived }) => arrived !== null),
+      66,
+      (step) => `received ${inputOf(step)}, which it may count as contact`,
+    ),
+    lead(elected, 50, 'took office, and never steps down'),
+  ];
+}

@@ -1,0 +1,121 @@
+/**
+ * Explains a liveness failure. The violation says what is missing, and the state in which the run
+ * ends says which exchange is stuck: an election, a replication stream or a request.
+ */
+import { NONE, type PeerId } from '../../contract/peer.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import { traceDeposition, traceIsolatedLeader } from './leadership.ts';
+import { traceElections } from './stalled-elections.ts';
+import { repeated, REPEATS, traceReplication } from './stalled-replication.ts';
+import { finalLeader, traceRequests } from './stalled-requests.ts';
+import {
+  inputOf,
+  leadAt,
+  stepsDown,
+  type Lead,
+  type Request,
+  type ServerStep,
+  type Steps,
+} from './steps.ts';
+
+/** The kind of request that each kind of violation is about, unless its facts name an operation. */
+const REQUESTS: Readonly<Record<string, Request['type']>> = {
+  'not-committed': 'propose',
+  'not-read': 'read',
+  'not-handed-over': 'transfer',
+  'not-taken-over': 'transfer',
+  'extra-election': 'transfer',
+  'not-reconfigured': 'reconfigure',
+};
+
+/** The facts of the built-in liveness checks that say where to look. */
+interface StallFacts {
+  readonly leader?: PeerId;
+  readonly term?: number;
+  readonly server?: PeerId;
+  readonly quorum?: readonly PeerId[];
+  readonly operation?: 'read' | 'proposal';
+}
+
+/** Returns the leads for a liveness violation. */
+export function traceStall(steps: Steps, { code, facts }: Violation): Lead[] {
+  const { leader = NONE, term = 0, server, quorum, operation }: StallFacts = facts;
+  const healed = Math.max(
+    0,
+    steps.recording.events.findIndex(({ name }) => name === 'heal'),
+  );
+  if (code === 'not-stepped-down') return traceIsolatedLeader(steps, leader);
+  if (code === 'deposed' || code === 'term-raised') {
+    const end = steps
+      .of(server ?? leader, healed)
+      .find(
+        ({ before, after }) =>
+          before.term <= term &&
+          (after.term > term ||
+            (before.term === term && before.role === 'leader' && after.role !== 'leader')),
+      );
+    const last =
+      end ?? steps.of(server ?? leader).findLast(({ before, after }) => after.term > before.term);
+    return last === undefined ? [] : traceDeposition(steps, last, leader, term);
+  }
+  const type = operation === 'proposal' ? 'propose' : (operation ?? REQUESTS[code]);
+  const requests = traceRequests(
+    steps,
+    (request, node) => request.type === type && node === (server ?? node),
+  );
+  const current = finalLeader(steps);
+  const depositions = steps.all.filter((step) => step.number >= healed && stepsDown(step));
+  const isUnstable = depositions.length >= REPEATS;
+  const isLeaderless = current === undefined || code === 'no-leader';
+  const calm = isUnstable ? healed : (depositions.at(-1)?.number ?? healed);
+  return [
+    ...requests,
+    ...(current === undefined ? [] : traceReplication(steps, current, quorum ?? steps.ids)),
+    ...(current === undefined ? [] : traceIsolatedLeader(steps, current)),
+    ...(isLeaderless || isUnstable ? traceElections(steps, calm) : []),
+    ...(isUnstable ? traceRepeatedDeposition(steps, depositions) : []),
+    ...mostRepeated(steps, healed),
+  ];
+}
+
+/** The first leaders after the faults may fall for good reasons, so take the most common way. */
+function traceRepeatedDeposition(steps: Steps, depositions: readonly ServerStep[]): Lead[] {
+  const [common = []] = largestGroups(
+    depositions,
+    ({ arrived, event }) => arrived?.kind ?? event.what,
+  );
+  const first = common[0]!;
+  return traceDeposition(steps, first, first.node, first.before.term);
+}
+
+/** The last resort, which needs no meanings: the message that most often changes nothing. */
+function mostRepeated(steps: Steps, since: number): Lead[] {
+  const idle = steps.all.filter(
+    ({ number, arrived, meaning, before, after }) =>
+      number >= since &&
+      arrived !== null &&
+      meaning !== 'heartbeat' &&
+      (meaning !== 'append reply' || arrived.match === 0) &&
+      before.commitIndex === after.commitIndex &&
+      before.log.lastIndex === after.log.lastIndex,
+  );
+  return largestGroups(idle, ({ node, arrived }) => `${node} ${arrived!.from} ${arrived!.kind}`)
+    .filter(({ length }) => length >= REPEATS)
+    .slice(0, 2)
+    .flatMap((group) =>
+      leadAt(group[0], 20, (step) => `received ${inputOf(step)}${repeated(group)}`),
+    );
+}
+
+function largestGroups(
+  all: readonly ServerStep[],
+  keyOf: (step: ServerStep) => string,
+): ServerStep[][] {
+  const groups = new Map<string, ServerStep[]>();
+  for (const step of all) {
+    const group = groups.get(keyOf(step));
+    if (group === undefined) groups.set(keyOf(step), [step]);
+    else group.push(step);
+  }
+  return [...groups.values()].sort((a, b) => b.length - a.length);
+}

@@ -1,0 +1,112 @@
+/** Bugs whose faulty step is known by construction. */
+import { describe, expect, test } from '@jest/globals';
+import type { Peer } from '../../contract/peer.ts';
+import { createModernRaftPeer, modernRaft, type ModernRaftPeer } from '../../raft/index.ts';
+import type { Decision } from '../../sim/schedule/decision.ts';
+import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { withDecisions } from '../../sim/to-decisions.ts';
+import { recordingOfBug } from '../../test/marked-bugs.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import { buildCounterexample } from '../counterexample/counterexample.ts';
+import { diagnose, diagnosisOf } from '../counterexample/diagnosis.ts';
+import { printCounterexample } from '../counterexample/print.ts';
+import { decided, deliver, timeout } from '../counterexample/testing.ts';
+import { Recording } from '../recording.ts';
+
+function withOptions(schedule: Schedule, options: Record<string, boolean>): Schedule {
+  return { ...schedule, config: { ...schedule.config, options } };
+}
+
+/** Continues the decisions with a heal phase. */
+function healing(decisions: readonly Decision[]): Schedule {
+  const schedule = withOptions(decided([]), { preVote: false, checkQuorum: false });
+  const config = { ...schedule.config, raft: CALM_CONFIG.raft, healAtUs: 1, durationUs: 6_100_000 };
+  return withDecisions({ ...schedule, config }, decisions, true);
+}
+
+const N1_COMMITS: readonly Decision[] = [
+  timeout(1),
+  deliver('RequestVote', 1, 2),
+  deliver('RequestVoteReply', 2, 1),
+  deliver('AppendEntries', 1, 2),
+  deliver('AppendEntriesReply', 2, 1),
+];
+
+describe('a cause', () => {
+  test('is the step that takes office on pre-votes, and not the later election', () => {
+    const peer: ModernRaftPeer = {
+      ...modernRaft,
+      step(config, before, input) {
+        const { state, effects } = modernRaft.step(config, before, input);
+        const stands =
+          input.type === 'message' && before.role !== 'candidate' && state.role === 'candidate';
+        return { state: stands ? { ...state, votes: 1 << (input.from - 1) } : state, effects };
+      },
+    };
+    const poll = (node: number): Decision[] => [timeout(node), deliver('PreVote', node, 3)];
+    const decisions = [
+      ...poll(1),
+      ...poll(2),
+      deliver('PreVoteReply', 3, 1),
+      deliver('PreVoteReply', 3, 2),
+    ];
+    const { cause, suspects, detection } = diagnose(
+      peer as Peer,
+      withOptions(decided(decisions), { preVote: true }),
+    )!;
+    expect(cause).toMatchObject({ step: 5, node: 1, rule: 'Raft §5.2' });
+    expect(cause!.text).toContain('with the votes of n1 only');
+    expect(suspects.map(({ step }) => step)).toEqual([5]);
+    expect(detection.step).toBe(6);
+  });
+
+  ciTest('of a stuck follower is the first step that refuses the snapshot', () => {
+    const peer = createModernRaftPeer({ isSnapshotStale: () => true }) as Peer;
+    const schedule = healing([...N1_COMMITS, { do: 'snapshot', node: 1 }]);
+    const recording = new Recording(peer, schedule);
+    const refusal = recording.events.find(({ arrived }) => arrived?.kind === 'InstallSnapshot')!;
+    expect(diagnosisOf(recording)!.cause).toMatchObject({
+      event: refusal.number,
+      step: null,
+      node: 3,
+    });
+    expect(printCounterexample(buildCounterexample(peer, schedule)).join('\n')).toContain(
+      `Cause: event #${refusal.number}, after the faults stop: n3 did not install`,
+    );
+  });
+
+  test('is not claimed for a step that may only have been misled by its message', () => {
+    const { cause, suspects } = diagnosisOf(recordingOfBug('entries-in-place-of-snapshot'))!;
+    expect(cause).toBeNull();
+    expect(suspects.slice(0, 3).map(({ event }) => event)).toEqual(
+      expect.arrayContaining([18, 19]),
+    );
+  });
+});
+
+describe('the suspects', () => {
+  ciTest(
+    'of rejected proposals include the steps that set and should clear the private field',
+    () => {
+      const recording = recordingOfBug('transfer-without-end');
+      const texts = diagnosisOf(recording)!.suspects.map(({ text }) => text);
+      expect(texts).toEqual([
+        expect.stringMatching(/^n1 rejected the proposal .* times without progress$/),
+        'n1 did nothing when its transfer timer fired',
+        expect.stringContaining('n1 changed `successor` from 0 to 3'),
+      ]);
+    },
+  );
+
+  ciTest('of a leader that never backs off start with the rejection that it ignores', () => {
+    const recording = recordingOfBug('hint-never-goes-back');
+    const [first] = diagnosisOf(recording)!.suspects;
+    expect(recording.events[first!.event]!.what).toContain('rejects');
+    expect(first!.text).toContain('kept the next index');
+  });
+
+  test('are absent from a run that passes', () => {
+    expect(diagnose(modernRaft as Peer, decided(N1_COMMITS))).toBeNull();
+  });
+});

@@ -1,0 +1,63 @@
+/** The cause or the suspects of a violation, by event and by step of its counterexample. */
+import type { Peer, PeerId, PeerMessage } from '../../contract/peer.ts';
+import { countBelow } from '../../lib/arrays.ts';
+import type { ScheduleLike } from '../../sim/schedule/schedule.ts';
+import { conflictOf, type Side } from '../cause/conflict.ts';
+import { Recording } from '../recording.ts';
+import { stepEvents } from './settle.ts';
+
+/** A place in a run. */
+export interface RunPlace {
+  /** The number of the event, from 0. */
+  readonly event: number;
+  /** The step that contains it, from 1. Null in the heal phase of a liveness failure. */
+  readonly step: number | null;
+}
+
+/** A step that is, or may be, at fault. */
+export interface Pointer extends RunPlace {
+  readonly node: PeerId;
+  /** The evidence, as a sentence without a full stop. */
+  readonly text: string;
+}
+
+export interface Diagnosis {
+  /** Where the check failed. For a liveness failure, `event` is the length of the run. */
+  readonly detection: RunPlace;
+  /** The step that provably breaks `rule`, or null if none is known. */
+  readonly cause: (Pointer & { readonly rule: string }) | null;
+  /** At most three steps, most likely first. If there is a cause, it is the only one. */
+  readonly suspects: readonly Pointer[];
+}
+
+/**
+ * Runs `schedule` and returns the cause or the suspects of its violation, or null if it has none.
+ * They are most reliable for a shrunk schedule. Throws RaftSimError if the peer or the schedule is
+ * invalid.
+ */
+export function diagnose<S, M extends PeerMessage>(
+  peer: Peer<S, M>,
+  schedule: ScheduleLike,
+): Diagnosis | null {
+  return diagnosisOf(new Recording(peer, schedule, { strict: false }));
+}
+
+/** Like {@link diagnose}, for a run that is already recorded. */
+export function diagnosisOf(recording: Recording): Diagnosis | null {
+  const conflict = conflictOf(recording);
+  if (conflict === null) return null;
+  const { misstep, suspects = [], detection } = conflict;
+  const starts = stepEvents(recording);
+  const heal = recording.events.findIndex(({ name }) => name === 'heal');
+  const end = recording.violation!.kind === 'liveness' && heal >= 0 ? heal : Infinity;
+  const placeOf = (event: number): RunPlace => ({
+    event,
+    step: event < end ? countBelow(starts, event + 1) || null : null,
+  });
+  const placed = <T extends Side>(side: T): T & RunPlace => ({ ...side, ...placeOf(side.event) });
+  return {
+    detection: placeOf(detection),
+    cause: misstep && placed(misstep),
+    suspects: suspects.map(placed),
+  };
+}
