@@ -10,6 +10,7 @@ import { simulate } from './simulate.ts';
 import type { Decision } from './schedule/decision.ts';
 import { completePeer } from './peer/complete-peer.ts';
 import { DecisionRecorder } from './scheduler/decisions/decision-recorder.ts';
+import type { Happening } from './world/observer.ts';
 import { STEP_US } from './world/scheduler.ts';
 import { scheduleOf } from './schedule/arguments.ts';
 
@@ -23,7 +24,8 @@ export interface WrittenDown {
 
 /**
  * Runs `schedule` and records it as decisions. If the run passes or fails to recover, the heal
- * phase stays timed. Otherwise the decisions end at the violation.
+ * phase stays timed. Otherwise the decisions end at the violation. If the peer needs a clock, each
+ * decision keeps its time.
  *
  * There are two limits. A liveness failure may depend on timing, and decisions keep only the order,
  * so the result may pass. Decisions also have no pauses: a server that crashed while paused is
@@ -34,7 +36,10 @@ export function toDecisions<S, M extends PeerMessage>(
   givenSchedule: ScheduleLike,
 ): WrittenDown {
   const schedule = scheduleOf(givenSchedule, 'toDecisions');
-  const recorder = new DecisionRecorder<M>(completePeer(peer));
+  const complete = completePeer(peer);
+  const recorder = complete.needs.includes('clock')
+    ? new TimedRecorder<M>(complete)
+    : new DecisionRecorder<M>(complete);
   const simulation = simulate<S, M>({ peer, ...schedule, observer: recorder });
   recorder.attach(simulation);
   simulation.run();
@@ -56,6 +61,18 @@ export function toDecisions<S, M extends PeerMessage>(
   if (violation === null) return { schedule: plain, violation, events };
   const failing = livenessCandidates(world, before, recorder).find((each) => isStuck(peer, each));
   return { schedule: failing ?? plain, violation, events };
+}
+
+/** Also records when each decision happens. */
+class TimedRecorder<M extends PeerMessage> extends DecisionRecorder<M> {
+  override onEvent(happening: Happening<M>): void {
+    const { decisions } = this;
+    const known = decisions.length;
+    super.onEvent(happening);
+    for (let at = known; at < decisions.length; at++) {
+      decisions[at] = { ...decisions[at]!, atUs: happening.event.timeUs };
+    }
+  }
 }
 
 /**

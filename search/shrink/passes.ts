@@ -93,6 +93,31 @@ const removeKinds: Pass = {
   },
 };
 
+/**
+ * Removes the ticks in which nothing happens: all at once, or else server by server. The next tick
+ * that repeats until something happens takes their place.
+ */
+const removeQuietTicks: Pass = {
+  name: 'remove quiet ticks',
+  *offer(start) {
+    const ticks = new Set(
+      start.decisions.flatMap((each) => (each.do === 'timeout' && each.repeat ? each.timer : [])),
+    );
+    const ids = Array.from({ length: start.schedule.config.peers }, (_, i) => i + 1);
+    let current = start;
+    for (const id of [NONE, ...ids]) {
+      const isQuiet = (each: Decision): boolean =>
+        each.do === 'timeout' &&
+        !each.repeat &&
+        ticks.has(each.timer) &&
+        [NONE, each.node].includes(id);
+      if (!current.decisions.some(isQuiet)) continue;
+      const decisions = current.decisions.filter((each) => !isQuiet(each));
+      current = (yield { base: current, decisions }) ?? current;
+    }
+  },
+};
+
 function placesOf(decisions: readonly Decision[], kind: string): number[] {
   return decisions.flatMap((decision, i) => (kindOf(decision) === kind ? [i] : []));
 }
@@ -102,7 +127,7 @@ function kindOf(decision: Decision): string {
     case 'deliver':
       return decision.kind;
     case 'timeout':
-      return decision.timer;
+      return decision.repeat === true ? `${decision.timer}, repeated` : decision.timer;
     default:
       return decision.do;
   }
@@ -305,10 +330,9 @@ const simplifyCrashes: Pass = {
 
 function simplerThan(decision: Decision): Decision[] {
   if (decision.do !== 'crash') return [];
-  const { node, writes, torn } = decision;
   const simpler: Decision[] = [];
-  if (writes > 0) simpler.push({ do: 'crash', node, writes: 0, torn: null });
-  if (torn !== null) simpler.push({ do: 'crash', node, writes, torn: null });
+  if (decision.writes > 0) simpler.push({ ...decision, writes: 0, torn: null });
+  if (decision.torn !== null) simpler.push({ ...decision, torn: null });
   return simpler;
 }
 
@@ -341,7 +365,13 @@ const renumber: Pass = {
 // --- The order of the passes ---
 
 /** Run once on the original schedule, which may have thousands of decisions. */
-export const BEGINNING: readonly Pass[] = [keepSuffix, simplifyConfig, removeKinds, removeRanges];
+export const BEGINNING: readonly Pass[] = [
+  removeQuietTicks,
+  keepSuffix,
+  simplifyConfig,
+  removeKinds,
+  removeRanges,
+];
 
 /** Run whenever the schedule has changed. The most effective passes come first. */
 export const PASSES: readonly Pass[] = [

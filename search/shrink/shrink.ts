@@ -5,7 +5,7 @@
  * follows delta debugging (Zeller and Hildebrandt), the Hypothesis shrinker, and DEMi (Scott et
  * al., NSDI 2016).
  */
-import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { OptionValues, Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Seed } from '../../sim/random/choose.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -14,6 +14,8 @@ import type { Schedule, ScheduleLike } from '../../sim/schedule/schedule.ts';
 import { Trials, type Offers, type Failing } from './trial.ts';
 import { BEGINNING, FINISHING, PASSES } from './passes.ts';
 import { searchNeighbors } from './neighbors.ts';
+import { outlineOf } from './outline.ts';
+import { replot } from './replot.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { scheduleOf } from '../../sim/schedule/arguments.ts';
 
@@ -23,6 +25,8 @@ export interface ShrinkProgress {
   /** The number of events in the original run. */
   readonly eventsGiven: number;
   readonly runs: number;
+  /** The number of events in those runs. */
+  readonly events: number;
   /** The name of the current pass. */
   readonly pass: string;
   readonly best: Failing;
@@ -84,7 +88,7 @@ function* shrinkSteps<S, M extends PeerMessage>(
   const trials = new Trials(peer, written.violation);
   const first = trials.first(written.schedule);
   if (first === null) throw timingError();
-  const shrinker = new Shrinker(trials, first, written.events, maxRuns);
+  const shrinker = new Shrinker(peer, trials, first, written.events, maxRuns);
   yield* shrinker.run(schedule.seed);
   const { best, isMinimal } = shrinker;
   return { first, eventsGiven: written.events, best, runs: trials.runs, isMinimal };
@@ -93,15 +97,28 @@ function* shrinkSteps<S, M extends PeerMessage>(
 /** The local search is split into this many rounds, with the removal passes in between. */
 const ROUNDS = 4;
 
+/** A run of more decisions is hard to read, so its outline is shrunk too. */
+const LONG = 30;
+/** For a run of more decisions the outline comes first, because its trials are much shorter. */
+const VERY_LONG = 1_000;
+
 class Shrinker<S, M extends PeerMessage> {
   best: Failing;
   isMinimal = false;
+  private readonly peer: Peer<S, M>;
   private readonly trials: Trials<S, M>;
   private readonly first: Failing;
   private readonly eventsGiven: number;
   private readonly maxRuns: number;
 
-  constructor(trials: Trials<S, M>, first: Failing, eventsGiven: number, maxRuns: number) {
+  constructor(
+    peer: Peer<S, M>,
+    trials: Trials<S, M>,
+    first: Failing,
+    eventsGiven: number,
+    maxRuns: number,
+  ) {
+    this.peer = peer;
     this.trials = trials;
     this.best = first;
     this.first = first;
@@ -111,7 +128,12 @@ class Shrinker<S, M extends PeerMessage> {
 
   *run(seed: Seed): Generator<ShrinkProgress> {
     const { trials, maxRuns } = this;
-    for (const { name, offer } of BEGINNING) yield* this.try(name, offer(this.best), maxRuns);
+    if (this.best.decisions.length > VERY_LONG) yield* this.replot(otherSeed(seed, -1));
+    for (const { name, offer } of BEGINNING) {
+      const isStalled = (): boolean => 2 * trials.runs >= maxRuns && this.isLong;
+      yield* this.try(name, offer(this.best), maxRuns, isStalled);
+    }
+    if (this.isLong) yield* this.replot(otherSeed(seed, 0));
     // The passes are deterministic, so skip them on a schedule that they failed to reduce.
     let exhausted: Failing | null = null;
     for (let round = 1; round <= ROUNDS; round++) {
@@ -121,6 +143,7 @@ class Shrinker<S, M extends PeerMessage> {
         for (const { name, offer } of PASSES) yield* this.try(name, offer(this.best), end);
       }
       if (this.best === before) exhausted = before;
+      if (this.isLong && round < ROUNDS) yield* this.replot(otherSeed(seed, ROUNDS + round));
       const share = Math.floor((end - trials.runs) / (ROUNDS + 1 - round));
       const mutants = searchNeighbors(this.best, otherSeed(seed, round), share);
       yield* this.try('local search', mutants, trials.runs + share);
@@ -130,22 +153,48 @@ class Shrinker<S, M extends PeerMessage> {
     }
   }
 
+  private get isLong(): boolean {
+    return this.best.decisions.length > LONG;
+  }
+
+  /** Shrinks the outline of the best run, with at most half of the remaining runs. */
+  private *replot(seed: Seed): Generator<ShrinkProgress> {
+    const { peer, trials, maxRuns, best } = this;
+    const limit = (trials.runs + maxRuns) >> 1;
+    if (limit <= trials.runs) return;
+    const offers = replot(best, outlineOf(peer, best.schedule), plainOptionsOf(peer), seed);
+    yield* this.try('shorten the outline', offers, limit);
+  }
+
   /**
-   * Tries the candidates until `limit` runs have been used in all. Returns whether it tried every
-   * one.
+   * Tries the candidates until `limit` runs have been used in all, or `stops`. Returns whether it
+   * tried every one.
    */
-  private *try(pass: string, offers: Offers, limit: number): Generator<ShrinkProgress, boolean> {
+  private *try(
+    pass: string,
+    offers: Offers,
+    limit: number,
+    stops = (): boolean => false,
+  ): Generator<ShrinkProgress, boolean> {
     let found: Failing | null = null;
-    while (this.trials.runs < limit) {
+    while (this.trials.runs < limit && !stops()) {
       const { done, value: candidate } = offers.next(found);
       if (done === true) return true;
       found = this.trials.run(candidate);
       if (found !== null && isNotWorse(found, this.best)) this.best = found;
       const { first, eventsGiven, trials, best } = this;
-      yield { first, eventsGiven, runs: trials.runs, pass, best };
+      yield { first, eventsGiven, runs: trials.runs, events: trials.events, pass, best };
     }
     return false;
   }
+}
+
+/** Turns off every switch that a campaign may turn off. */
+function plainOptionsOf({ options = {} }: Pick<Peer, 'options'>): OptionValues {
+  const switches = Object.entries(options).filter(([, spec]) =>
+    [spec.default, ...(spec.tries ?? [])].includes(false),
+  );
+  return Object.fromEntries(switches.map(([name]) => [name, false]));
 }
 
 /** Runs reserved for the passes after the search. */

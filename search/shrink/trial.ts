@@ -9,6 +9,9 @@ import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts
 import type { Lineage } from '../../sim/scheduler/decisions/message-pool.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
+import { enact } from './enactment.ts';
+import type { Goal } from './outline.ts';
+import { Punctuality } from './punctuality.ts';
 
 /** A schedule of decisions that fails. */
 export interface Failing {
@@ -39,11 +42,15 @@ export interface Candidate {
   readonly config?: SimulationConfig;
   /** See `SimulationOptions.replacesLost`. */
   readonly replacesLost?: boolean;
+  /** If present, the decisions are those that enact these goals. */
+  readonly goals?: readonly Goal[];
 }
 
 /** Runs candidates of one failure with one peer. */
 export class Trials<S, M extends PeerMessage> {
   runs = 0;
+  /** The number of events in all runs so far. */
+  events = 0;
   private readonly peer: Peer<S, M>;
   private readonly heals: boolean;
   private readonly signature: string;
@@ -66,9 +73,16 @@ export class Trials<S, M extends PeerMessage> {
   }
 
   /** Runs a candidate. Returns null if it passes or fails in another way. */
-  run({ base, decisions, lineage, config, replacesLost }: Candidate): Failing | null {
+  run({ base, decisions, lineage, config, replacesLost, goals }: Candidate): Failing | null {
     const world = config === undefined ? base.schedule : { ...base.schedule, config };
-    const schedule = withDecisions(world, decisions, this.heals);
+    const enacted = goals && enact(this.peer, world, goals);
+    this.events += enacted?.events ?? 0;
+    // Only the heal phase, which an enactment omits, can bring a liveness failure.
+    if (enacted?.violation === null && !this.heals) {
+      this.runs++;
+      return null;
+    }
+    const schedule = withDecisions(world, enacted?.decisions ?? decisions, this.heals);
     const failing = this.attempt(schedule, lineage ?? base.lineage, replacesLost);
     return failing !== null && this.failsOnlyBySize(failing.schedule) ? null : failing;
   }
@@ -99,8 +113,18 @@ export class Trials<S, M extends PeerMessage> {
     replacesLost?: boolean,
   ): Failing | null {
     this.runs++;
-    const simulation = simulate<S, M>({ peer: this.peer, ...tried, lineage, replacesLost });
+    const { peer } = this;
+    const readsClock = peer.needs?.includes('clock') === true;
+    // The local search may leave only decisions that it made up, which have no times.
+    if (readsClock && tried.decisions!.length > 0 && !tried.decisions!.some((each) => each.atUs)) {
+      return null;
+    }
+    const observer = readsClock ? new Punctuality<M>(peer, tried.config) : undefined;
+    const simulation = simulate<S, M>({ peer, ...tried, lineage, replacesLost, observer });
     simulation.run();
+    this.events += simulation.position;
+    // The original is real, even where its conversion to decisions has moved it by microseconds.
+    if (observer?.isBroken === true && tried !== this.original) return null;
     const { violation } = simulation;
     const decided = decisionsOf(simulation);
     if (violation === null || decided === null) return null;
