@@ -99,9 +99,9 @@ type Durable struct {
 	Blobs map[string][]byte
 }
 
-// decode reads a line into in. For an init line it returns the Config instead. It ignores unknown
-// fields, which later versions of the simulator may add.
-func (in *Input) decode(line JSON) (config *Config, err error) {
+// decode reads a line into in, and returns its destination and, for an init line, the Config. It
+// ignores unknown fields, which later versions of the simulator may add.
+func (in *Input) decode(line JSON) (dest ID, config *Config, err error) {
 	defer func() {
 		switch reason := recover().(type) {
 		case nil:
@@ -117,6 +117,8 @@ func (in *Input) decode(line JSON) (config *Config, err error) {
 		switch string(name) {
 		case "src":
 			source = value
+		case "dest":
+			dest = value.ID()
 		case "body":
 			body = value
 		case "random":
@@ -126,23 +128,23 @@ func (in *Input) decode(line JSON) (config *Config, err error) {
 		}
 	})
 	if source == nil || body == nil {
-		return nil, errors.New("expected the fields src and body")
+		return dest, nil, errors.New("expected the fields src and body")
 	}
 	if string(source) != `"sim"` {
 		in.Type, in.From, in.Body = Message, source.ID(), body
-		return nil, nil
+		return dest, nil, nil
 	}
 	body.Fields(in.decodeField)
 	if in.Type != "init" {
-		return nil, nil
+		return dest, nil, nil
 	}
 	if version := body.Field("protocol"); string(version) != "2" {
-		return nil, fmt.Errorf("expected protocol 2 (pass `protocol: 2` to processPeer), found %q", version)
+		return dest, nil, fmt.Errorf("expected protocol 2 (pass `protocol: 2` to processPeer), found %q", version)
 	}
 	config = &Config{Random: in.Random, Clock: in.Clock}
 	config.Bootstrap = Configuration{Voters: in.Voters, Learners: in.Learners}
 	body.Fields(config.decodeField)
-	return config, nil
+	return dest, config, nil
 }
 
 func (in *Input) decodeField(name []byte, value JSON) {

@@ -13,7 +13,6 @@ import (
 	"io"
 	"os"
 	"runtime"
-	"runtime/debug"
 )
 
 // A Server is one incarnation of a Raft server, from a start to the next crash.
@@ -31,9 +30,8 @@ type StartFunc func(config *Config, out *Output) Server
 // Main serves the simulator on standard input and output, and returns when the input ends. It
 // exits with status 2 if a line is malformed or the output cannot be written.
 func Main(start StartFunc) {
-	// Only one goroutine ever runs, and its heap is small and short-lived.
+	// Only one goroutine ever runs.
 	runtime.GOMAXPROCS(1)
-	debug.SetGCPercent(200)
 	if err := Serve(start, stdin, stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "raftsim:", err)
 		os.Exit(2)
@@ -43,7 +41,7 @@ func Main(start StartFunc) {
 // Serve answers each line of r with one line on w until r ends. It returns the first I/O error, or
 // an error that describes a malformed line.
 func Serve(start StartFunc, r io.Reader, w io.Writer) error {
-	session := &session{start: start}
+	session := &session{start: start, slots: map[ID]*slot{}}
 	lines := bufio.NewReaderSize(r, 64<<10)
 	for {
 		// ReadBytes returns a new slice, so inputs can refer to the line without copying.
@@ -64,41 +62,52 @@ func Serve(start StartFunc, r io.Reader, w io.Writer) error {
 	}
 }
 
-// A session is the state of the protocol between two lines.
+// A session is the state of the protocol between two lines. It holds one server for each
+// destination, so a process can serve a whole cluster.
 type session struct {
-	start  StartFunc
+	start StartFunc
+	slots map[ID]*slot
+	in    Input
+}
+
+// A slot holds the running incarnation of a server. server is nil after a panic.
+type slot struct {
 	server Server
-	in     Input
 	out    Output
 }
 
 // answer returns the reply to line, which is valid until the next call.
 func (s *session) answer(line []byte) ([]byte, error) {
-	config, err := s.in.decode(line)
+	dest, config, err := s.in.decode(line)
 	if err != nil {
 		return nil, fmt.Errorf("%w in the line %.200s", err, line)
 	}
-	if config == nil && s.server == nil {
+	current := s.slots[dest]
+	if current == nil {
+		current = &slot{}
+		s.slots[dest] = current
+	}
+	if config == nil && current.server == nil {
 		return nil, fmt.Errorf("expected an init line first, found %.200s", line)
 	}
-	s.out.begin()
-	s.step(config)
-	return s.out.end(), nil
+	current.out.begin()
+	s.step(current, config)
+	return current.out.end(), nil
 }
 
 // step starts a server if config is not nil, and otherwise passes it the input. It reports a panic
 // in the reply, so that the process can serve the next run.
-func (s *session) step(config *Config) {
+func (s *session) step(current *slot, config *Config) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			s.server = nil
-			s.out.panic = describePanic(reason)
+			current.server = nil
+			current.out.panic = describePanic(reason)
 		}
 	}()
 	if config != nil {
-		s.out.reset(config.Diagnostics)
-		s.server = s.start(config, &s.out)
+		current.out.reset(config.Diagnostics)
+		current.server = s.start(config, &current.out)
 	} else {
-		s.server.Step(&s.in, &s.out)
+		current.server.Step(&s.in, &current.out)
 	}
 }

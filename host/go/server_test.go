@@ -48,7 +48,7 @@ func expect(t *testing.T, got, want interface{}) {
 }
 
 func TestInit(t *testing.T) {
-	config, err := new(Input).decode(JSON(initLine))
+	_, config, err := new(Input).decode(JSON(initLine))
 	expect(t, err, nil)
 	expect(t, config, &Config{
 		ID: 2, Peers: []ID{1, 2, 3}, Bootstrap: Configuration{Voters: []ID{1, 2}, Learners: []ID{3}},
@@ -79,7 +79,7 @@ func TestInputs(t *testing.T) {
 		`{"type":"writeFailed","token":2,"reason":"full"}`:         {Type: WriteFailed, Token: 2, Reason: "full"},
 	} {
 		var in Input
-		_, err := in.decode(JSON(`{"src":"sim","body":` + body + `}`))
+		_, _, err := in.decode(JSON(`{"src":"sim","body":` + body + `}`))
 		expect(t, err, nil)
 		expect(t, in, want)
 	}
@@ -87,7 +87,7 @@ func TestInputs(t *testing.T) {
 
 func TestMessageNamedLikeAnInput(t *testing.T) {
 	var in Input
-	config, err := in.decode(JSON(`{"src":"n3","body":{"type":"init"}}`))
+	_, config, err := in.decode(JSON(`{"src":"n3","body":{"type":"init"}}`))
 	expect(t, err, nil)
 	expect(t, config, (*Config)(nil))
 	expect(t, in, Input{Type: Message, From: 3, Body: JSON(`{"type":"init"}`)})
@@ -107,7 +107,7 @@ func TestMalformedLines(t *testing.T) {
 		}
 	}
 	for end := range initLine {
-		if _, err := new(Input).decode(JSON(initLine[:end])); err == nil {
+		if _, _, err := new(Input).decode(JSON(initLine[:end])); err == nil {
 			t.Errorf("the first %d bytes of a line were accepted", end)
 		}
 	}

@@ -33,14 +33,14 @@ type server struct {
 
 func start(config *raftsim.Config, overrides []byte, out *raftsim.Output) *server {
 	s := &server{
-		config:    config,
-		options:   decodeOptions(config.Options),
-		out:       out,
-		storage:   openStorage(config, out),
-		transport: transport{out: out},
-		requests:  requests{out: out},
+		config:   config,
+		options:  decodeOptions(config.Options),
+		out:      out,
+		storage:  openStorage(config, out),
+		requests: requests{out: out},
 	}
 	s.library = libraryConfig(config, s.options, overrides)
+	s.transport = transport{out: out, snapshotTicks: s.library.ElectionTick, sending: make([]int, len(config.Peers)+1)}
 	s.library.Storage = s.storage
 	s.library.Logger = logger{out, config.Diagnostics}
 	s.appliedIndex = s.storage.snapshotIndex()
@@ -70,6 +70,7 @@ func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
 			out.Logf("Step: %v", err)
 		}
 	case raftsim.Timer:
+		s.transport.tick(s.node)
 		s.ticker.tick(in.Random)
 		out.SetTimer(tickTimer, s.config.HeartbeatUs, s.config.HeartbeatUs)
 	case raftsim.Persisted:
@@ -85,7 +86,7 @@ func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
 	case raftsim.Transfer:
 		s.node.TransferLeader(in.To)
 	case raftsim.SendFailed:
-		reportFailure(s.node, decodeMessage(in.Body))
+		s.transport.reportFailure(s.node, decodeMessage(in.Body))
 	}
 	s.processReady()
 	s.requests.steps++
@@ -202,12 +203,6 @@ func (s *server) finishReady() {
 	s.requests.answerReads(rd.ReadStates)
 	s.node.Advance(*rd)
 	s.inFlight = false
-	// As with etcd's transport, success means that a snapshot was sent, not that it has arrived.
-	for i := range rd.Messages {
-		if m := &rd.Messages[i]; m.Type == pb.MsgSnap {
-			s.node.ReportSnapshot(m.To, raft.SnapshotFinish)
-		}
-	}
 }
 
 // completeChange does what the library leaves to the application after a configuration change. The

@@ -12,6 +12,9 @@ import (
 type transport struct {
 	out  *raftsim.Output
 	body raftsim.Object
+	// Sending a snapshot takes snapshotTicks. sending holds the remaining ticks, by receiver.
+	snapshotTicks int
+	sending       []int
 }
 
 // send sends m once the writes up to requires are durable.
@@ -31,6 +34,7 @@ func (t *transport) send(m *pb.Message, requires raftsim.Token) {
 	context := m.Context
 	switch m.Type {
 	case pb.MsgSnap:
+		t.sending[m.To] = t.snapshotTicks
 		body.Uint("snapshotIndex", m.Snapshot.Metadata.Index).Uint("snapshotTerm", m.Snapshot.Metadata.Term)
 	case pb.MsgReadIndex, pb.MsgReadIndexResp:
 		context = m.Entries[0].Data
@@ -45,15 +49,29 @@ func (t *transport) send(m *pb.Message, requires raftsim.Token) {
 	t.out.Send(m.To, body.Bytes("wire", wire).JSON(), requires)
 }
 
+// tick tells node which snapshots have been sent. As with etcd's transport, that does not mean that
+// they have arrived.
+func (t *transport) tick(node *raft.RawNode) {
+	for to, ticks := range t.sending {
+		if ticks > 0 {
+			t.sending[to]--
+		}
+		if ticks == 1 {
+			node.ReportSnapshot(uint64(to), raft.SnapshotFinish)
+		}
+	}
+}
+
 func decodeMessage(body raftsim.JSON) (m pb.Message) {
 	must(m.Unmarshal(body.Field("wire").Bytes()))
 	return m
 }
 
 // reportFailure tells node that m may not have arrived.
-func reportFailure(node *raft.RawNode, m pb.Message) {
+func (t *transport) reportFailure(node *raft.RawNode, m pb.Message) {
 	node.ReportUnreachable(m.To)
 	if m.Type == pb.MsgSnap {
+		t.sending[m.To] = 0
 		node.ReportSnapshot(m.To, raft.SnapshotFailure)
 	}
 }
