@@ -1,7 +1,7 @@
-/** Rows that the reports of violations share: the conflict, its cause and the disabled checks. */
+/** Rows that the reports of violations share: the conflict, its cause or suspects, and the disabled checks. */
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
-import { describeCause, printSides, type Conflict } from '../../record/cause/conflict.ts';
+import { describeSuspects, printSides, type Conflict } from '../../record/cause/conflict.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
@@ -12,8 +12,9 @@ export function printConflict(terminal: Terminal, conflict: Conflict | null): vo
   printSides(conflict, COLUMNS - label('').length).forEach((line, i) => {
     terminal.out(`${label(i === 0 ? 'Conflict' : '')}${line}`);
   });
-  const cause = describeCause(conflict);
-  if (cause !== null) terminal.out(`${label('Cause')}${cause}`);
+  for (const [name, text] of describeSuspects(conflict)) {
+    for (const line of wrapRow(label(name), text)) terminal.out(line);
+  }
 }
 
 /** Prints the disabled checks, unless there are none worth naming. */

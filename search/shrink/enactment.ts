@@ -31,7 +31,7 @@ export interface Enacted {
   readonly events: number;
 }
 
-/** Enacts `goals` in the world of `schedule`, whose disks and services must take no time. */
+/** Enacts `goals` in the world of `schedule`. A write completes only when a goal needs it. */
 export function enact<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
@@ -133,6 +133,16 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
     yield timed(decision);
   }
 
+  /** Completes the pending writes of a server, and what its service has to apply. */
+  private *settle(id: PeerId): Script {
+    const { up, disk, service } = this.world.nodes[id]!;
+    for (let round = 0; up && round < MAX_ROUNDS; round++) {
+      if (disk.oldestToken !== 0) yield* this.take({ do: 'persist', node: id });
+      else if (service.busy) yield* this.take({ do: 'apply', node: id });
+      else return;
+    }
+  }
+
   /** Fires the first running timer of `node` that has one of these meanings, or else its tick. */
   private *fire(node: PeerId, ...meanings: TimerMeaning[]): Script {
     const { timers } = this.world.nodes[node]!;
@@ -141,6 +151,7 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
     if (timer !== undefined) yield* this.take({ do: 'timeout', node, timer });
     else if (tick !== undefined)
       yield* this.take({ do: 'timeout', node, timer: tick, repeat: true });
+    yield* this.settle(node);
   }
 
   /** The undelivered messages on a link, oldest first. */
@@ -173,14 +184,17 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
     const known = this.waitingOn(to, from).at(-1)?.event.ordinal ?? -1;
     yield* this.deliver(request);
     if (isEnough()) return;
+    yield* this.settle(to);
     if (this.world.nodes[to]!.timers.running('flush') !== undefined) yield* this.fire(to, 'flush');
     for (const reply of this.waitingOn(to, from)) {
       if (reply.event.ordinal > known) yield* this.deliver(reply);
     }
+    yield* this.settle(from);
   }
 
   private *repeat(decision: Decision, node: PeerId): Script {
     if (decision.do !== 'deliver') {
+      if (decision.do === 'snapshot') yield* this.settle(node);
       yield* this.take({ ...decision, node });
       return;
     }
@@ -191,6 +205,7 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
   }
 
   private *restart(node: PeerId): Script {
+    yield* this.settle(node);
     yield* this.take({ do: 'crash', node, writes: 0, torn: null });
     yield* this.take({ do: 'restart', node });
   }
@@ -307,6 +322,7 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
     const isCurrent = ({ event }: Sent): boolean =>
       [0, nodes[leader]!.view.term].includes(event.envelope!.term);
     const current = (): Sent[] => this.waitingOn(leader, follower).filter(isCurrent);
+    if (needsReply && !isDone()) for (const id of [leader, follower]) yield* this.settle(id);
     const unheard = this.waitingOn(follower, leader).findLast(
       (each) => isCurrent(each) && this.means(each, 'append reply', 'snapshot reply'),
     );

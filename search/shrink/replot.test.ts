@@ -43,6 +43,16 @@ describe('an enactment', () => {
     expect([n1!.commitIndex, n2!.role, n3!.log.lastTerm]).toEqual([1, 'leader', n2!.term]);
   });
 
+  test('completes writes as it needs them, and leaves the last one pending', () => {
+    const schedule = decided([], 1);
+    const recording = new Recording(raft, {
+      ...schedule,
+      decisions: enact(raft, schedule, GOALS).decisions,
+    });
+    const { view, disk } = recording.worldAt(recording.length).nodes[3]!;
+    expect([view.log.lastIndex, disk.log.lastIndex]).toEqual([2, 0]);
+  });
+
   test('has the outline that it enacts', () => {
     const schedule = decided(enact(raft, decided([]), GOALS).decisions);
     expect(outlineOf(raft, schedule).map((goal) => `${goal.do} ${goal.node}`)).toEqual([

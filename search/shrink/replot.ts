@@ -81,7 +81,7 @@ export function* replot(
   }
 }
 
-/** Ever longer ends of the outline, each in a plain world and in the original one. */
+/** Ever longer ends of the outline, each with plain options, with the original ones and with a slow disk. */
 function openingsOf(goals: readonly Goal[], given: SimulationConfig, plain: OptionValues): Plot[] {
   const { disk, service, raft } = given;
   const config = {
@@ -91,7 +91,8 @@ function openingsOf(goals: readonly Goal[], given: SimulationConfig, plain: Opti
   };
   const { maxEntriesPerMessage, maxInflight } = CALM_CONFIG.raft;
   const roomy = { ...config, raft: { ...raft, maxEntriesPerMessage, maxInflight } };
-  const configs = [withOptions(roomy, plain), config];
+  const slow = withOptions({ ...roomy, disk }, plain);
+  const configs = [withOptions(roomy, plain), config, ...(disk.writeMaxUs > 0 ? [slow] : [])];
   // Of many requests and crashes, usually only the last few matter.
   const outlines = [goals, thinned(goals)];
   const plots: Plot[] = [];

@@ -179,15 +179,19 @@ async function explainRun(
   schedule: Schedule,
   result: RunResult,
 ): Promise<() => void> {
-  const isStall = result.violation?.kind === 'liveness';
-  if (!isStall || result.events > MAX_EXPLAINED_EVENTS || peer.states === 'unrepeatable') {
+  const kind = result.violation?.kind;
+  if (
+    (kind !== 'liveness' && kind !== 'contract') ||
+    result.events > MAX_EXPLAINED_EVENTS ||
+    peer.states === 'unrepeatable'
+  ) {
     const conflict = conflictOfRun(peer, schedule, result);
     return () => printConflict(terminal, conflict);
   }
   const recording = new Recording(peer, schedule, { strict: false });
   const handler = await describeStalledHandler(recording);
   return () => {
-    // The two facts of a liveness failure only repeat the violation.
+    // The facts of these failures only repeat the violation.
     printConflict(terminal, { ...conflictOf(recording)!, earlier: null });
     if (handler !== null) terminal.out(`${label('Handler')}${printable(handler)}`);
   };
