@@ -52,7 +52,7 @@ describe('navigation', () => {
     const card = [
       expect.stringMatching(/^ {2}#\d+ +\| #1491$/),
       '  n4 voted for n4 in term 13 | n4 voted for n3 in term 13',
-      '  Cause: #1491; detected in #1493',
+      '  Cause: #1491: n4 voted for n3 in term 13, in which it had voted for n4 [Raft §5.2]',
     ];
     const next = expect.stringMatching(/^=> +#1491 /);
     expect((await stepped([], { atCause: true })).slice(2)).toEqual([
