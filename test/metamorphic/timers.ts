@@ -47,9 +47,15 @@ export function withReorderedTimers(peer: AnyPeer): AnyPeer {
   });
 }
 
-/** Declares no meaning but `lease`, which a correct peer must declare. */
+/** Declares no meaning but `lease` and `tick`, which a correct peer with leases must declare. */
 export function withUndeclaredTimers(peer: AnyPeer): AnyPeer {
-  return { ...peer, timer: (name) => (meaningOf(peer, name) === 'lease' ? 'lease' : null) };
+  return {
+    ...peer,
+    timer(name) {
+      const meaning = meaningOf(peer, name);
+      return meaning === 'lease' || meaning === 'tick' ? meaning : null;
+    },
+  };
 }
 
 /** Never cancels its election and heartbeat timers, and ignores them in the wrong role. */
@@ -86,25 +92,21 @@ interface Countdowns {
 export interface TickOptions {
   /** Whether leases are counted in ticks too. By default they keep their own timers. */
   readonly countsLeases?: boolean;
-  /** Whether the tick timer declares its meaning. Default: true. */
-  readonly isDeclared?: boolean;
 }
 
 /** Counts time in ticks of one periodic timer. */
 export function withTicks(
   peer: AnyPeer,
-  { countsLeases = false, isDeclared = true }: TickOptions = {},
+  { countsLeases = false }: TickOptions = {},
 ): AnyPeer {
   const isLease = (timer: string): boolean => meaningOf(peer, timer) === 'lease';
   const ticked = layered<Countdowns>(peer, {
     initial: { left: {} },
     members: { needs: [...new Set([...(peer.needs ?? []), 'chance' as const])] },
-    timers: { tick: isDeclared ? 'tick' : null },
+    timers: { tick: 'tick' },
     beforeStart: ({ config, effects }) => void effects.push(setTimer('tick', tickUs(config))),
     onEffect({ config, own, effects }, effect) {
-      // Only ticks that are declared prove that a lease is over.
-      const keepsTimers = !isDeclared && config.options?.['leaseReads'] === true;
-      if (!('timer' in effect) || keepsTimers || (isLease(effect.timer) && !countsLeases)) {
+       if (!('timer' in effect) || (isLease(effect.timer) && !countsLeases)) {
         effects.push(effect);
         return;
       }

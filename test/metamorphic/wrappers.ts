@@ -60,7 +60,7 @@ export const WRAPPERS: readonly Wrapper[] = [
   { name: 'ten idle timers', hides: false, wrap: (peer) => withIdleTimers(peer, 10) },
   { name: 'reordered timers', hides: false, wrap: withReorderedTimers },
   { name: 'renamed timers', hides: false, wrap: withRenamedTimers },
-  { name: 'ticks', hides: true, wrap: (peer) => withTicks(peer, { isDeclared: false }) },
+  { name: 'ticks', hides: false, wrap: withTicks },
   { name: 'undeclared timers', hides: true, wrap: withUndeclaredTimers },
   { name: 'no progress', hides: true, wrap: withoutProgress },
   { name: 'no claims', hides: true, wrap: (peer) => without(peer, 'claims') },
