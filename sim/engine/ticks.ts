@@ -28,8 +28,9 @@ interface Peers<S, M extends PeerMessage> {
  * Executes the event of a tick timer, and sets `world.underWay` to the event as it is recorded.
  *
  * An event that repeats ends with the first tick that has an effect or changes the view. A server
- * that never acts, such as a learner, gets two election timeouts. A server that owes ticks to its
- * lease gets exactly those, even if they send messages.
+ * that never acts, such as a learner, gets two election timeouts. A leader that is writing may hold
+ * its heartbeats back, and gets only one heartbeat interval so that it is not deposed for that. A
+ * server that owes ticks to its lease gets exactly those, even if they send messages.
  */
 export function fireTicks<S, M extends PeerMessage>(
   world: EngineWorld<S, M>,
@@ -50,7 +51,9 @@ export function fireTicks<S, M extends PeerMessage>(
   const mayRepeat = repeats || !timers.countsLease;
   if (mayRepeat) recordAs(REPEATED_TICKS);
   const earlier: Effect<M>[] = [];
-  let leftUs = 2 * world.config.raft.electionTimeoutMaxUs;
+  const { heartbeatUs, electionTimeoutMaxUs } = world.config.raft;
+  const mayHoldBack = before.role === 'leader' && node.disk.pendingWrites > 0;
+  let leftUs = mayHoldBack ? heartbeatUs : 2 * electionTimeoutMaxUs;
   let { state } = node;
   for (let count = 1; ; count++) {
     peers.timekeeper.fired(node, slot);

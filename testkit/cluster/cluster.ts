@@ -304,13 +304,25 @@ export class Cluster<S, M extends PeerMessage> {
    */
   private timeOutVoters(candidate: PeerId): void {
     const { sides } = this.links;
+    const rivals = this.servers.filter(
+      (server) => this.isLeader(server) && this.reaches(candidate, server),
+    );
     this.links.partition([]);
     try {
+      for (const server of rivals) this.tickUntilDeposed(server);
       for (const server of this.servers) if (server !== candidate) this.campaign(server);
     } finally {
       this.links.sides = sides;
     }
     this.resetBlockedConnections();
+  }
+
+  /** Gives a leader that counts ticks the time to notice that it has lost its quorum. */
+  private tickUntilDeposed(leader: PeerId): void {
+    if (this.node(leader).timers.running('tick') === undefined) return;
+    const { electionTimeoutMaxUs, heartbeatUs } = this.simulation.config.raft;
+    const rounds = Math.ceil((2 * electionTimeoutMaxUs) / heartbeatUs);
+    for (let round = 0; round < rounds && this.isLeader(leader); round++) this.heartbeat(leader);
   }
 
   /**

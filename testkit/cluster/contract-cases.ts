@@ -29,7 +29,9 @@ type Code = ContractFinding['code'] | 'applied-again' | 'left-out' | 'beyond-com
 const RULES: Readonly<Record<string, readonly Code[]>> = {
   'throws nothing, and changes nothing that it was given': ['threw'],
   'asks the world for what there is': [
+    'returned-misshapen',
     'returned-unknown-effect',
+    'used-undeclared-design',
     'sent-unknown-kind',
     'claimed-nonsense',
     'sent-to-nobody',

@@ -2,7 +2,7 @@
  * The public `Cluster` with the assertions that facts need. Facts select messages and timers by
  * meaning, never by name, so that any peer can run in it.
  */
-import type { Command, OptionalInput, Peer, PeerId, PeerMessage } from '../../../contract/index.ts';
+import type { Command, DesignChoice, OptionalInput, Peer, PeerId, PeerMessage } from '../../../contract/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { Cluster } from '../../cluster/cluster.ts';
@@ -98,6 +98,11 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
     return sent.size;
   }
 
+  /** Whether the peer lists this choice in its `design`. */
+  declares(choice: DesignChoice): boolean {
+    return this.tested.design?.includes(choice) === true;
+  }
+
   /** Whether `server` has a pending write. */
   isWriting(server: PeerId): boolean {
     return this.underWay().some((each) => each.do === 'persist' && each.node === server);
@@ -120,7 +125,9 @@ export class FactCluster extends Cluster<unknown, PeerMessage> {
   }
 
   snapshotAndSettle(server: PeerId): void {
-    this.snapshot(server);
+    // A peer that requests snapshots may have taken this one already.
+    const isNew = this.enabled().some((each) => each.do === 'snapshot' && each.node === server);
+    if (isNew || !this.declares('requested-snapshots')) this.snapshot(server);
     this.settle();
   }
 

@@ -10,6 +10,7 @@ export const FEATURES = {
   'timers by meaning': 'an election timer or a tick timer, by its name or by `timer`',
   'time by order': "a peer without `needs: ['clock']`",
   datagrams: "a peer without `inputs: ['sendFailed']`",
+  'configurations when appended': "a peer without `design: ['applied-configurations']`",
   'kinds of message': '`kinds` for votes and appends',
   'pre-vote': '`kinds` for pre-votes',
   snapshots: '`kinds` for snapshots',
@@ -43,6 +44,8 @@ function has(peer: Peer, feature: Feature): boolean {
       return peer.needs?.includes('clock') !== true;
     case 'datagrams':
       return !handles(peer, 'sendFailed');
+    case 'configurations when appended':
+      return peer.design?.includes('applied-configurations') !== true;
     case 'kinds of message':
       return sends(peer, 'vote request', 'vote reply', 'append', 'append reply');
     case 'pre-vote':

@@ -149,7 +149,15 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
       cluster.isolate(1);
       change(cluster, 1, [1, 2, 3]);
       cluster.heartbeat(1, 2);
-      cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit the new voters alone');
+      if (cluster.declares('applied-configurations')) {
+        // The old voter commits the first change alone, and needs the new ones from then on.
+        cluster.propose(1, 'alone');
+        cluster.settle();
+        const isStuck = cluster.appliedIndex(1) <= before + 1;
+        cluster.expect(isStuck, 'n1 to commit nothing after the change without the new voters');
+      } else {
+        cluster.expect(cluster.appliedIndex(1) === before, 'n1 not to commit the new voters alone');
+      }
       cluster.heal();
       cluster.commit(1, 'a');
     },
@@ -178,8 +186,11 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
       change(cluster, 1, [1, 2, 3, 4]);
       const before = cluster.view(1).log.lastIndex;
       change(cluster, 1, [1, 2, 3, 5]);
+      // A leader may append a no-op in place of a change that it rejects.
+      const { log } = cluster.view(1);
+      const added = Array.from({ length: log.lastIndex - before }, (_, i) => before + 1 + i);
       cluster.expect(
-        cluster.view(1).log.lastIndex === before,
+        added.every((index) => log.entryAt(index)?.kind === 'noop'),
         'n1 to append no second configuration before the first is committed',
       );
     },
@@ -187,6 +198,7 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
   {
     name: 'a new leader changes nothing before it has committed an entry of its own',
     source: 'D. Ongaro, raft-dev, 10 July 2015',
+    needs: ['configurations when appended'],
     cluster: { ...WITH_NON_MEMBERS, raft: { noopOnElection: false } },
     play(cluster) {
       lead(cluster, 1);
@@ -225,9 +237,11 @@ export const MEMBERSHIP_FACTS: readonly Fact[] = [
       cluster.converge(1);
       cluster.crashEach(1, 2, 3, 4);
       cluster.restartAndSettle(1, 2, 3, 4);
-      expectVoters(cluster, 2, [1, 2, 3, 4]);
+      // Otherwise it must first learn again that the configuration is committed.
+      if (!cluster.declares('applied-configurations')) expectVoters(cluster, 2, [1, 2, 3, 4]);
       cluster.elect(2);
       cluster.commit(2, 'a');
+      expectVoters(cluster, 2, [1, 2, 3, 4]);
     },
   },
 ];

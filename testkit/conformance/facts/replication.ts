@@ -44,7 +44,7 @@ export const REPLICATION_FACTS: readonly Fact[] = [
       cluster.commit(1, 'next');
       const { log } = cluster.view(1);
       cluster.expect(
-        index === 0 || log.entryAt(index)?.command === 'mine',
+        index <= log.snapshotIndex || log.entryAt(index)?.command === 'mine',
         `the command at index ${index}, as n1 said`,
       );
     },
