@@ -26,7 +26,7 @@ export function captureView(
 ): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
   const { preCandidate, tickLease } = view;
-  const log = CapturedLog.of(view.log, last === null ? null : last.log);
+  const log = CapturedLog.of(view.log, last === null ? null : last.log, last?.commitIndex);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
   const isLast =
@@ -101,9 +101,9 @@ export class CapturedLog implements LogView {
   readonly #origin: number;
 
   /** Copies `log`, or returns the previous copy `last` if nothing has changed. */
-  static of(log: LogView, last: CapturedLog | null): CapturedLog {
+  static of(log: LogView, last: CapturedLog | null, committed = Infinity): CapturedLog {
     if (last === null) return new CapturedLog(log, [], log.snapshotIndex, log.snapshotIndex);
-    const kept = last.#commonWith(log);
+    const kept = last.#commonWith(log, committed);
     return kept === last.lastIndex && last.#endsLike(log) ? last : last.#followedBy(log, kept);
   }
 
@@ -138,10 +138,14 @@ export class CapturedLog implements LogView {
   }
 
   /** Returns the last index at which both logs have the same entry, or the snapshot index. */
-  #commonWith(log: LogView): number {
+  #commonWith(log: LogView, committed: number): number {
     const first = Math.max(this.snapshotIndex, log.snapshotIndex);
     let index = Math.min(this.lastIndex, log.lastIndex);
     while (index > first && !isSame(this.entryAt(index), log.entryAt(index))) index--;
+    // Log Matching says nothing about uncommitted entries whose terms the peer cannot show.
+    for (let at = index; at > committed && at > first && this.entryAt(at)?.term === 0; at--) {
+      if (!isSame(this.entryAt(at), log.entryAt(at))) index = at - 1;
+    }
     return index;
   }
 
