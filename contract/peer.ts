@@ -175,7 +175,8 @@ export interface Peer<
    *
    * - `chance`: random numbers in `config.chance`. The numbers of a step depend on the seed, the
    *   server and the input, and not on any other step.
-   * - `clock`: the time in `config.clock`. Such a peer supports only timed runs, not random walks.
+   * - `clock`: the time in `config.clock`. Such a peer supports timed runs and their shrinking, but
+   *   not random walks.
    */
   readonly needs?: readonly Need[];
   /**

@@ -1,10 +1,12 @@
 /** Peers that are driven by a periodic tick. */
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
-import { createModernRaftPeer, modernRaft, raft } from '../../raft/index.ts';
+import { createModernRaftPeer, createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
 import { sentenceOf } from '../../record/format/events.ts';
 import { Recording } from '../../record/recording.ts';
 import { withClients } from '../../scenarios/subject.ts';
+import { plainConfig } from '../../search/exhaustive/options.ts';
+import { searchExhaustively } from '../../search/exhaustive/search.ts';
 import { portfolio } from '../../search/strategies/portfolio.ts';
 import { alarmsOf } from '../../test/metamorphic/alarms.ts';
 import { isTimer, layered, type AnyPeer } from '../../test/metamorphic/layer.ts';
@@ -55,6 +57,35 @@ describe('ticking until something happens', () => {
     const { electionTimeoutMinUs, electionTimeoutMaxUs } = CALM_CONFIG.raft;
     const ticks = Math.ceil((20 * electionTimeoutMaxUs) / electionTimeoutMinUs);
     expect(new Recording(peer, cluster.schedule()).events[0]!.ticks).toBe(ticks);
+  });
+
+  test('gives a leader that holds its heartbeats back for a write only one interval', () => {
+    const waiting = layered<{ isWriting: boolean }>(ticked as AnyPeer, {
+      initial: { isWriting: false },
+      onInput(turn, input) {
+        turn.own.isWriting ||= input.type === 'propose';
+        turn.step(input);
+      },
+      onEffect({ own, effects }, effect) {
+        if (effect.type !== 'send' || !own.isWriting) effects.push(effect);
+      },
+    }) as Peer;
+    const cluster = new Cluster(waiting);
+    cluster.elect(1);
+    cluster.propose(1, 'a');
+    cluster.timeout(1);
+    const { electionTimeoutMinUs, heartbeatUs } = CALM_CONFIG.raft;
+    const last = new Recording(waiting, cluster.schedule()).events.at(-1)!;
+    expect(last.ticks).toBe(Math.ceil((10 * heartbeatUs) / electionTimeoutMinUs));
+  });
+
+  test('is one move of the exhaustive search, and counts as an election timeout', () => {
+    const peer = ticking(createRaftPeer({ mayVoteFor: () => true }));
+    const found = [1, 2].map((timeouts) => {
+      const bounds = { depth: 5, maxStates: 5_000, crashes: 0, proposals: 0, timeouts };
+      return searchExhaustively(peer, plainConfig(3, { noop: false }), bounds).violation?.property;
+    });
+    expect(found).toEqual([undefined, 'Vote Once']);
   });
 
   test('ignores log lines, and keeps them', () => {
