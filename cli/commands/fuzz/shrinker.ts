@@ -93,10 +93,6 @@ export class Shrinker {
    */
   async shrinkQuickly({ schedule, artefact, result }: FailureReport): Promise<QuickShrink> {
     const { peer } = this.scenario;
-    if (peer.needs?.includes('clock') === true) {
-      const problem = 'the peer reads its clock, and shrinking keeps only the order of events';
-      return { problem, isImpossible: true };
-    }
     if (artefact === null) return { problem: 'the failure file could not be written' };
     if (this.host.interrupt.aborted) return { problem: 'the campaign was interrupted' };
     try {
@@ -130,14 +126,11 @@ export class Shrinker {
   ): Promise<{ readonly result: ShrinkResult; readonly isComplete: boolean } | null> {
     const { host } = this;
     const steps = shrinking(this.scenario.peer, schedule, MAX_RUNS);
-    let events = 0;
     let yieldedMs = host.nowMs();
     for (;;) {
       const { done, value } = steps.next();
       if (done === true) return value === null ? null : { result: value, isComplete: true };
-      // A candidate is about as long as the best run so far, from which it was derived.
-      events += value.best.events;
-      if (events >= MAX_EVENTS || host.interrupt.aborted) {
+      if (value.events >= MAX_EVENTS || host.interrupt.aborted) {
         return { result: { ...value, isMinimal: false }, isComplete: false };
       }
       if (host.nowMs() - yieldedMs < YIELD_EVERY_MS) continue;

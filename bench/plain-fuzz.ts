@@ -1,0 +1,47 @@
+/**
+ * Measures the events that `fuzz` needs to find a bug, with no option but the scenario.
+ *
+ *     node --import tsx bench/plain-fuzz.ts BUGS [RANGES] [CAP] [SCENARIO]
+ *
+ * BUGS is `catalogue` or a folder of modules with a faulty peer as default export, such as
+ * bench/public-bugs/batch-2. Range k starts at seed k * 1,000,000 + 1, and ends at the first
+ * violation or after CAP events. A miss counts as the cap.
+ */
+import { readdirSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Peer } from '../contract/index.ts';
+import { PLANTED_BUGS } from '../scenarios/bugs/index.ts';
+import { DEFAULT_SCENARIO } from '../scenarios/index.ts';
+import { firstFailure } from './public-bugs/search.ts';
+
+const [source = 'catalogue', ranges = '10', cap = '1000000', scenario = DEFAULT_SCENARIO] =
+  process.argv.slice(2);
+
+async function bugsIn(folder: string): Promise<{ name: string; peer: Peer }[]> {
+  const names = readdirSync(folder).filter((name) => name.endsWith('.ts'));
+  return Promise.all(
+    names.map(async (name) => {
+      const module = (await import(pathToFileURL(resolve(folder, name)).href)) as { default: Peer };
+      return { name: name.slice(0, -3), peer: module.default };
+    }),
+  );
+}
+
+const bugs = source === 'catalogue' ? PLANTED_BUGS : await bugsIn(source);
+const logarithms: number[] = [];
+let found = 0;
+for (const { name, peer } of bugs) {
+  const searches = Array.from({ length: Number(ranges) }, (_, k) =>
+    firstFailure(peer, scenario, k * 1_000_000 + 1, Number(cap)),
+  );
+  const hits = searches.flatMap(({ failure }) => failure ?? []);
+  const events = searches.map((each) => each.events).toSorted((a, b) => a - b);
+  logarithms.push(...events.map((each) => Math.log(each)));
+  found += hits.length;
+  const checks = [...new Set(hits.map(({ violation }) => violation.property))].join(', ');
+  const median = String(events[events.length >> 1]).padStart(8);
+  console.log(`${name.padEnd(38)} ${hits.length}/${ranges} ${median} events  ${checks}`);
+}
+const mean = Math.exp(logarithms.reduce((sum, each) => sum + each, 0) / logarithms.length);
+console.log(`${found} of ${logarithms.length} found; geometric mean ${Math.round(mean)} events`);

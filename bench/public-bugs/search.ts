@@ -1,0 +1,26 @@
+/** Runs the seeds that `fuzz --peer FILE --scenario NAME` runs, until the first violation. */
+import { run } from '../../api/run.ts';
+import type { Peer } from '../../contract/index.ts';
+import type { Violation } from '../../sim/check/violation.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+
+export interface Search {
+  /** The events up to the violation, or the cap if there was none before it. */
+  readonly events: number;
+  readonly failure: {
+    readonly seed: number;
+    readonly schedule: Schedule;
+    readonly violation: Violation;
+  } | null;
+}
+
+/** Searches from seed `first` on, for at most `cap` events. */
+export function firstFailure(peer: Peer, scenario: string, first: number, cap: number): Search {
+  let events = 0;
+  for (let seed = first; ; seed++) {
+    const { violation, schedule, events: own } = run(peer, { seed, scenario });
+    events += Math.max(1, own);
+    if (events > cap) return { events: cap, failure: null };
+    if (violation !== null) return { events, failure: { seed, schedule, violation } };
+  }
+}
