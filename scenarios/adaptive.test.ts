@@ -98,13 +98,10 @@ test('a run continues identically from a checkpoint in the walk or in the recove
   }
 });
 
-test.each([
-  ['a server that campaigns under an old configuration', 'disrupts the others', 0],
-  ['a leader that blocks elections', 'ignores the only possible successor', 0],
-])('%s leaves a Raft without PreVote or CheckQuorum legitimately stuck', (_name, reason, seed) => {
-  expect(run(modernRaft, { seed })).toMatchObject({
+test('a leader that blocks elections leaves a Raft without CheckQuorum legitimately stuck', () => {
+  expect(run(modernRaft, { seed: 6922, servers: 3 })).toMatchObject({
     verdict: 'pass',
     recovery: 'legitimately stuck',
-    recoveryReason: expect.stringContaining(reason),
+    recoveryReason: expect.stringContaining('ignores the only possible successor'),
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration, LogEntry } from '../../../contract/index.ts';
-import { describeObstacle, electionObstacles } from './electability.ts';
+import { describeObstacle, electionObstacles, findDisruptor } from './electability.ts';
 import { entry, FakeCluster, write } from '../testing.ts';
 
 function config(configuration: Partial<Configuration>): LogEntry {
@@ -41,4 +41,16 @@ test('a server whose removal is not committed can lead', () => {
   expect(reasons(cluster)).toBeNull();
   cluster.node(3).up = false;
   expect(reasons(cluster)).toEqual(['n1 has no vote', 'n2 needs n3 (down) and n1 (newer log)']);
+});
+
+test('a candidate disrupts only while it does not know the server that needs its vote', () => {
+  const cluster = new FakeCluster(3);
+  const old = config({ voters: [2, 3] });
+  cluster.elect(2, 1, write(0, old));
+  cluster.elect(1, 2, write(0, old, { ...config({ voters: [1, 2] }), term: 2 }));
+  expect(findDisruptor(cluster.nodes)).toBeUndefined();
+  cluster.node(2).view = { ...cluster.node(2).view, role: 'candidate', term: 9 };
+  expect(findDisruptor(cluster.nodes)).toBe(2);
+  cluster.node(1).up = false;
+  expect(findDisruptor(cluster.nodes)).toBeUndefined();
 });
