@@ -11,7 +11,7 @@ import type { JournalFile } from './campaign-kind.ts';
  * verdict was corrected, oldest first. They are listed because equal engine semantics are not
  * enough: a version may add an invariant.
  */
-const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0', '0.2.0'];
+const COMPATIBLE_VERSIONS: readonly string[] = ['0.1.0', '0.2.0', '0.3.0'];
 
 /** Whether results of package `version` can be continued, given the same engine semantics. */
 export function isCompatibleVersion(version: string): boolean {

@@ -109,7 +109,7 @@ test('--without accepts every check but the peer contract', async () => {
     '--scenario audit --seeds 1..1 --peers 3',
     ...names.map((name) => `--without=${name}`),
   );
-  expect([code, out]).toEqual([0, expect.stringMatching(/Checks +1 evaluated, 46 disabled/)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/Checks +1 evaluated, 51 disabled/)]);
   expect(await fuzz('--without', 'Peer Contract')).toMatchObject({
     code: 2,
     err: expect.stringContaining('always checked'),

@@ -111,7 +111,7 @@ test('the operator never removes the last voter', () => {
     size: 3,
     nowUs: 0,
     config: { peers: 3 },
-    peer: { surelyHandles: ['reconfigure'] },
+    peer: { surelyHandles: ['reconfigure'], design: [] },
   };
   expect(requestAfter(world as never)).toMatchObject({ voters: [2, 3] });
 });

@@ -41,7 +41,7 @@ import { Outbox } from './outbox.ts';
 import { Requests } from './requests.ts';
 import type { Supplies } from './supplies.ts';
 import { Timekeeper } from './timekeeper.ts';
-import { emptyDisk } from '../faults/empty-disk.ts';
+import { emptyDisk } from '../world/empty-disk.ts';
 
 const WRITE_REFUSED = faultNamed('write-refused');
 

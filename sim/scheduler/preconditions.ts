@@ -8,7 +8,7 @@ import type { Choice } from './choice.ts';
 import { leaseBefore } from './leases.ts';
 import { canCapture } from './named-events.ts';
 import type { PendingMessage, Reason } from '../world/scheduler.ts';
-import { mayEmptyDisk, predatesDisk } from '../faults/empty-disk.ts';
+import { mayEmptyDisk, predatesDisk } from '../world/empty-disk.ts';
 
 /** Finds a message by name, or returns the reason why it cannot arrive. */
 export type FindMessage = (name: MessageName, again: boolean) => PendingMessage | Reason;

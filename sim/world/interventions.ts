@@ -29,7 +29,7 @@ export type Intervention =
   | { readonly kind: 'crash'; readonly node: PeerId; readonly survival?: Survival }
   /**
    * Restarts a server from its disk, if it is down. With `empty` it gets a new disk, which is safe
-   * only after its removal (see sim/faults/empty-disk.ts).
+   * only after its removal (see sim/world/empty-disk.ts).
    */
   | { readonly kind: 'boot'; readonly node: PeerId; readonly empty?: true }
   /** Cuts a link in one direction. Cuts are counted, so each needs its own `mend`. */

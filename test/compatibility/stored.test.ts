@@ -80,6 +80,7 @@ describe('versions', () => {
     '0.1.0': 'semantics 4 schedule 3 trace 1 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
     '0.2.0': 'semantics 4 schedule 3 trace 2 campaign 3 lab-run 1 report 1 coverage 1 trends 1',
     '0.3.0': 'semantics 4 schedule 3 trace 2 campaign 4 lab-run 2 report 2 coverage 2 trends 1',
+    '0.4.0': 'semantics 4 schedule 4 trace 2 campaign 4 lab-run 2 report 2 coverage 2 trends 1',
   };
 
   test('a new format version or new engine semantics need a new package version', () => {
@@ -267,7 +268,7 @@ describe('campaigns of f7a05a6', () => {
 
   test.each([
     ['fuzz', `${CANARY} --seeds 1..4`, 1, /Vote Once.*4 runs/s],
-    ['coverage', '--peers 3 --seeds 1..4', 0, /4 runs/],
+    ['coverage', '--scenario portfolio --peers 3 --seeds 1..4', 0, /4 runs/],
     ['lab', 'TestInitialElection2A --seeds 1..2', 0, /2 runs/],
     ['bugs', 'double-vote --strategy uniform --repeat 2', 0, /double-vote/],
     ['crash-points', '1 --scenario calm --peers 3 --decisions 20 --limit 2', 0, /2 of/],
@@ -297,7 +298,7 @@ describe('campaigns of f7a05a6', () => {
 
 test('coverage JSON keeps its fields', async () => {
   const path = join(temporaryFolder(), 'coverage.json');
-  await cli('coverage --peers 3 --seeds 1..4 --json', path);
+  await cli('coverage --scenario portfolio --peers 3 --seeds 1..4 --json', path);
   for (const name of named(/coverage\.json$/)) expectFieldsOf(json(stored(name)), json(path));
   const { events, faults } = json(stored('f7a05a6/coverage.json'));
   expect(json(path)).toMatchObject({ events, faults });

@@ -47,9 +47,9 @@ test.each(readdirSync(RELEASED))('everything in released/%s still exists', (file
   const released = JSON.parse(readFileSync(`${RELEASED}/${file}`, 'utf8')) as Surface;
   const removed = Object.entries(released).flatMap(([group, names]) =>
     names
-      // A flag may gain a short form.
+      // A flag may gain a short form, and an argument may become repeatable.
       .filter(
-        (name) => !surface[group]?.some((now) => [now, now.replace(/^-\w, /, '')].includes(name)),
+        (name) => !surface[group]?.some((now) => [now, now.replace(/^-\w, /, ''), now.replace('...>', '>')].includes(name)),
       )
       .map((name) => `${group}: ${name}`),
   );

@@ -19,12 +19,12 @@ const TIMED_PPM = 15_000;
 /** The alarms in `count` seeds from `first` on, one line each. Odd seeds run the modern Raft. */
 export function alarmsUnder(names: readonly string[], first: number, count: number): string[] {
   const peers = RAFTS.map((peer) => wrapped(peer, ...names));
-  return alarmsOf(peers, first, count);
+  return alarmsOf(peers, first, count, true);
 }
 
 /** The alarms in `count` seeds from `first` on, one line each. The seeds take turns among `peers`,
- * and in pairs between the default scenario and portfolio. */
-export function alarmsOf(peers: readonly Peer[], first: number, count: number): string[] {
+ * and with `isMixed` in pairs between the default scenario and portfolio. */
+export function alarmsOf(peers: readonly Peer[], first: number, count: number, isMixed = false): string[] {
   const alarms: string[] = [];
   for (let low = first; low < first + count; low++) {
     const seed = { high: 0, low };
@@ -35,7 +35,7 @@ export function alarmsOf(peers: readonly Peer[], first: number, count: number): 
       ? drawSwarm(seed, size, EVERYTHING)
       : portfolio.draw(seed, size);
     const drawn =
-      low % 4 < 2
+      isMixed && low % 4 < 2
         ? drawAdaptive(peer, seed, size)
         : adaptToPeer(peer, seed, draw.chance(100_000) ? onConnections(plain) : plain);
     const { violation, limit } = outcomeOf(

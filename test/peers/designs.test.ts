@@ -47,7 +47,8 @@ test('every design has a variant', () => {
 });
 
 test.each(CORRECT)('the correct variant with $name raises no alarm', (peer) => {
-  expect(alarms(peer, 1, sized({ check: 3, ci: 15, nightly: 5_000 }))).toEqual([]);
+  const seeds = sized({ check: 3, ci: 15, nightly: 5_000 });
+  expect(alarmsOf([withClients(peer as Peer)], 1, seeds, true)).toEqual([]);
 });
 
 test.each([

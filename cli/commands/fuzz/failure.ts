@@ -27,7 +27,7 @@ const MAX_COUNTEREXAMPLE_LINES = 80;
 const KINDS: Readonly<Record<Violation['kind'], string>> = {
   'end-to-end': 'a guarantee that Raft gives its users',
   local: 'an invariant of one server, which breaks long before users see the damage',
-  liveness: 'progress after all faults have stopped',
+  liveness: 'progress that a healthy quorum must make',
   contract: 'the contract between a peer and the simulator',
 };
 
@@ -74,6 +74,8 @@ export async function printCounterexamples(
     if (verbose || 'problem' in shrunk) printOriginal(terminal, report, verbose);
     if ('problem' in shrunk) terminal.out(`${label('Not shrunk')}${printable(shrunk.problem)}`);
     else printShrunk(terminal, report, shrunk);
+    const handler = 'problem' in shrunk ? null : await shrinker!.stalledHandler(shrunk);
+    if (handler !== null) terminal.out(`${label('Handler')}${printable(handler)}`);
     const disabled = describeDisabled(report.result.unwatched);
     if (!listedDisabled.has(disabled)) printDisabled(terminal, report.result.unwatched);
     listedDisabled.add(disabled);

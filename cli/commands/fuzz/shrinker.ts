@@ -23,6 +23,8 @@ import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { shrinking, type ShrinkResult } from '../../../search/shrink/shrink.ts';
 import { printScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
+import { Recording } from '../../../record/recording.ts';
+import { describeStalledHandler } from '../../servers/code/handler.ts';
 
 /** Candidate runs per failure. */
 const MAX_RUNS = 400;
@@ -118,6 +120,13 @@ export class Shrinker {
       }
       return { problem: error instanceof Error ? error.message : String(error) };
     }
+  }
+
+  /** Names the peer's function that stalls in a liveness failure. Null for any other failure. */
+  async stalledHandler({ result: { best } }: Shrunk): Promise<string | null> {
+    const { peer } = this.scenario;
+    if (best.violation.kind !== 'liveness' || peer.states === 'unrepeatable') return null;
+    return describeStalledHandler(new Recording(peer, best.schedule, { strict: false }));
   }
 
   /** Shrinks until a limit is reached. Returns null if the schedule does not fail. */

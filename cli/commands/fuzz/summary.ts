@@ -416,7 +416,7 @@ export function printEndedByRegressions(
   if (error === null) {
     const more = failures.length + 1;
     out(
-      `${label('Continue')}${commandLine(`fuzz --scenario ${scenario.name} --peers ${peersMin}..${peersMax} --max-failures ${more}`)}`,
+      `${label('Continue')}${commandLine(`fuzz --scenario ${scenario.name} --peers ${peersMin === peersMax ? peersMin : `${peersMin}..${peersMax}`} --max-failures ${more}`)}`,
     );
   } else printCampaignError(terminal, error);
   return verdictExitCode(verdict, outcome);

@@ -106,6 +106,11 @@ async function replayTarget(
   // Verifying the file is the purpose of this command, so --lenient does not excuse a divergence.
   if (divergence !== null) throw divergence;
   for (const row of rows) terminal.out(row);
+  const isUnnamed = resolved.kind === 'seed' && (flags.scenario ?? flags.strategy) === undefined;
+  if (isUnnamed && run.result.verdict === 'pass') {
+    // The seed may come from a release with another default, in which it failed.
+    terminal.out(`${label('Note')}a seed from before version 0.4 needs --scenario portfolio`);
+  }
   return exitCodeForRun(run.result);
 }
 

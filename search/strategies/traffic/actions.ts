@@ -11,7 +11,7 @@
  */
 import type { PeerId, PeerMessage, PeerRequest } from '../../../contract/peer.ts';
 import { hasVote, isQuorum } from '../../../sim/check/quorum.ts';
-import { mayEmptyDisk } from '../../../sim/faults/empty-disk.ts';
+import { mayEmptyDisk } from '../../../sim/world/empty-disk.ts';
 import { requestOf } from '../../../sim/node/clients.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
 import type { Dice } from '../../../sim/scheduler/walk/dice.ts';

@@ -44,9 +44,12 @@ const SCRIPTED = [
 /** These apply only to other designs than ours. test/peers/designs.test.ts violates each. */
 const OF_DESIGNS = ['Stop After Removal', 'Pre-Vote Keeps Term'];
 
+/** scenarios/adaptive.test.ts violates these with the peers in test/peers/elusive.ts. */
+const ELUSIVE = ['Snapshot Configuration', 'Change Answer Truth'];
+
 test('every invariant is covered', () => {
   const names = allInvariants.map(({ name }) => name);
-  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS].toSorted()).toEqual(
+  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS, ...ELUSIVE].toSorted()).toEqual(
     names.toSorted(),
   );
 });

@@ -71,9 +71,11 @@ export const preVoteKeepsTerm = invariant({
     'raised-term': breach<{ server: PeerId; from: number; to: number }>({
       words: ({ server, from, to }) =>
         `${peerName(server)} went from term ${from} to term ${to} while it only collects pre-votes.`,
+      refersTo: ({ server, from }) => [{ kind: 'reached', server, field: 'term', value: from }],
     }),
     'leads-as-pre-candidate': breach<{ server: PeerId; term: number }>({
       words: ({ server, term }) => `${peerName(server)} leads term ${term} as a pre-candidate.`,
+      refersTo: ({ server, term }) => [{ kind: 'elected', server, term }],
     }),
   },
   needsDesign: 'pre-candidates',

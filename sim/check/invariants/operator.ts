@@ -24,11 +24,13 @@ export const changeAnswerTruth = invariant({
     'accepted-without-change': breach<Answered & { found: { readonly text: string } }>({
       words: ({ found, ...answered }) =>
         `${describeAnswer(answered, 'accepted')} at index ${answered.index}, but its log holds ${found.text} there.`,
+      refersTo: ({ server }) => [{ kind: 'last-write', server, of: 'configuration' }],
       offence: ({ index }) => ({ index }),
     }),
     'rejected-but-appended': breach<Answered>({
       words: (answered) =>
         `${describeAnswer(answered, 'rejected')}, but appended it at index ${answered.index}.`,
+      refersTo: ({ server, index }) => [{ kind: 'last-write', server, of: index }],
       offence: ({ index }) => ({ index }),
     }),
   },

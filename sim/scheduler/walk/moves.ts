@@ -38,7 +38,7 @@ import {
   timeoutEvent,
 } from '../named-events.ts';
 import { requestsOf } from '../requests.ts';
-import { mayEmptyDisk, predatesDisk } from '../../faults/empty-disk.ts';
+import { mayEmptyDisk, predatesDisk } from '../../world/empty-disk.ts';
 
 /** The number of recently delivered messages that can be duplicated. */
 const MAX_DUPLICABLE = 64;

@@ -9,7 +9,7 @@ import { Revealed } from '../check/ledger.ts';
 import { isQuorum, membersOf } from '../check/quorum.ts';
 import { LogImage } from '../node/log-image.ts';
 import type { Node } from '../node/node.ts';
-import type { World } from '../world/world.ts';
+import type { World } from './world.ts';
 import type { Envelope } from '../node/envelope.ts';
 
 /**
