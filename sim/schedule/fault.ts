@@ -4,7 +4,7 @@
  * attempted and applied faults.
  *
  * Not modelled: Byzantine peers, corrupted messages or sectors, disks that lie about durability,
- * and a wiped disk under the same identity.
+ * and a wiped disk at a member.
  */
 import type { DiskError, PeerId, Us } from '../../contract/peer.ts';
 
