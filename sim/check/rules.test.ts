@@ -10,7 +10,13 @@ import { runSchedule } from '../run.ts';
 import { CALM_CONFIG, withRules, type RuleChoice } from '../schedule/config.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { allInvariants, endToEndInvariants } from './invariants/index.ts';
-import { configurationTruth, oneChangeAtATime, onlyVotersLead, stopAfterRemoval, snapshotConfiguration } from './invariants/membership.ts';
+import {
+  configurationTruth,
+  oneChangeAtATime,
+  onlyVotersLead,
+  stopAfterRemoval,
+  snapshotConfiguration,
+} from './invariants/membership.ts';
 import { preVoteKeepsTerm } from './invariants/election.ts';
 import { freshReads, linearizability } from './invariants/clients.ts';
 import { allRules, rulesFor } from './invariants/rules.ts';

@@ -14,7 +14,10 @@ const at = decisions.findIndex((each) => each.do === 'restart' && each.empty ===
 const { node } = decisions[at] as { node: number };
 
 function after(count: number) {
-  const simulation = simulate({ peer, ...withDecisions(schedule, decisions.slice(0, count), false) });
+  const simulation = simulate({
+    peer,
+    ...withDecisions(schedule, decisions.slice(0, count), false),
+  });
   simulation.run();
   return simulation;
 }
@@ -30,7 +33,10 @@ test('a removed server restarts with nothing, and catches up when it is added ag
 
 test('a member keeps its disk, so shrinking cannot turn a removal into amnesia', () => {
   const crash = { do: 'crash', node, writes: 0, torn: null } as const;
-  const { inapplicable } = runSchedule(peer, withDecisions(schedule, [crash, decisions[at]!], false));
+  const { inapplicable } = runSchedule(
+    peer,
+    withDecisions(schedule, [crash, decisions[at]!], false),
+  );
   expect(inapplicable).toMatchObject([{ at: 1, reason: { code: 'not-removed', node } }]);
 });
 

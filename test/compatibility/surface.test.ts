@@ -49,7 +49,10 @@ test.each(readdirSync(RELEASED))('everything in released/%s still exists', (file
     names
       // A flag may gain a short form, and an argument may become repeatable.
       .filter(
-        (name) => !surface[group]?.some((now) => [now, now.replace(/^-\w, /, ''), now.replace('...>', '>')].includes(name)),
+        (name) =>
+          !surface[group]?.some((now) =>
+            [now, now.replace(/^-\w, /, ''), now.replace('...>', '>')].includes(name),
+          ),
       )
       .map((name) => `${group}: ${name}`),
   );

@@ -24,7 +24,12 @@ export function alarmsUnder(names: readonly string[], first: number, count: numb
 
 /** The alarms in `count` seeds from `first` on, one line each. The seeds take turns among `peers`,
  * and with `isMixed` in pairs between the default scenario and portfolio. */
-export function alarmsOf(peers: readonly Peer[], first: number, count: number, isMixed = false): string[] {
+export function alarmsOf(
+  peers: readonly Peer[],
+  first: number,
+  count: number,
+  isMixed = false,
+): string[] {
   const alarms: string[] = [];
   for (let low = first; low < first + count; low++) {
     const seed = { high: 0, low };

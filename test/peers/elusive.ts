@@ -41,7 +41,11 @@ const retryKeepsRound = modelPeer('retry-keeps-round', (config, state: WithRound
     reply?.message.term === state.term
       ? 1 + state.reads.findLastIndex(({ id }) => firstRounds[id] === reply.message.round)
       : 0;
-  const next = standardStep(config, count > 0 ? confirming(state, reply!.from, count) : state, input);
+  const next = standardStep(
+    config,
+    count > 0 ? confirming(state, reply!.from, count) : state,
+    input,
+  );
   if (next.state.role !== 'leader') return next;
   const pending = Object.fromEntries(next.state.reads.map(({ id, round }) => [id, round]));
   return changed<WithRounds>(next, { firstRounds: { ...pending, ...firstRounds } });
@@ -67,7 +71,9 @@ const learnerReadIgnored = faultyPeer(
 const refusalReportedAsAccepted = faultyPeer(
   'refusal-reported-as-accepted',
   (_config, state, { type }) =>
-    type === 'reconfigure' && state.role === 'leader' && state.configurationIndex > state.commitIndex,
+    type === 'reconfigure' &&
+    state.role === 'leader' &&
+    state.configurationIndex > state.commitIndex,
   (_config, state, input) => {
     const { id } = input as Extract<Input, { type: 'reconfigure' }>;
     const { term, log } = state;
@@ -76,16 +82,19 @@ const refusalReportedAsAccepted = faultyPeer(
 );
 
 /** An accepted change is reported as rejected. */
-const changeReportedAsRejected = modelPeer('change-reported-as-rejected', (config, state, input) => {
-  const next = standardStep(config, state, input);
-  if (input.type !== 'reconfigure') return next;
-  const effects = next.effects.map((effect) =>
-    effect.type === 'proposalAccepted'
-      ? ({ type: 'requestDropped', id: effect.id, leader: 0 } as const)
-      : effect,
-  );
-  return { state: next.state, effects };
-});
+const changeReportedAsRejected = modelPeer(
+  'change-reported-as-rejected',
+  (config, state, input) => {
+    const next = standardStep(config, state, input);
+    if (input.type !== 'reconfigure') return next;
+    const effects = next.effects.map((effect) =>
+      effect.type === 'proposalAccepted'
+        ? ({ type: 'requestDropped', id: effect.id, leader: 0 } as const)
+        : effect,
+    );
+    return { state: next.state, effects };
+  },
+);
 
 /** A transfer is reported as successful as soon as the target has been told (hashicorp/raft#487). */
 const transferReportedEarly = modelPeer('transfer-reported-early', (config, state, input) => {

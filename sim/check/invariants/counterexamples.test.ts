@@ -49,9 +49,9 @@ const ELUSIVE = ['Snapshot Configuration', 'Change Answer Truth'];
 
 test('every invariant is covered', () => {
   const names = allInvariants.map(({ name }) => name);
-  expect([...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS, ...ELUSIVE].toSorted()).toEqual(
-    names.toSorted(),
-  );
+  expect(
+    [...Object.keys(COUNTEREXAMPLES), ...SCRIPTED, ...OF_DESIGNS, ...ELUSIVE].toSorted(),
+  ).toEqual(names.toSorted());
 });
 
 test.each(Object.entries(COUNTEREXAMPLES))('%s reports %s', (property, bug) => {
