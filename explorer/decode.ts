@@ -109,6 +109,7 @@ class PackedRun implements RunData {
     const from = message < 0 ? 0 : messages[message]!.from;
     const note = events.notes.at(number);
     const subject = message < 0 ? events.subjects.at(number)! : messages[message]!.says;
+    const ticks = events.ticks[number]!;
     const firstSent = events.firstSent[number]!;
     const endSent = events.firstSent[number + 1]!;
     return {
@@ -120,13 +121,14 @@ class PackedRun implements RunData {
       from,
       message,
       who: describeActor({ name, node, from }),
-      what: withReason(eventPhrase(name, subject), note),
+      what: withReason(eventPhrase(name, subject) + (ticks > 1 ? ` ${ticks} times` : ''), note),
       subject,
       labels: events.labelsOf(number),
       outcome: [
         ...events.outcomeOf(number),
         ...describeSent(node, this.packed.sent(firstSent, endSent)),
       ],
+      logs: events.logsOf(number),
       note,
       touches: events.touchesOf(number),
       firstSent,

@@ -1,4 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import type { Peer } from '../contract/index.ts';
+import { raft, type RaftMessage, type RaftState } from '../raft/index.ts';
 import { Causality } from '../record/causality.ts';
 import { discardReason, eventSubject, wordsOf, changeLabel } from '../record/format/events.ts';
 import { changesOf } from '../record/changes.ts';
@@ -101,6 +103,28 @@ test('has the disabled invariants, with reasons', () => {
   expect(unwatched).toContainEqual({ name: 'Vote Once', why: 'nothing-claimed' });
 });
 
+test('has the log lines, free-form states and pre-candidacy of a peer', () => {
+  const peer: Peer<RaftState, RaftMessage> = {
+    ...raft,
+    step(config, before, input) {
+      const { state, effects } = raft.step(config, before, input);
+      return { state, effects: [...effects, { type: 'log', text: `${input.type} ${HOSTILE}` }] };
+    },
+    view: (state) => ({
+      ...state,
+      preCandidate: state.term === 0,
+      state: state.term === 0 ? null : { round: state.term },
+    }),
+  };
+  const recording = recordScenario('calm', 1, { maxEvents: 60, peer });
+  const run = runOf(recording);
+  const { node, number } = recording.events.find(({ name }) => name === 'timer')!;
+  expect(run.event(number).logs).toEqual([`n${node} logs: timer ${HOSTILE}`]);
+  expect(run.serverAt(node, number)).toMatchObject({ preCandidate: true, state: 'null' });
+  expect(run.serverAt(node, number + 1)).not.toHaveProperty('preCandidate');
+  expect(run.serverAt(node, 60).state).toBe('{\n  "round": 1\n}');
+});
+
 describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers) => {
   const recording = recordScenario(name, seed, {
     ...(maxEvents === undefined ? {} : { maxEvents }),
@@ -143,6 +167,7 @@ describe.each(leading(RUNS, 3, 3))('%s, seed %d', (name, seed, maxEvents, peers)
         node,
         from,
         message,
+        logs: [],
         note: discardReason(event),
         subject: eventSubject(event),
         labels: changesOf(recording, number)
@@ -304,10 +329,10 @@ describe('payload', () => {
   test('of another version or damaged is rejected', () => {
     const bytes = packRun(recordScenario('canary', 2), NOTHING);
     const text = new TextDecoder('latin1').decode(bytes);
-    const other = Uint8Array.from(text.replace('"version":4', '"version":2'), (c) =>
+    const other = Uint8Array.from(text.replace('"version":5', '"version":2'), (c) =>
       c.charCodeAt(0),
     );
-    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 4');
+    expect(() => unpackRun(other)).toThrow('found a run in format 2, expected format 5');
     const longer = new Uint8Array(bytes.length + 1);
     longer.set(bytes);
     expect(() => unpackRun(longer)).toThrow('damaged');

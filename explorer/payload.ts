@@ -6,6 +6,7 @@ import { conflictOf } from '../record/cause/conflict.ts';
 import { joinEvents } from '../record/format/grouping.ts';
 import {
   describeConsequences,
+  describeLogLine,
   discardReason,
   eventSubject,
   changeLabel,
@@ -148,6 +149,10 @@ function packEvents<S, M extends PeerMessage>(packer: Packer, recording: Recordi
   const outcomes = events.map(({ number }) => describeConsequences(recording, number));
   packer.numbers(outcomes.map(({ length }) => length));
   packer.texts(outcomes.flat().map((text) => shorten(text, SAYS_LENGTH)));
+  const logs = events.map((event) => event.logs.map(describeLogLine));
+  packer.numbers(logs.map(({ length }) => length));
+  packer.texts(logs.flat().map((text) => shorten(text, SAYS_LENGTH)));
+  packer.numbers(events.map(({ ticks }) => ticks));
   const labels = events.map(({ number }) => changesOf(recording, number).flatMap(labelData));
   packer.numbers(labels.map(({ length }) => length));
   packer.numbers(labels.flat().map(({ node }) => node));

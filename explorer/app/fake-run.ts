@@ -112,6 +112,7 @@ function fakeEvent(event: Partial<EventData>, number: number): EventData {
     subject: 'w1',
     labels: [],
     outcome: [],
+    logs: [],
     note: null,
     touches: [],
     firstSent: 0,

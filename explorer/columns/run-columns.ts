@@ -15,8 +15,12 @@ export class EventColumns {
   readonly message: Int32Array;
   /** The first message sent in each event, followed by one end marker. */
   readonly firstSent: Uint32Array;
+  /** How often the tick timer fired in each event. */
+  readonly ticks: Float64Array;
   private readonly outcomes: TextColumn;
   private readonly firstOutcome: Uint32Array;
+  private readonly logs: TextColumn;
+  private readonly firstLog: Uint32Array;
   private readonly firstLabel: Uint32Array;
   private readonly labelNodes: Float64Array;
   private readonly labels: TextColumn;
@@ -39,6 +43,9 @@ export class EventColumns {
     this.joined = unpacker.numbers();
     this.firstOutcome = toOffsets(unpacker.numbers());
     this.outcomes = unpacker.texts();
+    this.firstLog = toOffsets(unpacker.numbers());
+    this.logs = unpacker.texts();
+    this.ticks = unpacker.numbers();
     this.firstLabel = toOffsets(unpacker.numbers());
     this.labelNodes = unpacker.numbers();
     this.labels = unpacker.texts();
@@ -47,11 +54,11 @@ export class EventColumns {
   }
 
   outcomeOf(event: number): string[] {
-    const texts: string[] = [];
-    for (let i = this.firstOutcome[event]!; i < this.firstOutcome[event + 1]!; i++) {
-      texts.push(this.outcomes.at(i)!);
-    }
-    return texts;
+    return textsAt(this.outcomes, this.firstOutcome, event);
+  }
+
+  logsOf(event: number): string[] {
+    return textsAt(this.logs, this.firstLog, event);
   }
 
   labelsOf(event: number): LabelData[] {
@@ -79,6 +86,13 @@ export class EventColumns {
     }
     return histories;
   }
+}
+
+/** Returns one of the lists concatenated in `all`. */
+function textsAt(all: TextColumn, begins: Uint32Array, place: number): string[] {
+  const texts: string[] = [];
+  for (let i = begins[place]!; i < begins[place + 1]!; i++) texts.push(all.at(i)!);
+  return texts;
 }
 
 export class MessageColumns {

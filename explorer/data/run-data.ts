@@ -29,6 +29,8 @@ export interface EventData {
   readonly labels: readonly LabelData[];
   /** The effects, such as `writes 6/3 c1.4 (w9)`. */
   readonly outcome: readonly string[];
+  /** The lines that peers logged during it, such as `n2 logs: became follower`. */
+  readonly logs: readonly string[];
   /** Why the event did not reach its server, or null. */
   readonly note: string | null;
   /** The IDs of the servers that it changed. */
@@ -94,6 +96,10 @@ export interface ServerData {
   readonly progress:
     | readonly ({ readonly matchIndex: number; readonly nextIndex: number } | null)[]
     | null;
+  /** Present while the server collects pre-votes, if the peer shows that. */
+  readonly preCandidate?: true;
+  /** The free-form `state` of the peer's view as indented JSON, if it has one. */
+  readonly state?: string;
 }
 
 export interface LogData {
@@ -209,7 +215,7 @@ export interface RunData {
 }
 
 /** The version of the payload format. A page only reads payloads of its own version. */
-export const PAYLOAD_VERSION = 4;
+export const PAYLOAD_VERSION = 5;
 
 /** The JSON header of a payload. */
 export type RunHeader = Pick<

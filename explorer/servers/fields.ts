@@ -25,8 +25,11 @@ export const Field = {
   Voters: 8,
   Outgoing: 9,
   Learners: 10,
+  PreCandidate: 11,
+  /** The number of the free-form state among those of this server, from 1; 0 for none. */
+  State: 12,
   /** Whether the server tracks replication progress. */
-  HasProgress: 11,
+  HasProgress: 13,
 } as const;
 
 /** Number of tracks of a server in a cluster of `size`. */

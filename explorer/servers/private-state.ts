@@ -29,7 +29,9 @@ const IN_TRACKS = /^progress(?:\.\d+(?:\.(?:matchIndex|nextIndex))?)?$/;
 /** Returns the changed leaves in traversal order. Never throws, whatever the state contains. */
 export function privateChanges(before: StateShown, after: StateShown): LeafChange[] {
   if (before.state === after.state) return [];
-  const isTracked = (path: string): boolean => isShown(before, path) && isShown(after, path);
+  const hasFields = isObject(before.state) && isObject(after.state);
+  const isTracked = (path: string): boolean =>
+    hasFields && isShown(before, path) && isShown(after, path);
   const hasProgress = isTracked('progress');
   const skips = (path: string, was: unknown, is: unknown): boolean => {
     if (isServiceState(path)) return true;

@@ -30,6 +30,7 @@ export class ServerReader {
   private readonly tracks: readonly Track[];
   private readonly log: LogReader;
   private readonly own: PrivateChangeReader;
+  private readonly states: TextColumn;
 
   constructor(node: number, size: number, unpacker: Unpacker, entries: EntryTable) {
     this.node = node;
@@ -41,6 +42,7 @@ export class ServerReader {
     }));
     this.log = new LogReader(unpacker, entries);
     this.own = new PrivateChangeReader(unpacker);
+    this.states = unpacker.texts();
   }
 
   /** The log and the progress of the result are computed lazily. */
@@ -51,6 +53,7 @@ export class ServerReader {
   private atMoment(moment: number): ServerData {
     const log = (): LogData => this.log.log(this.log.versionAt(moment));
     const progress = (): ServerData['progress'] => this.progressAt(moment);
+    const state = this.valueAt(Field.State, moment);
     return {
       id: this.node,
       up: this.valueAt(Field.Up, moment) === 1,
@@ -62,6 +65,8 @@ export class ServerReader {
       commitIndex: this.valueAt(Field.CommitIndex, moment),
       lastApplied: this.valueAt(Field.LastApplied, moment),
       configuration: this.configurationAt(moment),
+      ...(this.valueAt(Field.PreCandidate, moment) === 1 ? { preCandidate: true } : {}),
+      ...(state === 0 ? {} : { state: this.states.at(state - 1)! }),
       get log(): LogData {
         return log();
       },

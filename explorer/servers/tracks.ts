@@ -9,9 +9,12 @@ import { ROLES, type PeerMessage } from '../../contract/peer.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Touch } from '../../record/recorder/run-event.ts';
 import type { Packer } from '../columns/pack.ts';
+import { formatJson, shorten } from '../data/shorten.ts';
 import { PrivateChangeColumns, privateChanges } from './private-state.ts';
 import { LogTrack, type EntryPool } from './log-track.ts';
 import { encodeOptional, encodeSet, trackCount } from './fields.ts';
+
+const STATE_LENGTH = 20_000;
 
 interface Track {
   readonly moments: number[];
@@ -23,6 +26,8 @@ class ServerTracks<S> {
   /** The event before each moment, from moment 1 on. */
   readonly events: number[] = [];
   private readonly own = new PrivateChangeColumns();
+  /** The distinct free-form states as text, and their numbers. */
+  private readonly states = new Map<string, number>();
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;
   private readonly size: number;
@@ -72,9 +77,16 @@ class ServerTracks<S> {
     }
     this.log.pack(packer);
     this.own.pack(packer);
+    packer.texts([...this.states.keys()]);
   }
 
-  private note({ up, incarnation, view }: Touch<S>, moment: number): void {
+  private numberOf(state: unknown): number {
+    const text = shorten(formatJson(state, 2), STATE_LENGTH);
+    if (!this.states.has(text)) this.states.set(text, this.states.size + 1);
+    return this.states.get(text)!;
+  }
+
+  private note({ up, incarnation, state, view }: Touch<S>, moment: number): void {
     const { size, tracks } = this;
     const { progress, configuration } = view;
     let place = 0;
@@ -95,6 +107,9 @@ class ServerTracks<S> {
     put(encodeOptional(configuration && encodeSet(configuration.voters)));
     put(encodeSet(configuration?.outgoing ?? []));
     put(encodeSet(configuration?.learners ?? []));
+    put(view.preCandidate === true ? 1 : 0);
+    // A state that is its own view may have an unrelated member of that name.
+    put(view === state || view.state === undefined ? 0 : this.numberOf(view.state));
     put(progress === null ? 0 : 1);
     if (progress !== null) {
       for (let id = 1; id <= size; id++) {

@@ -53,7 +53,7 @@ export const LEGEND: Readonly<Record<string, readonly (readonly [Shape[], string
     [ring('accent'), 'the selected event'],
     [ring('violation'), 'part of the violation; ✖ where it was detected'],
     [[...pinShapes('A', 18, y), ...pinShapes('B', 38, y)], 'the conflicting facts'],
-    [pinShapes('!', x, y), 'the cause, if it is neither'],
+    [pinShapes('!', x, y), 'the cause or first suspect, if it is neither'],
   ],
   Messages: [
     [arrow({}), 'a request'],

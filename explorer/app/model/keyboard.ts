@@ -52,7 +52,7 @@ export const BINDINGS: readonly Binding[] = [
   { keys: [','], command: 'previous-at-server', meaning: 'previous event of the selected server' },
   { keys: [']'], command: 'to-arrival', meaning: 'follow the message to its arrival' },
   { keys: ['['], command: 'to-sending', meaning: 'follow the message back to its send' },
-  { keys: ['x'], command: 'cause', meaning: 'the cause of the violation' },
+  { keys: ['x'], command: 'cause', meaning: 'the cause of the violation, or its first suspect' },
   { keys: ['X'], command: 'violation', meaning: 'where the violation was detected' },
   { keys: ['n'], command: 'next-disagreement', meaning: 'next index at which logs disagree' },
   {

@@ -37,7 +37,7 @@ export function ConflictLine({ scene: { run }, conflict: { earlier, later }, go 
 
 export function ConflictCard(props: Props) {
   const { scene, conflict, go } = props;
-  const { earlier, later, misstep } = conflict;
+  const { earlier, later, misstep, suspects = [] } = conflict;
   const drawing = scene.run.violation?.drawing ?? [];
   return (
     <div class="conflict">
@@ -57,6 +57,13 @@ export function ConflictCard(props: Props) {
           <span class="muted">[{misstep.rule}]</span>
         </p>
       )}
+      {misstep === null &&
+        suspects.map(({ event, text }) => (
+          <p key={`${event} ${text}`} class="misstep">
+            <Pin sign={scene.pins.get(event)} /> <b>Suspect</b> <EventLink event={event} go={go} />{' '}
+            {text}.
+          </p>
+        ))}
       {drawing.length > 0 && <pre tabIndex={0}>{drawing.join('\n')}</pre>}
     </div>
   );

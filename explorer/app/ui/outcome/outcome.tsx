@@ -79,7 +79,12 @@ export function Outcome({ branches, at, open, go, commands }: Props) {
           )}
           {conflict !== null && (
             <div class="switch" role="group" aria-label="Go to">
-              {goToButton('Cause', conflict.cause, causePosition(run), commands.cause)}
+              {goToButton(
+                conflict.misstep === null ? 'Suspect' : 'Cause',
+                conflict.cause,
+                causePosition(run),
+                commands.cause,
+              )}
               {goToButton(
                 'Detection',
                 conflict.detection,

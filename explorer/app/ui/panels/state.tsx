@@ -71,6 +71,11 @@ function Sentence({ event }: { readonly event: EventData }) {
           <li key={each}>{each}</li>
         ))}
       </ul>
+      {event.logs.length > 0 && (
+        <pre class="peer-output" tabIndex={0} aria-label="Log lines of this event">
+          {event.logs.join('\n')}
+        </pre>
+      )}
     </div>
   );
 }
@@ -161,10 +166,10 @@ function Cluster({ run, at }: { readonly run: RunData; readonly at: number }) {
         </tr>
       </thead>
       <tbody>
-        {servers.map(({ id, role, term, votedFor, commitIndex, log }) => (
+        {servers.map(({ id, role, preCandidate, term, votedFor, commitIndex, log }) => (
           <tr key={id}>
             <th scope="row">
-              <b>n{id}</b> {role}
+              <b>n{id}</b> {roleText(role, preCandidate)}
             </th>
             <td>
               <Term term={term} />
@@ -194,7 +199,7 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
       <dl class="fields">
         <dt>role</dt>
         <dd>
-          {ROLE_SIGNS[role]} {role}
+          {ROLE_SIGNS[role]} {roleText(role, server.preCandidate)}
         </dd>
         <dt>term</dt>
         <dd>
@@ -217,10 +222,19 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
         <dt>log</dt>
         <dd>{log.entries.length === 0 ? 'empty' : `${log.snapshotIndex + 1} … ${lastIndex}`}</dd>
       </dl>
+      {server.state !== undefined && (
+        <pre class="peer-output" tabIndex={0} aria-label={`State reported by n${id}`}>
+          {server.state}
+        </pre>
+      )}
       <Progress server={server} />
       <Tail server={server} />
     </>
   );
+}
+
+function roleText(role: ServerData['role'], preCandidate = false): string {
+  return role === 'follower' && preCandidate ? 'pre-candidate' : role;
 }
 
 function named(id: number): string {
