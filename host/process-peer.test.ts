@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { Peer, PeerConfig } from '../contract/index.ts';
+import type { Peer } from '../contract/index.ts';
 import { shrink } from '../search/shrink/shrink.ts';
 import { strategyNamed } from '../search/strategies/index.ts';
 import { runSchedule } from '../sim/run.ts';
@@ -17,6 +17,7 @@ import { runProgramAlone } from '../test/program.ts';
 import { hasPython } from '../test/python.ts';
 import { leading, sized } from '../test/tier.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
+import { startServer } from './lines/testing/one-server.ts';
 import { releaseIdle } from './process/idle.ts';
 import { processPeer } from './process-peer.ts';
 import { ciTest } from '../test/tiered-test.ts';
@@ -153,31 +154,14 @@ test('version 1 cannot be combined with declarations that need version 2', () =>
   expect(error).toMatchObject({ code: 'E_USAGE', expected: '2, for `inputs`' });
 });
 
-/** Starts a server of `peer` without the simulator. */
-function start(peer: Peer, diagnostics = false) {
-  const bootstrap = { voters: [1], outgoing: [], learners: [] };
-  const chance = { word: () => 0 };
-  const config = { id: 1, peers: [1], bootstrap, chance, diagnostics } as unknown as PeerConfig;
-  const { state, effects } = peer.init(config, {
-    term: 0,
-    votedFor: 0,
-    snapshot: null,
-    entries: [],
-  });
-  return {
-    effects,
-    step: () => peer.step(config, state, { type: 'timer', timer: 'tick' }).effects,
-  };
-}
-
 const shell = (script: string): Peer => processPeer({ command: ['sh', '-c', script], protocol: 2 });
 
 test('stderr becomes the log lines of its step, if diagnostics are enabled', () => {
   const peer = shell(`while read l; do n=$((n + 1)); printf "a$n\\nb$n\\n" >&2; echo '{}'; done`);
   const logs = (...texts: string[]) => texts.map((text) => ({ type: 'log', text }));
-  const { effects, step } = start(peer, true);
-  expect([effects, step()]).toEqual([logs('a1', 'b1'), logs('a2', 'b2')]);
-  expect(start(peer).effects).toEqual([]);
+  const { effects, fire } = startServer(peer, { diagnostics: true });
+  expect([effects, fire('tick')]).toEqual([logs('a1', 'b1'), logs('a2', 'b2')]);
+  expect(startServer(peer).effects).toEqual([]);
 });
 
 describe('no process outlives its use', () => {
@@ -203,13 +187,13 @@ describe('no process outlives its use', () => {
 
   ciTest('when the peer is idle', async () => {
     const { script, survivors } = stubborn();
-    const { step } = start(shell(script));
+    const { fire } = startServer(shell(script));
     releaseIdle();
     expect(survivors()).toHaveLength(2);
     releaseIdle();
     await waitUntil(() => survivors().length === 0);
     expect(survivors()).toEqual([]);
-    expect(step()).toEqual([]);
+    expect(fire('tick')).toEqual([]);
   });
 
   ciTest.each(['--jobs 1', '--jobs 2'])('when a campaign ends: %s', async (jobs) => {

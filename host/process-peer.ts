@@ -40,6 +40,11 @@ export interface ProcessOptions<M extends PeerMessage = PeerMessage> extends Lin
    */
   readonly startsOver?: boolean;
   /**
+   * Set this, together with `startsOver`, if the program keeps a separate server for each `dest`, and
+   * an `init` resets only that one. One process then runs the whole cluster, which is faster.
+   */
+  readonly multiplexes?: boolean;
+  /**
    * The timeout of an answer, in seconds, after which the program is killed. The first answer gets
    * at least 30. Default: 10.
    */
@@ -65,11 +70,13 @@ export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): 
     name = basename(command.at(-1) ?? '').replace(/\.[^.]*$/, ''),
     protocol = later === undefined ? 1 : 2,
     startsOver = false,
+    multiplexes = false,
     patienceS = 10,
     ...declarations
   } = options;
   check
     .that('command', command, isCommand(command), 'a program and its arguments, as strings')
+    .that('multiplexes', multiplexes, startsOver || !multiplexes, 'it only with `startsOver`')
     .that('patienceS', patienceS, patienceS > 0, 'a positive number of seconds')
     .that('protocol', protocol, protocol === 1 || protocol === 2, '1 or 2')
     .that('protocol', protocol, protocol === 2 || later === undefined, `2, for \`${later}\``);
@@ -79,11 +86,15 @@ export function processPeer<M extends PeerMessage>(options: ProcessOptions<M>): 
   const peer = linePeer('processPeer', { ...declarations, name }, PROTOCOLS[protocol], ({ id }) =>
     programs.open(id),
   );
-  const programs: ProgramPool = new ProgramPool((pool) => {
-    const program = new ChildProgram({ command, cwd, env: variables, patienceS });
-    releaseWhenIdle(pool);
-    return program;
-  }, startsOver);
+  const programs: ProgramPool = new ProgramPool(
+    (pool) => {
+      const program = new ChildProgram({ command, cwd, env: variables, patienceS });
+      releaseWhenIdle(pool);
+      return program;
+    },
+    startsOver,
+    multiplexes,
+  );
   startIdleTimer();
   return peer;
 }

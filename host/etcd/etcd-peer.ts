@@ -97,6 +97,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
     protocol: 2,
     command: config === undefined ? [program] : [program, JSON.stringify(config)],
     startsOver: true,
+    multiplexes: true,
     ignores: ['applied'],
     inputs: ['read', 'reconfigure', 'transfer', 'sendFailed'],
     // Before 3.6, a leader counts its own entries while they are still being written.

@@ -1,6 +1,6 @@
 /** The line protocol, with programs that run in this process. */
 import { describe, expect, test } from '@jest/globals';
-import type { AnyInput, Durable, Peer, PeerConfig } from '../../contract/index.ts';
+import type { AnyInput, Peer } from '../../contract/index.ts';
 import { guardedRaft, modernRaft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
@@ -9,6 +9,7 @@ import { errorOf } from '../../test/error-of.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import type { LineOptions } from './line-peer.ts';
+import { CONFIG, EMPTY, thrownBy } from './testing/one-server.ts';
 import { answering, overLines } from './testing/over-lines.ts';
 
 describe('the built-in Raft has the same run behind the lines', () => {
@@ -40,20 +41,6 @@ describe('the built-in Raft has the same run behind the lines', () => {
   ciTest('with a clock', () => compare('lease-guard', guardedRaft, 1));
 });
 
-const CONFIG: PeerConfig = {
-  id: 1,
-  peers: [1, 2, 3],
-  bootstrap: { voters: [1, 2], outgoing: [], learners: [3] },
-  electionTimeoutMinUs: 150,
-  electionTimeoutMaxUs: 300,
-  heartbeatUs: 50,
-  noopOnElection: true,
-  maxEntriesPerMessage: 8,
-  maxInflight: 4,
-  clockDriftPpm: 100,
-  chance: { word: () => 7, below: () => 0 },
-};
-const EMPTY: Durable = { term: 0, votedFor: 0, snapshot: null, entries: [] };
 const TIMER: AnyInput = { type: 'timer', timer: 'election' };
 
 /** Starts a server whose replies the test dictates. */
@@ -79,14 +66,7 @@ function scripted(durable = EMPTY, options: LineOptions = {}, version: 1 | 2 = 2
   return { lines, reply, terms, view: () => peer.view(state) };
 }
 
-/** Returns the error that a reply causes. */
-function failureOf(reply: unknown): unknown {
-  try {
-    return scripted().reply(reply);
-  } catch (error) {
-    return error;
-  }
-}
+const failureOf = (reply: unknown): unknown => thrownBy(() => scripted().reply(reply));
 
 const noops = (...terms: number[]) => terms.map((term) => ({ term, kind: 'noop' as const }));
 
@@ -142,6 +122,12 @@ test('writes are numbered across replies, and a message waits for the earlier on
     { requires: 2 },
     { requires: 0 },
   ]);
+});
+
+test('a repeated reply is numbered anew', () => {
+  const { reply } = scripted();
+  const write = { effects: [{ type: 'saveHardState', term: 1, votedFor: null }] };
+  expect([reply(write), reply(write)]).toMatchObject([[{ token: 1 }], [{ token: 2 }]]);
 });
 
 describe('the view', () => {

@@ -10,7 +10,7 @@ function poolOf(answer: (lines: string[], program: number) => unknown = (lines) 
     let lines: string[] = [];
     const program = {
       isOpen: true,
-      output: '',
+      takeOutput: () => '',
       ask(line: string): string {
         lines = line === 'init' ? [] : [...lines, line];
         return JSON.stringify(answer(lines, number));
@@ -35,6 +35,26 @@ test('at most two programs serve an ID, however many servers take turns', () => 
     ['a', 'b', 'c', 'd'].map((name) => `["${name}","x"]`),
   );
   expect(open()).toBe(2);
+});
+
+test('one program that multiplexes serves all IDs, and a second one serves another run', () => {
+  const asked: string[] = [];
+  let programs = 0;
+  const create = (): Program => {
+    const number = ++programs;
+    const ask = (line: string): string => (asked.push(`${line}@${number}`), '{}');
+    return { isOpen: true, ask, takeOutput: () => '', stop() {} };
+  };
+  const pool = new ProgramPool(create, true, true);
+  const [first, second] = ['a', 'b'].map((run) =>
+    [1, 2].map((id) => {
+      const channel = pool.open(id);
+      channel.ask(`${run}${id}`);
+      return channel;
+    }),
+  );
+  for (const channel of [...first!, ...second!]) channel.ask('x');
+  expect(asked.join(' ')).toBe('a1@1 a2@1 b1@1 b2@1 a1@2 x@2 a2@2 x@2 x@1 x@1');
 });
 
 test('a released pool stops its programs, and its servers continue in new ones', () => {

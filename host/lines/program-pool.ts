@@ -26,17 +26,20 @@ export class ProgramPool {
   isUsed = true;
   readonly #create: (pool: ProgramPool) => Program;
   readonly #startsOver: boolean;
+  readonly #multiplexes: boolean;
   /** The slots of each server ID, most recently used first. */
   readonly #slots = new Map<PeerId, Slot[]>();
   #spare: Program | null;
 
   /**
-   * `startsOver` allows a program to be reused for another server. The first program is created at
-   * once, so this throws whatever `create` does.
+   * `startsOver` allows a program to be reused for another server, and `multiplexes` allows it to
+   * run one server of each ID at a time. The first program is created at once, so this throws
+   * whatever `create` does.
    */
-  constructor(create: (pool: ProgramPool) => Program, startsOver: boolean) {
+  constructor(create: (pool: ProgramPool) => Program, startsOver: boolean, multiplexes = false) {
     this.#create = create;
     this.#startsOver = startsOver;
+    this.#multiplexes = multiplexes;
     this.#spare = create(this);
   }
 
@@ -66,15 +69,26 @@ export class ProgramPool {
   /** Assigns a program to `user`, evicting another user if the ID has `limit` programs. */
   assign(id: PeerId, user: object, limit: number): Program {
     const slots = (this.#slots.get(id) ?? []).filter(({ program }) => program.isOpen);
-    const program = (slots.length >= limit ? this.#take(slots.pop()!) : null) ?? this.#start();
+    const taken = slots.length >= limit ? this.#take(slots.pop()!) : null;
+    const program = taken ?? this.#share(slots) ?? this.#start();
     this.#slots.set(id, [{ user, program }, ...slots]);
     return program;
   }
 
   #take({ program }: Slot): Program | null {
-    if (this.#startsOver) return program;
+    if (this.#startsOver) {
+      program.takeOutput();
+      return program;
+    }
     program.stop();
     return null;
+  }
+
+  /** Returns a program of other IDs that none of the slots in `own` has, if it can be shared. */
+  #share(own: readonly Slot[]): Program | undefined {
+    if (!this.#multiplexes) return undefined;
+    const all = [...this.#slots.values()].flat().map(({ program }) => program);
+    return all.find((each) => each.isOpen && !own.some(({ program }) => program === each));
   }
 
   #start(): Program {
@@ -85,7 +99,6 @@ export class ProgramPool {
 }
 
 class PooledChannel implements Channel {
-  output = '';
   readonly #id: PeerId;
   readonly #pool: ProgramPool;
   /** Every input line since the start, and the reply to the last one. */
@@ -101,8 +114,11 @@ class PooledChannel implements Channel {
     const program = this.#pool.of(this.#id, this) ?? this.#replay();
     this.#reply = program.ask(line);
     this.#lines.push(line);
-    this.output = program.output;
     return this.#reply;
+  }
+
+  takeOutput(): string {
+    return this.#pool.of(this.#id, this)?.takeOutput() ?? '';
   }
 
   stop(): void {
@@ -113,6 +129,7 @@ class PooledChannel implements Channel {
     const program = this.#pool.assign(this.#id, this, SLOTS);
     let reply = '';
     for (const line of this.#lines) reply = program.ask(line);
+    program.takeOutput();
     if (reply === this.#reply) return program;
     if (withoutDiagnostics(reply) === withoutDiagnostics(this.#reply)) return program;
     program.stop();

@@ -15,8 +15,8 @@ export interface Channel {
    * reply.
    */
   ask(line: string): string;
-  /** The error output during the last `ask`. */
-  readonly output: string;
+  /** Returns and clears the program's recent error output. */
+  takeOutput(): string;
   /** Stops the program, so that nothing more of its output is taken for a reply. */
   stop(): void;
 }
@@ -26,12 +26,20 @@ export interface Protocol {
   inputLine(config: PeerConfig, input: AnyInput): string;
   /** Converts a parsed reply. Throws ShapeError. */
   readReply(value: unknown): Reply;
+  /**
+   * The effects of recent replies that at most set timers, by their text. They make up half of the
+   * replies of a Raft that ticks, and need not be parsed again.
+   */
+  readonly idleReplies: Map<string, readonly Effect[]>;
 }
 
 export const PROTOCOLS: { readonly 1: Protocol; readonly 2: Protocol } = {
-  1: firstVersion,
-  2: { startLine, inputLine, readReply: reply.read },
+  1: { ...firstVersion, idleReplies: new Map() },
+  2: { startLine, inputLine, readReply: reply.read, idleReplies: new Map() },
 };
+
+const MAX_IDLE_LENGTH = 128;
+const MAX_IDLE_REPLIES = 256;
 
 const NO_EFFECTS: readonly Effect[] = [];
 
@@ -86,18 +94,23 @@ export class Server<C extends Channel = Channel> {
 
   #tell({ diagnostics }: PeerConfig, line: string): readonly Effect[] {
     const text = this.#channel.ask(line);
-    const { output } = this.#channel;
+    const known = text.length > MAX_IDLE_LENGTH ? undefined : this.#protocol.idleReplies.get(text);
+    const effects = known ?? this.#read(text, line);
+    const output = diagnostics === true ? this.#channel.takeOutput() : '';
+    return output === '' ? effects : [...logEffects(output), ...effects];
+  }
+
+  #read(text: string, line: string): readonly Effect[] {
     try {
       const read = this.#protocol.readReply(this.#parse(text, line));
-      if (read.panic !== undefined) throw panicError(read, line, output);
+      if (read.panic !== undefined) throw panicError(read, line, this.#channel.takeOutput());
       const { effects = NO_EFFECTS, view } = read;
       this.#mirror.follow(effects);
       if (view !== undefined) this.#mirror.show(view);
-      return diagnostics === true && output !== '' ? [...logEffects(output), ...effects] : effects;
+      else if (text.length <= MAX_IDLE_LENGTH) this.#remember(text, effects);
+      return effects;
     } catch (error) {
-      if (!(error instanceof ShapeError)) throw error;
-      this.#channel.stop();
-      throw shapeError(error, text, line, output);
+      throw error instanceof ShapeError ? shapeError(error, text, line, this.#stop()) : error;
     }
   }
 
@@ -105,10 +118,23 @@ export class Server<C extends Channel = Channel> {
     try {
       return JSON.parse(text) as unknown;
     } catch {
-      this.#channel.stop();
       const message = `answered with a line that is not JSON: ${truncate(text)}`;
-      throw new ProgramError(message, line, this.#channel.output);
+      throw new ProgramError(message, line, this.#stop());
     }
+  }
+
+  #remember(text: string, effects: readonly Effect[]): void {
+    if (!effects.every(({ type }) => type === 'setTimer')) return;
+    const { idleReplies } = this.#protocol;
+    if (idleReplies.size === MAX_IDLE_REPLIES) idleReplies.clear();
+    idleReplies.set(text, effects);
+  }
+
+  /** Stops the program, and returns its error output. */
+  #stop(): string {
+    const output = this.#channel.takeOutput();
+    this.#channel.stop();
+    return output;
   }
 }
 

@@ -30,6 +30,7 @@ export interface Command {
 const START_S = 30;
 /** No legitimate answer, or error output of one step, comes near this size. */
 const MAX_BYTES = 64 * 1024 * 1024;
+const TRIM_EVERY = 256;
 const LINE_END = 10;
 const chunk = Buffer.allocUnsafe(64 * 1024);
 
@@ -41,7 +42,6 @@ type BadAnswer =
 
 export class ChildProgram implements Program {
   isOpen = true;
-  output = '';
   readonly #pid: number;
   readonly #into: number;
   readonly #from: number;
@@ -51,7 +51,9 @@ export class ChildProgram implements Program {
    */
   readonly #errors: number;
   readonly #patienceS: number;
-  #hasAnswered = false;
+  /** The error output that was last removed from that file. */
+  #earlier = '';
+  #answers = 0;
 
   /** Throws RaftSimError E_USAGE if there is no such program. */
   constructor({ command, cwd, env, patienceS }: Command) {
@@ -79,10 +81,13 @@ export class ChildProgram implements Program {
   }
 
   ask(line: string): string {
+    // Reading stderr costs a system call, so output that nobody takes is removed only now and then.
+    if (this.#answers % TRIM_EVERY === TRIM_EVERY - 1)
+      this.#earlier = this.#takeErrors() || this.#earlier;
     const supervisor = getSupervisor();
     supervisor.startTimeout(
       this.#pid,
-      this.#hasAnswered ? this.#patienceS : Math.max(this.#patienceS, START_S),
+      this.#answers > 0 ? this.#patienceS : Math.max(this.#patienceS, START_S),
     );
     let answer: string | BadAnswer;
     try {
@@ -90,10 +95,14 @@ export class ChildProgram implements Program {
     } finally {
       supervisor.stopTimeout();
     }
-    this.#hasAnswered = true;
+    this.#answers++;
     if (typeof answer !== 'string') throw this.#fail(line, answer);
-    this.output = this.#takeErrors();
     return answer;
+  }
+
+  takeOutput(): string {
+    this.#earlier = this.#takeErrors();
+    return this.#earlier;
   }
 
   stop(): void {
@@ -113,7 +122,7 @@ export class ChildProgram implements Program {
     this.#closePipes();
     const { code, signal, killedFor } = getSupervisor().wait(this.#pid);
     // A program that fails just after an answer may have printed its reason during that step.
-    const stderr = this.#takeErrors() || this.output;
+    const stderr = this.#takeErrors() || this.#earlier;
     closeSync(this.#errors);
     const half = answer.half === '' ? '' : `, with half a line written: ${truncate(answer.half)}`;
     // The output of a hanging program depends on the machine, so the message omits it.
@@ -121,7 +130,7 @@ export class ChildProgram implements Program {
       return new ProgramError(`did not answer in time and was killed${half}`, line, stderr);
     }
     if (killedFor === 'stderr') {
-      const message = `wrote more than ${MAX_BYTES} bytes to stderr in one step and was killed`;
+      const message = `wrote more than ${MAX_BYTES} bytes to stderr and was killed`;
       return new ProgramError(message, line, stderr);
     }
     const how = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;

@@ -50,7 +50,6 @@ export function reusingPeer<M extends PeerMessage>(
 }
 
 class TenantChannel implements Channel {
-  output = '';
   readonly tenant: Tenant;
   readonly #machines: MachinePool;
 
@@ -60,10 +59,11 @@ class TenantChannel implements Channel {
   }
 
   ask(line: string): string {
-    const machine = this.#machines.machineOf(this.tenant);
-    const reply = machine.ask(line);
-    this.output = machine.takeOutput();
-    return reply;
+    return this.#machines.machineOf(this.tenant).ask(line);
+  }
+
+  takeOutput(): string {
+    return this.#machines.machineOf(this.tenant).takeOutput();
   }
 
   /** The next tenant overwrites the whole state, so there is nothing to stop. */
@@ -72,7 +72,6 @@ class TenantChannel implements Channel {
 
 class RunningMachine implements Running {
   isOpen = true;
-  output = '';
   readonly #machine: Machine;
 
   constructor(program: Program) {
@@ -84,8 +83,11 @@ class RunningMachine implements Running {
     this.isOpen = false;
     const reply = this.#machine.ask(line);
     this.isOpen = true;
-    this.output = this.#machine.takeOutput();
     return reply;
+  }
+
+  takeOutput(): string {
+    return this.#machine.takeOutput();
   }
 
   stop(): void {

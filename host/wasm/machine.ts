@@ -7,7 +7,7 @@ import { PlacedError } from '../../lib/source-locations.ts';
 import { draw } from '../../sim/random/choose.ts';
 import { randomOf } from '../lines/input.ts';
 import { crashError, lastWords } from '../lines/program-error.ts';
-import type { Program } from './module/program.ts';
+import { WASI, type Program } from './module/program.ts';
 import {
   Instance,
   type WasmFunction,
@@ -15,7 +15,7 @@ import {
   type WasmInstance,
   type WasmMemory,
 } from './module/web-assembly.ts';
-import { Wasi, WASI } from './wasi.ts';
+import { Wasi } from './wasi.ts';
 
 interface Exports {
   readonly memory: WasmMemory;
@@ -93,7 +93,10 @@ export class Machine {
 
   /** Calls `line` and returns the reply, without its newline. Throws ProgramError on failure. */
   ask(line: string): string {
+    const isFirst = this.#line === null;
     this.#line = line;
+    // The constructors' output belongs to the first line. Any other that is left was not wanted.
+    if (!isFirst) this.takeOutput();
     this.#drawn = 0;
     const input =
       3 * line.length <= scratch.length

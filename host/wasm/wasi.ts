@@ -4,8 +4,6 @@
  * clocks advance only while the module sleeps. There are no files, sockets or environment variables.
  */
 
-export const WASI = 'wasi_snapshot_preview1';
-
 /** What the stubs need from the instance. */
 export interface Guest {
   /** Returns its memory at this moment. */

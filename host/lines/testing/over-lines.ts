@@ -23,7 +23,7 @@ export function answering(
 ): Peer {
   return linePeer('test', { name: 'lines', ...options }, PROTOCOLS[version], () => ({
     ask: start(),
-    output: '',
+    takeOutput: () => '',
     stop() {},
   }));
 }

@@ -3,7 +3,6 @@
  * and numeric globals. Anything else is rejected, with a reason, before the module runs.
  */
 import { RaftSimError } from '../../../lib/errors.ts';
-import { WASI } from '../wasi.ts';
 import { Cursor, SECTION, readSections, readSignatures } from './binary.ts';
 import { canonicalNans, exposeGlobals } from './rewrite.ts';
 import { findForbidden } from './instructions.ts';
@@ -36,6 +35,8 @@ const LINE_EXPORTS: Readonly<Record<string, string>> = {
   buffer: '(i32) -> i32',
   line: '(i32, i32) -> i32',
 };
+
+export const WASI = 'wasi_snapshot_preview1';
 
 /** The functions that the host provides besides those of WASI, as `module.name`. */
 const IMPORTS = ['raft_sim.fail', 'raft_sim.random', 'env.abort'] as const;
