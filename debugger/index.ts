@@ -20,7 +20,15 @@ export { parsePredicate } from '../record/predicates/predicate.ts';
 export type { Predicate, PredicateFacts, Vocabulary } from '../record/predicates/predicate.ts';
 export { Recording } from '../record/recording.ts';
 export { RunEvent, RunMessage } from '../record/recorder/run-event.ts';
-export type { EventName, RunAnswer, RunCrash, Touch } from '../record/recorder/run-event.ts';
+export { diagnose } from '../record/counterexample/diagnosis.ts';
+export type { Diagnosis, Pointer, RunPlace } from '../record/counterexample/diagnosis.ts';
+export type {
+  EventName,
+  RunAnswer,
+  RunCrash,
+  RunLogLine,
+  Touch,
+} from '../record/recorder/run-event.ts';
 export { placeAt, serverAt } from '../record/server.ts';
 export type { Server } from '../record/server.ts';
 export { Session } from './session.ts';

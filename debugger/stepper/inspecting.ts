@@ -2,7 +2,7 @@
 import type { PeerMessage, PeerView, PeerId } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
 import { COLUMNS } from '../../lib/wrap.ts';
-import { describeCause, printSides, conflictOf } from '../../record/cause/conflict.ts';
+import { describeSuspects, printSides, conflictOf } from '../../record/cause/conflict.ts';
 import { plural } from '../../record/format/format.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import { describeLogLine, sentenceOf } from '../../record/format/events.ts';
@@ -345,13 +345,14 @@ function printReach<S, M extends PeerMessage>(
     io.out(truncateLine(`   ${eventLine(recording, number, io.width)}`, io.width));
 }
 
-/** Prints the two contradicting facts and their cause. */
+/** Prints the two contradicting facts, and their cause or the suspects. */
 export function printConflict<S, M extends PeerMessage>({ session, io }: Stepping<S, M>): void {
   const conflict = conflictOf(session.recording);
-  if (conflict === null || session.recording.violation?.kind === 'liveness') return;
-  for (const line of printSides(conflict, Math.min(io.width, COLUMNS) - 2)) io.out(`  ${line}`);
-  const cause = describeCause(conflict);
-  if (cause !== null) io.out(`  Cause: ${cause}`);
+  if (conflict === null) return;
+  if (session.recording.violation?.kind !== 'liveness') {
+    for (const line of printSides(conflict, Math.min(io.width, COLUMNS) - 2)) io.out(`  ${line}`);
+  }
+  for (const [name, text] of describeSuspects(conflict)) io.out(`  ${name}: ${text}`);
 }
 
 /** The width of a cell of the log matrix. */

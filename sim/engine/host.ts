@@ -113,6 +113,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.effects.perform(step);
     leaveStep();
     this.timekeeper.tickLeaseChanged(node);
+    this.timekeeper.stepped(node);
     this.world.checker.started(step);
     this.world.observer?.onStep?.(step);
     if (step.stops) this.stop(node);
@@ -220,6 +221,7 @@ export class Host<S, M extends PeerMessage> implements HostOfWorld<S, M> {
     this.checkView(node, before);
     leaveStep();
     if (after.tickLease !== before.tickLease) this.timekeeper.tickLeaseChanged(node);
+    this.timekeeper.stepped(node);
     this.checkStep(step);
     this.world.observer?.onStep?.(step);
     if (step.stops) this.stop(node);

@@ -64,11 +64,13 @@ export function fireTicks<S, M extends PeerMessage>(
     const acts = effects.filter((each) => each !== next && each?.type !== 'log');
     const isSame = looksSame(before, view);
     const isQuiet = isSame && acts.length === 0;
+    let isSet = false;
     if (repeats && next?.type === 'setTimer' && isSame && count < MAX_TICKS) {
       leftUs -= Math.max(1, next.minUs);
       const isDue = catchesUp ? owesTicks(timers, slot) : leftUs > 0;
       const mayContinue = isQuiet || (catchesUp && acts.every((each) => each?.type === 'send'));
-      if (isDue && mayContinue && setAndTake(peers, node, slot, next)) {
+      isSet = isDue && mayContinue;
+      if (isSet && setAndTake(peers, node, slot, next, isQuiet)) {
         earlier.push(...effects.filter((each) => each !== next));
         continue;
       }
@@ -76,7 +78,10 @@ export function fireTicks<S, M extends PeerMessage>(
     recordAs(repeats || (mayRepeat && !isQuiet) ? { count } : null);
     if (!isQuiet) countTick(world, node);
     const all = earlier.length === 0 ? effects : [...earlier, ...effects];
-    return peers.conclude(node, input, { state, effects: all }, view);
+    peers.timekeeper.isInQuietTick = isQuiet && !isSet && !catchesUp;
+    peers.conclude(node, input, { state, effects: all }, view);
+    peers.timekeeper.isInQuietTick = false;
+    return;
   }
 }
 
@@ -90,8 +95,11 @@ function setAndTake<S, M extends PeerMessage>(
   node: Node<S, M>,
   slot: number,
   { timer, minUs, maxUs }: Extract<Effect, { type: 'setTimer' }>,
+  isQuiet: boolean,
 ): boolean {
+  timekeeper.isInQuietTick = isQuiet;
   timekeeper.set(node, timer, minUs, maxUs);
+  timekeeper.isInQuietTick = false;
   if (!node.timers.isRunning(slot) || leaseBefore(node, slot) >= 0) return false;
   node.timers.cancel(slot);
   return true;

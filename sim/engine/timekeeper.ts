@@ -4,7 +4,7 @@
  */
 import type { PeerMessage, Us } from '../../contract/peer.ts';
 import { between } from '../random/choose.ts';
-import { tickLeaseChanged, timerFired, timerSet } from '../scheduler/leases.ts';
+import { serverActed, tickLeaseChanged, timerFired, timerSet } from '../scheduler/leases.ts';
 import { clocksExceedDrift, driftPpmOf } from '../schedule/clocks.ts';
 import { MAX_TIME_US } from '../schedule/config.ts';
 import { EventKind, nodeEvent } from '../node/events.ts';
@@ -29,6 +29,8 @@ export class Timekeeper<S, M extends PeerMessage> {
    * lease is set, and false if clocks exceed the drift bound.
    */
   private tracksLeases: boolean | null = null;
+  /** Set while the effects of a tick are executed that does nothing but set its timer again. */
+  isInQuietTick = false;
 
   constructor(world: EngineWorld<S, M>, blame: Blame) {
     this.world = world;
@@ -37,6 +39,7 @@ export class Timekeeper<S, M extends PeerMessage> {
 
   /** Recomputes cached state after a checkpoint was restored. */
   restored(): void {
+    this.isInQuietTick = false;
     const hasLeases = this.world.nodes.some(({ timers }) => timers.hasLeases);
     this.tracksLeases = hasLeases ? this.clocksAreBounded() : null;
   }
@@ -48,7 +51,8 @@ export class Timekeeper<S, M extends PeerMessage> {
   private trackLeases(node: Node<S, M>, slot: number, minUs: Us, maxUs: Us): void {
     const { nodes, config } = this.world;
     this.tracksLeases ??= this.clocksAreBounded();
-    if (this.tracksLeases) timerSet(nodes, node, slot, { minUs, maxUs }, driftPpmOf(config));
+    if (!this.tracksLeases) return;
+    timerSet(nodes, node, slot, { minUs, maxUs }, driftPpmOf(config), this.isInQuietTick);
   }
 
   private clocksAreBounded(): boolean {
@@ -89,6 +93,11 @@ export class Timekeeper<S, M extends PeerMessage> {
     }
     if (timers.set(slot, deadlineUs)) this.queue(node, slot, deadlineUs);
     if (this.tracksLeases === false && timers.isLease(slot)) world.host.requests.leaseSet(node);
+  }
+
+  /** Records a step, after its effects. */
+  stepped(node: Node<S, M>): void {
+    if (this.tracksLeases === true && !this.isInQuietTick) serverActed(this.world.nodes, node);
   }
 
   /** Follows a change of `PeerView.tickLease`. */

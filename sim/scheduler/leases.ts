@@ -8,7 +8,9 @@
  * timers may fire late.
  *
  * Consecutive ticks prove that the sum of their delays has passed. Each lease therefore keeps a
- * lower bound on its age, and remembers for each tick timer what its firing would raise that to.
+ * lower bound on its age, and remembers for each tick timer what its firing would raise that to. A
+ * quiet tick affects no other server, and could have come as early as its server's last other step.
+ * So a row of them proves time only since that step, even if the run has them later.
  *
  * A server that counts a lease in ticks must not fall behind either. Its next tick is tracked like a
  * lease of one period, and each tick takes one period off the age. All timers add to that age.
@@ -24,13 +26,17 @@ export interface LeaseHolder {
   readonly timers: Timers;
 }
 
-/** Records that a timer was set for `minUs` to `maxUs`. Clocks drift by at most `driftPpm`. */
+/**
+ * Records that a timer was set for `minUs` to `maxUs`. Clocks drift by at most `driftPpm`. `isQuiet`
+ * means that it is a tick timer, and that its firing did nothing else.
+ */
 export function timerSet(
   nodes: readonly LeaseHolder[],
   node: LeaseHolder,
   slot: number,
   { minUs, maxUs }: { readonly minUs: Us; readonly maxUs: Us },
   driftPpm: number,
+  isQuiet = false,
 ): void {
   const timer = timerId(node, slot);
   for (const { id, timers } of nodes) {
@@ -39,8 +45,10 @@ export function timerSet(
       if (id === node.id && lease.slot === slot) return { ...lease, maxUs };
       const isCounted = timers.isTick(lease.slot);
       if (isCounted || node.timers.isTick(slot)) {
+        const sinceUs = isQuiet ? lease.provable[timer] : lease.elapsedUs;
+        if (sinceUs === undefined) return lease;
         const provenUs = Math.floor((minUs * (1_000_000 - driftPpm)) / (1_000_000 + driftPpm));
-        return { ...lease, provable: { ...lease.provable, [timer]: lease.elapsedUs + provenUs } };
+        return withProvable(lease, timer, sinceUs + provenUs);
       }
       const others = lease.outlastedBy.filter((name) => name !== timer);
       // Compare the lease on the slowest clock with the timer on the fastest.
@@ -52,6 +60,26 @@ export function timerSet(
   if (timers.isLease(slot)) beginLease(timers, slot, maxUs);
   else if (timers.isPunctual(slot) && !timers.leases.some((lease) => lease.slot === slot)) {
     beginLease(timers, slot, maxUs);
+  }
+}
+
+function withProvable(lease: Lease, timer: string, ageUs: number): Lease {
+  return { ...lease, provable: { ...lease.provable, [timer]: ageUs } };
+}
+
+/** Records a step other than a quiet tick. The server's next ticks cannot have come before it. */
+export function serverActed(nodes: readonly LeaseHolder[], node: LeaseHolder): void {
+  for (let slot = 0; slot < node.timers.names.length; slot++) {
+    if (!node.timers.isTick(slot)) continue;
+    const timer = timerId(node, slot);
+    for (const { timers } of nodes) {
+      if (timers.leases.length === 0) continue;
+      timers.leases = timers.leases.map((lease) => {
+        const isItself = timers === node.timers && lease.slot === slot;
+        if (isItself || provenBy(lease, timer) >= lease.elapsedUs) return lease;
+        return withProvable(lease, timer, lease.elapsedUs);
+      });
+    }
   }
 }
 
@@ -102,9 +130,9 @@ function provenBy({ provable }: Lease, timer: string): number {
 function afterOwnTick(lease: Lease): Lease {
   const { maxUs } = lease;
   const elapsedUs = Math.max(0, lease.elapsedUs - maxUs);
-  const provable = Object.entries(lease.provable)
-    .map(([timer, us]) => [timer, us - maxUs] as const)
-    .filter(([, us]) => us > elapsedUs);
+  const provable = Object.entries(lease.provable).map(
+    ([timer, us]) => [timer, us - maxUs] as const,
+  );
   return {
     ...lease,
     elapsedUs,

@@ -95,10 +95,7 @@ export interface TickOptions {
 }
 
 /** Counts time in ticks of one periodic timer. */
-export function withTicks(
-  peer: AnyPeer,
-  { countsLeases = false }: TickOptions = {},
-): AnyPeer {
+export function withTicks(peer: AnyPeer, { countsLeases = false }: TickOptions = {}): AnyPeer {
   const isLease = (timer: string): boolean => meaningOf(peer, timer) === 'lease';
   const ticked = layered<Countdowns>(peer, {
     initial: { left: {} },
@@ -106,7 +103,7 @@ export function withTicks(
     timers: { tick: 'tick' },
     beforeStart: ({ config, effects }) => void effects.push(setTimer('tick', tickUs(config))),
     onEffect({ config, own, effects }, effect) {
-       if (!('timer' in effect) || (isLease(effect.timer) && !countsLeases)) {
+      if (!('timer' in effect) || (isLease(effect.timer) && !countsLeases)) {
         effects.push(effect);
         return;
       }

@@ -2,7 +2,14 @@
  * The public `Cluster` with the assertions that facts need. Facts select messages and timers by
  * meaning, never by name, so that any peer can run in it.
  */
-import type { Command, DesignChoice, OptionalInput, Peer, PeerId, PeerMessage } from '../../../contract/index.ts';
+import type {
+  Command,
+  DesignChoice,
+  OptionalInput,
+  Peer,
+  PeerId,
+  PeerMessage,
+} from '../../../contract/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { Cluster } from '../../cluster/cluster.ts';
