@@ -20,7 +20,7 @@ import { simulate } from '../simulate.ts';
 import { toDecisions, withDecisions } from '../to-decisions.ts';
 
 function ticking(peer: object, options?: TickOptions): Peer {
-  return withTicks(peer as AnyPeer, options) as Peer;
+  return withTicks(peer as AnyPeer, options);
 }
 
 const ticked = ticking(raft);
@@ -60,7 +60,7 @@ describe('ticking until something happens', () => {
   });
 
   test('gives a leader that holds its heartbeats back for a write only one interval', () => {
-    const waiting = layered<{ isWriting: boolean }>(ticked as AnyPeer, {
+    const waiting = layered<{ isWriting: boolean }>(ticked, {
       initial: { isWriting: false },
       onInput(turn, input) {
         turn.own.isWriting ||= input.type === 'propose';
@@ -69,7 +69,7 @@ describe('ticking until something happens', () => {
       onEffect({ own, effects }, effect) {
         if (effect.type !== 'send' || !own.isWriting) effects.push(effect);
       },
-    }) as Peer;
+    });
     const cluster = new Cluster(waiting);
     cluster.elect(1);
     cluster.propose(1, 'a');
@@ -89,13 +89,13 @@ describe('ticking until something happens', () => {
   });
 
   test('ignores log lines, and keeps them', () => {
-    const chatty = layered(ticked as AnyPeer, {
+    const chatty = layered(ticked, {
       initial: {},
       onInput(turn, input) {
         turn.effects.push({ type: 'log', text: 'tick' });
         turn.step(input);
       },
-    }) as Peer;
+    });
     const cluster = new Cluster(chatty);
     cluster.timeout(1);
     const [event] = new Recording(chatty, cluster.schedule()).events;

@@ -1,6 +1,6 @@
 /** Each declared design passes when it is correct, and is caught when it makes its own mistakes. */
 import { describe, expect, test } from '@jest/globals';
-import { DESIGN_CHOICES, type Effect, type Peer } from '../../contract/index.ts';
+import { DESIGN_CHOICES, type Effect } from '../../contract/index.ts';
 import { modernRaft } from '../../raft/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { Cluster } from '../../testkit/cluster/index.ts';
@@ -32,11 +32,11 @@ const CORRECT = [
 ];
 
 function alarms(peer: AnyPeer, first: number, count = 1): string[] {
-  return alarmsOf([withClients(peer as Peer)], first, count);
+  return alarmsOf([withClients(peer)], first, count);
 }
 
 function led(peer: AnyPeer, servers = 3): Cluster<unknown, { type: string }> {
-  const cluster = new Cluster(peer as Peer, { servers, options: { checkQuorum: false } });
+  const cluster = new Cluster(peer, { servers, options: { checkQuorum: false } });
   cluster.elect(1);
   cluster.heartbeat(1);
   return cluster;
@@ -152,7 +152,7 @@ describe('without the declaration', () => {
       initial: {},
       onInput: ({ effects }) => void effects.push(effect),
     });
-    expect(() => new Cluster(peer as Peer).timeout(1)).toThrow(`returned ${effect.type}, but`);
+    expect(() => new Cluster(peer).timeout(1)).toThrow(`returned ${effect.type}, but`);
   });
 });
 

@@ -109,12 +109,13 @@ function asOf({ config, state }: Pick<Turn, 'config' | 'state'>, index: number) 
   return configurationAt(index, state.log, state.snapshot, config.bootstrap);
 }
 
-/** A configuration takes effect when the service reports it as applied. */
-export function applyingConfigurations(
-  mistake?: 'changes before it has applied' | 'campaigns before it has applied',
-): AnyPeer {
-  const appliedIn = ({ lastApplied, log }: RaftState) => Math.max(lastApplied, log.snapshotIndex);
-  const unapplied = (state: RaftState) => changesAfter(state, appliedIn(state));
+function appliedIn({ lastApplied, log }: RaftState): number {
+  return Math.max(lastApplied, log.snapshotIndex);
+}
+
+function unapplied(state: RaftState): number[] {
+  return changesAfter(state, appliedIn(state));
+}
 
   /** Appends a configuration without using it. */
   function append(turn: Turn, configuration: Configuration): number {
@@ -126,6 +127,10 @@ export function applyingConfigurations(
     return index;
   }
 
+/** A configuration takes effect when the service reports it as applied. */
+export function applyingConfigurations(
+  mistake?: 'changes before it has applied' | 'campaigns before it has applied',
+): AnyPeer {
   function switchOver(turn: Turn): void {
     const { state, config } = turn;
     const { configuration, index } = asOf(turn, appliedIn(state));
@@ -259,11 +264,13 @@ export function countingUnstable(mistake?: 'applies at once' | 'sends at once'):
 
 type Forward = { readonly type: 'Forward'; readonly command: unknown };
 
+function isForward(message: { readonly type: string }): message is Forward {
+  return message.type === 'Forward';
+}
+
 /** A follower passes proposals on to its leader. */
 export function forwarding(mistake?: 'guesses the index'): AnyPeer {
   const base = modernRaft as unknown as Required<AnyPeer>;
-  const isForward = (message: { readonly type: string }): message is Forward =>
-    message.type === 'Forward';
   return variantOf('forwarded-proposals', {
     initial: {},
     members: {
