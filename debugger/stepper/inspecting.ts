@@ -192,10 +192,7 @@ export const INSPECTING: readonly StepperCommand[] = [
 ];
 
 /** Prints the lines that peers logged in an event. */
-export function printLogs(
-  io: Stepping['io'],
-  { logs }: Pick<RunEvent, 'logs'>,
-): void {
+export function printLogs(io: Stepping['io'], { logs }: Pick<RunEvent, 'logs'>): void {
   for (const line of logs) io.out(`      ${printable(describeLogLine(line))}`, 'dim');
 }
 

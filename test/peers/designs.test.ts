@@ -1,6 +1,6 @@
 /** Each declared design passes when it is correct, and is caught when it makes its own mistakes. */
 import { describe, expect, test } from '@jest/globals';
-import { DESIGN_CHOICES, type Effect } from '../../contract/index.ts';
+import { DESIGN_CHOICES, type Effect, type Peer } from '../../contract/index.ts';
 import { modernRaft } from '../../raft/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
 import { Cluster } from '../../testkit/cluster/index.ts';

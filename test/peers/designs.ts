@@ -117,41 +117,42 @@ function unapplied(state: RaftState): number[] {
   return changesAfter(state, appliedIn(state));
 }
 
-  /** Appends a configuration without using it. */
-  function append(turn: Turn, configuration: Configuration): number {
-    const { state } = turn;
-    const { configuration: used, configurationIndex, progress } = state;
-    const index = appendOwn(turn, { term: state.term, kind: 'config', configuration });
-    Object.assign(state, { configuration: used, configurationIndex, progress });
-    startFlushTimer(turn);
-    return index;
+/** Appends a configuration without using it. */
+function append(turn: Turn, configuration: Configuration): number {
+  const { state } = turn;
+  const { configuration: used, configurationIndex, progress } = state;
+  const index = appendOwn(turn, { term: state.term, kind: 'config', configuration });
+  Object.assign(state, { configuration: used, configurationIndex, progress });
+  startFlushTimer(turn);
+  return index;
+}
+
+/** Starts to use the newest configuration that the server has applied. */
+function switchOver(turn: Turn): void {
+  const { state, config } = turn;
+  const { configuration, index } = asOf(turn, appliedIn(state));
+  const isNew = configuration !== state.configuration;
+  state.configuration = configuration;
+  state.configurationIndex = index;
+  if (state.progress === null) return;
+  const { voters, outgoing, learners } = configuration;
+  if (outgoing.length === 0 && !voters.includes(config.id)) {
+    becomeFollower(turn, state.term, NONE);
+    return;
   }
+  if (isNew) {
+    state.progress = trackMembers(turn, state.progress);
+    commitByCounting(turn);
+  }
+  if (outgoing.length > 0 && unapplied(state).length === 0) {
+    append(turn, { voters, outgoing: [], learners });
+  }
+}
 
 /** A configuration takes effect when the service reports it as applied. */
 export function applyingConfigurations(
   mistake?: 'changes before it has applied' | 'campaigns before it has applied',
 ): AnyPeer {
-  function switchOver(turn: Turn): void {
-    const { state, config } = turn;
-    const { configuration, index } = asOf(turn, appliedIn(state));
-    const isNew = configuration !== state.configuration;
-    state.configuration = configuration;
-    state.configurationIndex = index;
-    if (state.progress === null) return;
-    const { voters, outgoing, learners } = configuration;
-    if (outgoing.length === 0 && !voters.includes(config.id)) {
-      becomeFollower(turn, state.term, NONE);
-      return;
-    }
-    if (isNew) {
-      state.progress = trackMembers(turn, state.progress);
-      commitByCounting(turn);
-    }
-    if (outgoing.length > 0 && unapplied(state).length === 0) {
-      append(turn, { voters, outgoing: [], learners });
-    }
-  }
-
   function reconfigure(turn: Turn, wanted: Extract<AnyInput, { type: 'reconfigure' }>): void {
     const { state, effects } = turn;
     const { id, voters, learners } = wanted;
