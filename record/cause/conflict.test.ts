@@ -62,9 +62,9 @@ test('a vote that waits for the disk is located where it was cast, not where it 
   "n4 voted for n4 in term 3 | n4 voted for n1 in term 3",
 ]
 `);
-  // Another server had voted twice before, and its vote was still waiting for the disk.
+  // n1 voted twice in #175, but that is not this violation.
   expect(describeCause(conflict)).toBe(
-    '#175: n1 voted for n2 in term 3, in which it had voted for n1 [Raft §5.2]',
+    '#184: n4 voted for n1 in term 3, in which it had voted for n4 [Raft §5.2]',
   );
 });
 

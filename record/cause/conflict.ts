@@ -99,12 +99,16 @@ function explain(recording: Recording, violation: Violation): Conflict {
   const past = steps.all.filter(
     ({ number }) => (inside[number] === true || !isOwn) && number <= (local?.event ?? detection),
   );
+  // If a local invariant fails in a step that is itself wrong, other servers' mistakes are beside the point.
+  const offending = violation.kind === 'local' ? steps.at(offence.event) : undefined;
+  const isSelfContained = offending !== undefined && findDeviation(steps, offending) !== null;
+  const relevant = isSelfContained ? past.filter(({ node }) => node === offending.node) : past;
   const last = steps.at(detection);
   const detected = (weight: number): Lead =>
     last === undefined
       ? { event: detection, node: violation.peer, text: 'the check failed here', weight }
       : lead(last, weight, `handled ${inputOf(last)}, and the check failed`);
-  const { misstep, suspects } = weigh(steps, past, local, () => [
+  const { misstep, suspects } = weigh(steps, relevant, local, () => [
     ...traceOffence(steps, violation, offence),
     offence.event === detection ? detected(OFFENCE_WEIGHT) : { ...offence, weight: OFFENCE_WEIGHT },
     detected(DETECTION_WEIGHT),

@@ -17,8 +17,7 @@ interface Plot {
 
 /** Longer outlines are tried only by their ends. */
 const MAX_GOALS = 256;
-/** Mutants in a row that may gain nothing: before any outline has failed, and afterwards. */
-const BLIND_PATIENCE = 100;
+/** Mutants in a row that may gain nothing, once an outline has failed. */
 const PATIENCE = 300;
 /** The smallest cluster in which a server can be left out, and the tries to fit a run into it. */
 const SMALL_CLUSTER = 3;
@@ -26,13 +25,15 @@ const CASTINGS = 100;
 
 /**
  * Offers outlines derived from `goals`, the outline of `start`. `plainOptions` holds the simplest
- * value of each option that has one.
+ * value of each option that has one. If no end of the outline fails, it gives up after `blindTries`
+ * mutants.
  */
 export function* replot(
   start: Failing,
   goals: readonly Goal[],
   plainOptions: OptionValues,
   seed: Seed,
+  blindTries: number,
 ): Offers {
   const draw = new Sequence(seed, 'replot');
   const openings = openingsOf(goals, start.schedule.config, plainOptions);
@@ -56,7 +57,7 @@ export function* replot(
   }
   for (const opening of openings) if (yield* attempt(opening)) break;
   for (let tries = 0; plot === undefined; tries++) {
-    if (tries === BLIND_PATIENCE) return;
+    if (tries === blindTries) return;
     yield* attempt(mutant(draw, draw.pick(openings), plainOptions));
   }
   const current = (): Plot => plot!;

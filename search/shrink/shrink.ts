@@ -101,6 +101,7 @@ const ROUNDS = 4;
 const LONG = 30;
 /** For a run of more decisions the outline comes first, because its trials are much shorter. */
 const VERY_LONG = 1_000;
+const BLIND_TRIES = 100;
 
 class Shrinker<S, M extends PeerMessage> {
   best: Failing;
@@ -129,10 +130,11 @@ class Shrinker<S, M extends PeerMessage> {
   *run(seed: Seed): Generator<ShrinkProgress> {
     const { trials, maxRuns } = this;
     if (this.best.decisions.length > VERY_LONG) yield* this.replot(otherSeed(seed, -1));
-    for (const { name, offer } of BEGINNING) {
-      const isStalled = (): boolean => 2 * trials.runs >= maxRuns && this.isLong;
+    // The first passes leave half of the runs to the outline, except for a liveness failure.
+    const isStalled = (): boolean =>
+      2 * trials.runs >= maxRuns && this.isLong && this.best.violation.kind !== 'liveness';
+    for (const { name, offer } of BEGINNING)
       yield* this.try(name, offer(this.best), maxRuns, isStalled);
-    }
     if (this.isLong) yield* this.replot(otherSeed(seed, 0));
     // The passes are deterministic, so skip them on a schedule that they failed to reduce.
     let exhausted: Failing | null = null;
@@ -162,7 +164,16 @@ class Shrinker<S, M extends PeerMessage> {
     const { peer, trials, maxRuns, best } = this;
     const limit = (trials.runs + maxRuns) >> 1;
     if (limit <= trials.runs) return;
-    const offers = replot(best, outlineOf(peer, best.schedule), plainOptionsOf(peer), seed);
+    // Mutants rarely repair a very long outline, or the exact state in which a cluster is stuck.
+    const isHopeless = best.decisions.length > VERY_LONG || best.violation.kind === 'liveness';
+    const blindTries = isHopeless ? 0 : BLIND_TRIES;
+    const offers = replot(
+      best,
+      outlineOf(peer, best.schedule),
+      plainOptionsOf(peer),
+      seed,
+      blindTries,
+    );
     yield* this.try('shorten the outline', offers, limit);
   }
 
