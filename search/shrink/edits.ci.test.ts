@@ -13,6 +13,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import { shrink } from './shrink.ts';
+import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { leading } from '../../test/tier.ts';
 
 /** Planted bugs in all parts of Raft, each with a failing seed. */
@@ -45,6 +46,15 @@ const shrunken = leading(FAILING, 3, 3).map(([bug, digits]): Shrunk => {
   const file = { engine, peer: { name: peer.name }, schedule: best.schedule, expect: null };
   const { schedule } = parseScheduleFile(printScheduleFile(file), bug);
   return { bug, peer, schedule, signature: signatureOf(best.violation) };
+});
+
+// The shrinker may find runs without a denied vote, so add a stored one that has one.
+const { schedule: stored, violation } = recordingOfBug('length-only-comparison');
+shrunken.push({
+  bug: 'length-only-comparison',
+  peer: scenarioNamed(stored.scenario)!.peer,
+  schedule: stored,
+  signature: signatureOf(violation!),
 });
 
 /** The result of replaying a schedule with a different peer from the one it was shrunk with. */
