@@ -125,7 +125,7 @@ test('frames below the top show the past', async () => {
 });
 
 test('a log comes in pages, and goes to the clipboard as JSON', async () => {
-  await editor.open({ run: fileOfBug('repeated-request') });
+  await editor.open({ run: fileOfBug('repeated-request'), at: 12 });
   expect(JSON.parse(await value('n1.log', 'clipboard'))).toHaveProperty('entries.length', 4);
   const log = (await editor.evaluateRequest({ expression: 'n1.log' })).body;
   const page = await editor.values(log.variablesReference, {
