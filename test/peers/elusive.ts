@@ -137,7 +137,7 @@ function clockLeases(name: string, isExact: boolean): Peer {
     }
     return changed<WithExpiries>(next, { expiries });
   }
-  return { ...modelPeer(name, step), needs: ['clock'] };
+  return { ...(modelPeer(name, step) as Peer), needs: ['clock'] };
 }
 
 /** A correct peer that needs a clock. */
