@@ -80,7 +80,7 @@ export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSc
   const { config } = drawn;
   const heals = config.healAtUs < config.durationUs;
   const { stableLeader = false, inputs = [] } = peer;
-  if (heals && stableLeader !== false && peers > 2 && draw.chance(80_000)) {
+  if (heals && stableLeader !== false && peers > 2 && draw.chance(100_000)) {
     return { ...drawn, config: withPartialHeal(config, stableLeader) };
   }
   const service = { ...config.service, snapshotEvery: draw.pick([0, 0, 3]) };

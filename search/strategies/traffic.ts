@@ -1,7 +1,7 @@
 /**
  * The traffic walk keeps a cluster busy. Messages and writes mostly complete in order, so servers
  * on both sides of a partition do real work, and between them the walker acts as client, operator
- * and adversary (traffic/actions.ts). It reaches long histories, overlapping requests and late
+ * and adversary (traffic/actions.ts, traffic/cycle.ts). It reaches long histories, overlapping requests and late
  * messages, whereas the macro walk reaches many short terms.
  */
 import type { PeerId, PeerMessage } from '../../contract/peer.ts';
@@ -12,13 +12,18 @@ import type { Dice } from '../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../sim/scheduler/walk/moves.ts';
 import { registerWalker, type Walker } from '../../sim/scheduler/walk/walker.ts';
 import type { Strategy } from './strategy.ts';
-import { ACTIONS, Actions, type ActionPlan } from './traffic/actions.ts';
+import { ACTIONS, Actions } from './traffic/actions.ts';
 import { Delays } from './traffic/delays.ts';
 import { drawWorld, walkOf, withHealPhase } from './world.ts';
+import { Cycle } from './traffic/cycle.ts';
 
 /** The parameters of one walk. Serializable as JSON. */
-export interface TrafficPlan extends WalkerPlan, ActionPlan {
+export interface TrafficPlan extends WalkerPlan {
   readonly kind: 'traffic';
+  /** In the order of ACTIONS. */
+  readonly weights: readonly number[];
+  /** How many of four actions in an idle cluster steer it through the cycle. */
+  readonly steering: number;
   /** The walker acts although the cluster has work to do once in this many events. */
   readonly interruptsOneIn: number;
   /** About one in this many of the first messages of a kind is held back. 0 means none. */
@@ -40,12 +45,15 @@ export const traffic: Strategy = {
         isOptional ? weight * draw.pick(STRENGTHS) : weight,
       ),
       interruptsOneIn: draw.pick([3, 6, 12]),
-      steering: draw.pick([0, 2, 3]),
+      steering: draw.pick([0, 2, 3, 4]),
       holdsOneIn: draw.pick([0, 4, 12]),
     };
     const { config, plan } = drawWorld(seed, peers);
     const clients = { ...config.clients, losesAnswers: true as const };
-    return withHealPhase(walkOf({ config: { ...config, clients }, plan }, walker), seed, 600);
+    // Slow disks and services matter more here than in other walks, because requests overlap.
+    const isSlow = draw.chance(333_333);
+    const paced = isSlow ? { ...plan, writesAtOnce: false, appliesAtOnce: false } : plan;
+    return withHealPhase(walkOf({ config: { ...config, clients }, plan: paced }, walker), seed, 800);
   },
 };
 
@@ -57,12 +65,15 @@ class TrafficWalker implements Walker {
   private readonly dice: Dice;
   private readonly delays: Delays;
   private readonly actions: Actions;
+  private readonly cycle: Cycle;
 
-  constructor(plan: TrafficPlan, dice: Dice, delays: Delays, actions?: Actions) {
+  /** With `original`, it continues the actions and the cycle of that walker. */
+  constructor(plan: TrafficPlan, dice: Dice, delays: Delays, original?: TrafficWalker) {
     this.plan = plan;
     this.dice = dice;
     this.delays = delays;
-    this.actions = actions?.clone(dice, delays) ?? new Actions(plan, dice, delays);
+    this.actions = original?.actions.clone(dice, delays) ?? new Actions(plan.weights, dice, delays);
+    this.cycle = original?.cycle.clone(dice, delays, this.actions) ?? new Cycle(dice, delays, this.actions);
   }
 
   onSend(event: SimEvent): void {
@@ -73,15 +84,21 @@ class TrafficWalker implements Walker {
   }
 
   next<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
-    const { actions, dice, plan } = this;
-    actions.countDown(moves);
-    const isInterrupted = actions.hasFollowUp || dice.below(plan.interruptsOneIn) === 0;
-    for (let tries = 0; tries < TRIES; tries++) {
-      const isActing = tries > 0 || isInterrupted;
-      const event = (isActing ? actions.next(moves, tries > 0) : null) ?? this.work(moves);
-      if (event !== null) return event;
+    const { actions, cycle, dice, plan } = this;
+    const isSteered = plan.steering > 0;
+    const oneIn = plan.interruptsOneIn * (cycle.isInEpisode ? 4 : 1);
+    const isInterrupted = actions.hasFollowUp || dice.below(oneIn) === 0;
+    let event =
+      (isInterrupted ? actions.next(moves, isSteered) : cycle.continueEpisode(moves, false)) ??
+      this.work(moves);
+    for (let tries = 0; event === null && tries < TRIES; tries++) {
+      if (actions.hasFollowUp) event = actions.next(moves, isSteered);
+      else if (cycle.isInEpisode) event = cycle.continueEpisode(moves, true);
+      else if (dice.below(4) < plan.steering) event = cycle.steer(moves);
+      else event = actions.next(moves, isSteered);
+      event ??= this.work(moves);
     }
-    return null;
+    return event;
   }
 
   /** Returns the next event of an undisturbed cluster: local work first, then a delivery. */
@@ -106,7 +123,7 @@ class TrafficWalker implements Walker {
   }
 
   clone(): TrafficWalker {
-    return new TrafficWalker(this.plan, this.dice.clone(), this.delays.clone(), this.actions);
+    return new TrafficWalker(this.plan, this.dice.clone(), this.delays.clone(), this);
   }
 }
 

@@ -6,7 +6,7 @@
  * 1. `electing`: the links stay as they are until a leader has been stable for so long that no
  *    earlier message, pre-vote or transfer can still legitimately depose it.
  * 2. `serving`: that leader and a bare quorum stay healthy. The others are cut off in various ways,
- *    crash and return, while a client sends requests to the leader.
+ *    time out early, crash and return, while a client sends requests to the leader.
  *
  * A second round follows, in which the leader is usually among the faulty servers.
  *
@@ -45,6 +45,9 @@ const MAX_IDLE_POLLS = 3;
  * nothing, nothing arrives from `mute`, and `flaky` has random links cut.
  */
 const CONDITIONS = ['apart', 'isolated', 'deaf', 'mute', 'flaky', 'down', 'healthy'] as const;
+
+/** How much too fast a faulty clock runs: enough to time out between two heartbeats. */
+const FAST_CLOCK_PPM = 4_000_000;
 type Condition = (typeof CONDITIONS)[number];
 
 interface Electing {
@@ -72,6 +75,8 @@ interface Serving {
   /** The highest term of any server when the stage began. It may legitimately depose the leader. */
   readonly highestTerm: number;
   readonly firstPoll: number;
+  /** Whether the client only reads, so that the faulty servers' logs stay up to date. */
+  readonly isIdle: boolean;
   /** The leader's applied index at the last poll. */
   readonly applied: number;
   /** The last poll at which a proposal, or a read, had completed. */
@@ -108,7 +113,8 @@ function beginElecting<S, M extends PeerMessage>(
   const draw = new Sequence(world.seed, `partial heal from ${poll}`);
   const running = draw.shuffle(world.nodes.filter(({ up }) => up));
   // Candidates and leaders are the most likely to disturb the others.
-  const active = draw.chance(750_000) ? running.filter(({ view }) => view.role !== 'follower') : [];
+  const withRole = (role: string): Node<S, M>[] => running.filter(({ view }) => view.role === role);
+  const active = draw.chance(800_000) ? [...withRole('candidate'), ...withRole('leader')] : [];
   let healthy = running.map(({ id }) => id).toSorted((a, b) => a - b);
   for (const { id } of new Set([...active, ...running])) {
     const rest = healthy.filter((other) => other !== id);
@@ -174,6 +180,7 @@ export function pollPartialHeal<S, M extends PeerMessage>(
       'server' in facts ? facts.server : 'leader' in facts ? facts.leader : facts.quorum[0]!;
     world.checker.report(violationOf(availabilityDuringFaults, offender, next));
   } else {
+    for (let id = 1; id <= world.size; id++) setClock(world, id, false);
     const everyone = world.nodes.slice(1).map(({ id }) => [id, 'healthy'] as const);
     setConditions(world, new Sequence(world.seed, 'partial heal'), new Map(everyone));
   }
@@ -279,14 +286,15 @@ function bareQuorum<S, M extends PeerMessage>(
 }
 
 function beginServing<S, M extends PeerMessage>(
-  { nodes, nowUs }: World<S, M>,
+  { nodes, nowUs, seed }: World<S, M>,
   { id: leader, view: { term }, service }: Node<S, M>,
   quorum: readonly PeerId[],
   polls: number,
 ): Serving {
   const highestTerm = Math.max(...nodes.map(({ view }) => view.term));
   const now = { number: polls, atUs: nowUs };
-  const progress = { applied: service.appliedIndex, proposal: now, read: now };
+  const isIdle = new Sequence(seed, `partial heal idle ${polls}`).chance(500_000);
+  const progress = { isIdle, applied: service.appliedIndex, proposal: now, read: now };
   return { stage: 'serving', leader, term, quorum, highestTerm, firstPoll: polls, ...progress };
 }
 
@@ -312,7 +320,7 @@ function pollServing<S, M extends PeerMessage>(
   const next: Serving = {
     ...heal,
     applied: service.appliedIndex,
-    proposal: service.appliedIndex > heal.applied ? now : heal.proposal,
+    proposal: heal.isIdle || service.appliedIndex > heal.applied ? now : heal.proposal,
     read: hasRead ? now : heal.read,
   };
   for (const operation of ['proposal', 'read'] as const) {
@@ -322,8 +330,10 @@ function pollServing<S, M extends PeerMessage>(
   }
   const served = polls - heal.firstPoll;
   if (served === SERVING_POLLS) return null;
-  if (served >= 2) changeConditions(world, quorum, polls, served >= SERVING_POLLS - 2);
-  sendRequests(world, leader, polls);
+  // In an idle cluster, the faulty servers first return and catch up.
+  const heals = served >= SERVING_POLLS - 2 || (heal.isIdle && served === 2);
+  if (served >= 2) changeConditions(world, quorum, polls, heals);
+  sendRequests(world, leader, polls, heal.isIdle);
   return next;
 }
 
@@ -335,8 +345,10 @@ function sendRequests<S, M extends PeerMessage>(
   world: World<S, M>,
   node: PeerId,
   poll: number,
+  isIdle = false,
 ): void {
-  intervene(world, { kind: 'propose', node, command: commandOf(OPERATOR_CLIENT, 2 * poll) }, 1);
+  const command = commandOf(OPERATOR_CLIENT, 2 * poll);
+  if (!isIdle) intervene(world, { kind: 'propose', node, command }, 1);
   if (!world.peer.surelyHandles.includes('read')) return;
   intervene(world, { kind: 'ask', node, request: { type: 'read', id: readOf(poll) } }, 2);
 }
@@ -353,9 +365,18 @@ function changeConditions<S, M extends PeerMessage>(
   for (let id = 1; id <= world.size; id++) {
     if (quorum.includes(id)) continue;
     if (heals) conditions.set(id, 'healthy');
-    else if (draw.chance(333_333)) conditions.set(id, draw.pick(CONDITIONS));
+    else if (draw.chance(400_000)) conditions.set(id, draw.pick(CONDITIONS));
+    setClock(world, id, !heals && draw.chance(333_333));
   }
   setConditions(world, draw, conditions);
+}
+
+/** Lets the timers of a server run much too fast, or true again. */
+function setClock<S, M extends PeerMessage>(world: World<S, M>, id: PeerId, isFast: boolean): void {
+  const node = world.nodes[id]!;
+  if (isFast === (node.ratePpm === FAST_CLOCK_PPM)) return;
+  node.ratePpm = isFast ? FAST_CLOCK_PPM : 0;
+  intervene(world, { kind: 'note', text: `n${id}'s clock runs ${isFast ? 'five times too fast' : 'true'}` });
 }
 
 /** Queues the interventions that put servers into the given conditions. */

@@ -4,13 +4,9 @@
  * Many bugs need several actions in quick succession at one server, such as a read, a retry and a
  * late reply at a deposed leader. An action is therefore often followed at once by another at the
  * same server.
- *
- * Random partitions rarely last until both sides have done something. Most walks therefore steer
- * through a cycle: cut off the leader in the middle of an operation, let a successor answer a write, send a burst of requests and
- * late messages to the old leader, and heal. Random actions continue throughout.
  */
 import type { PeerId, PeerMessage, PeerRequest } from '../../../contract/peer.ts';
-import { hasVote, isQuorum } from '../../../sim/check/quorum.ts';
+import { hasVote } from '../../../sim/check/quorum.ts';
 import { mayEmptyDisk } from '../../../sim/world/empty-disk.ts';
 import { requestOf } from '../../../sim/node/clients.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
@@ -39,7 +35,7 @@ export const ACTIONS = [
   { name: 'stall', weight: 2, isOptional: true },
 ] as const;
 
-type Action = (typeof ACTIONS)[number]['name'];
+export type Action = (typeof ACTIONS)[number]['name'];
 
 /** Sets of actions that may follow another at the same server. */
 const FOLLOW_UPS: readonly (readonly Action[])[] = [
@@ -47,28 +43,6 @@ const FOLLOW_UPS: readonly (readonly Action[])[] = [
   ['read', 'retry', 'late', 'duplicate'],
   ['propose', 'propose', 'retry', 'late', 'reconfigure', 'snapshot'],
 ];
-
-/** The operations during which a leader is cut off. */
-const OPERATIONS: readonly Action[] = [
-  'read',
-  'read',
-  'read',
-  'propose',
-  'heartbeat',
-  'reconfigure',
-  'transfer',
-];
-
-/** The maximum number of actions in a burst at a deposed leader. */
-const MAX_BURST = 20;
-
-/** How the actions of one walk are chosen. */
-export interface ActionPlan {
-  /** In the order of ACTIONS. */
-  readonly weights: readonly number[];
-  /** How many of four actions in an idle cluster steer it through the cycle. */
-  readonly steering: number;
-}
 
 type Request = Extract<Intervention, { readonly kind: 'propose' | 'ask' }>;
 
@@ -78,7 +52,7 @@ const MAX_RETRIABLE = 12;
 const CLIENTS = 3;
 
 /** How a server is cut off: alone, with others, in one direction, or not in particular. */
-type Shape = 'none' | 'alone' | 'halves' | 'deaf' | 'mute' | 'links';
+export type Shape = 'none' | 'alone' | 'halves' | 'deaf' | 'mute' | 'links';
 const SHAPES: readonly Shape[] = [
   'none',
   'none',
@@ -89,10 +63,10 @@ const SHAPES: readonly Shape[] = [
   'mute',
   'links',
 ];
-const CUT_OFF: readonly Shape[] = ['alone', 'alone', 'halves'];
 
 export class Actions {
-  private readonly plan: ActionPlan;
+  /** In the order of ACTIONS. */
+  private readonly weights: readonly number[];
   private readonly total: number;
   private readonly dice: Dice;
   private readonly delays: Delays;
@@ -104,14 +78,10 @@ export class Actions {
   private focus: PeerId = 0;
   private followUps = FOLLOW_UPS[0]!;
   private left = 0;
-  /** The term of the last deposed leader that has had its burst. */
-  private burstTerm = 0;
-  /** The server that is about to be cut off, and the number of events until then. */
-  private cut: { readonly server: PeerId; readonly inEvents: number } | null = null;
 
-  constructor(plan: ActionPlan, dice: Dice, delays: Delays) {
-    this.plan = plan;
-    this.total = plan.weights.reduce((sum, weight) => sum + weight, 0);
+  constructor(weights: readonly number[], dice: Dice, delays: Delays) {
+    this.weights = weights;
+    this.total = weights.reduce((sum, weight) => sum + weight, 0);
     this.dice = dice;
     this.delays = delays;
   }
@@ -120,77 +90,36 @@ export class Actions {
     return this.left > 0;
   }
 
-  /** Called before each event. */
-  countDown<S, M extends PeerMessage>(moves: Moves<S, M>): void {
-    const { cut } = this;
-    if (cut === null) return;
-    this.cut = cut.inEvents === 0 ? null : { ...cut, inEvents: cut.inEvents - 1 };
-    if (this.cut === null) this.partition(moves, cut.server, this.dice.pick(CUT_OFF));
+  isEnabled(action: Action): boolean {
+    return this.weights[ACTIONS.findIndex(({ name }) => name === action)]! > 0;
   }
 
-  /** Takes an action. Returns null if it was impossible or needs no event. */
-  next<S, M extends PeerMessage>(moves: Moves<S, M>, isIdle: boolean): SimEvent | null {
-    const { dice, plan } = this;
+  /**
+   * Takes the next action of a burst, or a random one. Returns null if it was impossible or needs no
+   * event. With `isSteered`, random partitions are rare, because they would break the cycle.
+   */
+  next<S, M extends PeerMessage>(moves: Moves<S, M>, isSteered: boolean): SimEvent | null {
+    const { dice } = this;
     if (this.left > 0) {
       this.left--;
       return this.take(moves, dice.pick(this.followUps), this.focus);
     }
-    if (isIdle && dice.below(4) < plan.steering) return this.steer(moves);
-    const { name } = ACTIONS[dice.weighed(plan.weights, this.total)]!;
-    // While the walk steers, random partitions would break the cycle.
-    if (name === 'partition' && plan.steering > 0 && !this.oneIn(8)) return null;
+    const { name } = ACTIONS[dice.weighed(this.weights, this.total)]!;
+    if (name === 'partition' && isSteered && !this.oneIn(8)) return null;
     const event = this.take(moves, name, 0);
     if (event !== null && name !== 'elect' && this.oneIn(8)) this.beginBurst(event.node, 3);
     return event;
   }
 
-  private beginBurst(server: PeerId, maxActions: number): void {
+  /** Makes up to `maxActions` next actions happen at once at `server`. */
+  beginBurst(server: PeerId, maxActions: number): void {
     this.focus = server;
     this.followUps = this.dice.pick(FOLLOW_UPS);
     this.left = server === 0 ? 0 : 1 + this.dice.below(maxActions);
   }
 
-  /** Takes the next action of the cycle. */
-  private steer<S, M extends PeerMessage>(moves: Moves<S, M>): SimEvent | null {
-    const { ledger, nodes } = moves.world;
-    const leaders = nodes.filter(({ up, view }) => up && view.role === 'leader');
-    const current = leaders.find(({ view }) => view.term === ledger.newestLeaderTerm);
-    if (current === undefined || !this.reachesQuorum(moves, current.id)) {
-      const anyone = 1 + this.dice.below(moves.size);
-      const mayElect = nodes.some((node) => node.up && this.reachesQuorum(moves, node.id));
-      if (this.oneIn(mayElect ? 100 : 6)) this.partition(moves, anyone, 'none');
-      return moves.restart(anyone) ?? this.elect(moves, anyone);
-    }
-    const { id, view } = current;
-    const hasAnswered = view.log.entryAt(ledger.answeredIndex)?.term === view.term;
-    if (!hasAnswered && !this.oneIn(30)) {
-      return this.take(moves, this.oneIn(4) ? 'heartbeat' : 'propose', id);
-    }
-    const deposed = leaders.find((each) => each !== current && each.view.term > this.burstTerm);
-    if (deposed !== undefined) {
-      this.burstTerm = deposed.view.term;
-      this.beginBurst(deposed.id, MAX_BURST);
-      return null;
-    }
-    if (this.delays.isPartitioned) {
-      // A snapshot now means that the servers that are cut off have to install one.
-      if (!this.oneIn(3)) return this.take(moves, this.oneIn(2) ? 'snapshot' : 'propose', id);
-      this.partition(moves, id, 'none');
-      return moves.runOut(id, false);
-    }
-    // With fewer than three voters, the others cannot replace the leader.
-    const isSmall = current.configuration.voters.length < 3 && moves.size >= 3;
-    const operation = isSmall ? 'reconfigure' : this.dice.pick(OPERATIONS);
-    const isEnabled = this.plan.weights[ACTIONS.findIndex(({ name }) => name === operation)]! > 0;
-    const event = this.take(moves, isEnabled || isSmall ? operation : 'propose', id);
-    if (event !== null && !isSmall && this.oneIn(2)) {
-      const server = this.oneIn(3) ? 1 + this.dice.below(moves.size) : id;
-      this.cut ??= { server, inEvents: this.dice.below(2 * moves.size + 2) };
-    }
-    return event;
-  }
-
-  private take<S, M extends PeerMessage>(
+  /** Takes an action at the server `focus`, or if that is 0, at one that suits it. */
+  take<S, M extends PeerMessage>(
     moves: Moves<S, M>,
     action: Action,
     focus: PeerId,
@@ -219,7 +148,7 @@ export class Actions {
       case 'reconfigure':
         return leader === 0 ? null : this.reconfigure(moves, client, 1 + dice.below(moves.size));
       case 'transfer': {
-        const to = 1 + dice.below(moves.size);
+        const to = this.oneIn(8) ? anyone : 1 + ((client + dice.below(moves.size - 1 || 1)) % moves.size);
         return leader === 0 ? null : this.ask(moves, client, { type: 'transfer', to });
       }
       case 'replace':
@@ -256,15 +185,6 @@ export class Actions {
     return 0;
   }
 
-  private reachesQuorum<S, M extends PeerMessage>(moves: Moves<S, M>, id: PeerId): boolean {
-    const { delays } = this;
-    return isQuorum(
-      moves.node(id).configuration,
-      (other) =>
-        moves.node(other).up && !delays.isBlocked(id, other) && !delays.isBlocked(other, id),
-    );
-  }
-
   /** Times out a server that hears from no leader, mostly one that can reach a quorum. */
   private elect<S, M extends PeerMessage>(moves: Moves<S, M>, id: PeerId): SimEvent | null {
     const { delays } = this;
@@ -276,7 +196,7 @@ export class Actions {
       // A leader with an older term learns of the newer one from the reply to its heartbeat.
       return view.term < node.view.term && this.oneIn(4) ? moves.runOut(other, false) : null;
     }
-    const mayWin = hasVote(node) && this.reachesQuorum(moves, id);
+    const mayWin = hasVote(node) && delays.reachesQuorum(moves, id);
     return mayWin || this.oneIn(8) ? moves.runOut(id, false) : null;
   }
 
@@ -287,11 +207,12 @@ export class Actions {
     return running.length === 0 ? null : moves.timeout(id, this.dice.pick(running));
   }
 
-  /** Replaces the partition: by none, by one that cuts off `server`, or by random links. */
-  private partition<S, M extends PeerMessage>(
+  /** Replaces the partition. With `mayFlush`, the messages that waited sometimes arrive at once. */
+  partition<S, M extends PeerMessage>(
     moves: Moves<S, M>,
     server: PeerId,
     shape: Shape,
+    mayFlush = true,
   ): void {
     const { dice, delays } = this;
     this.interrupted = this.requests.slice(-2);
@@ -303,7 +224,7 @@ export class Actions {
       if (shape === 'deaf' || shape === 'mute') return (shape === 'deaf' ? to : from) === server;
       return isInside(from) !== isInside(to);
     };
-    delays.partition(moves, blocks, this.oneIn(4));
+    delays.partition(moves, blocks, mayFlush && this.oneIn(4));
   }
 
   /** Requests another role for `subject`, or sometimes any membership at all. */
@@ -356,14 +277,12 @@ export class Actions {
   }
 
   clone(dice: Dice, delays: Delays): Actions {
-    const copy = new Actions(this.plan, dice, delays);
+    const copy = new Actions(this.weights, dice, delays);
     copy.requests = this.requests;
     copy.interrupted = this.interrupted;
     copy.focus = this.focus;
     copy.followUps = this.followUps;
     copy.left = this.left;
-    copy.burstTerm = this.burstTerm;
-    copy.cut = this.cut;
     return copy;
   }
 }

@@ -7,6 +7,7 @@ import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
 import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
+import { isQuorum } from '../../../sim/check/quorum.ts';
 
 /** A message in flight, by its place on a link, or a delivered one, by its place among those. */
 interface Late {
@@ -34,6 +35,24 @@ export class Delays {
 
   isBlocked(from: PeerId, to: PeerId): boolean {
     return ((this.blocked[from]! >> to) & 1) === 1;
+  }
+
+  /** Whether a server can exchange messages with a running quorum of its configuration. */
+  reachesQuorum<S, M extends PeerMessage>(moves: Moves<S, M>, id: PeerId): boolean {
+    return isQuorum(
+      moves.node(id).configuration,
+      (other) => moves.node(other).up && !this.isBlocked(id, other) && !this.isBlocked(other, id),
+    );
+  }
+
+  /** Delivers a held message of `from` whose number is at least `first`. */
+  release<S, M extends PeerMessage>(moves: Moves<S, M>, from: PeerId, first: number): SimEvent | null {
+    for (let to = 1; to <= moves.size; to++) {
+      const link = moves.onLink(from, to);
+      const place = link.findIndex(({ ordinal }) => ordinal >= first && this.held.has(ordinal));
+      if (place >= 0) return moves.deliver(from, to, place);
+    }
+    return null;
   }
 
   hold(event: SimEvent): void {
