@@ -16,11 +16,11 @@ const seeds = (count) => Array.from({ length: count }, (_, i) => ({ high: 0, low
 
 /** The first seed that exposes each bug. */
 const SEEDS = {
-  'any-reply-confirms': 70,
-  'retry-keeps-round': 781,
-  'candidate-skips-pre-vote': 89,
+  'any-reply-confirms': 61,
+  'retry-keeps-round': 216,
+  'candidate-skips-pre-vote': 45,
   'learner-read-ignored': 135,
-  'refusal-reported-as-accepted': 9,
+  'refusal-reported-as-accepted': 8,
   'change-reported-as-rejected': 3,
   'transfer-reported-early': 6,
   'snapshot-takes-newest': 3,
@@ -76,12 +76,12 @@ test('only a peer that promises a stable leader gets a partial heal, under its o
 
 test('a failure of availability survives being recorded as decisions', () => {
   const [peer] = ELUSIVE.find(([{ name }]) => name === 'candidate-skips-pre-vote')!;
-  const { schedule } = toDecisions(withClients(peer), run(peer, { seed: 89 }).schedule);
+  const { schedule } = toDecisions(withClients(peer), run(peer, { seed: 45 }).schedule);
   expect(runSchedule(withClients(peer), schedule).violation?.code).toBe('term-raised');
 });
 
 test('a run continues identically from a checkpoint in the walk or in the recovery', () => {
-  const { schedule, hash, events } = run(modernRaft, { seed: 89 });
+  const { schedule, hash, events } = run(modernRaft, { seed: 45 });
   const traffic = seeds(20)
     .map((seed) => run(modernRaft, { seed }))
     .find((each) => each.schedule.walk?.walker.kind === 'traffic')!;
@@ -96,12 +96,4 @@ test('a run continues identically from a checkpoint in the walk or in the recove
     simulation.run();
     expect(simulation.hash.digest()).toBe(each.hash);
   }
-});
-
-test('a leader that blocks elections leaves a Raft without CheckQuorum legitimately stuck', () => {
-  expect(run(modernRaft, { seed: 6922, servers: 3 })).toMatchObject({
-    verdict: 'pass',
-    recovery: 'legitimately stuck',
-    recoveryReason: expect.stringContaining('ignores the only possible successor'),
-  });
 });

@@ -8,7 +8,7 @@ import { toDecisions, withDecisions } from '../to-decisions.ts';
 import { mayEmptyDisk } from './empty-disk.ts';
 
 const peer = withClients(modernRaft);
-const { schedule } = toDecisions(peer, run(modernRaft, { seed: 78 }).schedule);
+const { schedule } = toDecisions(peer, run(modernRaft, { seed: 793 }).schedule);
 const decisions = schedule.decisions!;
 const at = decisions.findIndex((each) => each.do === 'restart' && each.empty === true);
 const { node } = decisions[at] as { node: number };

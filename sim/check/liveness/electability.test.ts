@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration, LogEntry } from '../../../contract/index.ts';
-import { describeObstacle, electionObstacles, findDisruptor } from './electability.ts';
+import { describeObstacle, electionObstacles, findDisruptor, findBlockingLeader } from './electability.ts';
 import { entry, FakeCluster, write } from '../testing.ts';
 
 function config(configuration: Partial<Configuration>): LogEntry {
@@ -53,4 +53,14 @@ test('a candidate disrupts only while it does not know the server that needs its
   expect(findDisruptor(cluster.nodes)).toBe(2);
   cluster.node(1).up = false;
   expect(findDisruptor(cluster.nodes)).toBeUndefined();
+});
+
+test('a leader blocks elections if it lacks a quorum and the successor is not its voter', () => {
+  const cluster = new FakeCluster(3);
+  cluster.elect(3, 1, write(0, config({ voters: [1, 3] })));
+  cluster.elect(2, 2, write(0, entry(2, 'a')));
+  cluster.node(2).view = { ...cluster.node(2).view, role: 'candidate' };
+  expect(findBlockingLeader(cluster.nodes)).toBeUndefined();
+  cluster.node(1).up = false;
+  expect([reasons(cluster), findBlockingLeader(cluster.nodes)]).toEqual([null, 3]);
 });
