@@ -128,7 +128,7 @@ describe('the examples of the reference page', () => {
   const lines = [...page.matchAll(/^```jsonl\n(.*?)\n```$/gms)].flatMap(([, all]) =>
     all!.split('\n'),
   );
-  const examples = lines.map((line) => JSON.parse(line) as Json);
+  const examples = lines.map((line) => JSON.parse(line));
   const inputs = examples.filter((each) => 'src' in each);
   const replies = examples.filter((each) => !('src' in each));
 

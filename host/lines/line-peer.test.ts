@@ -13,7 +13,12 @@ import { CONFIG, EMPTY, thrownBy } from './testing/one-server.ts';
 import { answering, overLines } from './testing/over-lines.ts';
 
 describe('the built-in Raft has the same run behind the lines', () => {
-  function compare(name: string, own: Peer, seeds: number, onLine?: (line: string) => void): void {
+  function expectSameRuns(
+    name: string,
+    own: Peer,
+    seeds: number,
+    onLine?: (line: string) => void,
+  ): void {
     const peer = withClients(own);
     const hosted = overLines(peer, onLine);
     for (let low = 1; low <= seeds; low++) {
@@ -27,18 +32,18 @@ describe('the built-in Raft has the same run behind the lines', () => {
     }
   }
 
-  test('in a walk', () => compare('modern', modernRaft, 1));
+  test('in a walk', () => expectSameRuns('modern', modernRaft, 1));
 
   ciTest('with reads, transfers, membership changes and snapshots', () => {
     const types = new Set<string>();
-    compare('modern', modernRaft, sized({ check: 30, nightly: 1_000 }), (line) => {
+    expectSameRuns('modern', modernRaft, sized({ check: 30, nightly: 1_000 }), (line) => {
       for (const [, type] of line.matchAll(/"(?:type|kind)":"(\w+)"/g)) types.add(type!);
     });
     const wanted = ['readReady', 'transfer', 'reconfigure', 'config', 'applySnapshot'];
     expect([...types]).toEqual(expect.arrayContaining(wanted));
   });
 
-  ciTest('with a clock', () => compare('lease-guard', guardedRaft, 1));
+  ciTest('with a clock', () => expectSameRuns('lease-guard', guardedRaft, 1));
 });
 
 const TIMER: AnyInput = { type: 'timer', timer: 'election' };

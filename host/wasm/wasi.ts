@@ -62,8 +62,7 @@ export class Wasi {
   /** Returns the functions `names`. One that is not modelled returns an error code. */
   imports(names: readonly string[]): Readonly<Record<string, Stub>> {
     const stubs = new Map(Object.entries(this.#stubs()));
-    const missing = (name: string): Stub => (/^(?:fd|path)_/.test(name) ? badFile : unsupported);
-    return Object.fromEntries(names.map((name) => [name, stubs.get(name) ?? missing(name)]));
+    return Object.fromEntries(names.map((name) => [name, stubs.get(name) ?? failing(name)]));
   }
 
   // Addresses arrive as signed integers, hence `>>> 0`.
@@ -178,10 +177,8 @@ function isStandard(file: number): boolean {
   return file >= STDIN && file <= STDERR;
 }
 
-function badFile(): number {
-  return EBADF;
-}
-
-function unsupported(): number {
-  return ENOSYS;
+/** Returns a stub for a function that is not modelled. */
+function failing(name: string): Stub {
+  const code = /^(?:fd|path)_/.test(name) ? EBADF : ENOSYS;
+  return () => code;
 }

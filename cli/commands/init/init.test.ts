@@ -41,11 +41,8 @@ test.each(TEMPLATES)('%s: writes a project into a new folder', async (kind) => {
   expect(packageOf(folder).type).toBe('module');
 });
 
-describe.each([
-  ['wasm', true],
-  ['process', hasPython],
-])('the %s project', (kind, canRun) => {
-  (canRun ? ciTest : test.skip)('passes a campaign as it is written', async () => {
+describe.each(hasPython ? ['wasm', 'process'] : ['wasm'])('the %s project', (kind) => {
+  ciTest('passes a campaign as it is written', async () => {
     const cwd = temporaryFolder();
     await run('init', kind, '--directory', cwd);
     const { code, out } = await runProgramAlone(['fuzz', '--seeds', '1..8', '--jobs', '1'], {

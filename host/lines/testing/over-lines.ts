@@ -33,12 +33,11 @@ export function answering(
  * follow docs/reference/lines.md, and share no code with the host.
  */
 export function overLines(peer: Peer, onLine: (line: string) => void = () => {}): Peer {
-  const { init: _init, step: _step, view: _view, states: _states, ...declarations } = peer;
   return answering(() => {
     let config: PeerConfig;
     let state: unknown;
     return (line) => {
-      const { src, body, clock } = JSON.parse(line) as Json;
+      const { src, body, clock } = JSON.parse(line);
       const isStart = src === 'sim' && body.type === 'init';
       if (isStart) config = readConfig(body);
       const result = isStart
@@ -51,7 +50,7 @@ export function overLines(peer: Peer, onLine: (line: string) => void = () => {})
       onLine(reply);
       return reply;
     };
-  }, declarations);
+  }, peer);
 }
 
 const id = (server: string | null): number => Number(server?.slice(1) ?? 0);
