@@ -1,8 +1,10 @@
 /** Runs the seeds that `fuzz --peer FILE --scenario NAME` runs, until the first violation. */
-import { run } from '../../api/run.ts';
+import { generateSchedule, withScenario } from '../../api/run.ts';
 import type { Peer } from '../../contract/index.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { runToEnd } from '../../sim/run.ts';
+import { seedOf } from '../../sim/random/choose.ts';
 
 export interface Search {
   /** The events up to the violation, or the cap if there was none before it. */
@@ -16,11 +18,14 @@ export interface Search {
 
 /** Searches from seed `first` on, for at most `cap` events. */
 export function firstFailure(peer: Peer, scenario: string, first: number, cap: number): Search {
-  let events = 0;
-  for (let seed = first; ; seed++) {
-    const { violation, schedule, events: own } = run(peer, { seed, scenario });
-    events += Math.max(1, own);
-    if (events > cap) return { events: cap, failure: null };
-    if (violation !== null) return { events, failure: { seed, schedule, violation } };
-  }
+  return withScenario('firstFailure', peer, { scenario }, (named) => {
+    let events = 0;
+    for (let seed = first; ; seed++) {
+      const schedule = generateSchedule(named, seedOf(seed), {});
+      const { violation, position } = runToEnd(named.peer, schedule);
+      events += Math.max(1, position);
+      if (events > cap) return { events: cap, failure: null };
+      if (violation !== null) return { events, failure: { seed, schedule, violation } };
+    }
+  });
 }
