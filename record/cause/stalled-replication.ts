@@ -122,10 +122,14 @@ function traceEntries(steps: Steps, link: Link): Lead[] {
     const sender = steps.senderOf(arrived);
     return sender !== undefined && isMatched(sender);
   });
-  if (requests.length >= REPEATS && replies.length === 0) {
-    const first = requests[0]!;
+  // A follower that campaigns sends the leader messages too, but they are not answers.
+  const answer = replies.findLast(({ meaning }) => meaning?.endsWith('vote request') !== true);
+  const answered = steps.senderOf(answer?.arrived ?? null)?.number ?? -1;
+  const unanswered = requests.filter(({ number }) => number > answered);
+  if (unanswered.length >= REPEATS) {
+    const first = unanswered[0]!;
     return [
-      lead(first, 80, `did not answer ${inputOf(first)}${repeated(requests)}`),
+      lead(first, 80, `did not answer ${inputOf(first)}${repeated(unanswered)}`),
       ...findTurningPoints(steps, first, 70),
     ];
   }
@@ -222,6 +226,15 @@ function traceSnapshots(steps: Steps, link: Link, snapshots: readonly ServerStep
     const isNewest = first
       .arrived!.says.split(/[^0-9/]+/)
       .some((word) => Number.parseInt(word) === offered(first)!.snapshotIndex);
+    // A server that sets a timer instead of replying may install the snapshot in a later step.
+    const { effects } = first.event;
+    const defers =
+      effects.every(({ type }) => type !== 'send') &&
+      effects.some((each) => each.type === 'setTimer' && steps.recording.peer.timer(each.timer) === null);
+    if (defers) {
+      const again = (step: ServerStep): string => `received ${inputOf(step)} again, and never installs it`;
+      return [lead(first, 80, words), ...leadAt(needed[1], 78, again)];
+    }
     if (isNewest) return [{ ...lead(first, 95, words), rule: 'Raft figure 13' }];
     return [
       lead(first, 80, words),
