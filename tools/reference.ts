@@ -96,6 +96,7 @@ function needs(check: Check): string {
     check.judgesClaims && '`claims`',
     check.judges && `the input \`${check.judges}\``,
     check.judgesService && 'a service',
+    check.needsDesign && `the design \`${check.needsDesign}\``,
     check.needsStableLeader && '`stableLeader`',
     check.readsDisk && 'standard storage',
     check.readsLog && 'the whole log in the view',

@@ -45,13 +45,7 @@ test('every violation kind of every invariant identifies what it conflicts with'
   const silent = allInvariants
     .flatMap(({ breaches }) => Object.entries(breaches))
     .filter(([, { refersTo }]) => refersTo === undefined);
-  // These contradict the view of the same step, so they have no earlier fact.
-  expect(silent.map(([code]) => code)).toEqual([
-    'accepted-without-change',
-    'rejected-but-appended',
-    'raised-term',
-    'leads-as-pre-candidate',
-  ]);
+  expect(silent.map(([code]) => code)).toEqual([]);
 });
 
 test('a vote that waits for the disk is located where it was cast, not where it was sent', () => {
