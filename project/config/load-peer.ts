@@ -100,7 +100,8 @@ export async function loadModule({
       found: describeThrown(error),
       expected: 'an ES module that loads',
       message: `${path}: the module threw while loading: ${describeThrown(error)}`,
-      hint: describeThrowSite(error),
+      // An adapter that cannot start knows best what to do about it.
+      hint: (error instanceof RaftSimError && error.hint) || describeThrowSite(error),
     });
   }
 }

@@ -301,7 +301,8 @@ const CONFIG_SIMPLIFICATIONS: readonly ((config: SimulationConfig) => Simulation
     ...config,
     // Keep the transport, because peers may rely on its guarantees.
     network: { ...CALM_CONFIG.network, transport: config.network.transport },
-    clients: { ...CALM_CONFIG.clients, count: 0 },
+    // Without `losesAnswers`, the retry of an answered read would turn into a new read.
+    clients: { ...CALM_CONFIG.clients, count: 0, losesAnswers: config.clients.losesAnswers },
     limits: CALM_CONFIG.limits,
     disk: {
       ...CALM_CONFIG.disk,

@@ -152,3 +152,11 @@ describe('shrinking', () => {
     expect(best.decisions).toEqual([]);
   });
 });
+
+test('a retried read stays a retry: clients that lose answers are not simplified away', () => {
+  const schedule = scheduleOf('canary', '11');
+  const clients = { ...schedule.config.clients, losesAnswers: true as const };
+  const lossy = { ...schedule, config: { ...schedule.config, clients } };
+  const result = shrink(scenarioNamed('canary')!.peer, lossy, 200);
+  expect(result!.best.schedule.config.clients).toMatchObject({ count: 0, losesAnswers: true });
+});
