@@ -1,8 +1,10 @@
 /** Runs etcd/raft, or a fork of it, as a peer. The Go side is in host/go/etcd. */
+import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DesignChoice, OptionSpecs, OptionValue, Peer } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { RaftSimError } from '../../lib/errors.ts';
 import { processPeer } from '../process-peer.ts';
 import { buildAdapter, LIBRARIES } from './build.ts';
 import { claims, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
@@ -91,11 +93,13 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   const path = directory instanceof URL ? fileURLToPath(directory) : directory;
   const request = { directory: resolve(path), library: options.library, env };
   const { program, library } = buildAdapter(request);
+  const args = config === undefined ? [] : [JSON.stringify(config)];
+  if (config !== undefined) checkConfig(program, args);
   const fixed = Object.entries(features).filter(([, value]) => value !== undefined);
   return processPeer<EtcdMessage>({
     name,
     protocol: 2,
-    command: config === undefined ? [program] : [program, JSON.stringify(config)],
+    command: [program, ...args],
     startsOver: true,
     multiplexes: true,
     ignores: ['applied'],
@@ -111,6 +115,18 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
     claims,
     describe,
     digest,
+  });
+}
+
+/** Only the program knows the fields of its `raft.Config`. Without input, it checks them and ends. */
+function checkConfig(program: string, args: readonly string[]): void {
+  const { status, stderr } = spawnSync(program, args, { input: '', encoding: 'utf8' });
+  if (status !== 2) return;
+  throw new RaftSimError('E_USAGE', {
+    source: 'etcdPeer',
+    path: 'config',
+    found: stderr.trim().replace(/^json: /, ''),
+    expected: "values for fields of this version's raft.Config",
   });
 }
 

@@ -4,11 +4,15 @@
 // etcdPeer builds it against the user's version of the library, and replaces the import path with
 // that version's. The code must therefore compile with 3.4 to 3.6 and with Go 1.16.
 //
-// The only argument is optional: a JSON object with values for fields of raft.Config.
+// The only argument is optional: a JSON object with values for fields of raft.Config. The program
+// exits with status 2 at once if they do not fit.
 package main
 
 import (
+	"fmt"
 	"os"
+
+	"go.etcd.io/etcd/raft"
 
 	"raftsim"
 )
@@ -17,6 +21,10 @@ func main() {
 	var overrides []byte
 	if len(os.Args) > 1 {
 		overrides = []byte(os.Args[1])
+	}
+	if err := override(new(raft.Config), overrides); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(2)
 	}
 	raftsim.Main(func(config *raftsim.Config, out *raftsim.Output) raftsim.Server {
 		return start(config, overrides, out)

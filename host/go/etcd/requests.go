@@ -16,6 +16,8 @@ type requests struct {
 	reads     []read
 	// steps counts the inputs of the server, including the `applied` inputs that it is not sent.
 	steps int
+	// ticks counts its ticks, and readTimeoutTicks is how long a read may take.
+	ticks, readTimeoutTicks int
 }
 
 // A proposal waits for the next Ready, which reveals its index.
@@ -25,12 +27,14 @@ type proposal struct {
 }
 
 type read struct {
-	id       string
-	deadline int
+	id string
+	// The values of requests.steps and requests.ticks when the read arrived.
+	steps, ticks int
 }
 
-// readTimeoutSteps ends a read that the library has forgotten, as it does without notice when the
-// leader changes. The simulator demands an answer within 200 steps.
+// The library forgets a read without notice when a message is lost or the leader changes, so reads
+// time out. On a busy server readTimeoutSteps comes first, because the simulator demands an answer
+// within 200 steps.
 const readTimeoutSteps = 150
 
 func (r *requests) addProposal(id string, entry pb.Entry) {
@@ -72,7 +76,7 @@ func findEntry(entries []pb.Entry, wanted pb.Entry) *pb.Entry {
 // addRead opens a read. One answer serves all attempts with the same ID.
 func (r *requests) addRead(id string) {
 	if r.findRead(id) < 0 {
-		r.reads = append(r.reads, read{id, r.steps + readTimeoutSteps})
+		r.reads = append(r.reads, read{id, r.steps, r.ticks})
 	}
 }
 
@@ -90,8 +94,12 @@ func (r *requests) dropRead(id string, leader uint64) {
 }
 
 func (r *requests) expireReads(leader uint64) {
-	for len(r.reads) > 0 && r.reads[0].deadline <= r.steps {
-		r.dropRead(r.reads[0].id, leader)
+	for len(r.reads) > 0 {
+		oldest := r.reads[0]
+		if r.steps-oldest.steps < readTimeoutSteps && r.ticks-oldest.ticks < r.readTimeoutTicks {
+			return
+		}
+		r.dropRead(oldest.id, leader)
 	}
 }
 

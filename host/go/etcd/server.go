@@ -33,14 +33,14 @@ type server struct {
 
 func start(config *raftsim.Config, overrides []byte, out *raftsim.Output) *server {
 	s := &server{
-		config:   config,
-		options:  decodeOptions(config.Options),
-		out:      out,
-		storage:  openStorage(config, out),
-		requests: requests{out: out},
+		config:  config,
+		options: decodeOptions(config.Options),
+		out:     out,
+		storage: openStorage(config, out),
 	}
 	s.library = libraryConfig(config, s.options, overrides)
 	s.transport = transport{out: out, snapshotTicks: s.library.ElectionTick, sending: make([]int, len(config.Peers)+1)}
+	s.requests = requests{out: out, readTimeoutTicks: 3 * s.library.ElectionTick}
 	s.library.Storage = s.storage
 	s.library.Logger = logger{out, config.Diagnostics}
 	s.appliedIndex = s.storage.snapshotIndex()
@@ -70,6 +70,7 @@ func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
 			out.Logf("Step: %v", err)
 		}
 	case raftsim.Timer:
+		s.requests.ticks++
 		s.transport.tick(s.node)
 		s.ticker.tick(in.Random)
 		out.SetTimer(tickTimer, s.config.HeartbeatUs, s.config.HeartbeatUs)

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"math"
 
 	"go.etcd.io/etcd/raft"
@@ -66,12 +65,16 @@ func libraryConfig(config *raftsim.Config, o options, overrides []byte) raft.Con
 	if o.leaseReads {
 		c.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}
-	if overrides != nil {
-		decoder := json.NewDecoder(bytes.NewReader(overrides))
-		decoder.DisallowUnknownFields()
-		if err := decoder.Decode(&c); err != nil {
-			panic(fmt.Sprintf("cannot set raft.Config: %v", err))
-		}
-	}
+	must(override(&c, overrides))
 	return c
+}
+
+// override sets the fields of c that the JSON object text names. text may be nil.
+func override(c *raft.Config, text []byte) error {
+	if text == nil {
+		return nil
+	}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	return decoder.Decode(c)
 }
