@@ -3,6 +3,7 @@ package reproduce
 import (
 	"testing"
 
+	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
 
@@ -57,4 +58,98 @@ func TestAutoLeaveTwice(t *testing.T) {
 	must(leader.ProposeConfChange(change("l3", pb.ConfChangeTransitionJointImplicit)))
 	must(leader.Propose([]byte("x")))
 	expectPanic(t, "can't leave a non-joint config", func() { c.settle(all) })
+}
+
+// A node ignores a snapshot in which it is only an outgoing voter. If the joint configuration needs
+// that node for a quorum, nothing is ever committed again.
+func TestOutgoingVoterIgnoresSnapshot(t *testing.T) {
+	c := newCluster(3, three, nil)
+	leader := c.nodes[1]
+	c.elect(1, without(3))
+	must(leader.ProposeConfChange(change("r2 r3", pb.ConfChangeTransitionJointExplicit)))
+	c.settle(without(3))
+	committed := leader.BasicStatus().Commit
+	_, err := leader.storage.CreateSnapshot(committed, &leader.state, nil)
+	must(err)
+	must(leader.storage.Compact(committed))
+
+	// Node 2 fails for good, and node 3 returns. Nodes 1 and 3 are a quorum of both configurations.
+	must(leader.Propose([]byte("x")))
+	snapshots := 0
+	for i := 0; i < 10; i++ {
+		leader.Tick()
+		c.settle(func(m pb.Message) bool {
+			if m.Type == pb.MsgSnap {
+				snapshots++
+			}
+			return without(2)(m)
+		})
+		leader.ReportSnapshot(3, raft.SnapshotFinish)
+	}
+	if snapshots < 10 || leader.BasicStatus().Commit != committed {
+		t.Errorf("expected no progress, got %v after %d snapshots", leader.Status(), snapshots)
+	}
+}
+
+// A node campaigns although a committed configuration change is still waiting to be applied. Here
+// the change demotes it, and it wins the election as a learner. The library checks for such changes
+// only at an election timeout, and only for those of the older type EntryConfChange.
+func TestCampaignWithPendingChange(t *testing.T) {
+	c := newCluster(3, three, nil)
+	demoted := c.nodes[3]
+	c.elect(1, all)
+	demoted.slow = true
+	must(c.nodes[1].ProposeConfChange(change("l3", pb.ConfChangeTransitionAuto)))
+	c.settle(all)
+
+	must(demoted.Campaign())
+	demoted.slow = false
+	c.settle(all)
+	if demoted.BasicStatus().RaftState != raft.StateLeader || len(demoted.state.Learners) != 1 {
+		t.Errorf("expected a learner that leads, got %v in %v", demoted.Status(), demoted.state)
+	}
+}
+
+// Without PreVote and CheckQuorum, a node does not answer a leader of an older term, and relies on
+// its own next campaign to depose it. A node that cannot campaign therefore never catches up.
+func TestSilentNodeWithNewerTerm(t *testing.T) {
+	c := newCluster(3, []uint64{1, 2}, nil)
+	leader, joiner := c.nodes[1], c.nodes[3]
+	c.elect(1, all)
+	must(leader.ProposeConfChange(change("v3", pb.ConfChangeTransitionAuto)))
+	c.settle(without(3))
+
+	// Node 2 campaigns, reaches only node 3, and fails for good. Nodes 1 and 3 are a quorum.
+	c.elect(2, func(m pb.Message) bool { return m.To == 3 && m.Type == pb.MsgVote })
+	committed := leader.BasicStatus().Commit
+	must(leader.Propose([]byte("x")))
+	for i := 0; i < 10*electionTick; i++ {
+		leader.Tick()
+		joiner.Tick()
+		c.settle(without(2))
+	}
+	if leader.BasicStatus().Commit != committed || joiner.BasicStatus().Commit != 0 {
+		t.Errorf("expected no progress, got %v and %v", leader.Status(), joiner.Status())
+	}
+}
+
+// Without PreVote and CheckQuorum, a node that never learned of its removal deposes every leader
+// (dissertation §4.2.3).
+func TestRemovedNodeDisrupts(t *testing.T) {
+	c := newCluster(3, three, nil)
+	c.elect(1, all)
+	must(c.nodes[1].ProposeConfChange(change("r3", pb.ConfChangeTransitionAuto)))
+	c.settle(without(3))
+	for round := 0; round < 10; round++ {
+		if c.nodes[1].BasicStatus().RaftState != raft.StateLeader {
+			t.Fatalf("expected node 1 to lead in round %d", round)
+		}
+		// The first campaign only brings node 3 up to the current term.
+		c.elect(3, all)
+		c.elect(3, all)
+		if c.nodes[1].BasicStatus().RaftState == raft.StateLeader {
+			t.Fatalf("expected node 1 to be deposed in round %d", round)
+		}
+		c.elect(1, all)
+	}
 }
