@@ -164,7 +164,16 @@ function effectOf<S, M extends PeerMessage>(
     case 'readReady':
       return [[effect.type, effect.index]];
     case 'requestDropped':
+    case 'proposalForwarded':
       return [[effect.type, effect.leader]];
+    case 'transferResult':
+      return [[effect.type, effect.to, effect.succeeded ? 1 : 0]];
+    case 'requestSnapshot':
+    case 'stop':
+      return [[effect.type]];
+    case 'log':
+      // Log lines may differ between replays, and a trace has a digest.
+      return [];
     default:
       // A peer that violates the contract can return any effect; the violation describes it.
       return [];

@@ -60,6 +60,11 @@ export const EFFECTS = {
   proposalAccepted: ['index', 'term'],
   readReady: ['index'],
   requestDropped: ['leader'],
+  proposalForwarded: ['leader'],
+  /** `succeeded` is 1 or 0. */
+  transferResult: ['to', 'succeeded'],
+  requestSnapshot: [],
+  stop: [],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 export type EffectName = keyof typeof EFFECTS;

@@ -211,7 +211,13 @@ function effectOf(
     case 'readReady':
       return { type, id, index: a };
     case 'requestDropped':
+    case 'proposalForwarded':
       return { type, id, leader: a };
+    case 'transferResult':
+      return { type, to: a, succeeded: b === 1 };
+    case 'requestSnapshot':
+    case 'stop':
+      return { type };
   }
 }
 
