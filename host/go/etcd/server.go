@@ -46,7 +46,7 @@ func start(config *raftsim.Config, overrides []byte, out *raftsim.Output) *serve
 	s.appliedIndex = s.storage.snapshotIndex()
 	s.startNode()
 	// The tickers of different servers are not in phase.
-	out.SetTimer(tickTimer, 1, config.HeartbeatUs)
+	out.SetTimer(tickTimer, 1, tickUs(config))
 	s.processReady()
 	s.show()
 	return s
@@ -73,7 +73,7 @@ func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
 		s.requests.ticks++
 		s.transport.tick(s.node)
 		s.ticker.tick(in.Random)
-		out.SetTimer(tickTimer, s.config.HeartbeatUs, s.config.HeartbeatUs)
+		out.SetTimer(tickTimer, tickUs(s.config), tickUs(s.config))
 	case raftsim.Persisted:
 		s.durable = in.Token
 	case raftsim.SnapshotTaken:

@@ -44,14 +44,31 @@ func decodeOptions(text raftsim.JSON) (o options) {
 // limits a message in entries and the library in bytes, so the limit is approximate.
 const entryBytes = 16
 
-// libraryConfig translates the settings of a run. A tick lasts one heartbeat interval.
+// tickUs returns the period of the ticker: the heartbeat interval, or a third of the minimum
+// election timeout if that is shorter. With longer ticks, timeouts would take few distinct values
+// and far exceed the scenario's, and a correct cluster could miss its deadline for recovery.
+func tickUs(config *raftsim.Config) uint64 {
+	if third := divideUp(config.ElectionTimeoutMinUs, 3); third < config.HeartbeatUs {
+		return third
+	}
+	return config.HeartbeatUs
+}
+
+func divideUp(a, b uint64) uint64 { return (a + b - 1) / b }
+
+// libraryConfig translates the settings of a run.
 func libraryConfig(config *raftsim.Config, o options, overrides []byte) raft.Config {
 	// The first tick may follow a reset of the timer at once, so it does not count.
-	electionTicks := 1 + (config.ElectionTimeoutMinUs+config.HeartbeatUs-1)/config.HeartbeatUs
+	electionTicks := 1 + divideUp(config.ElectionTimeoutMinUs, tickUs(config))
+	heartbeatTicks := config.HeartbeatUs / tickUs(config)
+	if electionTicks <= heartbeatTicks {
+		// The library demands this, even of a scenario whose heartbeats are too rare.
+		electionTicks = heartbeatTicks + 1
+	}
 	c := raft.Config{
 		ID:                        config.ID,
 		ElectionTick:              int(electionTicks),
-		HeartbeatTick:             1,
+		HeartbeatTick:             int(heartbeatTicks),
 		MaxSizePerMsg:             config.MaxEntriesPerMessage * entryBytes,
 		MaxCommittedSizePerReady:  math.MaxUint32,
 		MaxInflightMsgs:           int(config.MaxInflight),
