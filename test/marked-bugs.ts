@@ -84,7 +84,7 @@ export const HELD_OUT_MARKS: Readonly<Record<string, Marks>> = {
   'sessions-expire-locally': [14, 34, 15],
 };
 
-/** No check for protocol deviations detects these, so the later event is reported as the cause. */
+/** The MCP test's fixed script does not reach the planted function of these bugs. */
 export const HIDDEN_MISTAKES = [
   'entries-in-place-of-snapshot',
   'learners-counted',
