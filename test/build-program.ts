@@ -12,5 +12,6 @@ export default function buildProgram(): void {
   execFileSync(process.execPath, build, { stdio: 'inherit' });
   copyFileSync('package.json', join(folder, 'package.json'));
   cpSync('cli/templates', join(folder, 'cli/templates'), { recursive: true });
+  cpSync('host/go', join(folder, 'host/go'), { recursive: true });
   process.env['TEST_PROGRAM'] = folder;
 }

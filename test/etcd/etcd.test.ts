@@ -30,6 +30,7 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
   ['silent-node-with-newer-term', 55, /not committed .* n1 leader t1 .* n3 follower t2/],
+  ['snapshot-overtakes-change', 31, /panicked: can't leave a non-joint config/],
 ];
 
 etcdTest('every file in examples/etcd/bugs shows its bug', () => {

@@ -153,3 +153,32 @@ func TestRemovedNodeDisrupts(t *testing.T) {
 		c.elect(1, all)
 	}
 }
+
+// A snapshot replaces the configuration as soon as it is received. If a Ready with a committed
+// change is still being handled, that change is then applied to the snapshot's newer configuration.
+// raft.Node also steps messages between Ready and Advance.
+func TestSnapshotOvertakesChange(t *testing.T) {
+	c := newCluster(3, three, nil)
+	leader, follower := c.nodes[1], c.nodes[3]
+	c.elect(1, all)
+	must(leader.ProposeConfChange(change("r2 l3", pb.ConfChangeTransitionJointExplicit)))
+	c.settle(all)
+	must(leader.ProposeConfChange(pb.ConfChangeV2{}))
+	commitOfLeave := c.settle(func(m pb.Message) bool { return m.To != 3 || m.Commit < 3 })
+
+	must(leader.Propose([]byte("x")))
+	c.settle(none)
+	_, err := leader.storage.CreateSnapshot(4, &leader.state, nil)
+	must(err)
+	must(leader.storage.Compact(4))
+	must(leader.Propose([]byte("y")))
+	snapshot := c.settle(func(m pb.Message) bool { return m.Type != pb.MsgSnap })
+
+	c.deliver(commitOfLeave...)
+	rd := follower.Ready()
+	c.deliver(snapshot...)
+	if len(rd.CommittedEntries) != 1 || rd.CommittedEntries[0].Type != pb.EntryConfChangeV2 {
+		t.Fatalf("expected the change, got %v", rd.CommittedEntries)
+	}
+	expectPanic(t, "can't leave a non-joint config", func() { follower.ApplyConfChange(pb.ConfChangeV2{}) })
+}
