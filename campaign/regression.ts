@@ -4,7 +4,10 @@ import type { Peer } from '../contract/peer.ts';
 import type { RunResult } from '../sim/run.ts';
 import { readForAnyPeer, readSchedule } from '../project/files/read-schedule.ts';
 import type { Config } from '../project/config/config.ts';
-import { peerOfConfig } from '../project/config/under-test.ts';
+import { transpileExport } from '../project/config/load-peer.ts';
+import { transpile } from '../project/config/transpile.ts';
+import { peerOfConfig, useSetup } from '../project/config/under-test.ts';
+import { peerUnderTest } from '../scenarios/subject.ts';
 import { readRegression, runRegression } from './corpus/regressions.ts';
 import { argumentsOf, isObject } from '../lib/arguments.ts';
 
@@ -34,6 +37,30 @@ export function replayRegression(file: URL | string, tested?: Peer | Config): Re
   const regression = readRegression(path, peer === undefined ? readSchedule : readForAnyPeer);
   const { result } = runRegression(regression, peer ?? regression.scenario.peer);
   return { ...result, outcome: describeOutcome(result) };
+}
+
+/**
+ * Loads lab-style servers as a peer for {@link replayRegression}, and makes them the code under test.
+ * `source` is a module, the directory of a solution in Go or, with `isConfig`, a configuration file.
+ * `name` selects a module's export.
+ *
+ * Rejects with RaftSimError if the servers cannot be built or loaded.
+ */
+export async function loadLabPeer(
+  source: URL | string,
+  {
+    name = 'default',
+    isConfig = false,
+  }: { readonly name?: string; readonly isConfig?: boolean } = {},
+): Promise<Peer> {
+  const path = source instanceof URL ? fileURLToPath(source) : source;
+  argumentsOf('loadLabPeer').text('source', path).text('name', name);
+  await useSetup({
+    config: isConfig ? await transpile(path) : null,
+    isConfigNamed: isConfig,
+    peer: isConfig ? null : { ...(await transpileExport(path)), name },
+  });
+  return peerUnderTest();
 }
 
 function isPeer(tested: Peer | Config): tested is Peer {

@@ -83,6 +83,7 @@ export class ClassRecorder extends FullRecorder<PeerView, RpcMessage> {
     else if (act.kind === 'answer' && act.result.isLeader && this.offered !== undefined) {
       this.accepted.set(`${server} ${act.result.index}`, this.offered);
     } else if (act.kind === 'apply') this.recordApply(server, act.message);
+    else if (act.kind === 'print') this.heldEffects.push({ type: 'log', text: act.text });
     else if (act.kind === 'store') {
       this.write('raft state', act.state);
       if (act.snapshot !== null) this.write('snapshot', act.snapshot);
@@ -192,6 +193,8 @@ export interface ObservedState extends PeerView {
   readonly calls: Calls;
   /** Incoming calls whose handlers have not returned. */
   readonly handles: Calls;
+  /** The fields of a Go server's struct. */
+  readonly raft?: unknown;
 }
 
 /** Decodes persisted Raft state. Returns undefined if it cannot. */
@@ -228,6 +231,8 @@ export function stateAfter(
     case 'install':
     case 'capture':
       return { ...seen, log: { ...seen.log, snapshotIndex: act.index } };
+    case 'fields':
+      return { ...seen, raft: act.fields };
     case 'call':
       return { ...seen, calls: withCall(seen.calls, act, `to n${act.to}`) };
     case 'resume':

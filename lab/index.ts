@@ -20,6 +20,8 @@ export type {
 export { ClassCluster } from './cluster/class-cluster.ts';
 export type { ClassClusterOptions } from './cluster/class-cluster.ts';
 export type { LabCluster, LabRandom } from './api/cluster.ts';
+export { goLab } from './go/go-lab.ts';
+export type { GoLabOptions } from './go/go-lab.ts';
 export { LabFailure } from './harness/base-harness.ts';
 export { Harness } from './harness/harness.ts';
 export type { LabTest } from './suite/lab-test.ts';

@@ -63,6 +63,7 @@ export function recordLabClass(
     servers,
     observer,
     onAct: observer.onAct,
+    showsFields: true,
   });
   return record(test, seed, cluster, observer);
 }

@@ -27,6 +27,8 @@ export interface LabRun {
   readonly checkCounts?: CheckCounts;
   /** The handlers of lab-style servers that had not returned when the run ended. */
   readonly openCalls: readonly OpenCall[];
+  /** If the run failed: where the goroutines of Go servers that seem stuck are waiting. */
+  readonly waits?: readonly string[];
   /** The 64-bit trace hash, which identifies the run. */
   readonly hash: string;
   readonly events: number;
@@ -85,6 +87,7 @@ export async function runOn<S, M extends PeerMessage>(
   const failedAtMs = cutShort ? cluster.nowMs() : finished.failedAtMs;
   const warnings = [...figures.warnings, ...cluster.warnings()];
   const passed = failure === null;
+  const waits = passed ? [] : cluster.waits();
   return {
     report: { ...figures, name: test.name, passed, failure, failedAtMs, warnings },
     violation,
@@ -93,6 +96,7 @@ export async function runOn<S, M extends PeerMessage>(
     unwatched: cluster.unwatched(),
     checkCounts: cluster.checkCounts(),
     openCalls: cluster.openCalls(),
+    ...(waits.length > 0 && { waits }),
     hash: simulation.hash.digest(),
     events: simulation.position,
     simulatedUs: simulation.nowUs,

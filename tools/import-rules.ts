@@ -133,7 +133,9 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   debugger: ['contract', 'lib', 'sim/*', 'record', 'deprecated/debugger'],
 
   // The test suites and scenarios that peers run in.
-  lab: ['contract', 'lib', 'linearizability', 'sim/*', 'record', 'deprecated/sim'],
+  lab: ['contract', 'lib', 'linearizability', 'sim/*', 'record', 'lab/go', 'deprecated/sim'],
+  // Compiles and hosts solutions in Go. It may use files and processes.
+  'lab/go': ['contract', 'lib', 'lab', 'host'],
   scenarios: [
     'contract',
     'lib',
@@ -145,7 +147,7 @@ export const MODULES: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Modules that may use files, processes and the real clock.
-  project: ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'lab'],
+  project: ['contract', 'lib', 'raft', 'sim/*', 'record', 'search', 'scenarios', 'lab', 'lab/go'],
   campaign: [
     'project',
     'contract',

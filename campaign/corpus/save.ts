@@ -8,7 +8,11 @@ import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { printScheduleFile, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
-import { exportUnderTest } from '../../project/config/under-test.ts';
+import {
+  currentSetup,
+  exportUnderTest,
+  subjectUnderTest,
+} from '../../project/config/under-test.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { regressionTest, testFileName } from './test-file.ts';
@@ -58,6 +62,10 @@ export function saveRegression(request: SaveRequest): SavedRegression {
     scenario: scenario.name,
     planted: scenario.planted,
     tested,
+    lab:
+      tested !== null && subjectUnderTest().peer === null
+        ? { isConfig: currentSetup().peer === null }
+        : undefined,
     directory,
   });
   const text = printScheduleFile(saved);

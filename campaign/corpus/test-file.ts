@@ -21,6 +21,8 @@ export interface RegressionTest {
   readonly planted: boolean;
   /** The user's module that exports the peer or the configuration; null for a built-in peer. */
   readonly tested: Export | null;
+  /** Present if `tested` gives lab-style servers, which the test cannot simply import. */
+  readonly lab?: { readonly isConfig: boolean } | undefined;
   /** The directory of the test. */
   readonly directory: string;
 }
@@ -37,13 +39,13 @@ interface Environment {
  * code.
  */
 export function regressionTest(request: RegressionTest): string {
-  const { name, property, planted, tested, directory } = request;
+  const { name, property, planted, tested, lab, directory } = request;
   const { helper, raft, runner } = detectEnvironment(directory);
   const imports = [
     ...RUNNERS[runner],
     ...(planted ? [`import { raft } from '${raft}';`] : []),
-    `import { replayRegression } from '${helper}';`,
-    ...(tested === null ? [] : [importStatement(tested, directory)]),
+    `import { ${lab === undefined ? '' : 'loadLabPeer, '}replayRegression } from '${helper}';`,
+    ...(tested === null ? [] : [importStatement(tested, directory, lab)]),
   ];
   const equals = (actual: string, expected: string): string =>
     runner === 'node'
@@ -71,9 +73,21 @@ export function regressionTest(request: RegressionTest): string {
 }
 
 /** The import of the peer, or of the configuration that names it. */
-function importStatement({ module, name }: Export, directory: string): string {
+function importStatement(
+  { module, name }: Export,
+  directory: string,
+  lab: RegressionTest['lab'],
+): string {
   const path = relative(realPath(directory), realPath(module.path)).split(sep).join('/');
   const specifier = path.replace(/^(?!\.)/, './');
+  if (lab !== undefined) {
+    const options = lab.isConfig
+      ? ', { isConfig: true }'
+      : name === 'default'
+        ? ''
+        : `, { name: ${literal(name)} }`;
+    return `\nconst tested = await loadLabPeer(new URL(${literal(specifier)}, import.meta.url)${options});`;
+  }
   const named = /^[\w$]+$/.test(name) ? name : literal(name);
   const binding = name === 'default' ? 'tested' : `{ ${named} as tested }`;
   return `import ${binding} from ${literal(specifier)};`;

@@ -17,12 +17,7 @@ import { findDivergence, nondeterminismError } from '../../campaign/failures/non
 import { compare, requireApplicable, type Comparison } from '../../campaign/failures/replay.ts';
 import { isLabRunFile, openLabRun, type OpenedLabRun } from '../../campaign/kinds/lab/open.ts';
 import { describeValue, didYouMean, printable, RaftSimError } from '../../lib/errors.ts';
-import {
-  canonicalCode,
-  configUnderTest,
-  originOf,
-  subjectUnderTest,
-} from '../../project/config/under-test.ts';
+import { canonicalCode, configUnderTest, originOf } from '../../project/config/under-test.ts';
 import { requireHeap } from '../../project/files/heap.ts';
 import { labRunIsNoSchedule } from '../../project/files/read-schedule.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
@@ -119,10 +114,6 @@ export function resolveRun(target: string, options: RunOptions): ResolvedRun {
   if (seed === undefined && isLabRunFile(target)) {
     rejectLabOptions(target, options);
     return { kind: 'lab', source: target, args: fileTarget(target), options };
-  }
-  if (subjectUnderTest().peer === null) {
-    const message = `${command}: a lab-style peer can open only the files that 'lab' writes`;
-    throw usageError(message, { source: command, found: target, expected: 'a lab run file' });
   }
   if (seed !== undefined) {
     if (lenient)

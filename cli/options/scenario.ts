@@ -12,12 +12,18 @@ import { allStrategies, strategyNamed } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
 import { invocation } from '../output/format.ts';
 import { parsePeerRange, parsePeers, usage, usageError, type PeerRange } from './parse.ts';
+import { labScenario } from '../../project/config/lab-scenario.ts';
 import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 
 /** The scenario of `--strategy` without `--scenario`. It only supplies the peer under test. */
 const PLAIN_SCENARIO = 'portfolio';
 
-export function campaignScenarioOption(name = DEFAULT_SCENARIO): Option {
+/** Lab-style servers bring their own default scenario. */
+function defaultName(): string {
+  return scenarios.includes(labScenario) ? labScenario.name : DEFAULT_SCENARIO;
+}
+
+export function campaignScenarioOption(name = defaultName()): Option {
   return new Option('--scenario <name>', "the scenario to run (see 'list')")
     .argParser(parseScenario)
     .default(parseScenario(name), name);
@@ -54,7 +60,7 @@ export function selectScenario(
   named: Scenario | undefined,
   strategy: Strategy | undefined,
 ): Scenario {
-  const fallback = strategy === undefined ? DEFAULT_SCENARIO : PLAIN_SCENARIO;
+  const fallback = strategy === undefined ? defaultName() : PLAIN_SCENARIO;
   return applyStrategy(named ?? parseScenario(fallback), strategy);
 }
 

@@ -79,11 +79,11 @@ describe('the file of a failure', () => {
   });
 });
 
-test('a lab-style server is accepted only by the lab', async () => {
+test('fuzz reports a lab-style server that lacks its methods', async () => {
   writeFileSync(join(directory, 'server.ts'), 'export default class Server {}\n');
-  const { err, code } = await run('fuzz', '--seeds', '1..2', '--peer', 'server.ts');
-  expect(err).toContain("'fuzz' needs a pure peer");
-  expect(code).toBe(2);
+  const { out, code } = await run('fuzz', '--seeds', '1..2', '--peer', 'server.ts');
+  expect(out.replaceAll(/\s+/g, ' ')).toContain('getState is not a function');
+  expect(code).toBe(1);
 });
 
 describe('a configuration file', () => {

@@ -6,20 +6,12 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import { isLabRunFile } from '../../campaign/kinds/lab/open.ts';
 import { DEFAULT_PATIENCE_MS, setPatience } from '../../campaign/watchdog/watchdog.ts';
 import { printable } from '../../lib/errors.ts';
 import { transpileExport } from '../../project/config/load-peer.ts';
 import { transpile } from '../../project/config/transpile.ts';
-import {
-  configUnderTest,
-  currentSetup,
-  nameUnderTest,
-  subjectUnderTest,
-  useSetup,
-} from '../../project/config/under-test.ts';
-import { commandLine } from '../output/command-lines.ts';
-import { parseDurationOf, usageError } from './parse.ts';
+import { configUnderTest, currentSetup, useSetup } from '../../project/config/under-test.ts';
+import { parseDurationOf } from './parse.ts';
 
 const PEER = '--peer';
 const CONFIG = '--config';
@@ -28,12 +20,6 @@ const CONFIG_FILES = ['ts', 'mts', 'js', 'mjs'].map((ending) => `raft-sim.config
 
 /** Commands that run nothing, or only planted bugs. */
 const WITHOUT_PEER = ['list', 'bugs', 'trends'];
-
-/**
- * Commands that also accept lab-style servers. `merge` learns the kind of campaign from its
- * results, and `dap` and `mcp` learn later what to open.
- */
-const LAB = ['lab', 'merge', 'dap', 'mcp'];
 
 /** This command writes a peer and a configuration file, so it loads neither. */
 const INIT = 'init';
@@ -60,6 +46,7 @@ export async function loadSetup(args: readonly string[]): Promise<void> {
     config: config === null ? null : await transpile(config),
     isConfigNamed: named !== null,
     peer: peer === null ? null : await transpileExport(peer),
+    isLabOnly: args[0] === 'lab',
   });
 }
 
@@ -113,32 +100,18 @@ export function addSetupOptions(program: Command): void {
     command.addOption(
       new Option(
         `${PEER} <file>`,
-        'the module that exports the peer to test; FILE#NAME for a named export',
+        'the module that exports the peer (FILE or FILE#NAME), or the directory of a 6.824 lab in Go',
       ),
     );
   }
   program.hook('preAction', (_, command) => applyConfig(command));
 }
 
-/**
- * Fills unset options from the configuration file. Throws RaftSimError E_USAGE if the command
- * cannot run the kind of peer under test.
- */
+/** Fills unset options from the configuration file. */
 function applyConfig(command: Command): void {
   const name = command.name();
   if (name === INIT) return;
   setPatience((command.getOptionValue('patience') as number | undefined) ?? DEFAULT_PATIENCE_MS);
-  const text = nameUnderTest() ?? 'the peer in the configuration file';
-  const needsPure = !LAB.includes(name) && !WITHOUT_PEER.includes(name);
-  // A recorded lab run can be opened with a lab-style server.
-  if (subjectUnderTest().peer === null && needsPure && !isLabRunFile(command.args.at(-1) ?? '')) {
-    throw usageError(`'${name}' needs a pure peer, but ${text} is a lab-style server`, {
-      source: PEER,
-      found: text,
-      expected: `a pure peer (contract/peer.ts) for ${name}`,
-      hint: `Lab-style servers run in the lab: ${commandLine('lab')}`,
-    });
-  }
   const config = configUnderTest();
   const folder = dirname(currentSetup().config?.path ?? '.');
   const isUnset = (option: string): boolean =>

@@ -5,6 +5,7 @@
  * a call is printed when it arrives or is lost.
  */
 import { NONE, type PeerId } from '../../contract/peer.ts';
+import { printable } from '../../lib/errors.ts';
 import { describeServerChange } from '../../record/format/events.ts';
 import { formatHead } from '../../record/format/format.ts';
 import { LinkChangeGrouper } from '../../record/format/grouping.ts';
@@ -12,11 +13,15 @@ import { CRASHES, STARTS } from '../../record/format/notes.ts';
 import type { Step } from '../../sim/node/step.ts';
 import type { Note, Happening, Observer } from '../../sim/world/observer.ts';
 import type { LabCommand, StartResult } from '../api/api.ts';
+import { WireStruct } from '../api/guest.ts';
 import type { LabEvent, Call, OpenCall } from './act.ts';
 import { brief, plainIn } from './brief.ts';
 
 /** Receives each line, with its event number and virtual time. */
 export type ActSink = (position: number, line: string, timeUs: number) => void;
+
+/** The characters of a printed line that a trace shows. */
+const MAX_PRINTED = 400;
 
 interface Clock {
   readonly nowUs: number;
@@ -138,12 +143,14 @@ function describeLabEvent(act: LabEvent): string | null {
       return `${act.method} ${brief(act.args)}`;
     case 'resume':
       return act.reply === null
-        ? `${act.method} fails: the call returns null`
+        ? `${act.method} fails: the call returns ${act.args instanceof WireStruct ? 'false' : 'null'}`
         : `${act.method} returns ${brief(act.reply)}`;
     case 'store':
       return describeStore(act);
     case 'apply':
       return describeApply(act);
+    case 'print':
+      return `prints: ${printable(act.text, MAX_PRINTED)}`;
     case 'install':
       return `the service switches to the snapshot up to ${act.index}`;
     case 'capture':

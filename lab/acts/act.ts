@@ -67,7 +67,11 @@ export type LabEvent =
       readonly server: PeerId;
       readonly index: number;
       readonly bytes: number;
-    };
+    }
+  /** A Go server prints a line. */
+  | { readonly kind: 'print'; readonly server: PeerId; readonly text: string }
+  /** The fields of a Go server after it has run. Only recordings get this. */
+  | { readonly kind: 'fields'; readonly server: PeerId; readonly fields: unknown };
 
 export type LabEventListener = (act: LabEvent) => void;
 

@@ -3,6 +3,7 @@
  * links, and virtual time. The tests depend on nothing else, so they run on any implementation.
  */
 import type { ApplyMsg, LabCommand, LabEnv, StartResult, StateResult, LabKeyValue } from './api.ts';
+import type { Solution } from './guest.ts';
 
 /** A random stream for the harness. It is independent of those of the network and the peers. */
 export interface LabRandom {
@@ -22,6 +23,8 @@ export interface OwnKeyValue {
 export interface LabCluster {
   /** Number of servers, numbered 0..size-1. */
   readonly size: number;
+  /** The solution that the servers run as guests, if any. Its edition decides how services behave. */
+  readonly solution?: Solution | null;
   /** Virtual milliseconds since the test began. May be fractional. */
   nowMs(): number;
   /** Waits for `ms` of virtual time. A test may await only this and its own tasks. */

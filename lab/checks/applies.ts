@@ -18,7 +18,16 @@ export class ApplyMonitor implements Monitor {
   /** The last index that each server has applied. Absent if unknown. */
   private readonly lastApplied = new Map<PeerId, number>();
 
-  constructor(ledger: Ledger, logs: Logs, termOf: (server: PeerId) => number) {
+  private readonly allowsRepeats: boolean;
+
+  /** The testers of 2020 and 2021 allow repeats: they ignore an index that was applied before. */
+  constructor(
+    ledger: Ledger,
+    logs: Logs,
+    termOf: (server: PeerId) => number,
+    allowsRepeats = false,
+  ) {
+    this.allowsRepeats = allowsRepeats;
     this.ledger = ledger;
     this.logs = logs;
     this.termOf = termOf;
@@ -33,11 +42,13 @@ export class ApplyMonitor implements Monitor {
     if (!event.message.commandValid) return null;
     const { commandIndex: index, command } = event.message;
     if (index === undefined || !Number.isInteger(index)) return null;
+    if (this.allowsRepeats && index < 1) return null;
     return this.checkOrder(server, index) ?? this.checkAgreement(server, index, command);
   }
 
   private checkOrder(server: PeerId, index: number): MonitorViolation | null {
     const handedIndex = this.lastApplied.get(server);
+    if (this.allowsRepeats && handedIndex !== undefined && index <= handedIndex) return null;
     this.lastApplied.set(server, index);
     if (handedIndex === undefined) return null;
     this.evaluations.add(applyOrder);

@@ -215,6 +215,15 @@ describe('a leader that counts replicas of an older entry (figure 8)', () => {
     ).toBeNull();
   });
 
+  test('is not suspected if its entries cannot be read, and the check is not counted', () => {
+    const { feed, rules } = watched();
+    const own = appendEntries(1, 4, [1, 2], []);
+    const unread = { ...own, args: { ...(own.args as object), entries: [{ epoch: 4 }] } };
+    const announces = leaves(appendEntries(1, 4, [1, 2], [], 1));
+    expect(feed(leaves(old), succeeds(old), leaves(unread), announces)).toBeNull();
+    expect(rules.counts().evaluations).not.toHaveProperty('Commit Own Term');
+  });
+
   test('is not suspected if it knew of the commit before', () => {
     const told = appendEntries(2, 3, [1, 2], [], 1);
     const announces = leaves(appendEntries(1, 4, [1, 2], [], 1));

@@ -11,6 +11,7 @@ import { monotoneTerm } from '../../sim/check/invariants/monotone.ts';
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { violationOf, type Violation, type Property } from '../../sim/check/violation.ts';
 import type { LabEvent } from '../acts/act.ts';
+import type { Edition } from '../api/guest.ts';
 import { ApplyMonitor } from './applies.ts';
 import { LogMonitor } from './logs.ts';
 import { OwnTermMonitor, commitOwnTerm } from './own-term.ts';
@@ -53,6 +54,8 @@ export interface BlackBoxOptions {
   readonly currentTerm: (server: PeerId) => number | null;
   /** The names of the disabled checks. */
   readonly without?: readonly string[] | undefined;
+  /** The edition of a Go solution. */
+  readonly edition?: Edition | undefined;
 }
 
 export class BlackBoxChecker {
@@ -60,13 +63,13 @@ export class BlackBoxChecker {
   private readonly logs: LogMonitor;
   private readonly without: readonly string[];
 
-  constructor({ ledger, decode, termOf, currentTerm, without = [] }: BlackBoxOptions) {
+  constructor({ ledger, decode, termOf, currentTerm, without = [], edition }: BlackBoxOptions) {
     this.logs = new LogMonitor(ledger);
     this.without = without;
     this.monitors = [
-      new ApplyMonitor(ledger, this.logs, termOf),
+      new ApplyMonitor(ledger, this.logs, termOf, edition?.isLenient === true),
       this.logs,
-      new VoteMonitor(ledger, decode, currentTerm),
+      new VoteMonitor(ledger, decode, currentTerm, edition !== undefined),
       new OwnTermMonitor(),
     ];
   }

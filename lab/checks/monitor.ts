@@ -7,6 +7,7 @@ import type { PeerId, LogEntry } from '../../contract/peer.ts';
 import type { Finding } from '../../sim/check/finding.ts';
 import type { Property } from '../../sim/check/violation.ts';
 import type { LabEvent } from '../acts/act.ts';
+import { WireStruct } from '../api/guest.ts';
 
 /** A violation found by a monitor. */
 export interface MonitorViolation {
@@ -98,5 +99,6 @@ export function integerField(value: unknown, name: string): number | null {
 
 export function ownField(value: unknown, name: string): unknown {
   if (typeof value !== 'object' || value === null) return undefined;
-  return Object.hasOwn(value, name) ? (value as Record<string, unknown>)[name] : undefined;
+  const isOwn = Object.hasOwn(value, name) || value instanceof WireStruct;
+  return isOwn ? (value as Record<string, unknown>)[name] : undefined;
 }

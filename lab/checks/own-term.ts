@@ -54,9 +54,12 @@ export class OwnTermMonitor implements Monitor {
   readonly evaluations = new Evaluations();
   /** The highest commit index that each server could have reached legitimately. */
   private readonly known = new Map<PeerId, number>();
+  /** Whether an AppendEntries could not be read, whose acknowledgement would be missed. */
+  private isBlind = false;
   private readonly leaderships = new Map<string, Leadership>();
 
   onEvent(event: LabEvent): MonitorViolation | null {
+    if (this.isBlind) return null;
     const { server } = event;
     if (event.kind === 'install' || event.kind === 'capture') this.learn(server, event.index);
     else if (event.kind === 'apply' && event.isOwn)
@@ -68,6 +71,10 @@ export class OwnTermMonitor implements Monitor {
     else if (event.kind === 'call') {
       const request = parseAppendRequest(event.args);
       if (request !== null) return this.checkRequest(server, request);
+      if (integerField(event.args, 'prevLogIndex') !== null) {
+        this.isBlind = true;
+        this.evaluations.clear();
+      }
     }
     return null;
   }

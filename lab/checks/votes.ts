@@ -43,8 +43,20 @@ export class VoteMonitor implements Monitor {
   /** The calls that have the fields of a vote request but may be pre-votes, by number. */
   private readonly unconfirmed = new Set<number>();
 
-  /** `currentTerm` asks a server for its term; null if it cannot be asked. */
-  constructor(ledger: Ledger, decode: DecodeState, currentTerm: (server: PeerId) => number | null) {
+  private readonly skipsHarmless: boolean;
+
+  /**
+   * `currentTerm` asks a server for its term; null if it cannot be asked. `skipsHarmless` ignores the
+   * votes that cannot elect a second leader: a candidate's own before it has won, and one for the
+   * server that already leads the term.
+   */
+  constructor(
+    ledger: Ledger,
+    decode: DecodeState,
+    currentTerm: (server: PeerId) => number | null,
+    skipsHarmless = false,
+  ) {
+    this.skipsHarmless = skipsHarmless;
     this.currentTerm = currentTerm;
     this.ledger = ledger;
     this.decode = decode;
@@ -80,6 +92,8 @@ export class VoteMonitor implements Monitor {
 
   private checkVote(given: Vote): MonitorViolation | null {
     const { server, term, vote } = given;
+    if (this.skipsHarmless && (vote === server || this.ledger.leaders.get(term) === vote))
+      return null;
     const revealed = this.ledger.revealed[server]!;
     const first = revealed.votes.get(term);
     const revealedTerm = this.termAtStart.get(server) ?? 0;

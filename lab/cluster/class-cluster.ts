@@ -9,6 +9,8 @@ import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import type { LabEvent, LabEventListener, OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, LabRaft, MakeRaft, StateResult, LabKeyValue } from '../api/api.ts';
 import type { OwnKeyValue } from '../api/cluster.ts';
+import { solutionOf, WireStruct, type Solution } from '../api/guest.ts';
+import { GuestRaft } from './guest-raft.ts';
 import { checkedInstallResult, guardHostModules, catchStrayErrors } from './guards.ts';
 import { ClassHub, type HubWorld } from './class-hub.ts';
 import { classPeer } from './class-peer.ts';
@@ -34,13 +36,23 @@ const CONTRACT = {
   source: 'docs/lab.md',
 };
 
+const GO_CONTRACT = {
+  statement: 'a server does not panic, exit or deadlock',
+  source: 'docs/go-lab.md',
+};
+
 export interface ClassClusterOptions extends ClusterOptions<RpcMessage> {
   readonly make: MakeRaft;
   /** Receives every observable action of the servers as it happens. */
   readonly onAct?: LabEventListener | undefined;
+  /** Whether `onAct` also receives the fields of Go servers, which is slow. Default: false. */
+  readonly showsFields?: boolean | undefined;
 }
 
 export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> implements HubWorld {
+  readonly solution: Solution | null;
+  readonly wants: HubWorld['wants'];
+  private readonly warned = new Set<string>();
   private readonly hub: ClassHub;
   private readonly keyValue: LabKeyValue | undefined;
   private readonly onAct: LabEventListener | undefined;
@@ -57,10 +69,12 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
         TERM_AND_ROLE_INVARIANTS.filter(({ name }) => options.without?.includes(name) !== true),
     });
     this.hub = hub;
+    this.solution = solutionOf(options.make);
+    this.wants = { prints: options.onAct !== undefined, fields: options.showsFields === true };
     this.keyValue = options.make.keyValue;
     this.onAct = options.onAct;
     const { ledger, nodes } = this.simulation;
-    const decode = options.make.decodeState ?? plainIn;
+    const decode = options.make.decodeState ?? (this.solution === null ? plainIn : () => undefined);
     const termOf = (server: PeerId): number => nodes[server]!.view.term;
     this.blackBox =
       options.invariants === undefined
@@ -70,6 +84,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
             termOf,
             currentTerm: (server) => hub.currentTerm(server),
             without: options.without,
+            edition: this.solution?.edition,
           })
         : null;
     hub.attach(this);
@@ -90,7 +105,8 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
       stop();
       const { checker } = this.simulation;
       const { violation } = checker;
-      if (violation?.kind === 'contract') checker.violation = { ...violation, ...CONTRACT };
+      const contract = this.solution === null ? CONTRACT : GO_CONTRACT;
+      if (violation?.kind === 'contract') checker.violation = { ...violation, ...contract };
     }
   }
 
@@ -113,6 +129,8 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
   }
 
   getState(i: number): StateResult {
+    if (this.solution !== null)
+      this.hub.attempt(i + 1, (raft) => raft instanceof GuestRaft && raft.refresh());
     return this.hub.getStateOf(i + 1);
   }
 
@@ -153,6 +171,14 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
 
   // The implementation of HubWorld.
 
+  after(us: number, server: PeerId, wake: () => boolean): void {
+    this.driver.after(us, server, wake);
+  }
+
+  warn(text: string): void {
+    this.warned.add(text);
+  }
+
   interrupt(): void {
     this.simulation.interrupt();
   }
@@ -190,6 +216,14 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
     return this.hub.openCalls();
   }
 
+  override warnings(): readonly string[] {
+    return [...this.warned];
+  }
+
+  override waits(): readonly string[] {
+    return this.hub.waits();
+  }
+
   reaches(from: PeerId, to: PeerId): boolean {
     return this.network.reaches(from, to);
   }
@@ -216,6 +250,7 @@ export class ClassCluster extends SimulatedCluster<PeerView, RpcMessage> impleme
 
 /** The size of the arguments or the reply. */
 function rpcBytes({ body }: RpcMessage): number {
+  if (body instanceof WireStruct) return WireStruct.bytesOf(body)!.length;
   const isStructure = typeof body === 'object' && body !== null && !Array.isArray(body);
   return isStructure ? messageBytes(body) : plainBytes(body);
 }

@@ -21,12 +21,14 @@ import type {
   StateResult,
 } from '../api/api.ts';
 import type { LabRandom } from '../api/cluster.ts';
+import { WireStruct } from '../api/guest.ts';
 import { Persister, type OnStore } from '../api/persister.ts';
 import { Calls } from '../network/calls.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
 import type { ClassServers } from './class-peer.ts';
 import { ClassServer, type ServerWorld } from './class-server.ts';
-import { addEnvHint, checkedState, isState, describeUserValue } from './guards.ts';
+import { addEnvHint, checkedStart, checkedState, describeUserValue } from './guards.ts';
+import { GuestRaft } from './guest-raft.ts';
 
 /** Servers share no objects: arguments and replies are cloned, as if they had been serialised. */
 export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage> {
@@ -38,6 +40,8 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
   /** The latest incarnation of each server, dead or alive, by peer id. */
   private readonly servers: ClassServer[] = [];
   readonly storage = new Storage();
+  /** An object for each server that outlives its incarnations, by peer id. */
+  private readonly owners: object[] = [];
   /** The calls whose callers are still waiting, by call number. */
   private readonly pending = new Map<number, Call>();
 
@@ -67,8 +71,33 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     return this.world.sleep(ms, server);
   }
 
+  guestWorld(server: PeerId): ReturnType<ServerWorld['guestWorld']> {
+    const { world } = this;
+    return {
+      owner: (this.owners[server] ??= {}),
+      me: server - 1,
+      nowUs: () => Math.round(world.nowMs() * 1000),
+      after: (us, wake) => world.after(us, server, wake),
+      failed: (error) => this.failed(server, error),
+      warn: (text) => world.warn(text),
+      print: world.wants.prints ? (text) => world.notice({ kind: 'print', server, text }) : null,
+      show: world.wants.fields
+        ? (fields) => world.notice({ kind: 'fields', server, fields })
+        : null,
+    };
+  }
+
+  /** Describes where the goroutines of each stuck server wait, as `n2: 1 goroutine in ...`. */
+  waits(): readonly string[] {
+    return this.servers.flatMap(({ id, raft }) =>
+      raft instanceof GuestRaft ? raft.waits().map((text) => `n${id}: ${text}`) : [],
+    );
+  }
+
   /** Kills a server. Its later writes are lost. */
   kill(id: PeerId): void {
+    const raft = this.servers[id]?.raft;
+    if (raft instanceof GuestRaft) raft.flush();
     this.world.notice({ kind: 'kill', server: id });
     this.storage.detach(id);
     this.attempt(id, () => this.servers[id]!.kill());
@@ -117,14 +146,9 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the harness proposes only these
     const offered = command as LabCommand;
     this.world.notice({ kind: 'offer', server: id, command: offered });
-    const result = this.servers[id]!.raft.start(offered);
-    if (isState(result) && Number.isInteger(result.index)) {
-      this.world.notice({ kind: 'answer', server: id, result });
-      return result;
-    }
-    throw new TypeError(
-      `start returned ${describeUserValue(result)}, not { index, term, isLeader }`,
-    );
+    const result = checkedStart(this.servers[id]!.raft.start(offered));
+    this.world.notice({ kind: 'answer', server: id, result });
+    return result;
   }
 
   deliver(id: PeerId, from: PeerId, message: RpcMessage): void {
@@ -150,7 +174,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
         return;
       }
       this.world.notice({ kind: 'return', server: server.id, ...called, reply: returned });
-      const body: unknown = structuredClone(returned);
+      const body: unknown = copyOf(returned);
       if (from === server.id || from === NONE) this.calls.settle(call, body);
       else this.world.transmit(server.id, from, { ...message, type: 'reply', body });
     };
@@ -189,7 +213,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
         this.calls.unreachable(call);
         return;
       }
-      const message: RpcMessage = { type: 'call', call, method, body: structuredClone(args) };
+      const message: RpcMessage = { type: 'call', call, method, body: copyOf(args) };
       const made: Call = { call, from: server.id, to, method, args: message.body };
       this.pending.set(call, made);
       this.world.notice({ kind: 'call', server: server.id, ...made });
@@ -256,12 +280,22 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
   }
 }
 
+/** A decoded Go value is already a copy, and nothing changes it. */
+function copyOf(body: unknown): unknown {
+  return body instanceof WireStruct ? body : structuredClone(body);
+}
+
 /** What the hub needs from its cluster. */
 export interface HubWorld {
   readonly size: number;
   nowMs(): number;
   /** `server` identifies the sleeper, if that is a server. */
   sleep(ms: number, server?: PeerId): Promise<void>;
+  /** Calls `wake` after a delay in microseconds. That returns whether the server did anything. */
+  after(us: number, server: PeerId, wake: () => boolean): void;
+  /** Which of a guest's diagnostics anybody reads. */
+  readonly wants: { readonly prints: boolean; readonly fields: boolean };
+  warn(text: string): void;
   random(name: string): LabRandom;
   interrupt(): void;
   reaches(from: PeerId, to: PeerId): boolean;

@@ -7,8 +7,10 @@ import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { OpenCall } from '../acts/act.ts';
 import type { ApplyMsg, ClientEnd, LabRaft, MakeRaft, LabServer } from '../api/api.ts';
 import type { LabRandom } from '../api/cluster.ts';
+import { solutionOf } from '../api/guest.ts';
 import type { Persister } from '../api/persister.ts';
 import { checkedServer } from './guards.ts';
+import { GuestRaft, type GuestWorld } from './guest-raft.ts';
 import { Channel, createLabEnv, checkResumedBySimulator } from './runtime.ts';
 
 /** What a server needs of its cluster. */
@@ -21,6 +23,10 @@ export interface ServerWorld {
   apply(from: PeerId, message: ApplyMsg): void;
   /** Reports an exception from the server's code. */
   failed(server: PeerId, error: unknown): void;
+  /** Returns the part of a guest's world that outlives its incarnations. */
+  guestWorld(
+    server: PeerId,
+  ): Omit<GuestWorld, 'servers' | 'persister' | 'random' | 'call' | 'apply'>;
 }
 
 /** The user's implementation. */
@@ -52,6 +58,18 @@ export class ClassServer {
   ) {
     this.id = id;
     this.world = world;
+    const solution = solutionOf(make);
+    if (solution !== null) {
+      this.raft = new GuestRaft(solution, {
+        ...world.guestWorld(id),
+        servers,
+        persister,
+        random,
+        call: (to, method, args) => world.call(this, to + 1, method, args),
+        apply: (message) => this.taken(message),
+      });
+      return;
+    }
     const ends = Array.from({ length: servers }, (_, to) => this.end(to + 1));
     const env = createLabEnv(world, id, random, (task) => this.runTask(task));
     const { keyValue } = make;
@@ -76,6 +94,8 @@ export class ClassServer {
 
   /** Returns the bound method of this name, or null if there is none. */
   handler(method: string): ((args: unknown) => unknown) | null {
+    const { raft } = this;
+    if (raft instanceof GuestRaft) return (args) => raft.serve(method, args);
     for (const object of [this.service, this.raft]) {
       const found = object === null ? undefined : (Reflect.get(object, method) as unknown);
       if (typeof found === 'function') return (args) => Reflect.apply(found, object, [args]);

@@ -32,7 +32,8 @@ export interface Drivable {
 interface Wait {
   /** The server that is sleeping, or NONE for the test and the network. */
   readonly server: PeerId;
-  readonly wake: () => void;
+  /** Returns false if it has resolved no promise and changed no server. */
+  readonly wake: () => boolean | void;
 }
 
 export class Driver {
@@ -51,10 +52,18 @@ export class Driver {
 
   /** Resolves after `us` microseconds of virtual time, or never if the run ends first. */
   sleep(us: number, server: PeerId = NONE): Promise<void> {
-    const { simulation, waiting } = this;
+    return new Promise((wake) => this.after(us, server, wake));
+  }
+
+  /**
+   * Calls `wake` after `us` microseconds. If that returns false, the simulation continues at once,
+   * which makes the idle timers of a polling server cheap.
+   */
+  after(us: number, server: PeerId, wake: Wait['wake']): void {
+    const { simulation } = this;
     const number = this.waits++;
     simulation.wakeAt(simulation.nowUs + us, number);
-    return new Promise((wake) => waiting.set(number, { server, wake }));
+    this.waiting.set(number, { server, wake });
   }
 
   /**
@@ -103,8 +112,8 @@ export class Driver {
       const wait = this.waiting.get(woken);
       this.waiting.delete(woken);
       openTasks(wait?.server);
-      wait?.wake();
-      await this.settle();
+      if (wait?.wake() === false) closeTasks();
+      else await this.settle();
     }
     if ('error' in outcome) throw outcome.error;
     return outcome.value;

@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
 import { AmbientNondeterminismError, codeUnderWay } from '../../sim/peer/purity-guard.ts';
-import type { LabRaft, StateResult, LabServer } from '../api/api.ts';
+import type { LabRaft, StartResult, StateResult, LabServer } from '../api/api.ts';
 
 /** The replacement for each forbidden function. Any other source is a clock. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
@@ -50,6 +50,12 @@ export function checkedState(raft: LabRaft): StateResult {
   throw new TypeError(`getState returned ${describeUserValue(state)}, not { term, isLeader }`);
 }
 
+/** Validates the result of `start`. Throws TypeError if it is malformed. */
+export function checkedStart(result: StartResult): StartResult {
+  if (isState(result) && Number.isInteger(result.index)) return result;
+  throw new TypeError(`start returned ${describeUserValue(result)}, not { index, term, isLeader }`);
+}
+
 /** Validates the result of `startServer`. Throws TypeError if it has no `raft`. */
 export function checkedServer(server: unknown): LabServer {
   const raft: unknown =
@@ -69,7 +75,7 @@ export function checkedInstallResult(answer: unknown): boolean {
   );
 }
 
-export function isState(value: unknown): value is StateResult {
+function isState(value: unknown): value is StateResult {
   return (
     typeof value === 'object' &&
     value !== null &&

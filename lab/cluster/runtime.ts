@@ -43,13 +43,14 @@ export function createLabEnv(
 }
 
 /** As in Go, a negative duration counts as 0. */
-function checkPause(ms: number): number {
+export function checkPause(ms: number): number {
   if (typeof ms === 'number' && !Number.isNaN(ms))
     return Math.min(Math.max(0, ms), MAX_RUN_US / 1000);
   throw new TypeError(`sleep was called with ${String(ms)}, not with milliseconds`);
 }
 
-function checkRange(n: number): number {
+/** Throws RangeError unless `env.int` accepts `n`. */
+export function checkRange(n: number): number {
   if (Number.isInteger(n) && n >= 1 && n <= 4_294_967_296) return n;
   throw new RangeError(`int was called with ${String(n)}, not with an integer from 1 to 2^32`);
 }

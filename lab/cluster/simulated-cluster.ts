@@ -228,6 +228,11 @@ export abstract class SimulatedCluster<S, M extends PeerMessage>
     return [];
   }
 
+  /** Describes where the goroutines of Go servers that seem stuck are waiting. */
+  waits(): readonly string[] {
+    return [];
+  }
+
   /** Returns the checks that were disabled in this run, with reasons. */
   unwatched(): readonly DisabledCheck[] {
     return disabledChecks(this.simulation.checker, this.simulation.peer);

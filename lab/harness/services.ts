@@ -1,6 +1,7 @@
 /** The services that the harness runs on top of the peers. */
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
+import type { SnapshotFormat } from '../api/guest.ts';
 
 /**
  * The base class of services. Errors arise inside simulator events, so they are stored until the
@@ -42,11 +43,21 @@ export abstract class ServiceLayer {
 /** A service takes a snapshot at the index before each multiple of this. */
 export const SNAPSHOT_INTERVAL = 10;
 
-/** A service's state: all applied commands. Position 0 is unused, as indexes start at 1. */
-interface SnapshotContent {
-  readonly index: number;
-  readonly commands: readonly (LabCommand | null)[];
-}
+/** The snapshots of services in TypeScript. */
+export const JSON_SNAPSHOTS: SnapshotFormat = {
+  encode: (index, commands) => new TextEncoder().encode(JSON.stringify({ index, commands })),
+  decode(data) {
+    try {
+      const { index, commands } = JSON.parse(new TextDecoder().decode(data)) as Record<
+        string,
+        unknown
+      >;
+      return typeof index === 'number' && Array.isArray(commands) ? [index, commands] : null;
+    } catch {
+      return null;
+    }
+  },
+};
 
 /**
  * The services of the Raft tests. They record what each server applies and compare it with the
@@ -57,10 +68,15 @@ export class Services extends ServiceLayer {
   readonly applied: readonly Map<number, LabCommand>[];
   private readonly snapshots: boolean;
   private readonly lastApplied: number[];
+  private readonly format: SnapshotFormat;
+  /** See `Edition.isLenient`. */
+  private readonly isLenient: boolean;
 
   constructor(cluster: LabCluster, snapshots: boolean) {
     super(cluster);
     this.snapshots = snapshots;
+    this.format = cluster.solution?.snapshots ?? JSON_SNAPSHOTS;
+    this.isLenient = cluster.solution?.edition.isLenient === true;
     this.applied = Array.from({ length: cluster.size }, () => new Map<number, LabCommand>());
     this.lastApplied = Array.from({ length: cluster.size }, () => 0);
   }
@@ -68,7 +84,7 @@ export class Services extends ServiceLayer {
   override starting(i: number): void {
     if (!this.snapshots) return;
     this.lastApplied[i] = 0;
-    const stored = this.cluster.storedSnapshot(i);
+    const stored = this.isLenient ? null : this.cluster.storedSnapshot(i);
     if (stored !== null && stored.length > 0) this.install(i, stored, null);
   }
 
@@ -84,7 +100,8 @@ export class Services extends ServiceLayer {
     } else if (message.commandValid) {
       const index = message.commandIndex!;
       const expected = this.lastApplied[i]! + 1;
-      if (index !== expected) {
+      if (this.isLenient && index < expected) return;
+      if (!this.isLenient && index !== expected) {
         this.fail(`expected server ${i} to apply index ${expected}, found ${index}`);
         return;
       }
@@ -114,29 +131,40 @@ export class Services extends ServiceLayer {
   private capture(i: number, index: number): void {
     const commands: (LabCommand | null)[] = [];
     for (let at = 0; at <= index; at++) commands.push(this.applied[i]!.get(at) ?? null);
-    const content: SnapshotContent = { index, commands };
-    this.cluster.snapshot(i, index, new TextEncoder().encode(JSON.stringify(content)));
+    const { format } = this;
+    // The commands of the snapshot tests are numbers.
+    const data = this.isLenient
+      ? format.encode(Number(commands[index]))
+      : format.encode(index, commands);
+    this.cluster.snapshot(i, index, data);
   }
 
   /** Restores the service from a snapshot. `announced` is null if it comes from the persister. */
   private install(i: number, data: Uint8Array, announced: number | null): void {
-    const content = decode(data);
+    const content = this.format.decode(data);
     if (content === null) {
       this.fail(`expected a snapshot that its service wrote, found other bytes at server ${i}`);
       return;
     }
-    if (announced !== null && announced !== content.index) {
+    const own = this.applied[i]!;
+    const [first, commands] = content;
+    if (this.isLenient) {
+      own.clear();
+      own.set(announced!, first);
+      this.lastApplied[i] = announced!;
+      return;
+    }
+    if (announced !== null && announced !== first) {
       this.fail(
-        `expected the snapshot at server ${i} to end at index ${announced}, found ${content.index}`,
+        `expected the snapshot at server ${i} to end at index ${announced}, found ${first}`,
       );
       return;
     }
-    const own = this.applied[i]!;
     own.clear();
-    for (const [index, command] of content.commands.entries()) {
+    for (const [index, command] of commands.entries()) {
       if (command !== null) own.set(index, command);
     }
-    this.lastApplied[i] = content.index;
+    this.lastApplied[i] = first;
   }
 }
 
@@ -145,14 +173,4 @@ export function formatLabCommand(command: LabCommand | undefined): string {
   if (command === undefined) return 'nothing';
   const text = JSON.stringify(command);
   return text.length <= 24 ? text : `${text.slice(0, 20)}..."`;
-}
-
-function decode(data: Uint8Array): SnapshotContent | null {
-  try {
-    const content = JSON.parse(new TextDecoder().decode(data)) as Partial<SnapshotContent> | null;
-    const { index, commands } = content ?? {};
-    return typeof index === 'number' && Array.isArray(commands) ? { index, commands } : null;
-  } catch {
-    return null;
-  }
 }

@@ -2,6 +2,7 @@
 import type { PeerMessage } from '../../contract/peer.ts';
 import { structuralDigest } from '../../sim/node/commands.ts';
 import { mix32 } from '../../sim/random/mix.ts';
+import { bytesDigest, WireStruct } from '../api/guest.ts';
 
 export interface RpcMessage extends PeerMessage {
   readonly type: 'call' | 'reply';
@@ -19,15 +20,17 @@ export const rpcKinds: Readonly<Record<string, null>> = Object.fromEntries(
   METHODS.flatMap((name) => [name, `${name}Reply`]).map((name) => [name, null]),
 );
 
-export function rpcKind({ type, method }: RpcMessage): string {
-  const name = METHODS.includes(method) ? method : 'other';
+export function rpcKind({ type, method, body }: RpcMessage): string {
+  const spelt = body instanceof WireStruct ? method[0]!.toLowerCase() + method.slice(1) : method;
+  const name = METHODS.includes(spelt) ? spelt : 'other';
   return type === 'reply' ? `${name}Reply` : name;
 }
 
 export function rpcMessageDigest({ type, call, method, body }: RpcMessage): number {
+  const bytes = WireStruct.bytesOf(body);
   return mix32(
     mix32(structuralDigest(method), call),
-    structuralDigest(body) ^ (type === 'call' ? 1 : 2),
+    (bytes === null ? structuralDigest(body) : bytesDigest(bytes)) ^ (type === 'call' ? 1 : 2),
   );
 }
 

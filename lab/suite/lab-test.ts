@@ -15,7 +15,8 @@ interface AnyTest {
 }
 
 export interface RaftTest extends AnyTest {
-  readonly part: '2A' | '2B' | '2C' | '2D';
+  /** Since 2024, Raft is the course's third lab. */
+  readonly part: `${2 | 3}${'A' | 'B' | 'C' | 'D'}`;
   /** Whether the services take snapshots. */
   readonly snapshots: boolean;
   readonly run: (h: Harness) => Promise<void>;

@@ -23,8 +23,8 @@ export type LabClass = (new (...args: Parameters<MakeRaft>) => LabRaft) &
 
 export interface Config {
   /**
-   * The peer that every command runs, unless `--peer` overrides it. Lab-style servers run only in
-   * `lab`. Default: the built-in Raft.
+   * The peer that every command runs, unless `--peer` overrides it. For a Raft in Go, use
+   * `goLab`. Default: the built-in Raft.
    */
   // oxlint-disable-next-line typescript/no-explicit-any -- any state, message and input types
   readonly peer?: Peer<any, any, any> | MakeRaft | LabClass;

@@ -1,5 +1,6 @@
 /** One interface to the two kinds of peer that the lab can test: pure peers and lab classes. */
 import type { MakeRaft } from '../../lab/api/api.ts';
+import { solutionOf, type Solution } from '../../lab/api/guest.ts';
 import type { LabEventListener } from '../../lab/acts/act.ts';
 import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { describeRpc, rpcKinds, type RpcMessage } from '../../lab/network/rpc-message.ts';
@@ -32,6 +33,8 @@ export interface LabSubject {
   readonly name: string;
   /** The pure peer that the servers run, or null for lab-style servers. */
   readonly peer: Peer | null;
+  /** The compiled solution that the servers run, if they are written in Go. */
+  readonly solution?: Solution | null | undefined;
   /** The message kinds. Traces use them together with `describe`. */
   readonly messageKinds: readonly string[];
   describe(message: PeerMessage): string;
@@ -72,6 +75,7 @@ export function classSubject(make: MakeRaft, without: readonly string[] = []): L
   return {
     name: make.name,
     peer: null,
+    solution: solutionOf(make),
     messageKinds: Object.keys(rpcKinds),
     describe: (message) => describeRpc(message as RpcMessage),
     disabled: without,

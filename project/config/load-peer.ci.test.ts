@@ -117,7 +117,7 @@ describe('a file that is not a peer is rejected:', () => {
   test('a missing file, and a directory', () => {
     expect(loaded['none.ts']).toMatchObject({ code: 'E_FILE' });
     expect(loaded['none.ts']!.message).toContain('no such file or directory');
-    expect(loaded['.']!.message).toContain('it is a directory or device');
+    expect(loaded['.']!.message).toContain('found no Go files');
   });
 
   test('with the location where it threw', () => {

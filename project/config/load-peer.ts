@@ -1,4 +1,8 @@
-/** Loads the user's peer: a pure peer, or a class or factory function for the lab. */
+/** Loads the user's peer: a pure peer, a class or factory function for the lab, or a Raft in Go. */
+import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { GoBuild } from '../../lab/go/build.ts';
 import type { MakeRaft } from '../../lab/api/api.ts';
 import { thrownAt } from '../../sim/peer/thrown.ts';
 import type { Peer } from '../../contract/peer.ts';
@@ -16,16 +20,36 @@ const A_PEER =
 export interface Export {
   readonly module: UserModule;
   readonly name: string;
+  /** Present if `module.path` is the directory of a solution in Go. */
+  readonly go?: GoBuild;
 }
 
 /**
- * Transpiles the module of `FILE` or `FILE#NAME`. Throws RaftSimError: E_FILE if the file cannot be
- * read, and E_SYNTAX if it cannot be transpiled.
+ * Transpiles the module of `FILE` or `FILE#NAME`, or compiles the Go in `DIRECTORY`. Throws
+ * RaftSimError: E_FILE if the file cannot be read, E_SYNTAX if it cannot be transpiled, and the
+ * errors of `buildGo`.
  */
 export async function transpileExport(text: string): Promise<Export> {
+  const directory = goDirectoryOf(text);
+  if (directory !== null) {
+    const go = await (await import('../../lab/go/build.ts')).buildGo(directory);
+    const module = { path: directory, url: pathToFileURL(go.module).href, code: go.code };
+    return { module, name: 'default', go };
+  }
   const at = text.lastIndexOf('#');
   const path = at < 0 ? text : text.slice(0, at);
   return { module: await transpile(path), name: at < 0 ? 'default' : text.slice(at + 1) };
+}
+
+/** A Go file stands for its package. Returns null for anything but such a file or a directory. */
+function goDirectoryOf(path: string): string | null {
+  try {
+    if (statSync(path).isDirectory()) return path;
+    return path.endsWith('.go') ? dirname(path) : null;
+  } catch {
+    // `transpile` reports it.
+    return null;
+  }
 }
 
 /**
@@ -34,7 +58,8 @@ export async function transpileExport(text: string): Promise<Export> {
  * and the module exports other peers.
  */
 export async function resolveExport(wanted: Export): Promise<Export> {
-  const { module, name } = wanted;
+  const { module, name, go } = wanted;
+  if (go !== undefined) return wanted;
   const exports = await loadModule(module);
   if (exports[name] !== undefined) return wanted;
   const names = Object.keys(exports).filter((each) => looksLikePeer(exports[each]));
@@ -68,8 +93,11 @@ function looksLikePeer(value: unknown): boolean {
  * E_SCHEMA if the export is not a peer.
  */
 export async function loadPeer(wanted: Export): Promise<LabSubject> {
-  const { module, name } = await resolveExport(wanted);
-  const exported = (await loadModule(module))[name];
+  const { module, name, go } = await resolveExport(wanted);
+  const exported =
+    go === undefined
+      ? (await loadModule(module))[name]
+      : (await import('../../lab/go/solution.ts')).loadGo(module.path, go);
   return toLabSubject(exported, module.path, `export ${name}`);
 }
 
@@ -107,7 +135,7 @@ export async function loadModule({
 }
 
 /** Turns a class into a factory function. A factory is returned unchanged. */
-function toFactory(exported: LabClass | MakeRaft): MakeRaft {
+export function toFactory(exported: LabClass | MakeRaft): MakeRaft {
   // Only its source text distinguishes a class from a function.
   if (!/^class\b/.test(Function.prototype.toString.call(exported))) return exported as MakeRaft;
   const constructor = exported as LabClass;
@@ -154,6 +182,7 @@ function withErrorSource(path: string, subject: LabSubject): LabSubject {
   return {
     name: subject.name,
     peer: subject.peer,
+    solution: subject.solution,
     messageKinds: subject.messageKinds,
     disabled: subject.disabled,
     without: (names) => withErrorSource(path, subject.without(names)),

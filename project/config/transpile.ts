@@ -20,6 +20,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { BuildFailure, OnResolveArgs, OnResolveResult, Plugin } from 'esbuild';
+import { STEP_PROMISE } from '../../lab/api/guest.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
 import { entryOf, isBundledModule, reexport, runningFile } from './library.ts';
@@ -40,11 +41,18 @@ export interface UserModule {
   readonly formerCodes?: readonly string[];
 }
 
+/** Builds `async` functions on promises that a step can run to completion (see lab/bridge). */
+const STEPPED = {
+  supported: { 'async-await': false, 'async-generator': false, 'for-await': false },
+  banner: { js: `const Promise = globalThis[Symbol.for(${JSON.stringify(STEP_PROMISE)})];` },
+};
+
 /**
- * Throws RaftSimError: E_FILE if the file cannot be read, E_TOO_LARGE for more than 64 MiB of
- * sources, and E_SYNTAX if it does not transpile.
+ * With `isStepped`, the result is for lab-style servers behind the peer contract. Throws
+ * RaftSimError: E_FILE if the file cannot be read, E_TOO_LARGE for more than 64 MiB of sources, and
+ * E_SYNTAX if it does not transpile.
  */
-export async function transpile(path: string): Promise<UserModule> {
+export async function transpile(path: string, isStepped = false): Promise<UserModule> {
   checkFile(path);
   const file = resolve(path);
   const folder = temporaryFolder();
@@ -66,6 +74,7 @@ export async function transpile(path: string): Promise<UserModule> {
       sourcesContent: false,
       define: { 'import.meta.url': JSON.stringify(pathToFileURL(file).href) },
       plugins: [externals, ownUrls(file)],
+      ...(isStepped && STEPPED),
       logLevel: 'silent',
     });
     checkSize(

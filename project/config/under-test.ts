@@ -8,6 +8,7 @@ import { EMPTY_PROJECT, useProject } from '../../scenarios/project.ts';
 import { peerUnderTest, withClients } from '../../scenarios/subject.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import { checkConfig, registerAll, withDefaults, toProject, type Config } from './config.ts';
+import { labScenario } from './lab-scenario.ts';
 import { pureSubject, type LabSubject } from './lab-subject.ts';
 import { resolveExport, loadModule, loadPeer, toLabSubject, type Export } from './load-peer.ts';
 import type { UserModule } from './transpile.ts';
@@ -20,6 +21,10 @@ export interface Setup {
   readonly isConfigNamed: boolean;
   /** The export that `--peer` selected, or null. */
   readonly peer: Export | null;
+  /** Whether lab-style servers will run only in the lab's tests, and so need no peer contract. */
+  readonly isLabOnly?: boolean;
+  /** The second transpilation of a lab-style class, once it has been made. */
+  readonly stepped?: UserModule;
 }
 
 const EMPTY_SETUP: Setup = { config: null, isConfigNamed: false, peer: null };
@@ -65,22 +70,29 @@ async function load(next: Setup): Promise<void> {
       : loaded.peer === undefined
         ? null
         : toLabSubject(loaded.peer, next.config!.path, 'peer');
-  useProject(toProject(loaded, named?.peer ?? undefined));
-  [current, config, subject] = [{ ...next, peer }, loaded, named];
+  let setup: Setup = { ...next, peer };
+  if (named?.peer === null && next.isLabOnly !== true) {
+    const { bridge } = await import('./lab-bridge.ts');
+    const { peer: bridged, stepped } = await bridge(named, setup);
+    setup = { ...setup, ...(stepped && { stepped }) };
+    const scenarios = [...(loaded.scenarios ?? []), labScenario];
+    useProject(toProject({ ...loaded, scenarios }, bridged));
+  } else useProject(toProject(loaded, named?.peer ?? undefined));
+  [current, config, subject] = [setup, loaded, named];
 }
 
 /**
  * Loads a second peer with the options of the one under test. Throws RaftSimError as `loadPeer`
- * does, and E_USAGE if it is not a pure peer.
+ * does.
  */
 export async function loadComparisonPeer(exported: Export): Promise<Peer> {
-  const { peer, name: found } = await loadPeer(exported);
-  if (peer !== null) return withClients(withDefaults(peer, config.options));
-  const source = exported.module.path;
-  throw new RaftSimError('E_USAGE', { source, found, expected: A_PURE_PEER });
+  const other = await loadPeer(exported);
+  const setup = { ...EMPTY_SETUP, peer: await resolveExport(exported) };
+  const peer = other.peer ?? (await (await import('./lab-bridge.ts')).bridge(other, setup)).peer;
+  return withClients(withDefaults(peer, config.options));
 }
 
-const A_PURE_PEER = 'a pure peer: lab-style servers run only in the lab';
+const A_PURE_PEER = 'a pure peer: load lab-style servers with loadLabPeer';
 
 const registered = new WeakSet<Config>();
 
@@ -108,8 +120,14 @@ export function exportUnderTest(): Export | null {
   return peer ?? (module === null ? null : { module, name: 'default' });
 }
 
-function setupKey({ config: file, peer }: Setup): string {
-  return JSON.stringify([file?.url, peer?.module.url, peer?.name]);
+function setupKey({ config: file, peer, isLabOnly = false }: Setup): string {
+  return JSON.stringify([
+    file?.url,
+    peer?.module.url,
+    peer?.name,
+    peer?.go && peer.module.path,
+    (file ?? peer) !== null && isLabOnly,
+  ]);
 }
 
 async function loadConfig(module: UserModule): Promise<Config> {
@@ -127,7 +145,12 @@ export function nameUnderTest(): string | null {
 export function originOf({ name }: Pick<Peer, 'name'>): PeerOrigin {
   const module = current.peer?.module ?? current.config;
   if (module === null || subject === null || subject.name !== name) return { name };
-  return { name, file: nameUnderTest() ?? module.path, code: module.code };
+  return {
+    name,
+    file: nameUnderTest() ?? module.path,
+    code: module.code,
+    ...subject.solution?.origin,
+  };
 }
 
 /** A stored digest, or today's if it is a former digest of a loaded module. */

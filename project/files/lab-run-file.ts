@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { formatSeed, parseSeed, type Seed } from '../../sim/random/choose.ts';
 import { describeValue, didYouMean, jsonText, RaftSimError } from '../../lib/errors.ts';
 import type { LabTest } from '../../lab/suite/lab-test.ts';
-import { ALL_LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
+import { ALL_LAB_TESTS, testOfAnyEdition } from '../../lab/suite/index.ts';
 import { checkOutcome } from '../../sim/schedule/file/checks.ts';
 import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
@@ -53,7 +53,7 @@ export function parseLabRunFile(input: string, source: string): LabRunFile {
   const result = schema.safeParse(parsed, { jitless: true });
   if (!result.success) throw schemaError(parsed, result.error.issues, source);
   const { data } = result;
-  const test = labTestNamed(data.test);
+  const test = testOfAnyEdition(data.test);
   if (test === undefined) {
     const names = ALL_LAB_TESTS.map(({ name }) => name);
     throw new RaftSimError('E_SCHEMA', {

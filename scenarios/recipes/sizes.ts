@@ -18,7 +18,7 @@ const USUAL_SIZE = 5;
 export function defaultSizes({ sizeWeights }: Sized): PeerRange {
   return sizeWeights === undefined
     ? { peersMin: USUAL_SIZE, peersMax: USUAL_SIZE }
-    : { peersMin: 1, peersMax: sizeWeights.length };
+    : { peersMin: 1 + sizeWeights.findIndex((weight) => weight > 0), peersMax: sizeWeights.length };
 }
 
 /** The size of the cluster that runs with this seed, by the scenario's weights or else uniformly. */

@@ -68,13 +68,12 @@ const PURE: Readonly<Record<string, Row>> = {
 const failuresIn = (directory: string): string[] =>
   readdirSync(directory).filter((name) => name.endsWith('.json'));
 
-const ONLY_PURE: Row = ['--seeds 1..2', 2, /needs a pure peer/];
 const ONLY_LAB: Row = ['FILE', 2, /a run of the lab/];
 
 /** The lab's own style, which stores nothing: the lab runs it, and its failures can be looked at. */
 const CLASS: Readonly<Record<string, Row>> = {
   lab: ['TestPersist12C --seeds 1..2 --results failures', 1, /Vote Once/],
-  fuzz: ONLY_PURE,
+  fuzz: ['--seeds 1..20 --no-shrink --failures fuzzed', 1, /Restart Truth/],
   merge: ['failures', 1, /Vote Once/],
   replay: ['FILE', 1, /reproduced/],
   shrink: ONLY_LAB,
@@ -82,14 +81,14 @@ const CLASS: Readonly<Record<string, Row>> = {
   blame: ['FILE', 2, /can be read but not resumed/],
   diff: ['FILE FILE', 0, /the same in both/],
   bisect: ['FILE', 128, /a run of the lab/],
-  ask: ['elected', 2, /needs a pure peer/],
   ...SERVERS,
   export: ['mermaid FILE --to 40', 0, /sequenceDiagram/],
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 2, /a run of the lab/],
-  search: ['--depth 5', 2, /needs a pure peer/],
-  'crash-points': ['1 --scenario calm', 2, /needs a pure peer/],
-  coverage: ONLY_PURE,
+  ask: PURE['ask']!,
+  search: ['--depth 5', 2, /`save` and `restore`/],
+  'crash-points': ['1 --scenario calm --peers 3', 1, /Restart Truth/],
+  coverage: ['--seeds 1..20', 1, /VIOLATED/],
 };
 
 /** What differs between versions of Node is how code is loaded, in this thread and in workers. The others are for the nightly run. */

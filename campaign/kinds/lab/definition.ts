@@ -1,7 +1,7 @@
 /** The `lab` campaign kind: its stored form, and how its shards merge. */
 import { z } from 'zod';
 import { describeValue } from '../../../lib/errors.ts';
-import { ALL_LAB_TESTS } from '../../../lab/suite/index.ts';
+import { TESTS_OF_ALL_EDITIONS } from '../../../lab/suite/index.ts';
 import { int, oneOf, bool } from '../../../sim/schedule/file/fields.ts';
 import { list, longList } from '../../../sim/schedule/file/list.ts';
 import type { LimitNote, RunId } from '../../engine/kind.ts';
@@ -51,7 +51,7 @@ export interface LabState {
   readonly elapsedMs: number;
 }
 
-const test = oneOf(ALL_LAB_TESTS.map(({ name }) => name));
+const test = oneOf(TESTS_OF_ALL_EDITIONS.map(({ name }) => name));
 const amounts = longList(amount);
 
 export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFailureReport> = {

@@ -1,7 +1,7 @@
 /** The worker side of a lab campaign: enumerates and executes its runs. */
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
-import { labTestNamed } from '../../../lab/suite/index.ts';
+import { testOfAnyEdition } from '../../../lab/suite/index.ts';
 import { chunkedKind, type Runner, type ChunkedKind } from '../../engine/chunk.ts';
 import type { RunId } from '../../engine/kind.ts';
 import { seedAt, seedCount, type SeedSet } from '../../engine/seed-set.ts';
@@ -129,7 +129,7 @@ function tallyOf({ test, seed, run }: LabFinding): LabTally {
 
 /** Throws Error if there is no such test. The command line has already checked this. */
 export function registeredTest(name: string): LabTest {
-  const test = labTestNamed(name);
+  const test = testOfAnyEdition(name);
   if (test === undefined) throw new Error(`no test '${name}'`);
   return test;
 }

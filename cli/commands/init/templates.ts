@@ -21,13 +21,18 @@ const SPECS = {
     firstCommands: ['# Run the unit test', 'npm test', '# Find the planted bug', FUZZ],
   },
   lab: {
-    summary: "the skeleton of MIT's 6.824 lab, with the same names, for 'lab'.",
+    summary: "the skeleton of MIT's 6.824 lab, with the same names.",
     scripts: { simulate: 'raft-sim lab --seeds 1..100' },
     firstCommands: [
       '# Both fail until you write leader election',
       'npm test',
       'npx --no -- raft-sim lab 2A',
     ],
+  },
+  'lab-go': {
+    summary: 'a skeleton for the same lab in Go. Needs Go 1.24 or later.',
+    scripts: { simulate: 'raft-sim lab --seeds 1..5' },
+    firstCommands: ['# Fails until you write leader election', 'npx --no -- raft-sim lab 3A'],
   },
   etcd: {
     summary: 'etcd/raft, in the version or fork that your Go module requires. Needs Go.',

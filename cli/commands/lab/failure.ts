@@ -41,6 +41,8 @@ export function printLabDetails(terminal: Terminal, report: LabFailureReport): v
   }
   for (const each of describeStuckHandlers(run.openCalls))
     out(`${label('Stuck')}${printable(each)}`);
+  for (const [i, each] of (run.waits ?? []).entries())
+    out(`${label(i === 0 ? 'Waiting' : '')}${printable(each)}`);
   printDisabled(terminal, run.unwatched);
   printCommands(terminal, report);
   if (artefactError !== null) printUnwritten(terminal, 'schedule file', artefactError);

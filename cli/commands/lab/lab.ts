@@ -17,7 +17,13 @@ import {
   subjectUnderTest,
 } from '../../../project/config/under-test.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
-import { ALL_LAB_TESTS, LAB_TESTS, labTestNamed } from '../../../lab/suite/index.ts';
+import {
+  ALL_LAB_TESTS,
+  LAB_TESTS,
+  labTestNamed,
+  testsOfEdition,
+} from '../../../lab/suite/index.ts';
+import type { Edition } from '../../../lab/api/guest.ts';
 import { didYouMean } from '../../../lib/errors.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
@@ -53,13 +59,15 @@ and saved to a file for replay, step, explore and export. The file of a pure pee
 
 --peer tests your own code: a JavaScript or TypeScript file that exports a Peer, or a function or
 class that creates lab-style servers (see docs/lab.md). FILE uses the default export, and FILE#NAME
-a named one.
+a named one. It may also be the directory of a solution in Go (see docs/go-lab.md), which gets the
+Raft tests and the names of its own edition.
 
 Examples
   ${invocation()} lab 2A                one part
   ${invocation()} lab --seeds 1..1000   all Raft tests, 1000 seeds
   ${invocation()} lab TestBackup2B --seeds 17 --trace
-  ${invocation()} lab 2A 2B --peer my-raft.ts --seeds 1..100`);
+  ${invocation()} lab 2A 2B --peer my-raft.ts --seeds 1..100
+  ${invocation()} lab 3C --peer ~/6.5840/src/raft1`);
 
 const PARTS: readonly string[] = [
   '2A',
@@ -122,8 +130,9 @@ export function addLabCommand(
       const results = resultsDirectory(flags, givenFailures(command));
       const given = failureLimit(flags, command.getOptionValueSource('maxFailures') === 'cli');
       const asked = { ...flags, maxFailures: given };
-      const tests = parseLabTests(words);
-      for (const note of await editionNotes(words)) terminal.err(note);
+      const edition = subjectUnderTest().solution?.edition;
+      const tests = edition === undefined ? parseLabTests(words) : parseGoTests(words, edition);
+      if (edition === undefined) for (const note of await editionNotes(words)) terminal.err(note);
       finish(await runLabCommand(terminal, tests, asked, results));
     });
 }
@@ -192,6 +201,29 @@ function withCase(word: string): string {
   const stems = ALL_LAB_TESTS.map(({ name }) => name.replace(/[0-9][A-Z]$/, ''));
   const known = stems.find((each) => each.toLowerCase() === stem.toLowerCase());
   return known !== undefined || stem === '' ? (known ?? '') + part.toUpperCase() : word;
+}
+
+/**
+ * Like {@link parseLabTests}, for a Go solution. Only its edition's Raft tests exist, so a name with
+ * the other lab's number is an error: in 2022, 3A was the key/value service.
+ */
+export function parseGoTests(given: readonly string[], edition: Edition): readonly LabTest[] {
+  const words = given.map(withCase);
+  const tests = testsOfEdition(edition);
+  const parts = [...new Set(tests.map(({ part }) => part))];
+  const names = [...parts, ...tests.map(({ name }) => name)];
+  const unknown = words.find((word) => !names.includes(word));
+  if (unknown !== undefined) {
+    const renumbered = unknown.replace(/[23](?=[A-D]$)/, String(edition.raftLab));
+    const expected = `a Raft part of this solution's edition (${parts.join(', ')}) or one of its tests`;
+    const hint = names.includes(renumbered)
+      ? `Did you mean ${renumbered}?`
+      : didYouMean(unknown, names);
+    throw usage('lab', unknown, expected, hint);
+  }
+  return tests.filter(
+    ({ name, part }) => words.length === 0 || words.includes(name) || words.includes(part),
+  );
 }
 
 /** Returns the 2022 name of a part or test. A name that is valid in 2022 keeps its meaning. */

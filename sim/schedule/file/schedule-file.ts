@@ -65,6 +65,8 @@ export interface PeerOrigin {
    */
   readonly file?: string | undefined;
   readonly code?: string | undefined;
+  /** The compiler that produced the code, such as `go1.26.3`; absent if it was not compiled. */
+  readonly toolchain?: string | undefined;
 }
 
 export interface ScheduleFile {

@@ -192,6 +192,7 @@ export const scheduleFileSchema = z.strictObject({
     name: label,
     file: text(4_096).optional(),
     code: hash.optional(),
+    toolchain: text(100).optional(),
   }),
   scenario: label,
   seed: z.custom<string>((value) => typeof value === 'string' && parseSeed(value) !== undefined, {

@@ -1,0 +1,360 @@
+/**
+ * Finds the fields in which a solution keeps its vote and its log. Names and index conventions vary,
+ * and a wrong guess would cause false alarms. So three servers go through a short script whose true
+ * votes and logs are known, and a reading is used only if it agrees with them at every point.
+ */
+import type { Us } from '../../contract/index.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import type { LabCommand, StartResult } from '../api/api.ts';
+import type { Guest, GuestInput, GuestOutput, Layout, Solution } from '../api/guest.ts';
+import { asksForVote, grantsVote, kindOfMethod } from './messages.ts';
+import { NO_LAYOUT, valueAt } from './readings.ts';
+
+const SERVERS = 3;
+const STEP_US = 10_000;
+/** How long the script waits for each of its goals. */
+const PATIENCE_US = 6_000_000;
+/** Stops a solution that makes calls in an endless loop. */
+const MAX_INPUTS = 60_000;
+const MAX_DEPTH = 3;
+
+interface Entry {
+  readonly term: number;
+  readonly command: LabCommand;
+}
+
+/** A server's fields at a moment when its log is known. It may have dropped `compacted` entries. */
+interface LogSample {
+  readonly fields: unknown;
+  readonly log: readonly Entry[];
+  readonly compacted: number;
+}
+
+interface VoteSample {
+  readonly fields: unknown;
+  readonly vote: number;
+}
+
+class GaveUp extends Error {}
+
+interface Server {
+  guest: Guest;
+  readonly owner: object;
+  state: Uint8Array;
+  snapshot: Uint8Array;
+  /** The service's state. Position 0 is unused. */
+  commands: (LabCommand | null)[];
+  offered: Uint8Array;
+  started: StartResult | null;
+  isCut: boolean;
+}
+
+class Script {
+  readonly votes: VoteSample[] = [];
+  readonly logs: LogSample[] = [];
+  private readonly solution: Solution;
+  private readonly servers: readonly Server[];
+  private readonly log: Entry[] = [];
+  private compacted = 0;
+  private nowUs: Us = 0;
+  private inputs = 0;
+  /** Inputs for this step, and failed calls for the next. */
+  private queue: (readonly [Guest, Server, GuestInput])[] = [];
+  private failed: typeof this.queue = [];
+  private readonly requests: { guest: Guest; from: number; id: number; isBallot: boolean }[] = [];
+
+  constructor(solution: Solution) {
+    this.solution = solution;
+    this.servers = Array.from({ length: SERVERS }, (): Server => {
+      const [owner, none] = [{}, new Uint8Array()];
+      const disk = { state: none, snapshot: none, offered: none };
+      return {
+        ...disk,
+        guest: solution.create(owner),
+        owner,
+        commands: [],
+        started: null,
+        isCut: false,
+      };
+    });
+  }
+
+  /** Throws if the solution crashes or fails to make progress. */
+  play(): void {
+    for (const server of this.servers) this.boot(server);
+    this.commit(3);
+    // The next leader inherits an entry that is not known to be committed, for which some solutions
+    // append a hidden no-op.
+    const first = this.leader();
+    this.log.push(this.propose(first));
+    this.drain((server, input) => server !== first || input.kind !== 'reply');
+    first.isCut = true;
+    const stale = [...this.log, this.propose(first), this.propose(first)];
+    this.drain();
+    this.logs.push({ fields: first.guest.fields(), log: stale, compacted: 0 });
+    this.until(() => this.leader() !== first);
+    this.commit(2);
+    if (this.solution.edition.tests.some((name) => name.endsWith('2D'))) this.compact();
+    this.commit(2);
+    first.isCut = false;
+    this.commit(1);
+    for (const server of this.servers) {
+      server.guest = this.solution.create(server.owner);
+      this.boot(server);
+    }
+    this.commit(1);
+  }
+
+  private boot(server: Server): void {
+    const { state, snapshot } = server;
+    server.commands = [...(this.solution.snapshots.decode(snapshot)?.[1] ?? [null])];
+    const me = this.servers.indexOf(server);
+    this.send(server, {
+      kind: 'boot',
+      me,
+      servers: SERVERS,
+      state,
+      snapshot,
+      pausesPerMille: 0,
+      watch: null,
+    });
+  }
+
+  private get connected(): readonly Server[] {
+    return this.servers.filter(({ isCut }) => !isCut);
+  }
+
+  private leader(): Server {
+    const find = (): Server | undefined =>
+      this.connected.find(
+        ({ guest: { status } }) =>
+          status.isLeader && this.connected.every(({ guest }) => guest.status.term === status.term),
+      );
+    this.until(() => find() !== undefined);
+    return find()!;
+  }
+
+  private propose(server: Server): Entry {
+    const command = 1000 + this.inputs;
+    server.started = null;
+    this.run(server, { kind: 'start', command, isAlone: false });
+    this.until(() => server.started !== null);
+    const { term, isLeader } = server.started!;
+    if (!isLeader) throw new GaveUp();
+    return { term, command };
+  }
+
+  private commit(count: number): void {
+    const { log } = this;
+    for (let i = 0; i < count; i++) log.push(this.propose(this.leader()));
+    const hasLog = ({ commands }: Server): boolean =>
+      log.every(({ command }, i) => commands[i + 1] === command);
+    this.until(() => this.connected.every(hasLog));
+    this.sample();
+  }
+
+  private compact(): void {
+    const index = (this.compacted = this.log.length);
+    for (const server of this.connected) {
+      const data = this.solution.snapshots.encode(index, server.commands);
+      this.send(server, { kind: 'snapshot', index, data });
+    }
+    this.drain();
+    this.sample();
+  }
+
+  private sample(): void {
+    const { compacted } = this;
+    for (const { guest } of this.connected)
+      if (!guest.isBlocked)
+        this.logs.push({ fields: guest.fields(), log: [...this.log], compacted });
+  }
+
+  private until(isDone: () => boolean): void {
+    for (const endUs = this.nowUs + PATIENCE_US; !isDone(); this.drain()) {
+      if ((this.nowUs += STEP_US) > endUs) throw new GaveUp();
+      this.queue.push(...this.failed.splice(0));
+      for (const server of this.servers)
+        if (server.guest.nextUs <= this.nowUs) this.send(server, { kind: 'advance' });
+    }
+  }
+
+  private send(server: Server, input: GuestInput): void {
+    this.queue.push([server.guest, server, input]);
+  }
+
+  /** Runs the queued inputs, and drops those that `admits` rejects. */
+  private drain(admits = (_server: Server, _input: GuestInput): boolean => true): void {
+    for (const [guest, server, input] of this.queue)
+      if (guest === server.guest && admits(server, input)) this.run(server, input);
+    this.queue = [];
+  }
+
+  private run(server: Server, input: GuestInput): void {
+    if (++this.inputs > MAX_INPUTS) throw new GaveUp();
+    for (const output of server.guest.run(input, this.nowUs, this.inputs))
+      this.carryOut(server, output);
+  }
+
+  private carryOut(server: Server, output: GuestOutput): void {
+    const { guest } = server;
+    const { solution, servers } = this;
+    const me = servers.indexOf(server);
+    switch (output.kind) {
+      case 'call': {
+        const { id, method, body } = output;
+        const to = servers[output.to]!;
+        const isBallot =
+          kindOfMethod(method) === 'RequestVote' &&
+          asksForVote(solution.decode(body), guest.status.term);
+        if (isBallot && !guest.isBlocked) this.votes.push({ fields: guest.fields(), vote: me });
+        if (server.isCut || to.isCut)
+          this.failed.push([guest, server, { kind: 'reply', id, body: null }]);
+        else {
+          const number = this.requests.push({ guest, from: me, id, isBallot }) - 1;
+          this.send(to, { kind: 'request', id: number, method, body });
+        }
+        break;
+      }
+      case 'reply': {
+        const { guest: caller, from, id, isBallot } = this.requests[output.id]!;
+        if (isBallot && !guest.isBlocked && grantsVote(solution.decode(output.body)))
+          this.votes.push({ fields: guest.fields(), vote: from });
+        this.queue.push([caller, servers[from]!, { kind: 'reply', id, body: output.body }]);
+        break;
+      }
+      case 'store':
+        server.state = output.state?.slice() ?? server.state;
+        server.snapshot = output.snapshot ?? server.snapshot;
+        break;
+      case 'apply': {
+        const {
+          snapshotValid,
+          snapshotTerm: term = 0,
+          snapshotIndex: index = 0,
+          ...rest
+        } = output.message;
+        if (snapshotValid) server.offered = rest.snapshot ?? new Uint8Array();
+        else if (rest.commandIndex! <= server.commands.length)
+          server.commands[rest.commandIndex!] = rest.command!;
+        this.send(
+          server,
+          snapshotValid
+            ? { kind: 'condInstall', term, index, data: server.offered }
+            : { kind: 'taken' },
+        );
+        break;
+      }
+      case 'installed':
+        if (output.agrees)
+          server.commands = [...(solution.snapshots.decode(server.offered)?.[1] ?? [])];
+        this.send(server, { kind: 'taken' });
+        break;
+      case 'started':
+        server.started = output.result;
+        break;
+      default:
+    }
+  }
+}
+
+/** Lists the paths of the fields in `value` that satisfy `isWanted`, shortest first. */
+function pathsIn(value: unknown, isWanted: (field: unknown) => boolean, depth = 1): string[] {
+  if (typeof value !== 'object' || value === null || Array.isArray(value) || depth > MAX_DEPTH)
+    return [];
+  const fields = Object.entries(value);
+  return [
+    ...fields.filter(([, field]) => isWanted(field)).map(([name]) => name),
+    ...fields.flatMap(([name, field]) =>
+      pathsIn(field, isWanted, depth + 1).map((path) => `${name}.${path}`),
+    ),
+  ];
+}
+
+function isNumber(value: unknown): boolean {
+  return typeof value === 'number';
+}
+
+function findVote(samples: readonly VoteSample[], named: string | undefined): string | undefined {
+  // A constant would match a single candidate.
+  if (new Set(samples.map(({ vote }) => vote)).size < 2) return undefined;
+  const paths =
+    named === undefined
+      ? pathsIn(samples[0]!.fields, isNumber).filter((path) => /vot[^.]*$/i.test(path))
+      : [named];
+  return paths.find((path) => samples.every(({ fields, vote }) => valueAt(fields, path) === vote));
+}
+
+function* logLayouts(
+  { fields, log: truth }: LogSample,
+  named: string | undefined,
+): Generator<Layout> {
+  const { term: lastTerm, command: lastCommand } = truth.at(-1)!;
+  for (const log of named === undefined ? pathsIn(fields, Array.isArray) : [named]) {
+    const list = valueAt(fields, log);
+    const last: unknown = Array.isArray(list) ? list.at(-1) : null;
+    const [command] = pathsIn(last, (field) => field === lastCommand);
+    if (command === undefined) continue;
+    for (const term of pathsIn(last, (field) => field === lastTerm)) {
+      const layout = { ...NO_LAYOUT, log, command, term };
+      for (const index of pathsIn(last, isNumber)) yield { ...layout, index };
+      for (const offset of ['', ...pathsIn(fields, isNumber)])
+        for (const shift of [0, 1]) yield { ...layout, offset, shift };
+    }
+  }
+}
+
+/** Whether the reading is exactly the true log, apart from compacted entries and placeholders. */
+function agrees(layout: Layout, { fields, log, compacted }: LogSample): boolean {
+  const list = valueAt(fields, layout.log);
+  if (!Array.isArray(list)) return false;
+  const offset = Number(valueAt(fields, layout.offset)) + layout.shift;
+  const read = list
+    .map((entry: unknown, position) => ({
+      index: layout.index === '' ? offset + position : Number(valueAt(entry, layout.index)),
+      term: valueAt(entry, layout.term),
+      command: valueAt(entry, layout.command),
+    }))
+    .filter(({ index }) => index > compacted);
+  return (
+    read.length === log.length - compacted &&
+    read.every(({ index, term, command }, i) => {
+      const entry = log[compacted + i]!;
+      return index === compacted + i + 1 && term === entry.term && command === entry.command;
+    })
+  );
+}
+
+/**
+ * Returns the readings that could be verified. Throws RaftSimError E_SCHEMA if the user has named a
+ * field that could not.
+ */
+export function calibrate(solution: Solution): Layout {
+  const { votedFor, log } = solution.fields;
+  const script = new Script(solution);
+  let isComplete = true;
+  try {
+    script.play();
+  } catch {
+    // The runs themselves will report whatever is wrong with the solution.
+    isComplete = false;
+  }
+  const { votes, logs } = script;
+  const vote = votedFor === false ? undefined : findVote(votes, votedFor);
+  const layouts = log === false || !isComplete ? [] : [...logLayouts(logs[0]!, log)];
+  const layout = layouts.find((each) => logs.every((sample) => agrees(each, sample)));
+  for (const [name, path, found] of [
+    ['votedFor', votedFor, vote],
+    ['log', log, layout],
+  ] as const) {
+    if (typeof path !== 'string' || found !== undefined || !isComplete) continue;
+    throw new RaftSimError('E_SCHEMA', {
+      source: 'the configuration',
+      path: `fields.${name}`,
+      found: JSON.stringify(path),
+      expected: `a field that holds the server's ${name === 'log' ? 'log' : 'vote'} throughout a trial run`,
+      hint: `The server has: ${pathsIn(logs[0]!.fields, name === 'log' ? Array.isArray : isNumber).join(', ')}`,
+    });
+  }
+  return { ...(layout ?? NO_LAYOUT), vote: vote ?? '' };
+}

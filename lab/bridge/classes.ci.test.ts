@@ -1,0 +1,37 @@
+// @isolated: it loads peers through the command line.
+import { readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { runProgramAlone } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+
+const SLOW_MS = 300_000;
+
+test(
+  'fuzz raises no alarm for the complete class',
+  async () => {
+    const peer = resolve('lab/examples/complete/raft.ts');
+    const args = ['fuzz', '--peer', peer, '--seeds', '1..10', '--jobs', '1'];
+    const { out, code } = await runProgramAlone(args, { cwd: temporaryFolder() });
+    expect(out).toContain('Scenario lab-1');
+    expect(code).toBe(0);
+  },
+  SLOW_MS,
+);
+
+test(
+  'fuzz finds and shrinks the mistake of a class that persists nothing',
+  async () => {
+    const cwd = temporaryFolder();
+    const peer = ['--peer', resolve('lab/examples/figure-2-raft.ts')];
+    const found = await runProgramAlone(['fuzz', ...peer, '--jobs', '1'], { cwd });
+    expect(found.out).toContain('Restart Truth');
+    const shrunk = join(cwd, 'failures/.shrunk');
+    const replayed = await runProgramAlone(
+      ['replay', join(shrunk, readdirSync(shrunk)[0]!), ...peer],
+      { cwd },
+    );
+    expect([found.code, replayed.code]).toEqual([1, 1]);
+  },
+  SLOW_MS,
+);

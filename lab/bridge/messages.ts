@@ -1,0 +1,81 @@
+/** The RPCs of lab-style servers as messages of the peer contract, and what they reveal. */
+import type { Claims, MessageMeaning, PeerMessage } from '../../contract/index.ts';
+import { structuralDigest } from '../../sim/node/commands.ts';
+import { hashName, mix32 } from '../../sim/random/mix.ts';
+import { brief } from '../acts/brief.ts';
+import { bytesDigest, type Body, type Solution } from '../api/guest.ts';
+
+export const KINDS = {
+  RequestVote: 'vote request',
+  RequestVoteReply: 'vote reply',
+  PreVote: 'pre-vote request',
+  PreVoteReply: 'pre-vote reply',
+  AppendEntries: 'append',
+  AppendEntriesReply: 'append reply',
+  InstallSnapshot: 'snapshot',
+  InstallSnapshotReply: 'snapshot reply',
+} as const satisfies Readonly<Record<string, MessageMeaning>>;
+
+export type RequestKind = 'RequestVote' | 'PreVote' | 'AppendEntries' | 'InstallSnapshot';
+
+export interface CallMessage extends PeerMessage {
+  readonly type: keyof typeof KINDS;
+  readonly method: string;
+  /** The caller's number for the call, and a random number that identifies its incarnation. */
+  readonly call: number;
+  readonly life: number;
+  readonly body: Body;
+  /** The term in which a request asks for a binding vote; otherwise 0. */
+  readonly ballot: number;
+  readonly claims: Claims | null;
+  /** The decoded body, in recorded runs. */
+  readonly fields?: unknown;
+}
+
+const kinds = new Map<string, RequestKind>();
+
+/** Tells a method's purpose from its name. That only guides the search. */
+export function kindOfMethod(method: string): RequestKind {
+  let kind = kinds.get(method);
+  if (kind === undefined) {
+    if (/pre_?(?:request_?)?(?:vote|elect)/i.test(method)) kind = 'PreVote';
+    else if (/vote|elect|ballot/i.test(method)) kind = 'RequestVote';
+    else kind = /snap/i.test(method) ? 'InstallSnapshot' : 'AppendEntries';
+    kinds.set(method, kind);
+  }
+  return kind;
+}
+
+function fieldsOf(value: unknown): readonly (readonly [string, unknown])[] {
+  return typeof value === 'object' && value !== null ? Object.entries(value) : [];
+}
+
+/**
+ * Whether these arguments ask for a binding vote in `term`, the sender's own. A pre-vote names the
+ * next term, or has a flag.
+ */
+export function asksForVote(args: unknown, term: number): boolean {
+  const fields = fieldsOf(args);
+  const terms = fields.filter(([name]) => /term$/i.test(name) && !/log|last/i.test(name));
+  const hasFlag = fields.some(
+    ([name, value]) => typeof value === 'boolean' || /^(?:is_?)?pre(?!v(?!ote))/i.test(name),
+  );
+  return !hasFlag && terms.length === 1 && terms[0]![1] === term;
+}
+
+/** Whether this reply to a vote request certainly grants the vote. */
+export function grantsVote(reply: unknown): boolean {
+  const flags = fieldsOf(reply).filter(([, value]) => typeof value === 'boolean');
+  const named = flags.filter(([name]) => /grant|^voted?$|^(?:ok|success|agreed?)$/i.test(name));
+  return named.length === 1 && named[0]![1] === true;
+}
+
+export function callDigest({ type, call, life, body }: CallMessage): number {
+  const content = body instanceof Uint8Array ? bytesDigest(body) : structuralDigest(body);
+  return mix32(mix32(mix32(hashName(type), call), life), content);
+}
+
+/** `AppendEntries {Term: 2, ...}`, or `AppendEntries returns {...}`. */
+export function describeCall(solution: Solution, { type, method, body }: CallMessage): string {
+  return `${method} ${type.endsWith('Reply') ? 'returns ' : ''}${brief(solution.decode(body))}`;
+}

@@ -1,0 +1,83 @@
+/** Interprets the fields of a server as its vote and its log. */
+import { NONE, type LogEntry, type LogView, type PeerId } from '../../contract/index.ts';
+import type { LabCommand } from '../api/api.ts';
+import type { Layout, Reading } from '../api/guest.ts';
+
+export const NO_LAYOUT: Layout = {
+  vote: '',
+  log: '',
+  offset: '',
+  term: '',
+  command: '',
+  index: '',
+  shift: 0,
+};
+
+/** Returns the value at a path of field names, or null. */
+export function valueAt(root: unknown, path: string): unknown {
+  let value = root;
+  for (const name of path.split('.')) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return null;
+    value = Reflect.get(value, name);
+  }
+  return value ?? null;
+}
+
+/** Converts the course's numbering, in which no vote is usually -1. */
+export function voteIn([vote]: Reading, servers: number): PeerId {
+  return typeof vote === 'number' && vote >= 0 && vote < servers ? vote + 1 : NONE;
+}
+
+/** A command that is not a number crosses the guest's interface as JSON. */
+export function toLabCommand(command: unknown): LabCommand {
+  return Number.isSafeInteger(command) ? (command as number) : JSON.stringify(command ?? null);
+}
+
+/**
+ * An ApplyMsg has no term, so every entry has term 0, and checks compare commands only. A command
+ * that no client proposed is a no-op.
+ */
+export function toEntry(command: LabCommand): LogEntry {
+  if (typeof command === 'number') return { term: 0, command };
+  try {
+    return { term: 0, command: JSON.parse(command) };
+  } catch {
+    return { term: 0, kind: 'noop' };
+  }
+}
+
+/** The log of a server: the applied entries, followed by the entries that `reading` shows. */
+export function logView(
+  applied: readonly LogEntry[],
+  reading: Reading | null,
+  lastKnownTerm: number,
+): LogView {
+  const count = applied.length;
+  const [, ...read] = reading ?? [null];
+  const tail: LogEntry[] = [];
+  let base = count;
+  let lastTerm = lastKnownTerm;
+  for (const [index, term, command] of read) {
+    if (Number.isSafeInteger(term) && Number(term) >= 0) lastTerm = Number(term);
+    if (index <= base + tail.length) continue;
+    // What lies before a gap or a placeholder cannot be read, like the content of a snapshot.
+    const isCommand = typeof command === 'number' || typeof command === 'string';
+    if (!isCommand || index > base + tail.length + 1) {
+      base = isCommand ? index - 1 : index;
+      tail.length = 0;
+    }
+    if (isCommand) tail.push(toEntry(command));
+  }
+  const snapshotIndex = base > count ? base : 0;
+  return {
+    snapshotIndex,
+    snapshotTerm: 0,
+    lastIndex: base + tail.length,
+    // Searches use this to choose candidates that can win.
+    lastTerm,
+    entryAt(index) {
+      if (index <= snapshotIndex) return undefined;
+      return index <= count ? applied[index - 1] : tail[index - base - 1];
+    },
+  };
+}

@@ -1,0 +1,432 @@
+/**
+ * One incarnation of a lab-style server behind the peer contract. Blocking calls become pairs of
+ * messages, the persister becomes a blob, and the guest's clock advances with a tick timer.
+ */
+import {
+  NONE,
+  type Claims,
+  type Durable,
+  type Effect,
+  type Input,
+  type PeerConfig,
+  type PeerId,
+  type PeerView,
+  type RequestId,
+  type Us,
+} from '../../contract/index.ts';
+import type { ApplyMsg, LabCommand } from '../api/api.ts';
+import { DEADLOCK_US, DeadlockTimer } from '../api/deadlock.ts';
+import {
+  LAB_ELECTION_US,
+  type Body,
+  type Guest,
+  type GuestInput,
+  type GuestOutput,
+  type Layout,
+  type Reading,
+  type Solution,
+} from '../api/guest.ts';
+import { asksForVote, grantsVote, kindOfMethod, type CallMessage } from './messages.ts';
+import { logView, toLabCommand, voteIn } from './readings.ts';
+import { BridgedService } from './service.ts';
+
+/** How far a tick advances the guest's clock. */
+const TICK_US: Us = 20_000;
+
+/** A call without a reply fails after one of these times. The lab's network takes up to 7 s. */
+const CALL_TIMEOUTS_US = [300_000, 300_000, 1_000_000, 2_500_000] as const;
+
+/** Each incarnation draws one of these rates (see `GuestInput`). */
+const PAUSES_PER_MILLE = [0, 0, 0, 30, 400] as const;
+
+/** Bounds the work of one step, for a server that calls itself or applies without end. */
+const MAX_INPUTS = 100_000;
+
+const NO_BYTES = new Uint8Array();
+
+interface Disk {
+  readonly state: Uint8Array;
+  readonly snapshot: Uint8Array;
+}
+
+/** What a server has done and learned in one term. */
+interface Ballot {
+  readonly term: number;
+  /** The vote that it has revealed. */
+  readonly vote: PeerId;
+  readonly leader: PeerId;
+}
+
+type Effects = Effect<CallMessage>[];
+
+export class BridgedServer {
+  view!: PeerView;
+  readonly #solution: Solution;
+  readonly #layout: Layout;
+  readonly #guest: Guest;
+  readonly #service: BridgedService;
+  readonly #deadlock = new DeadlockTimer();
+  /** Distinguishes replies to this incarnation from those to earlier ones. */
+  readonly #life: number;
+  #nowUs: Us = 0;
+  #hasBooted = false;
+  #disk: Disk;
+  #token = 0;
+  #durableToken = 0;
+  #ballot: Ballot;
+  #storedBallot: Ballot;
+  #candidateTerm = 0;
+  /** When each of the guest's open calls fails, by number. */
+  readonly #calls = new Map<number, Us>();
+  /** The requests whose handlers have not returned. */
+  readonly #requests = new Map<number, { readonly from: PeerId; readonly message: CallMessage }>();
+  #nextRequest = 0;
+  /** The commands passed to `Start`, in order. */
+  readonly #proposed: LabCommand[] = [];
+  /** The snapshot for which `CondInstallSnapshot` is running. */
+  #offered: ApplyMsg | null = null;
+  /** Whether the service is busy with a snapshot, and the message that waits for it. */
+  #isCapturing = false;
+  #deferred: ApplyMsg | null = null;
+  /** The last index that the simulator has been given. */
+  #handedIndex = 0;
+  #shownReading: Reading | null = null;
+
+  // The current step.
+  #config: PeerConfig;
+  #queue: GuestInput[] = [];
+  #effects: Effects = [];
+  #sends: (readonly [to: PeerId, message: CallMessage])[] = [];
+  #isDirty = false;
+
+  constructor(solution: Solution, layout: Layout, config: PeerConfig, { blobs }: Durable) {
+    this.#solution = solution;
+    this.#layout = layout;
+    this.#config = config;
+    this.#guest = solution.create(config);
+    this.#service = new BridgedService(solution);
+    this.#life = config.chance!.word();
+    this.#disk = (blobs?.['persister'] as Disk | undefined) ?? {
+      state: NO_BYTES,
+      snapshot: NO_BYTES,
+    };
+    this.#ballot = (blobs?.['ballot'] as Ballot | undefined) ?? {
+      term: 0,
+      vote: NONE,
+      leader: NONE,
+    };
+    this.#storedBallot = this.#ballot;
+  }
+
+  /** Calls `Make`. Throws what the solution throws. */
+  boot(): Effects {
+    const { id, peers, chance } = this.#config;
+    const { snapshot } = this.#disk;
+    const layout = this.#layout;
+    // The early testers never read the stored snapshot, so it may have a solution's own format.
+    const isForeign =
+      this.#solution.edition.isLenient && this.#solution.snapshots.decode(snapshot) === null;
+    if (snapshot.length > 0 && !isForeign) this.#service.install(snapshot, null);
+    this.#queue.push({
+      kind: 'boot',
+      me: id - 1,
+      servers: peers.length,
+      ...this.#disk,
+      pausesPerMille: PAUSES_PER_MILLE[chance!.below(PAUSES_PER_MILLE.length)]!,
+      watch: layout.vote === '' && layout.log === '' ? null : layout,
+    });
+    this.#setTick();
+    this.#drain();
+    // Invariants read the restored state at once, so wait for a `Make` that sleeps.
+    const guest = this.#guest;
+    while (guest.isBlocked && guest.nextUs < DEADLOCK_US) {
+      this.#nowUs = guest.nextUs;
+      this.#queue.push({ kind: 'advance' });
+      this.#drain();
+    }
+    return this.#finish(false);
+  }
+
+  /** Throws what the solution throws, Deadlock and ApplyError. */
+  step(config: PeerConfig, input: Input<CallMessage>): Effects {
+    this.#config = config;
+    this.#effects = [];
+    switch (input.type) {
+      case 'timer':
+        this.#tick();
+        break;
+      case 'message':
+        this.#receive(input.from, input.message);
+        break;
+      case 'propose':
+        this.#propose(input.id, toLabCommand(input.command));
+        break;
+      case 'snapshot':
+        this.#capture();
+        break;
+      case 'persisted':
+        this.#durableToken = input.token;
+        break;
+      case 'applied':
+    }
+    const isIdle = this.#queue.length === 0 && this.#service.effects.length === 0;
+    return isIdle ? this.#effects : this.#finish(input.type === 'timer');
+  }
+
+  #setTick(): void {
+    const scale = Math.min(1, this.#config.electionTimeoutMaxUs / LAB_ELECTION_US);
+    const us = Math.max(1, Math.round(TICK_US * scale));
+    this.#effects.push({ type: 'setTimer', timer: 'tick', minUs: us, maxUs: us });
+  }
+
+  #tick(): void {
+    const nowUs = (this.#nowUs += TICK_US);
+    this.#setTick();
+    if (Math.min(this.#guest.nextUs, this.#deadlock.dueUs) <= nowUs)
+      this.#queue.push({ kind: 'advance' });
+    for (const [id, dueUs] of this.#calls) if (dueUs <= nowUs) this.#endCall(id, null);
+  }
+
+  #endCall(id: number, body: Body): void {
+    if (this.#calls.delete(id)) this.#queue.push({ kind: 'reply', id, body });
+  }
+
+  #receive(from: PeerId, message: CallMessage): void {
+    const { type, call, life, method, body, claims } = message;
+    if (type.endsWith('Reply')) {
+      if (life === this.#life) this.#endCall(call, body);
+      return;
+    }
+    if (claims !== null) this.#note(claims.term, { leader: from });
+    const id = this.#nextRequest++;
+    this.#requests.set(id, { from, message });
+    this.#queue.push({ kind: 'request', id, method, body });
+  }
+
+  #note(term: number, news: Partial<Ballot>): void {
+    const old = this.#ballot;
+    if (term < old.term) return;
+    this.#ballot = { ...(term === old.term ? old : { term, vote: NONE, leader: NONE }), ...news };
+  }
+
+  #propose(id: RequestId, command: LabCommand): void {
+    this.#service.waiting.set(command, id);
+    this.#proposed.push(command);
+    this.#queue.push({ kind: 'start', command, isAlone: false });
+  }
+
+  #capture(): void {
+    const { tests } = this.#solution.edition;
+    if (this.#isCapturing || this.#offered !== null || !tests.some((name) => name.endsWith('2D')))
+      return;
+    const input = this.#service.capture();
+    if (input === null) return;
+    this.#isCapturing = true;
+    this.#queue.push(input);
+  }
+
+  /** Runs the queued inputs and those that follow from them. Returns whether there was any output. */
+  #drain(): boolean {
+    const guest = this.#guest;
+    const { chance, diagnostics } = this.#config;
+    let hasActed = false;
+    for (const input of this.#queue) {
+      if (this.#queue.length > MAX_INPUTS) throw new Error('the server never waits for anything');
+      const outputs = guest.run(input, this.#nowUs, chance!.word());
+      hasActed ||= outputs.length > 0;
+      if (diagnostics === true) this.#print(guest.takePrinted());
+      for (const output of outputs) this.#carryOut(output);
+    }
+    this.#queue = [];
+    return hasActed;
+  }
+
+  /** Completes a step, and returns its effects. */
+  #finish(isTick: boolean): Effects {
+    const guest = this.#guest;
+    const { diagnostics, peers } = this.#config;
+    const effects = this.#effects;
+    const { term } = guest.status;
+    const hasActed = this.#drain() || !isTick;
+    this.#deadlock.check(guest, this.#nowUs, this.#hasBooted, this.#calls.size);
+    if (isTick && guest.status.term > term) this.#candidateTerm = guest.status.term;
+    this.#store();
+    // `Save` blocks its caller, so nothing of this step is visible before its writes are durable.
+    for (const [to, message] of this.#sends)
+      effects.push({ type: 'send', to, message, requires: this.#token });
+    this.#sends = [];
+    // A single server commits without sending anything.
+    if (peers.length > 1 || this.#durableToken === this.#token) this.#handOver();
+    this.#updateView(diagnostics === true && hasActed);
+    return effects;
+  }
+
+  #print(text: string): void {
+    for (const line of text.split('\n'))
+      if (line.trim() !== '') this.#effects.push({ type: 'log', text: line });
+  }
+
+  #carryOut(output: GuestOutput): void {
+    switch (output.kind) {
+      case 'call':
+        this.#call(output);
+        break;
+      case 'reply':
+        this.#reply(output.id, output.body);
+        break;
+      case 'store':
+        this.#disk = {
+          state: output.state?.slice() ?? this.#disk.state,
+          snapshot: output.snapshot ?? this.#disk.snapshot,
+        };
+        this.#isDirty = true;
+        break;
+      case 'apply':
+        if (this.#isCapturing) this.#deferred = output.message;
+        else this.#take(output.message);
+        break;
+      case 'captured':
+        this.#isCapturing = false;
+        if (this.#deferred !== null) this.#take(this.#deferred);
+        this.#deferred = null;
+        break;
+      case 'installed': {
+        const { snapshot = NO_BYTES, snapshotIndex = 0 } = this.#offered!;
+        if (output.agrees) this.#service.install(snapshot, snapshotIndex);
+        this.#offered = null;
+        this.#queue.push({ kind: 'taken' });
+        break;
+      }
+      case 'started':
+        if (!output.result.isLeader) this.#refuse(this.#proposed[output.number]!);
+        break;
+      case 'booted':
+        this.#hasBooted = true;
+        break;
+      case 'warning':
+        this.#print(`warning: ${output.text}`);
+    }
+  }
+
+  #take(message: ApplyMsg): void {
+    const { snapshotTerm: term = 0, snapshotIndex: index = 0, snapshot: data = NO_BYTES } = message;
+    if (message.snapshotValid) {
+      this.#offered = message;
+      this.#queue.push({ kind: 'condInstall', term, index, data });
+      return;
+    }
+    if (message.commandValid) this.#service.apply(message);
+    this.#queue.push({ kind: 'taken' });
+  }
+
+  #refuse(command: LabCommand): void {
+    const { waiting } = this.#service;
+    const id = waiting.get(command);
+    waiting.delete(command);
+    if (id !== undefined) this.#effects.push({ type: 'requestDropped', id, leader: NONE });
+  }
+
+  /**
+   * A candidate's vote for itself is not claimed, because one that steps down may safely vote for
+   * another. Only a leader's term is claimed, because other terms need not be stored yet.
+   */
+  #call({ id: call, to, method, body }: Extract<GuestOutput, { kind: 'call' }>): void {
+    const { chance } = this.#config;
+    const { status, isBlocked } = this.#guest;
+    const { term } = status;
+    const type = kindOfMethod(method);
+    const isBallot =
+      type === 'RequestVote' && !isBlocked && asksForVote(this.#solution.decode(body), term);
+    if (isBallot) this.#candidateTerm = term;
+    const claims = status.isLeader && !isBlocked ? { term } : null;
+    this.#calls.set(call, this.#nowUs + CALL_TIMEOUTS_US[chance!.below(CALL_TIMEOUTS_US.length)]!);
+    this.#send(to + 1, {
+      type,
+      method,
+      call,
+      life: this.#life,
+      body,
+      ballot: isBallot ? term : 0,
+      claims,
+    });
+  }
+
+  #reply(request: number, body: Body): void {
+    const { from, message } = this.#requests.get(request)!;
+    this.#requests.delete(request);
+    const { method, call, life, ballot: term } = message;
+    // Many solutions set votedFor to the elected leader. Confirming it changes no election.
+    const isElected = this.#ballot.term === term && this.#ballot.leader === from;
+    const isVote =
+      term > 0 && from !== this.#config.id && !isElected && grantsVote(this.#solution.decode(body));
+    const claims: Claims | null = isVote ? { term, vote: from } : null;
+    if (isVote) this.#note(term, { vote: from });
+    this.#send(from, {
+      type: `${kindOfMethod(method)}Reply`,
+      method,
+      call,
+      life,
+      body,
+      ballot: 0,
+      claims,
+    });
+  }
+
+  #send(to: PeerId, message: CallMessage): void {
+    const { id, diagnostics } = this.#config;
+    if (to === id) this.#receive(id, message);
+    else if (diagnostics !== true) this.#sends.push([to, message]);
+    else
+      this.#sends.push([
+        to,
+        { ...message, fields: structuredClone(this.#solution.decode(message.body)) },
+      ]);
+  }
+
+  /** The ballot is our own record. It is stored only if the view will need it after a restart. */
+  #store(): void {
+    const save = (key: string, data: unknown): void => {
+      this.#effects.push({ type: 'saveBlob', token: ++this.#token, key, data });
+    };
+    if (this.#isDirty) save('persister', this.#disk);
+    this.#isDirty = false;
+    const { term, vote, leader } = this.#ballot;
+    const stored = this.#storedBallot;
+    const isNeeded =
+      vote !== NONE && (this.#layout.vote === '' || (leader !== NONE && leader !== vote));
+    if (!isNeeded || (stored.term === term && stored.vote === vote && stored.leader === leader))
+      return;
+    save('ballot', (this.#storedBallot = this.#ballot));
+  }
+
+  #handOver(): void {
+    const { effects, applied } = this.#service;
+    for (const effect of effects.splice(0)) this.#effects.push(effect);
+    this.#handedIndex = applied.length;
+  }
+
+  #updateView(showsFields: boolean): void {
+    const { status, reading } = this.#guest;
+    const { term, isLeader } = status;
+    const { id, peers } = this.#config;
+    const last = this.view as PeerView | undefined;
+    const own = this.#ballot.term === term ? this.#ballot : { vote: NONE, leader: NONE };
+    const read =
+      reading === null || this.#layout.vote === '' ? own.vote : voteIn(reading, peers.length);
+    const isCandidate = this.#candidateTerm === term && term > 0 && own.leader === NONE;
+    const applied = this.#handedIndex;
+    const isSameLog = last?.commitIndex === applied && reading === this.#shownReading;
+    this.#shownReading = reading;
+    this.view = {
+      role: isLeader ? 'leader' : isCandidate ? 'candidate' : 'follower',
+      term,
+      votedFor: read === own.leader && read !== NONE && own.vote !== NONE ? own.vote : read,
+      leader: isLeader ? id : own.leader,
+      commitIndex: applied,
+      lastApplied: applied,
+      log: isSameLog ? last.log : logView(this.#service.applied, reading, last?.log.lastTerm ?? 0),
+      progress: null,
+      state: showsFields ? this.#guest.fields() : last?.state,
+    };
+  }
+}

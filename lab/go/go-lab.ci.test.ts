@@ -1,0 +1,300 @@
+// @isolated: it changes the environment, and waits for Go.
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import { run } from '../../test/command-line.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
+import { toSeed } from '../../campaign/engine/seeds.ts';
+import type { LabEvent } from '../acts/act.ts';
+import type { MakeRaft } from '../api/api.ts';
+import { solutionOf } from '../api/guest.ts';
+import { calibrate } from '../bridge/calibration.ts';
+import type { Harness } from '../harness/harness.ts';
+import { recordLabClass } from '../record.ts';
+import { runLabClass, type LabRun } from '../run.ts';
+import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
+import { goLab } from './go-lab.ts';
+import { decodeGob, GOB_SNAPSHOTS } from './gob.ts';
+import { describeWithGo, useEmptyCache } from './testing/go.ts';
+import { MISTAKES, writeSolution } from './testing/solution.ts';
+
+/** The first build compiles Go's library. */
+const BUILD_MS = 900_000;
+const TRIGGERS = 'lab/go/testing/solution/triggers.go';
+
+/** `triggers.go:N`, for the line that ends with this comment. */
+function lineOf(comment: string): string {
+  const lines = readFileSync(TRIGGERS, 'utf8').split('\n');
+  return `triggers.go:${1 + lines.findIndex((line) => line.endsWith(`// ${comment}`))}`;
+}
+
+useEmptyCache();
+
+describeWithGo('a solution in Go', () => {
+  let directory: string;
+  let make: MakeRaft;
+
+  beforeAll(async () => {
+    directory = writeSolution(temporaryFolder(), [
+      ['rf.log = append(rf.log, Entry{rf.currentTerm, command})', 'rf.trigger(command); $&'],
+    ]);
+    cpSync(TRIGGERS, join(directory, 'triggers.go'));
+    const sample = Buffer.from(GOB_SNAPSHOTS.encode(2, [null, 300, 'x'])).toString('hex');
+    const text = `package raft\nconst snapshotSample = "${sample.replaceAll(/../g, '\\x$&')}"\n`;
+    writeFileSync(join(directory, 'sample.go'), text);
+    make = await goLab(directory);
+  }, BUILD_MS);
+
+  /** Commits `command`, and returns the run with the lines that were printed. */
+  async function trigger(
+    command: string,
+    seed = 1,
+    afterMs = 0,
+  ): Promise<LabRun & { prints: string[] }> {
+    const prints: string[] = [];
+    const onAct = (act: LabEvent): void => void (act.kind === 'print' && prints.push(act.text));
+    const script = async (h: Harness): Promise<void> => {
+      await h.one(command, 3, false);
+      await h.sleep(afterMs);
+    };
+    return {
+      ...(await runLabClass({ ...LAB_TESTS[0]!, run: script }, { make, seed, onAct })),
+      prints,
+    };
+  }
+
+  test('nothing is written into its directory', () => {
+    expect(readdirSync(directory)).toEqual(['persister.go', 'raft.go', 'sample.go', 'triggers.go']);
+  });
+
+  test.each(['TestReElection2A', 'TestRPCBytes2B', 'TestPersist12C', 'TestSnapshotInit2D'])(
+    'passes %s',
+    async (name) => {
+      const { report } = await runLabClass(labTestNamed(name)!, { make, seed: 1 });
+      expect(report).toMatchObject({ failure: null, warnings: [] });
+    },
+  );
+
+  test('the checks read its RPCs', async () => {
+    const { checkCounts } = await runLabClass(labTestNamed('TestRejoin2B')!, { make, seed: 1 });
+    expect(Object.keys(checkCounts!.evaluations)).toEqual(
+      expect.arrayContaining(['Vote Once', 'Log Matching', 'Commit Own Term']),
+    );
+  });
+
+  test('the seed decides goroutine order, map order and random numbers', async () => {
+    const runs = [];
+    for (const seed of [1, 1, 2, 3, 4]) runs.push(await trigger('draw', seed));
+    expect(runs[1]).toEqual(runs[0]);
+    for (const word of ['map', 'rand', 'shared', 'goroutine']) {
+      const drawn = runs.map(({ prints }) => prints.filter((line) => line.startsWith(word)).join());
+      expect(new Set(drawn).size).toBeGreaterThan(2);
+    }
+  });
+
+  test('a recording shows its fields, and has the hash of an unobserved run', async () => {
+    const each = labTestNamed('TestFailAgree2B')!;
+    const { run: recorded, recording } = await recordLabClass(each, { make, seed: toSeed(5n) });
+    expect(recorded.hash).toBe((await runLabClass(each, { make, seed: 5 })).hash);
+    const { state } = recording.events.flatMap(({ touches }) => touches).at(-1)!;
+    expect(state).toMatchObject({
+      raft: {
+        log: expect.arrayContaining([{ Term: 1, Command: 101 }]),
+        deadline: expect.stringMatching(/^at /),
+      },
+    });
+    expect(state).not.toHaveProperty('raft.mu');
+  });
+
+  test.each([
+    ['panic', 'panic: runtime error: slice bounds out of range'],
+    ['unlock', 'fatal error: sync: unlock of unlocked mutex'],
+    ['exit', 'giving up"'],
+    ['lock twice', 'deadlock: Start does not return; '],
+    ['keep the lock', 'deadlock: GetState does not return; '],
+  ])('"%s" is reported with its line', async (command, words) => {
+    const { report } = await trigger(command, 1, 8000);
+    expect(report.failure).toContain(words);
+    expect(report.failure).toContain(`${lineOf(command)} in (*Raft).trigger`);
+  });
+
+  test('endless recursion is reported, and the next run is unaffected', async () => {
+    const before = await trigger('nothing');
+    expect((await trigger('recursion')).report.failure).toMatch(/stack overflow.* recurse/);
+    for (let i = 0; i < 4; i++) expect((await trigger('nothing')).hash).toBe(before.hash);
+  });
+
+  test.each([
+    ['sleep', []],
+    ['call forever', []],
+    ['spin', [`busy loop at ${lineOf('spin')}: it never sleeps or blocks`]],
+    ['lower case', [expect.stringContaining('the field index of')]],
+  ])('"%s" passes, as under go test', async (command, warnings) => {
+    expect((await trigger(command, 1, 50)).report).toMatchObject({ failure: null, warnings });
+  });
+
+  test('labgob, and our reader and writer, agree with encoding/gob', async () => {
+    const { report, prints } = await trigger('codec');
+    expect(report.failure).toBeNull();
+    expect(prints[1]).toBe('snapshot <nil> <nil> 2 [<nil> 300 x]');
+    const values = JSON.parse(
+      JSON.stringify(decodeGob(Buffer.from(prints[0]!.split(' ')[1]!, 'hex'))),
+    ) as unknown[];
+    expect(values.slice(0, 4)).toEqual([0, -1, 2 ** 40, 'text']);
+    expect(values[9]).toMatchObject({
+      Small: -128,
+      Text: 'é',
+      Others: [{ Term: 1, Command: 2 }],
+      Numbers: [[], [1]],
+    });
+    expect(values.slice(10, 12)).toEqual([[{ Term: 1, Command: { Name: 'x' } }], { 1: 0.5 }]);
+    expect(values[12]).toEqual(values[6]);
+  });
+
+  test('its vote and its log are found, and a wrong name is rejected', () => {
+    const solution = solutionOf(make)!;
+    expect(calibrate(solution)).toMatchObject({
+      vote: 'votedFor',
+      log: 'log',
+      offset: 'base',
+      shift: 0,
+    });
+    expect(calibrate({ ...solution, fields: { log: false } })).toMatchObject({
+      vote: 'votedFor',
+      log: '',
+    });
+    expect(() => calibrate({ ...solution, fields: { votedFor: 'me' } })).toThrow('fields.votedFor');
+  });
+
+  test(
+    'fuzz raises no alarm',
+    async () => {
+      const { out, code } = await run(
+        'fuzz',
+        '--peer',
+        directory,
+        '--seeds',
+        '1..8',
+        '--failures',
+        temporaryFolder(),
+      );
+      expect(out).toContain('Scenario lab-1');
+      expect(code).toBe(0);
+    },
+    BUILD_MS,
+  );
+
+  test('only the parts of its edition exist', async () => {
+    const { err, code } = await run('lab', '2A', '--peer', directory);
+    expect(err).toContain('Did you mean 3A?');
+    expect(code).toBe(2);
+  });
+
+  test(
+    'a failure file names the compiler, and still fails after a print is added',
+    async () => {
+      const [folder, failures] = [temporaryFolder(), temporaryFolder()];
+      const mistake = MISTAKES['applies from separate goroutines'];
+      const peer = ['--peer', writeSolution(folder, mistake)];
+      const found = await run('fuzz', ...peer, '--no-shrink', '--failures', failures);
+      expect(found.out).toContain('Apply Order');
+      const file = join(
+        failures,
+        readdirSync(failures).find((name) => name.endsWith('.json'))!,
+      );
+      expect(JSON.parse(readFileSync(file, 'utf8')).peer).toMatchObject({
+        code: expect.stringMatching(/^[0-9a-f]{16}$/),
+        toolchain: expect.stringMatching(/^go1\./),
+      });
+      writeSolution(folder, [
+        ...mistake,
+        ['"bytes"', '"bytes"; "log"'],
+        ['rf.lastApplied++', '$&; log.Printf("applying %v", rf.log)'],
+      ]);
+      const { out, code } = await run('replay', file, ...peer, '--trace');
+      expect(out).toMatch(/applying \[\{0 <nil>\}[^]*Apply Order/);
+      expect(code).toBe(1);
+    },
+    BUILD_MS,
+  );
+
+  test(
+    "a compile error has the student's path, line and column",
+    async () => {
+      const broken = writeSolution(temporaryFolder(), [['rf.mu.Lock()', '$&; missing()']]);
+      const line =
+        1 +
+        readFileSync(join(broken, 'raft.go'), 'utf8')
+          .split('\n')
+          .findIndex((text) => text.includes('missing'));
+      await expect(goLab(broken)).rejects.toThrow(
+        `${join(broken, 'raft.go')}:${line}:16: undefined: missing`,
+      );
+    },
+    BUILD_MS,
+  );
+
+  test(
+    'the skeleton elects no leader, in a tree without go.mod and with a busy ticker',
+    async () => {
+      const folder = temporaryFolder();
+      expect((await run('init', 'lab-go', '--directory', folder)).code).toBe(0);
+      rmSync(join(folder, 'go.mod'));
+      const path = join(folder, 'raft/raft.go');
+      const text = readFileSync(path, 'utf8')
+        .replace('6.5840/labrpc', '../labrpc')
+        .replace('-1, -1, false', '-1, -1, true');
+      writeFileSync(
+        path,
+        text.replace(
+          'time.Sleep(time.Duration(300+rand.Intn(300)) * time.Millisecond)',
+          '_, _ = time.Second, rand.Int',
+        ),
+      );
+      const { out, code } = await run(
+        'lab',
+        'TestInitialElection3A',
+        'TestBasicAgree3B',
+        '--peer',
+        path,
+        '--failures',
+        folder,
+      );
+      expect(out).toMatch(
+        /expected a leader, found none[^]*busy loop at raft\.go:\d+[^]*no agreement/,
+      );
+      expect(code).toBe(1);
+    },
+    BUILD_MS,
+  );
+
+  nightlyTest(
+    'passes every test, and many fuzzed runs',
+    async () => {
+      const common = ['--peer', directory, '--failures', temporaryFolder()];
+      expect((await run('lab', ...common, '--seeds', '1..2')).code).toBe(0);
+      expect((await run('fuzz', ...common, '--seeds', '1..1000')).code).toBe(0);
+    },
+    BUILD_MS,
+  );
+
+  nightlyTest.each(Object.entries(MISTAKES))(
+    'fuzz finds and shrinks: %s',
+    async (_name, mistake) => {
+      const peer = writeSolution(temporaryFolder(), mistake);
+      const { out, code } = await run(
+        'fuzz',
+        '--peer',
+        peer,
+        '--seeds',
+        '1..5000',
+        '--failures',
+        temporaryFolder(),
+      );
+      expect(out).toContain('.shrunk');
+      expect(code).toBe(1);
+    },
+    BUILD_MS,
+  );
+});

@@ -1,0 +1,370 @@
+//go:build go1.21
+
+// Package host connects one Raft server to the simulator, which calls Step with one input at a
+// time. ../../machine.ts is the other side of this interface.
+package host
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"reflect"
+	"runtime"
+	"unsafe"
+
+	"lab/raftsim/labgob"
+)
+
+// Inputs. Their arguments a and b are described in machine.ts.
+const (
+	inBoot = iota
+	inAdvance
+	inRequest
+	inReply
+	inStart
+	inTaken
+	inSnapshot
+	inCondInstall
+	inObserve
+	inWatch
+	inFields
+	inStacks
+)
+
+// Outputs.
+const (
+	outCall = iota
+	outReply
+	outState
+	outSnapshot
+	outStored
+	outApplyCommand
+	outApplySnapshot
+	outBooted
+	outStarted
+	outCaptured
+	outInstalled
+	outStatus
+	outReading
+	outText
+	outWarning
+)
+
+// A Server is what the solution's Make returned. Its methods are wrapped, because solutions give
+// their parameters types of their own.
+type Server struct {
+	Raft     any
+	Start    func(command any) (int, int, bool)
+	GetState func() (int, bool)
+	// ReadApplyCh returns when applyCh is closed.
+	ReadApplyCh func(deliver func(Applied))
+}
+
+// Applied is an ApplyMsg, whose type differs between editions.
+type Applied struct {
+	IsSnapshot  bool
+	Command     any
+	Snapshot    []byte
+	Index, Term int
+}
+
+// Make is set by generated code, and calls the solution's Make.
+var Make func(peers []*ClientEnd, me int, state, snapshot []byte) Server
+
+const (
+	headerSize = 32
+	recordSize = 24
+	// origin is the initial value of runtime.SimNow.
+	origin = 1e9
+)
+
+var (
+	made Server
+	// raft is made.Raft, or nil until Make has returned.
+	raft   any
+	input  = make([]byte, 1<<12)
+	output = make([]byte, headerSize, 1<<12)
+
+	// taken tells the service that the simulator has dealt with the last ApplyMsg.
+	taken = make(chan struct{}, 1)
+	// hasApplied is set in a step that emits an ApplyMsg, which another step follows at once.
+	hasApplied bool
+
+	observe     = make(chan struct{}, 1)
+	isObserving bool
+
+	storedState, storedSnapshot []byte
+	warned                      = map[string]bool{}
+)
+
+func init() {
+	runtime.SimInit()
+	labgob.Warn = Warn
+}
+
+// Input returns the address of a buffer of at least size bytes, for the data of later steps.
+func Input(size int) unsafe.Pointer {
+	if size > len(input) {
+		input = make([]byte, 2*size)
+	}
+	return unsafe.Pointer(&input[0])
+}
+
+// Step handles one input at the time nowNs, and runs until every goroutine is blocked. It returns
+// the address of a header, which the outputs follow.
+func Step(kind int, a, b int, size int, nowNs int64, seed uint32) unsafe.Pointer {
+	output = output[:headerSize]
+	if kind >= inWatch {
+		inspect(kind, a, input[:size])
+		return finish()
+	}
+	runtime.SimSeed(seed)
+	hasApplied = false
+	// The state at a restart must be known at once.
+	mayPause = kind == inAdvance || kind == inRequest || kind == inReply || kind == inStart
+
+	until := origin + nowNs
+	if kind != inAdvance {
+		// No two steps see the same time.
+		runtime.SimNow = max(runtime.SimNow+100, until)
+	}
+	// Goroutines that paused in an earlier step continue after this input has had its turn.
+	var resumed []chan struct{}
+	if kind == inAdvance || kind == inRequest || kind == inReply {
+		resumed, paused = paused, nil
+	}
+	dispatch(kind, a, b, input[:size])
+	if kind == inStart && b&startAlone != 0 {
+		settle(0)
+		return finish()
+	}
+	if len(resumed) > 0 {
+		settle(0)
+		for _, each := range resumed {
+			close(each)
+		}
+	}
+	settle(until)
+	runtime.SimNow = max(runtime.SimNow, until)
+	// Most timers do nothing, and need no GetState.
+	isQuiet := kind == inAdvance && len(output) == headerSize && len(resumed) == 0
+	if !isQuiet && !hasApplied && !isObserving && raft != nil {
+		isObserving = true
+		observe <- struct{}{}
+		settle(0)
+	}
+	if runtime.SimHasGarbage() {
+		runtime.GC()
+		settle(0)
+	}
+	return finish()
+}
+
+// Flags of inStart.
+const (
+	startString = 1 << iota
+	// startAlone leaves the goroutines that Start wakes for the next step.
+	startAlone
+)
+
+func dispatch(kind, a, b int, data []byte) {
+	switch kind {
+	case inBoot:
+		runtime.SimStart()
+		// Servers that seed a generator with the time must get different seeds.
+		runtime.SimEpoch += int64(runtime.SimUser.Below(1e6))
+		go boot(a, b, bytes.Clone(data))
+	case inRequest:
+		receiveRequest(a, string(data[:b]), data[b:])
+	case inReply:
+		receiveReply(a, data)
+	case inStart:
+		var command any = a
+		if b&startString != 0 {
+			command = string(data)
+		}
+		if id := nextStart; b&startAlone != 0 {
+			// Stack dumps would omit a goroutine that package runtime had started.
+			instant := runtime.SimInstant
+			go func() {
+				if start(id, command); instant == runtime.SimInstant {
+					runtime.SimInterrupt()
+				}
+			}()
+			runtime.SimFavourNewest()
+		} else {
+			go start(id, command)
+		}
+		nextStart++
+	case inTaken:
+		taken <- struct{}{}
+	case inSnapshot:
+		go capture(a, bytes.Clone(data))
+	case inCondInstall:
+		go condInstall(a, b, bytes.Clone(data))
+	}
+}
+
+var nextTimer int64
+
+func settle(until int64) { nextTimer = runtime.SimSettle(until) }
+
+func finish() unsafe.Pointer {
+	next, flags := math.Inf(1), 0.0
+	if len(paused) > 0 {
+		next = float64(runtime.SimNow - origin)
+	} else if nextTimer != 0 {
+		next = float64(nextTimer - origin)
+	}
+	// The state is unknown while Make or GetState is blocked.
+	if isObserving || raft == nil {
+		flags = 1
+	}
+	*(*[4]float64)(unsafe.Pointer(&output[0])) = [4]float64{
+		float64(len(output)), next, float64(runtime.SimNow - origin), flags,
+	}
+	return unsafe.Pointer(&output[0])
+}
+
+// begin starts an output record, whose data the caller appends before it calls end.
+func begin(kind, a, b int) int {
+	at := len(output)
+	output = append(output, make([]byte, recordSize)...)
+	binary.LittleEndian.PutUint32(output[at:], uint32(kind))
+	binary.LittleEndian.PutUint64(output[at+8:], math.Float64bits(float64(a)))
+	binary.LittleEndian.PutUint64(output[at+16:], math.Float64bits(float64(b)))
+	return at
+}
+
+func end(at int) {
+	binary.LittleEndian.PutUint32(output[at+4:], uint32(len(output)-at-recordSize))
+}
+
+func emit(kind, a, b int, data []byte) {
+	at := begin(kind, a, b)
+	output = append(output, data...)
+	end(at)
+}
+
+func bit(is bool) int {
+	if is {
+		return 1
+	}
+	return 0
+}
+
+// Warn reports a likely mistake, once.
+func Warn(text string) {
+	if !warned[text] {
+		warned[text] = true
+		emit(outWarning, 0, 0, []byte(text))
+	}
+}
+
+// boot gets the cluster size, the rate of pauses and the length of the Raft state as 32-bit
+// numbers, followed by that state and the snapshot.
+func boot(me, size int, data []byte) {
+	pausesPerMille = binary.LittleEndian.Uint32(data)
+	split := 8 + binary.LittleEndian.Uint32(data[4:])
+	// An empty persister holds nil, and some code can tell the difference.
+	storedState = append([]byte(nil), data[8:split]...)
+	storedSnapshot = append([]byte(nil), data[split:]...)
+	peers := make([]*ClientEnd, size)
+	for i := range peers {
+		peers[i] = &ClientEnd{to: i}
+	}
+	made = Make(peers, me, bytes.Clone(storedState), bytes.Clone(storedSnapshot))
+	PrepareHandlers(reflect.TypeOf(made.Raft))
+	raft = made.Raft
+	close(booted)
+	emit(outBooted, 0, 0, nil)
+	go observer()
+	made.ReadApplyCh(deliver)
+}
+
+var booted = make(chan struct{})
+
+// server waits for Make to return.
+func server() any {
+	if raft == nil {
+		<-booted
+	}
+	return raft
+}
+
+// Stored is called after each write to the persister.
+func Stored(state, snapshot []byte) {
+	newState, newSnapshot := !bytes.Equal(state, storedState), !bytes.Equal(snapshot, storedSnapshot)
+	if newState {
+		storedState = append(storedState[:0], state...)
+		emit(outState, 0, 0, state)
+	}
+	if newSnapshot {
+		storedSnapshot = append(storedSnapshot[:0], snapshot...)
+		emit(outSnapshot, 0, 0, snapshot)
+	}
+	if newState || newSnapshot {
+		emit(outStored, 0, 0, nil)
+	}
+}
+
+// deliver hands an ApplyMsg to the service, which reads no other until the simulator says so.
+func deliver(message Applied) {
+	lastApplied = message.Index
+	if message.IsSnapshot {
+		emit(outApplySnapshot, message.Index, message.Term, message.Snapshot)
+	} else {
+		at := begin(outApplyCommand, message.Index, 0)
+		output = appendCommand(output, reflect.ValueOf(message.Command))
+		end(at)
+	}
+	hasApplied = true
+	<-taken
+}
+
+// appendCommand appends a command as JSON. A value that no test proposes becomes an object.
+func appendCommand(data []byte, command reflect.Value) []byte {
+	switch {
+	case !command.IsValid(), command.Type() == reflect.TypeOf(0), command.Kind() == reflect.String:
+		return appendValue(data, command, 0)
+	}
+	return append(appendValue(fmt.Appendf(data, "{%q:", command.Type().String()), command, 0), '}')
+}
+
+var nextStart int
+
+func start(id int, command any) {
+	server()
+	index, term, isLeader := made.Start(command)
+	var rest [5]byte
+	binary.LittleEndian.PutUint32(rest[:], uint32(id))
+	rest[4] = byte(bit(isLeader))
+	emit(outStarted, index, term, rest[:])
+}
+
+func capture(index int, data []byte) {
+	if raft, ok := server().(interface{ Snapshot(int, []byte) }); ok {
+		raft.Snapshot(index, data)
+	}
+	emit(outCaptured, 0, 0, nil)
+}
+
+func condInstall(term, index int, data []byte) {
+	raft, ok := server().(interface{ CondInstallSnapshot(int, int, []byte) bool })
+	emit(outInstalled, bit(!ok || raft.CondInstallSnapshot(term, index, data)), 0, nil)
+}
+
+var observerID uint64
+
+// observer calls GetState on a goroutine of its own, because that may block.
+func observer() {
+	observerID = runtime.SimGoroutine()
+	for range observe {
+		term, isLeader := made.GetState()
+		emit(outStatus, term, bit(isLeader), nil)
+		// GetState has just found the lock free, so no critical section is half done.
+		emitReading()
+		isObserving = false
+	}
+}

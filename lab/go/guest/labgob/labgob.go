@@ -1,0 +1,158 @@
+//go:build go1.21
+
+// Package labgob replaces the course's wrapper around encoding/gob. It writes the same bytes, so
+// size limits mean the same, but it avoids gob's set-up cost for common types (see codec.go).
+package labgob
+
+import (
+	"bytes"
+	"encoding/gob"
+	"io"
+	"reflect"
+	"slices"
+	"unsafe"
+)
+
+// Warn receives the mistakes that gob would let pass silently.
+var Warn = func(text string) {}
+
+// LabEncoder writes a gob stream.
+type LabEncoder struct {
+	out io.Writer
+	// sent lists the types that the stream has described.
+	sent []int64
+	// encoded lists the types of the values so far.
+	encoded []reflect.Type
+	// slow takes over for good at the first value that has no fast encoding.
+	slow *gob.Encoder
+}
+
+func NewEncoder(w io.Writer) *LabEncoder { return &LabEncoder{out: w} }
+
+// scratch is safe to share, because encoding never yields to another goroutine.
+var scratch []byte
+
+func (e *LabEncoder) Encode(value any) error { return e.EncodeValue(reflect.ValueOf(value)) }
+
+func (e *LabEncoder) EncodeValue(value reflect.Value) error {
+	if value.IsValid() {
+		if c := codecOf(value.Type()); c != nil && e.slow == nil {
+			isStoring = true
+			if data, ok := c.appendStream(scratch[:0], addressOf(value), e.sent); ok {
+				if !slices.Contains(e.encoded, c.root.typ) {
+					e.encoded = append(e.encoded, c.root.typ)
+					e.sent = append(e.sent, c.ids...)
+				}
+				scratch = nil
+				_, err := e.out.Write(data)
+				scratch = data
+				return err
+			}
+		}
+	}
+	if e.slow == nil {
+		e.slow = e.resume()
+	}
+	return e.slow.EncodeValue(value)
+}
+
+// resume returns a gob encoder that knows which types the stream has described.
+func (e *LabEncoder) resume() *gob.Encoder {
+	out := &struct{ io.Writer }{io.Discard}
+	encoder := gob.NewEncoder(out)
+	for _, typ := range e.encoded {
+		_ = encoder.EncodeValue(reflect.New(typ))
+	}
+	out.Writer = e.out
+	return encoder
+}
+
+// addressOf returns the address of the value behind any pointers, or nil if one of them is nil.
+func addressOf(value reflect.Value) unsafe.Pointer {
+	for value.Kind() == reflect.Pointer {
+		if value.IsNil() || value.Type().Elem().Kind() != reflect.Pointer {
+			return value.UnsafePointer()
+		}
+		value = value.Elem()
+	}
+	copied := reflect.New(value.Type())
+	copied.Elem().Set(value)
+	return copied.UnsafePointer()
+}
+
+// LabDecoder reads a gob stream.
+type LabDecoder struct{ slow *gob.Decoder }
+
+func NewDecoder(r io.Reader) *LabDecoder { return &LabDecoder{gob.NewDecoder(r)} }
+
+func (d *LabDecoder) Decode(target any) error {
+	if target != nil {
+		codecOf(reflect.TypeOf(target))
+	}
+	return d.slow.Decode(target)
+}
+
+func Register(value any) {
+	codecOf(reflect.TypeOf(value))
+	gob.Register(value)
+}
+
+func RegisterName(name string, value any) {
+	codecOf(reflect.TypeOf(value))
+	gob.RegisterName(name, value)
+}
+
+// Append appends a stream that holds one value.
+func Append(data []byte, value reflect.Value) ([]byte, error) {
+	if value.IsValid() {
+		if c := codecOf(value.Type()); c != nil {
+			isStoring = false
+			if longer, ok := c.appendStream(data, addressOf(value), nil); ok {
+				return longer, nil
+			}
+		}
+	}
+	out := bytes.NewBuffer(data)
+	err := gob.NewEncoder(out).EncodeValue(value)
+	return out.Bytes(), err
+}
+
+// Read decodes a stream that holds one value into target, which is a pointer. It keeps no reference
+// to data.
+func Read(data []byte, target reflect.Value) error {
+	if target.Kind() == reflect.Pointer {
+		if c := codecOf(target.Type()); c != nil && target.Type().Elem() == c.root.typ {
+			if address := target.UnsafePointer(); address != nil && c.readStream(data, address) {
+				return nil
+			}
+		}
+	}
+	return gob.NewDecoder(bytes.NewReader(data)).DecodeValue(target)
+}
+
+// Prepare does the work for a type that its first use would do, without warnings.
+func Prepare(typ reflect.Type) { lookUp(typ) }
+
+// checkFields warns of each field that gob omits because its name is not capitalised.
+func checkFields(typ reflect.Type, seen map[reflect.Type]bool, warn func(string)) {
+	if seen[typ] || encodesItself(typ) {
+		return
+	}
+	seen[typ] = true
+	switch typ.Kind() {
+	case reflect.Struct:
+		for i := 0; i < typ.NumField(); i++ {
+			if field := typ.Field(i); field.IsExported() {
+				checkFields(field.Type, seen, warn)
+			} else {
+				warn("labgob neither sends nor stores the field " + field.Name + " of " +
+					typ.String() + ", because its name is not capitalised")
+			}
+		}
+	case reflect.Map:
+		checkFields(typ.Key(), seen, warn)
+		checkFields(typ.Elem(), seen, warn)
+	case reflect.Slice, reflect.Array, reflect.Pointer:
+		checkFields(typ.Elem(), seen, warn)
+	}
+}

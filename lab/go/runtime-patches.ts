@@ -1,0 +1,99 @@
+/**
+ * The changes to Go's standard library that make a solution deterministic. They go into an overlay,
+ * so the installed Go is not modified. They use private names, so each one is verified first.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { RaftSimError } from '../../lib/errors.ts';
+
+export interface Toolchain {
+  /** Such as `go1.26.3`. */
+  readonly version: string;
+  readonly root: string;
+}
+
+/** The releases with which the patches were tested. */
+export const TESTED_RELEASES = 'Go 1.24 and 1.26';
+
+/** Text that must occur exactly once in a file, and what replaces it. `$&` is that text. */
+type Patch = readonly [anchor: string, replacement: string];
+
+const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
+  'runtime/lock_wasip1.go': [['func beforeIdle(', 'func unusedBeforeIdle(']],
+  'runtime/proc.go': [
+    ['func runqget(pp *p) (gp *g, inheritTime bool) {', '$& simPick(pp);'],
+    // There is nobody to steal from, and trying is slow.
+    [
+      'func stealWork(now int64) (gp *g, inheritTime bool, rnow, pollUntil int64, newWork bool) {',
+      '$& if SimStarted { rnow = now; return };',
+    ],
+  ],
+  'runtime/select.go': [['cheaprandn(', 'SimOrder.Below(']],
+  'runtime/rand.go': [
+    ['func rand() uint64 {', '$& if SimStarted { return SimUser.Next() };'],
+    ['func maps_rand() uint64 {', '$& if SimStarted { return simMaps.Next() };'],
+  ],
+  'runtime/os_wasip1.go': [
+    ['func nanotime1() int64 {', '$& return SimNow }; func unusedNanotime() int64 {'],
+    [
+      'func walltime() (sec int64, nsec int32) {',
+      '$& now := SimEpoch + SimNow; return now / 1e9, int32(now % 1e9) }; func unusedWalltime() (int64, int32) {',
+    ],
+  ],
+  // The scavenger's timer would make the run depend on allocations.
+  'runtime/mgcscavenge.go': [['func (s *scavengerState) wake() {', '$& if SimNow > 0 { return };']],
+  'math/rand/rand.go': [
+    ['func NewSource(seed int64) Source {', '$& if simIsInitialising() { return simShared{} };'],
+  ],
+  'os/proc.go': [['func Exit(code int) {', '$& runtime.SimExit();']],
+  // What a solution writes to its log files appears with its prints.
+  'os/file.go': [
+    [
+      'func OpenFile(name string, flag int, perm FileMode) (*File, error) {',
+      '$& if flag&(O_WRONLY|O_RDWR) != 0 { return NewFile(1, name), nil };',
+    ],
+    ['func Mkdir(name string, perm FileMode) error {', '$& if name != "" { return nil };'],
+  ],
+};
+
+/** The files of guest/ that are added to the standard library. */
+const ADDED = { 'runtime/raftsim.go': 'runtime/sim.go', 'math/rand/raftsim.go': 'rand/sim.go' };
+
+/**
+ * Returns the content of each changed or added file, by its path below GOROOT/src. `guest` is the
+ * directory of our Go sources. Throws RaftSimError E_USAGE if a patch does not apply.
+ */
+export function patchedLibrary(toolchain: Toolchain, guest: string): ReadonlyMap<string, string> {
+  const files = new Map<string, string>();
+  for (const [path, patches] of Object.entries(PATCHES)) {
+    let text = readLibraryFile(toolchain, path);
+    for (const [anchor, replacement] of patches) {
+      if (text.split(anchor).length !== 2)
+        throw unsupportedGo(toolchain, `${path} does not contain "${anchor}" exactly once`);
+      text = text.replace(anchor, replacement);
+    }
+    files.set(path, text);
+  }
+  for (const [path, own] of Object.entries(ADDED))
+    files.set(path, readFileSync(join(guest, own), 'utf8'));
+  return files;
+}
+
+function readLibraryFile(toolchain: Toolchain, path: string): string {
+  try {
+    return readFileSync(join(toolchain.root, 'src', path), 'utf8');
+  } catch {
+    throw unsupportedGo(toolchain, `${join(toolchain.root, 'src', path)} cannot be read`);
+  }
+}
+
+/** The error for a release of Go that cannot be used, and `why`. */
+export function unsupportedGo({ version }: Toolchain, why: string): RaftSimError {
+  return new RaftSimError('E_USAGE', {
+    source: 'go',
+    found: version,
+    expected: 'a supported release of Go',
+    message: `${version} is not supported: ${why}`,
+    hint: `raft-sim is tested with ${TESTED_RELEASES}. Put one of them first in PATH.`,
+  });
+}

@@ -1,0 +1,156 @@
+/**
+ * A compiled Go solution as a source of guests.
+ *
+ * Guests share a few machines, because an instance is expensive and nothing tells when a run has
+ * ended. A guest that has lost its machine and is used again repeats its inputs on another.
+ */
+import { readFileSync } from 'node:fs';
+import type { Us } from '../../contract/peer.ts';
+import { exposeGlobals } from '../../host/wasm/module/rewrite.ts';
+import { Module } from '../../host/wasm/module/web-assembly.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import type { StateResult } from '../api/api.ts';
+import type {
+  Guest,
+  GuestInput,
+  GuestMake,
+  GuestOutput,
+  NamedFields,
+  Reading,
+  Solution,
+} from '../api/guest.ts';
+import type { GoBuild } from './build.ts';
+import { decodeGob, GOB_SNAPSHOTS } from './gob.ts';
+import { Machine, type GoProgram, type Image } from './machine.ts';
+import { describeWaits, GoCrash } from './stacks.ts';
+
+/** Enough for two runs of five servers at once, such as one run with and without recording. */
+const MAX_MACHINES = 10;
+
+interface Slot {
+  readonly machine: Machine;
+  tenant: GoGuest | null;
+  /** The value of the pool's counter at the last use. */
+  used: number;
+}
+
+class Pool {
+  readonly program: GoProgram;
+  private readonly image: Image;
+  private readonly slots: Slot[];
+  uses = 0;
+
+  /** Throws GoCrash if a package's initialisation fails. */
+  constructor(program: GoProgram) {
+    this.program = program;
+    const machine = new Machine(program);
+    this.image = machine.initialise();
+    this.slots = [{ machine, tenant: null, used: 0 }];
+  }
+
+  /** Gives `guest` a machine in the initial state. */
+  assign(guest: GoGuest): Slot {
+    const { slots } = this;
+    let slot = slots.find(({ tenant }) => tenant === null || tenant.owner === guest.owner);
+    if (slot === undefined && slots.length < Math.max(MAX_MACHINES, guest.servers)) {
+      slot = { machine: new Machine(this.program), tenant: null, used: 0 };
+      slots.push(slot);
+    }
+    slot ??= slots.reduce((oldest, each) => (each.used < oldest.used ? each : oldest));
+    slot.machine.load(this.image);
+    slot.tenant = guest;
+    return slot;
+  }
+}
+
+class GoGuest implements Guest {
+  nowUs: Us = 0;
+  nextUs: Us = Infinity;
+  status: StateResult = { term: 0, isLeader: false };
+  isBlocked = false;
+  reading: Reading | null = null;
+  servers = 0;
+  readonly owner: object;
+  // Private fields keep the machine out of debuggers' displays of the state.
+  readonly #pool: Pool;
+  #slot: Slot | null = null;
+  readonly #inputs: GuestInput[] = [];
+  /** The time and the seed of each input. */
+  readonly #numbers: number[] = [];
+
+  constructor(pool: Pool, owner: object) {
+    this.#pool = pool;
+    this.owner = owner;
+  }
+
+  run(input: GuestInput, nowUs: Us, seed: number): readonly GuestOutput[] {
+    if (input.kind === 'boot') this.servers = input.servers;
+    const outputs = this.#machine().run(input, nowUs, seed, this);
+    this.#inputs.push(input);
+    this.#numbers.push(nowUs, seed);
+    return outputs;
+  }
+
+  takePrinted(): string {
+    return this.#machine().wasi.takeOutput();
+  }
+
+  fields(): unknown {
+    return JSON.parse(this.#machine().inspect('fields', this));
+  }
+
+  waits(): readonly string[] {
+    return describeWaits(this.#machine().inspect('stacks', this), this.#pool.program.names);
+  }
+
+  #machine(): Machine {
+    if (this.#slot?.tenant !== this) {
+      this.#slot = this.#pool.assign(this);
+      const { machine } = this.#slot;
+      for (const [i, input] of this.#inputs.entries())
+        machine.run(input, this.#numbers[2 * i]!, this.#numbers[2 * i + 1]!, this);
+      machine.wasi.takeOutput();
+    }
+    this.#slot.used = ++this.#pool.uses;
+    return this.#slot.machine;
+  }
+}
+
+/**
+ * Loads a build of the solution in `source`. Throws RaftSimError E_SCHEMA if it crashes while its
+ * packages are initialised.
+ */
+export function loadGo(source: string, build: GoBuild, fields: NamedFields = {}): GuestMake {
+  const { bytes, names: globals } = exposeGlobals(readFileSync(build.module))!;
+  const pool = startPool(source, { module: new Module(bytes), globals, names: build.names });
+  const solution: Solution = {
+    name: 'go',
+    edition: build.edition,
+    snapshots: GOB_SNAPSHOTS,
+    fields,
+    origin: { code: build.code, toolchain: build.toolchain },
+    create: (owner) => new GoGuest(pool, owner),
+    decode: (body) => decodeGob(body as Uint8Array)[0],
+  };
+  // oxlint-disable-next-line unicorn/consistent-function-scoping -- each solution needs its own
+  const make = (): never => {
+    throw new TypeError('a Go solution can only be passed to the simulator, not called');
+  };
+  return Object.assign(Object.defineProperty(make, 'name', { value: solution.name }), { solution });
+}
+
+function startPool(source: string, program: GoProgram): Pool {
+  try {
+    return new Pool(program);
+  } catch (error) {
+    if (!(error instanceof GoCrash)) throw error;
+    const found = `${error.name}: ${error.message}`;
+    const message = `${source}: the initialisation of its packages failed with ${found}`;
+    throw new RaftSimError('E_SCHEMA', {
+      source,
+      found,
+      expected: 'a package that starts',
+      message,
+    });
+  }
+}

@@ -1,0 +1,105 @@
+/** Reads Go's stack traces, and describes them by the lines of the student's files. */
+import { findCrash, splitLines } from '../../host/lines/crash-report.ts';
+import { PlacedError } from '../../lib/source-locations.ts';
+
+/** What reports call the student's files, by their paths in the staged module. */
+export type FileNames = Readonly<Record<string, string>>;
+
+/** A panic, a fatal error or a call of `os.Exit`. */
+export class GoCrash extends PlacedError {
+  override readonly name: string;
+
+  constructor(name: string, message: string, place: string) {
+    super(message, place);
+    this.name = name;
+    // Without a place, reports would otherwise show a line of the host.
+    this.stack = `${name}: ${message}`;
+  }
+}
+
+interface Frame {
+  /** Such as `(*Raft).ticker`. */
+  readonly function: string;
+  /** Such as `raft.go:120`. */
+  readonly place: string;
+}
+
+/** Returns the student's frames in the trace of one goroutine, innermost first. */
+function ownFrames(lines: readonly string[], names: FileNames): readonly Frame[] {
+  return lines.flatMap((line, i): Frame[] => {
+    const [, path = '', number] = /^lab\/(p\d+\/.+\.go):(\d+)/.exec(line) ?? [];
+    const call = lines[i - 1] ?? '';
+    if (!Object.hasOwn(names, path) || call.startsWith('created by ')) return [];
+    const name = call.replace(/^lab\/p\d+\./, '').replace(/\([^()]*\)$/, '');
+    return [{ function: name, place: `${names[path]}:${number}` }];
+  });
+}
+
+function goroutinesIn(lines: readonly string[]): readonly (readonly string[])[] {
+  const starts = lines.flatMap((line, i) => (/^goroutine \d+ .*\]:$/.test(line) ? [i] : []));
+  return starts.map((start, i) => lines.slice(start, starts[i + 1]));
+}
+
+/** The innermost callers that a description names. */
+const MAX_FRAMES = 4;
+
+function describeFrames(frames: readonly Frame[]): string {
+  const shown = frames.slice(0, MAX_FRAMES);
+  return shown.map((frame) => `${frame.place} in ${frame.function}`).join(', called from ');
+}
+
+/** Explains why a guest stopped, from what it has printed and from the engine's error. */
+export function toGoCrash(printed: string, error: unknown, names: FileNames): GoCrash {
+  // A print without a final newline runs into the report.
+  const lines = splitLines(printed.replace(/(?<!^|\n)(?=(?:panic|fatal error): )/, '\n'));
+  const crash = findCrash(lines);
+  if (crash === null) return engineCrash(error);
+  const [name = '', ...rest] = crash.reason.split(': ');
+  const trace = goroutinesIn(lines.slice(crash.start))[0] ?? [];
+  // The frames above a panic belong to a deferred function.
+  const frames = ownFrames(
+    trace.slice(trace.findLastIndex((line) => line.startsWith('panic(')) + 1),
+    names,
+  );
+  const isExit = crash.reason.endsWith('os.Exit was called') && crash.start > 0;
+  const said = isExit ? ` after printing "${lines[crash.start - 1]}"` : '';
+  return new GoCrash(name, `${rest.join(': ')}${said}`, describeFrames(frames));
+}
+
+/** Deep recursion overflows the engine's stack before Go's own. */
+function engineCrash(error: unknown): GoCrash {
+  if (!(error instanceof RangeError)) return new GoCrash('fatal error', String(error), '');
+  const name = /\blab[/_]p\d+\.(\S+)/.exec(error.stack ?? '')?.[1];
+  const where = name === undefined ? '' : ` in ${name.replace(/^__(\w+)_\./, '(*$1).')}`;
+  return new GoCrash('fatal error', `stack overflow${where}`, '');
+}
+
+/**
+ * Orders goroutines by how likely they are to hold the lock that others wait for. One that takes a
+ * lock twice is usually the deepest in its calls.
+ */
+function suspicion(state: string, depth: number): number {
+  if (state === 'a busy loop' || state === 'chan send') return 1000;
+  if (state.includes('Mutex')) return depth > 1 ? 100 + depth : 10;
+  return /^sleep|Cond/.test(state) ? 0 : 20 + depth;
+}
+
+/** Groups the goroutines of a dump by where they wait: `2 goroutines in sync.Mutex.Lock at ...`. */
+export function describeWaits(dump: string, names: FileNames): readonly string[] {
+  const groups = new Map<string, { count: number; readonly rank: number }>();
+  for (const trace of goroutinesIn(splitLines(dump))) {
+    const frames = ownFrames(trace, names);
+    if (frames.length === 0) continue;
+    const inside = (name: string): boolean => trace.some((line) => line.includes(`/host.${name}`));
+    let state = /\[([^,\]]+)/.exec(trace[0]!)?.[1] ?? '';
+    if (inside('(*ClientEnd).Call(')) state = 'Call';
+    else if (inside('checkLoop(')) state = 'a busy loop';
+    const text = `in ${state} at ${describeFrames(frames)}`;
+    const group = groups.get(text) ?? { count: 0, rank: -suspicion(state, frames.length) };
+    group.count++;
+    groups.set(text, group);
+  }
+  return [...groups]
+    .toSorted(([a, first], [b, second]) => first.rank - second.rank || (a < b ? -1 : 1))
+    .map(([text, { count }]) => `${count} goroutine${count === 1 ? '' : 's'} ${text}`);
+}

@@ -1,0 +1,32 @@
+/** Gives lab-style servers the peer contract. It is loaded only for them. */
+import type { Peer } from '../../contract/index.ts';
+import type { MakeRaft } from '../../lab/api/api.ts';
+import { classSolution } from '../../lab/bridge/class-solution.ts';
+import { bridgedPeer } from '../../lab/bridge/peer.ts';
+import type { Config } from './config.ts';
+import type { LabSubject } from './lab-subject.ts';
+import { loadModule, toFactory, type Export } from './load-peer.ts';
+import { transpile, type UserModule } from './transpile.ts';
+
+/** The modules from which the servers were loaded. */
+interface Source {
+  readonly config: UserModule | null;
+  readonly peer: Export | null;
+  readonly stepped?: UserModule | undefined;
+}
+
+/**
+ * Returns the peer for lab-style servers. A class is loaded a second time, from `stepped`, which is
+ * returned for the workers. Throws RaftSimError as `loadPeer` and `bridgedPeer` do.
+ */
+export async function bridge(
+  { solution }: LabSubject,
+  source: Source,
+): Promise<{ readonly peer: Peer; readonly stepped?: UserModule }> {
+  if (solution != null) return { peer: bridgedPeer(solution) };
+  const { config, peer } = source;
+  const stepped = source.stepped ?? (await transpile((peer?.module ?? config!).path, true));
+  const exports = await loadModule(stepped);
+  const exported = peer === null ? (exports['default'] as Config).peer : exports[peer.name];
+  return { peer: bridgedPeer(classSolution(toFactory(exported as MakeRaft))), stepped };
+}

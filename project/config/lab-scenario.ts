@@ -1,0 +1,47 @@
+/**
+ * The default scenario of lab-style servers: the runs of the usual default, under the conditions that
+ * the course's solutions are written for. It exists only while such servers are under test.
+ *
+ * A seed of a named scenario keeps its run, so a better mix needs a new name.
+ */
+import { LAB_ELECTION_US } from '../../lab/api/guest.ts';
+import { drawAdaptive } from '../../scenarios/adaptive.ts';
+import type { Scenario } from '../../scenarios/recipes/scenario.ts';
+import { peerUnderTest } from '../../scenarios/subject.ts';
+import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
+
+/** The course's tests allow ten seconds for an agreement. Liveness needs 20 election timeouts. */
+const HEAL_PHASE_US = 21 * LAB_ELECTION_US;
+
+export const labScenario: Scenario = {
+  name: 'lab-1',
+  description: "walks and timed runs with the lab's cluster sizes, timeouts and instant disks",
+  get peer() {
+    return peerUnderTest();
+  },
+  planted: false,
+  faults: ['crash'],
+  thorough: false,
+  // The course never runs fewer than three servers, and many solutions cannot.
+  sizeWeights: [0, 0, 4, 0, 1],
+  draw: (seed, peers) => underLabConditions(drawAdaptive(peerUnderTest(), seed, peers)),
+};
+
+function underLabConditions({ config, faults, walk }: GeneratedSchedule): GeneratedSchedule {
+  const { healAtUs, durationUs, raft } = config;
+  return {
+    config: {
+      ...config,
+      durationUs: healAtUs < durationUs ? healAtUs + HEAL_PHASE_US : durationUs,
+      raft: {
+        ...raft,
+        electionTimeoutMinUs: LAB_ELECTION_US / 2,
+        electionTimeoutMaxUs: LAB_ELECTION_US,
+        heartbeatUs: 100_000,
+      },
+      disk: { writeMinUs: 1, writeMaxUs: 1, onCrash: 'keep' },
+    },
+    faults,
+    ...(walk && { walk: { ...walk, writesAtOnce: true } }),
+  };
+}
