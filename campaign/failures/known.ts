@@ -11,6 +11,7 @@ import {
   readForAnyPeer,
   scheduleFilesIn,
 } from '../../project/files/read-schedule.ts';
+import type { Violation } from '../../sim/check/violation.ts';
 import { signatureDigest } from '../engine/failure-log.ts';
 import { replay } from './replay.ts';
 
@@ -20,7 +21,7 @@ export interface KnownFailure {
   readonly name: string;
   /** The check that it violates. */
   readonly property: string;
-  /** A digest of its signature. A run fails in the same way if its violation has this one too. */
+  /** Its {@link knownSignature}. A run fails in the same way if its violation has this one too. */
   readonly signature: string;
 }
 
@@ -53,7 +54,18 @@ function readKnownFailure(path: string, peer: Peer): KnownFailure {
     });
   }
   const { property } = violation;
-  return { name: basename(path), property, signature: signatureDigest(violation) };
+  return { name: basename(path), property, signature: knownSignature(violation) };
+}
+
+/**
+ * The digest by which a violation matches a known failure. All violations of a liveness check share
+ * a signature, which would let one known failure hide the others, so their codes count too.
+ */
+export function knownSignature(violation: Violation): string {
+  const { kind, property, code } = violation;
+  return signatureDigest(
+    kind === 'liveness' ? { ...violation, property: `${property}: ${code}` } : violation,
+  );
 }
 
 /** False if `path` cannot be examined, so that reading it as a file reports the cause. */

@@ -16,7 +16,7 @@ import { addRun, NO_RUN_DIGEST, type RunDigest } from '../../engine/run-digest.t
 import { rankOf, seedAt } from '../../engine/seed-set.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import { triage, type FailureReport, type SeedResult } from '../../failures/failure.ts';
-import { addKnownCounts, type KnownCounts } from '../../failures/known.ts';
+import { addKnownCounts, knownSignature, type KnownCounts } from '../../failures/known.ts';
 import { findDivergence } from '../../failures/nondeterminism.ts';
 import { generateRun, fuzzJobs, runSeed, seedsOf, type FuzzSpec } from './runs.ts';
 import { addTotals, NO_RUNS, type Totals } from './totals.ts';
@@ -126,7 +126,7 @@ class FuzzPlan implements Plan<Chunk<RunId>, FuzzResult, SeedResult, FailureRepo
     let { knownRuns } = this.sums;
     const failures: SeedResult[] = [];
     for (const failure of chunk.failures) {
-      const signature = this.signatureOf(failure);
+      const signature = knownSignature(failure.result.violation!);
       if (this.request.spec.known?.some((known) => known.signature === signature) === true) {
         knownRuns = addKnownCounts(knownRuns, { [signature]: 1 });
       } else failures.push(failure);
