@@ -27,6 +27,7 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
   ['campaign-during-snapshot', 30, /panicked: unexpected error getting unapplied .*raft\.go:922/],
   ['campaign-with-pending-change', 45, /was elected in term \d+, although it has no vote/],
   ['outgoing-voter-ignores-snapshot', 30, /not committed .* n3 follower t1 no vote last 0\/0/],
+  ['removed-node-disrupts', 252, /no leader .* n5 follower t42 vote n5 last 1/],
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
   ['silent-node-with-newer-term', 55, /not committed .* n1 leader t1 .* n3 follower t2/],
