@@ -36,6 +36,10 @@ async function bugsIn(folder: string): Promise<Bug[]> {
   );
 }
 
+function share(all: readonly Score[]): string {
+  return `${all.filter((each) => each.isHit).length} of ${all.length}`;
+}
+
 const bugs: readonly Bug[] = source === 'catalogue' ? PLANTED_BUGS : await bugsIn(source);
 const logarithms: number[] = [];
 const scores: Score[] = [];
@@ -60,7 +64,6 @@ for (const { name, peer, model } of bugs) {
 const mean = Math.exp(logarithms.reduce((sum, each) => sum + each, 0) / logarithms.length);
 console.log(`${found} of ${logarithms.length} found; geometric mean ${Math.round(mean)} events`);
 if (scores.length > 0) {
-  const share = (all: Score[]): string => `${all.filter((each) => each.isHit).length} of ${all.length}`;
   const causes = share(scores.filter(({ hasCause }) => hasCause));
   console.log(`a faulty step is named in ${share(scores)}; the cause is right in ${causes}`);
 }

@@ -20,36 +20,38 @@ import type { Scenario } from './recipes/scenario.ts';
 import { peerUnderTest } from './subject.ts';
 import { withHealPhase } from '../search/strategies/world.ts';
 import { CALM_CONFIG } from '../sim/schedule/config.ts';
+import type { Strategy } from '../search/strategies/strategy.ts';
 
 const MS = 1_000;
 
-type Generator = (seed: Seed, peers: number) => GeneratedSchedule;
+type Generator = Pick<Strategy, 'draw'>;
 
 /** Generators, each with its relative number of runs. */
 type Mix = readonly (readonly [Generator, number])[];
 
-const healingMacros: Generator = (seed, peers) =>
-  withHealPhase(macros.draw(seed, peers), seed, 300);
+const healingMacros: Generator = {
+  draw: (seed, peers) => withHealPhase(macros.draw(seed, peers), seed, 300),
+};
 
 const SMALL_CLUSTERS: Mix = [
-  [traffic.draw, 110],
+  [traffic, 110],
   [healingMacros, 40],
-  [portfolio.draw, 49],
-  [drawBriefChaos, 1],
+  [portfolio, 49],
+  [{ draw: drawBriefChaos }, 1],
 ];
 
 /** The bugs that need four or more servers are mostly in elections, which macros reach best. */
 const LARGE_CLUSTERS: Mix = [
-  [traffic.draw, 40],
+  [traffic, 40],
   [healingMacros, 30],
-  [portfolio.draw, 130],
+  [portfolio, 130],
 ];
 
 /** A peer that reads a clock cannot run in a walk. */
 const TIMED: Mix = [
-  [drawBriefChaos, 3],
-  [drawDeposedLeaders, 6],
-  [drawBriefIsolations, 1],
+  [{ draw: drawBriefChaos }, 3],
+  [{ draw: drawDeposedLeaders }, 6],
+  [{ draw: drawBriefIsolations }, 1],
 ];
 
 /**
@@ -75,8 +77,8 @@ export const adaptive: Scenario = {
 export function drawAdaptive(peer: Peer, seed: Seed, peers: number): GeneratedSchedule {
   const draw = new Sequence(seed, 'adaptive');
   const walks = peers <= 3 ? SMALL_CLUSTERS : LARGE_CLUSTERS;
-  const generate = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
-  const drawn = adaptToPeer(peer, seed, generate(seed, peers));
+  const generator = pickFrom(draw, peer.needs?.includes('clock') === true ? TIMED : walks);
+  const drawn = adaptToPeer(peer, seed, generator.draw(seed, peers));
   const { config } = drawn;
   const heals = config.healAtUs < config.durationUs;
   const { stableLeader = false, inputs = [] } = peer;

@@ -74,7 +74,8 @@ async function bundle(contents: string): Promise<Bundled> {
     const first = (error as Partial<BuildFailure>).errors?.[0];
     if (first === undefined) throw error;
     // The browser version of `raft-sim/host` exports only `wasmPeer`.
-    const isHosted = usesHost && /hostRaft|processPeer|etcdPeer/.test(first.location?.lineText ?? '');
+    const isHosted =
+      usesHost && /hostRaft|processPeer|etcdPeer/.test(first.location?.lineText ?? '');
     return {
       why: isHosted
         ? 'The peer runs in a realm or a process, which a browser cannot provide.'

@@ -13,7 +13,7 @@ export interface Toolchain {
 }
 
 /** The releases with which the patches were tested. */
-export const TESTED_RELEASES = 'Go 1.24 and 1.26';
+export const TESTED_RELEASES = 'Go 1.26';
 
 /** Text that must occur exactly once in a file, and what replaces it. `$&` is that text. */
 type Patch = readonly [anchor: string, replacement: string];
@@ -94,6 +94,6 @@ export function unsupportedGo({ version }: Toolchain, why: string): RaftSimError
     found: version,
     expected: 'a supported release of Go',
     message: `${version} is not supported: ${why}`,
-    hint: `raft-sim is tested with ${TESTED_RELEASES}. Put one of them first in PATH.`,
+    hint: `raft-sim is tested with ${TESTED_RELEASES}. Put it first in PATH.`,
   });
 }

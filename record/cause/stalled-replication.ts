@@ -230,10 +230,12 @@ function traceSnapshots(steps: Steps, link: Link, snapshots: readonly ServerStep
     const { effects } = first.event;
     const defers =
       effects.every(({ type }) => type !== 'send') &&
-      effects.some((each) => each.type === 'setTimer' && steps.recording.peer.timer(each.timer) === null);
+      effects.some(
+        (each) => each.type === 'setTimer' && steps.recording.peer.timer(each.timer) === null,
+      );
     if (defers) {
-      const again = (step: ServerStep): string => `received ${inputOf(step)} again, and never installs it`;
-      return [lead(first, 80, words), ...leadAt(needed[1], 78, again)];
+      const repetition = leadAt(needed[1], 78, (step) => `received ${inputOf(step)} again, and never installs it`);
+      return [lead(first, 80, words), ...repetition];
     }
     if (isNewest) return [{ ...lead(first, 95, words), rule: 'Raft figure 13' }];
     return [

@@ -53,7 +53,11 @@ export const traffic: Strategy = {
     // Slow disks and services matter more here than in other walks, because requests overlap.
     const isSlow = draw.chance(333_333);
     const paced = isSlow ? { ...plan, writesAtOnce: false, appliesAtOnce: false } : plan;
-    return withHealPhase(walkOf({ config: { ...config, clients }, plan: paced }, walker), seed, 800);
+    return withHealPhase(
+      walkOf({ config: { ...config, clients }, plan: paced }, walker),
+      seed,
+      800,
+    );
   },
 };
 
@@ -73,7 +77,8 @@ class TrafficWalker implements Walker {
     this.dice = dice;
     this.delays = delays;
     this.actions = original?.actions.clone(dice, delays) ?? new Actions(plan.weights, dice, delays);
-    this.cycle = original?.cycle.clone(dice, delays, this.actions) ?? new Cycle(dice, delays, this.actions);
+    this.cycle =
+      original?.cycle.clone(dice, delays, this.actions) ?? new Cycle(dice, delays, this.actions);
   }
 
   onSend(event: SimEvent): void {

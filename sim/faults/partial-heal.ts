@@ -376,7 +376,10 @@ function setClock<S, M extends PeerMessage>(world: World<S, M>, id: PeerId, isFa
   const node = world.nodes[id]!;
   if (isFast === (node.ratePpm === FAST_CLOCK_PPM)) return;
   node.ratePpm = isFast ? FAST_CLOCK_PPM : 0;
-  intervene(world, { kind: 'note', text: `n${id}'s clock runs ${isFast ? 'five times too fast' : 'true'}` });
+  intervene(world, {
+    kind: 'note',
+    text: `n${id}'s clock runs ${isFast ? 'five times too fast' : 'true'}`,
+  });
 }
 
 /** Queues the interventions that put servers into the given conditions. */

@@ -148,7 +148,9 @@ export class Actions {
       case 'reconfigure':
         return leader === 0 ? null : this.reconfigure(moves, client, 1 + dice.below(moves.size));
       case 'transfer': {
-        const to = this.oneIn(8) ? anyone : 1 + ((client + dice.below(moves.size - 1 || 1)) % moves.size);
+        const to = this.oneIn(8)
+          ? anyone
+          : 1 + ((client + dice.below(moves.size - 1 || 1)) % moves.size);
         return leader === 0 ? null : this.ask(moves, client, { type: 'transfer', to });
       }
       case 'replace':

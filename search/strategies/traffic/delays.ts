@@ -46,7 +46,11 @@ export class Delays {
   }
 
   /** Delivers a held message of `from` whose number is at least `first`. */
-  release<S, M extends PeerMessage>(moves: Moves<S, M>, from: PeerId, first: number): SimEvent | null {
+  release<S, M extends PeerMessage>(
+    moves: Moves<S, M>,
+    from: PeerId,
+    first: number,
+  ): SimEvent | null {
     for (let to = 1; to <= moves.size; to++) {
       const link = moves.onLink(from, to);
       const place = link.findIndex(({ ordinal }) => ordinal >= first && this.held.has(ordinal));
@@ -135,7 +139,8 @@ export class Delays {
         late.push({ event, place, isDuplicate: false });
       });
     }
-    for (let place = 0; duplicates && place < moves.remembered; place++) {
+    if (!duplicates) return late;
+    for (let place = 0; place < moves.remembered; place++) {
       const event = moves.delivered(place);
       if (event.node === to) late.push({ event, place, isDuplicate: true });
     }

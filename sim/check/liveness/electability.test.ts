@@ -1,6 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration, LogEntry } from '../../../contract/index.ts';
-import { describeObstacle, electionObstacles, findDisruptor, findBlockingLeader } from './electability.ts';
+import {
+  describeObstacle,
+  electionObstacles,
+  findDisruptor,
+  findBlockingLeader,
+} from './electability.ts';
 import { entry, FakeCluster, write } from '../testing.ts';
 
 function config(configuration: Partial<Configuration>): LogEntry {
