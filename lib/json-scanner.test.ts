@@ -72,7 +72,7 @@ test('the memory limit counts values, not characters', () => {
   );
   const shapes = Array.from({ length: 5_000 }, (_, i) => ({ [`k${i}`]: 0 }));
   expect(errorIn(JSON.stringify(shapes), limits)?.code).toBe('E_TOO_LARGE');
-  expect(errorIn(JSON.stringify(shapes.fill({ k: 0 })), limits)).toBeNull();
+  expect(errorIn(JSON.stringify(shapes.map(() => ({ k: 0 }))), limits)).toBeNull();
 });
 
 test('lines end with LF, CRLF or CR', () => {

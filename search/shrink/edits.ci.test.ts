@@ -62,8 +62,8 @@ function replayed(
   peer: Peer,
   { bug, schedule, signature }: Shrunk,
 ): { kept: boolean; row: string } {
-  const { verdict, violation, inapplicable } = runSchedule(peer, schedule);
-  const found = violation === null ? verdict : signatureOf(violation);
+  const { verdict, violation: actual, inapplicable } = runSchedule(peer, schedule);
+  const found = actual === null ? verdict : signatureOf(actual);
   const [first] = inapplicable;
   const passedOver = first === undefined ? '' : `, as ${describeReason(first.reason)}`;
   return {

@@ -136,7 +136,8 @@ class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
   /** Completes the pending writes of a server, and what its service has to apply. */
   private *settle(id: PeerId): Script {
     const { up, disk, service } = this.world.nodes[id]!;
-    for (let round = 0; up && round < MAX_ROUNDS; round++) {
+    if (!up) return;
+    for (let round = 0; round < MAX_ROUNDS; round++) {
       if (disk.oldestToken !== 0) yield* this.take({ do: 'persist', node: id });
       else if (service.busy) yield* this.take({ do: 'apply', node: id });
       else return;
