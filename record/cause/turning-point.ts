@@ -18,6 +18,7 @@ import {
   type ServerStep,
   type Steps,
 } from './steps.ts';
+import { enterStep, installTripwires, leaveStep, removeTripwires } from '../../sim/peer/purity-guard.ts';
 
 /** How many earlier states are tried. */
 const MAX_STATES = 300;
@@ -96,6 +97,9 @@ function recordedInput(step: ServerStep): AnyInput | null {
 /** Summarises what a state does with an input, without the indices and terms involved. */
 function reactionOf(steps: Steps, config: PeerConfig, state: unknown, input: AnyInput): string {
   const { peer } = steps.recording;
+  // This is the peer's code, which must not read the clock or end the process here either.
+  installTripwires();
+  enterStep(config.id, input.type);
   try {
     const result = peer.step(config, state, input);
     const effects = result.effects.flatMap((effect) => {
@@ -108,6 +112,9 @@ function reactionOf(steps: Steps, config: PeerConfig, state: unknown, input: Any
   } catch {
     // The input is out of place in this state, or the step under analysis is one that throws.
     return 'throws';
+  } finally {
+    leaveStep();
+    removeTripwires();
   }
 }
 
