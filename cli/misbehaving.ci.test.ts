@@ -105,7 +105,7 @@ test.each([
   const text = `import { raft } from 'raft-sim/raft';\n${steps(`if (s.term === 13 && c.id === 5) ${code}`)}\n`;
   writeFileSync(join(directory, 'lost.mjs'), text);
   const which = ['--peer', 'lost.mjs', '--patience', patience];
-  const args = ['fuzz', '--seeds', '1..17', '--jobs', '1', ...which];
+  const args = ['fuzz', '--scenario', 'portfolio', '--seeds', '1..17', '--jobs', '1', ...which];
   const { code: ended, out } = await runProgramAlone(args, { cwd: directory });
   expect(out).toContain(': 17 runs\n');
   expect(out).toContain('FAILED: the code under test hung or ran out of memory');

@@ -74,8 +74,9 @@ describe('a trace', () => {
     const { jump } = JSON.parse(readFileSync(inFolder('curve.json'), 'utf8')) as {
       jump: { event: number };
     };
-    expect(out.split('\n')[1]).toMatch(new RegExp(`Blame +#${jump.event} `));
-    expect(out).toContain(`step ${path} --at ${jump.event}`);
+    expect(out.split('\n')[1]).toMatch(/Cause +#4: /);
+    expect(out).toMatch(new RegExp(`\n +Blame +#${jump.event} `));
+    expect(out).toContain(`step ${path} --at 4\n`);
     expect(out).toMatch(new RegExp(`^ +#${jump.event}\\b.*<- #${jump.event}$`, 'm'));
   });
 
@@ -104,7 +105,7 @@ export const mine = { ...createRaftPeer({ ${rules} }), name: 'mine' };`,
     const { code, out } = await cli('replay', 'bug.json');
     expect([code, out]).toEqual([0, expect.stringContaining('the recorded violation is gone')]);
     expect(out).toMatch(/Skipped +\d+ of \d+ decisions?, which no longer applied/);
-    expect(out).toContain("fuzz --scenario chaos --peer 'peer.ts#mine'");
+    expect(out).toContain("fuzz --scenario chaos --peers 5 --peer 'peer.ts#mine'");
     const stepped = await cli('step', 'bug.json', '--at-cause');
     expect(stepped).toMatchObject({ code: 0, out: expect.stringContaining('violation is gone') });
 

@@ -11,7 +11,6 @@ import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Observer } from '../../sim/world/observer.ts';
-import { toDecisions } from '../../sim/to-decisions.ts';
 import { errorOf } from '../error-of.ts';
 import { sized } from '../tier.ts';
 import { inPlace } from './in-place.ts';
@@ -87,9 +86,10 @@ test('untimed schedulers reject the peer, and say what to do', () => {
   const seed = { high: 0, low: 1 };
   const walk = { scenario: 'timing', seed, ...strategyNamed('uniform')!.draw(seed, 3) };
   const bounds = { depth: 3, maxStates: 100, crashes: 0, proposals: 0, timeouts: 1 };
+  const untimed = { do: 'timeout', node: 1, timer: 'election' } as const;
   const attempts = [
     () => runSchedule(timing, walk),
-    () => runSchedule(timing, toDecisions(timing, drawn(1, undefined)).schedule),
+    () => runSchedule(timing, { ...drawn(1, undefined), faults: [], decisions: [untimed] }),
     () => searchExhaustively(timing, plainConfig(3), bounds),
   ];
   for (const attempt of attempts) {

@@ -32,8 +32,9 @@ test.each(TEMPLATES)('%s: writes a project into a new folder', async (kind) => {
   const folder = join(temporaryFolder(), 'new');
   const { code, out } = await run('init', kind, '--directory', folder);
   expect(code).toBe(0);
-  for (const file of FILES) expect(out).toContain(`Wrote      ${join(folder, file)}\n`);
-  for (const file of FILES) expect(existsSync(join(folder, file))).toBe(true);
+  const files = FILES.map((file) => (kind === 'lab-go' && file === 'raft.ts' ? 'raft/raft.go' : file));
+  for (const file of files) expect(out).toContain(`Wrote      ${join(folder, file)}\n`);
+  for (const file of files) expect(existsSync(join(folder, file))).toBe(true);
   const [, cd, , pack, install] = out.slice(out.indexOf('\nNext\n') + 1).split('\n');
   expect(cd).toBe(`  cd ${folder}`);
   expect(resolve(folder, pack!.replace('  npm pack ', ''))).toBe(resolve('.'));
