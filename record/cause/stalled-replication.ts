@@ -234,7 +234,11 @@ function traceSnapshots(steps: Steps, link: Link, snapshots: readonly ServerStep
         (each) => each.type === 'setTimer' && steps.recording.peer.timer(each.timer) === null,
       );
     if (defers) {
-      const repetition = leadAt(needed[1], 78, (step) => `received ${inputOf(step)} again, and never installs it`);
+      const repetition = leadAt(
+        needed[1],
+        78,
+        (step) => `received ${inputOf(step)} again, and never installs it`,
+      );
       return [lead(first, 80, words), ...repetition];
     }
     if (isNewest) return [{ ...lead(first, 95, words), rule: 'Raft figure 13' }];

@@ -18,7 +18,12 @@ import {
   type ServerStep,
   type Steps,
 } from './steps.ts';
-import { enterStep, installTripwires, leaveStep, removeTripwires } from '../../sim/peer/purity-guard.ts';
+import {
+  enterStep,
+  installTripwires,
+  leaveStep,
+  removeTripwires,
+} from '../../sim/peer/purity-guard.ts';
 
 /** How many earlier states are tried. */
 const MAX_STATES = 300;

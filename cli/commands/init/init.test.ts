@@ -32,7 +32,9 @@ test.each(TEMPLATES)('%s: writes a project into a new folder', async (kind) => {
   const folder = join(temporaryFolder(), 'new');
   const { code, out } = await run('init', kind, '--directory', folder);
   expect(code).toBe(0);
-  const files = FILES.map((file) => (kind === 'lab-go' && file === 'raft.ts' ? 'raft/raft.go' : file));
+  const files = FILES.map((file) =>
+    kind === 'lab-go' && file === 'raft.ts' ? 'raft/raft.go' : file,
+  );
   for (const file of files) expect(out).toContain(`Wrote      ${join(folder, file)}\n`);
   for (const file of files) expect(existsSync(join(folder, file))).toBe(true);
   const [, cd, , pack, install] = out.slice(out.indexOf('\nNext\n') + 1).split('\n');
