@@ -33,6 +33,9 @@ const WRITE_EVERY_MS = 2_000;
 const NECESSITY_RUNS = 1_000;
 /** Longer counterexamples skip that analysis. */
 const MAX_ANALYSED_STEPS = 300;
+/** The analysis takes about this many runs per step, and gets at most this share of the time. */
+const NECESSITY_RUNS_PER_STEP = 2;
+const NECESSITY_SHARE = 0.25;
 
 export interface ShrinkRequest {
   readonly scenario: Scenario;
@@ -42,7 +45,10 @@ export interface ShrinkRequest {
   /** The path of the result. */
   readonly output: string;
   readonly maxRuns: number;
-  /** Wall-clock time after which no run starts; undefined for no limit. */
+  /**
+   * Wall-clock time for the search and the analysis of its result, after which only the few runs
+   * that record the result remain; undefined for no limit.
+   */
   readonly timeMs: number | undefined;
   /** Whether to continue from the output file, if it exists. */
   readonly resume: boolean;
@@ -78,6 +84,7 @@ export async function shrinkFailure(
 ): Promise<ShrinkReport> {
   const { scenario, maxRuns, timeMs = Infinity, source } = request;
   const startMs = host.nowMs();
+  const isLate = (): boolean => host.nowMs() - startMs >= timeMs;
   const schedule = request.resume ? resumed(request) : request.schedule;
   const steps = shrinking(scenario.peer, schedule, maxRuns);
   const keepsBest = isReplaceable(request.output);
@@ -90,7 +97,7 @@ export async function shrinkFailure(
     const step = steps.next();
     if (step.done === true) {
       if (step.value === null) throw notFailing(source);
-      return finish(request, step.value, earlier, false);
+      return finish(request, step.value, earlier, isLate, false);
     }
     last = step.value;
     const now = host.nowMs();
@@ -107,11 +114,19 @@ export async function shrinkFailure(
     });
     yieldedMs = host.nowMs();
     const { aborted } = host.interrupt;
-    if (!aborted && yieldedMs - startMs < timeMs) continue;
+    const elapsedMs = yieldedMs - startMs;
+    const reserveMs = Math.min(NECESSITY_SHARE * timeMs, analysisMs(last, elapsedMs));
+    if (!aborted && elapsedMs + reserveMs < timeMs) continue;
     const { runs, best, first, eventsGiven } = last;
     const result = { first, eventsGiven, best, runs, isMinimal: false };
-    return finish(request, result, earlier, aborted, !aborted);
+    return finish(request, result, earlier, isLate, aborted, !aborted);
   }
+}
+
+/** Estimates the time that the analysis of the best result needs, from the runs so far. */
+function analysisMs({ best, runs }: ShrinkProgress, elapsedMs: number): number {
+  const steps = best.decisions.length;
+  return steps > MAX_ANALYSED_STEPS ? 0 : (NECESSITY_RUNS_PER_STEP * steps * elapsedMs) / runs;
 }
 
 /** The result of an earlier shrink, if there is one. It must fail with the same signature. */
@@ -165,6 +180,7 @@ function finish(
   request: ShrinkRequest,
   found: ShrinkResult,
   earlier: Failing | null,
+  isLate: () => boolean,
   interrupted: boolean,
   timeIsUp = false,
 ): ShrinkReport {
@@ -177,7 +193,7 @@ function finish(
   const asked = decisions.length <= MAX_ANALYSED_STEPS && !interrupted;
   const story = asked
     ? buildCounterexample(peer, schedule, {
-        necessity: findNecessity(peer, schedule, NECESSITY_RUNS),
+        necessity: findNecessity(peer, schedule, NECESSITY_RUNS, isLate),
       })
     : buildCounterexample(peer, schedule);
   return { result, recorded, story, interrupted, timeIsUp, isEarlier };

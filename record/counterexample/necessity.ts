@@ -66,13 +66,15 @@ interface Experiment {
 
 /**
  * Tests every decision, lost message and lost write of `schedule`, from the violation backwards, in
- * at most `maxRuns` runs. The verdicts refer to the schedule as {@link normalise} returns it. If
- * there is no violation, nothing is tested and every verdict is `unknown`.
+ * at most `maxRuns` runs, and starts no run once `stops` returns true. The verdicts refer to the
+ * schedule as {@link normalise} returns it. If there is no violation, nothing is tested and every
+ * verdict is `unknown`.
  */
 export function findNecessity<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   schedule: Schedule,
   maxRuns: number,
+  stops: () => boolean = () => false,
 ): Necessity {
   const settled = normalise(peer, schedule);
   const record = recordSteps(peer, settled);
@@ -87,12 +89,15 @@ export function findNecessity<S, M extends PeerMessage>(
   const { violation, heals } = settled;
   const asked = violation === null ? [] : experiments.slice(0, Math.max(0, maxRuns));
   const signature = violation === null ? '' : signatureOf(violation);
+  let runs = 0;
   for (const { changed, crucial, answer } of asked) {
+    if (stops()) break;
+    runs++;
     const result = runSchedule(peer, withDecisions(settled.schedule, changed(), heals));
     answer(verdictOn(result, crucial, signature));
   }
-  const complete = asked.length === experiments.length;
-  return { runs: asked.length, complete, decisions, losses, lostWrites };
+  const complete = runs === experiments.length;
+  return { runs, complete, decisions, losses, lostWrites };
 }
 
 function verdictOn(result: RunResult, crucial: number, signature: string): NecessityVerdict {

@@ -54,6 +54,8 @@ const MAX_PAUSES = 3_000;
 const COPIED_LEVELS = 4;
 /** The simulator's own folders, whose frames are omitted. */
 const SIMULATOR_FOLDERS = /^(?:sim|lib|host|record|campaign|deprecated)[/\\]/;
+/** Code that runs a peer in another process or in WebAssembly, and calls no JavaScript of it. */
+const FOREIGN_HOSTS = /^host[/\\](?:lines|wasm)[/\\]/;
 
 /** Traces event `number` through its peer's code. This takes a few milliseconds for each line. */
 export function traceCode(
@@ -116,9 +118,10 @@ class Tracer {
       return 'resume';
     this.hasEntered = height > this.entry.height;
     if (scripts.isOpaque(frame.location)) return 'stepOut';
+    const path = mapped === null ? '' : relative(this.entry.root, mapped.source);
+    if (FOREIGN_HOSTS.test(path)) return 'stepOut';
     this.open = this.open.filter((each) => each.height <= height);
-    if (mapped !== null && !SIMULATOR_FOLDERS.test(relative(this.entry.root, mapped.source)))
-      this.note(frame, height, mapped.place);
+    if (mapped !== null && !SIMULATOR_FOLDERS.test(path)) this.note(frame, height, mapped.place);
     return 'stepInto';
   }
 
