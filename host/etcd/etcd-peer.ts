@@ -40,6 +40,11 @@ export interface EtcdOptions {
   readonly features?: Partial<EtcdFeatures>;
   /** Values for other fields of `raft.Config`, such as `{ MaxUncommittedEntriesSize: 64 }`. */
   readonly config?: Readonly<Record<string, OptionValue>>;
+  /**
+   * Whether ticks and completed writes on which the library does not act reach it with its next
+   * input. That is faster and gives the same runs. A run fails if a fork acts on one. Default: true.
+   */
+  readonly deferInputs?: boolean;
   /** Environment variables for the `go` command, in addition to the inherited ones. */
   readonly env?: Readonly<Record<string, string>>;
   /** The peer's name in reports and files. Default: `etcd`. */
@@ -90,6 +95,7 @@ const DESIGN: readonly DesignChoice[] = [
 export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> {
   checkOptions(options);
   const { directory = '.', features = {}, config, env = {}, name = 'etcd' } = options;
+  const flags = options.deferInputs === false ? ['-every-input'] : [];
   const path = directory instanceof URL ? fileURLToPath(directory) : directory;
   const request = { directory: resolve(path), library: options.library, env };
   const { program, library } = buildAdapter(request);
@@ -99,7 +105,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   return processPeer<EtcdMessage>({
     name,
     protocol: 2,
-    command: [program, ...args],
+    command: [program, ...flags, ...args],
     startsOver: true,
     multiplexes: true,
     ignores: ['applied'],
@@ -133,10 +139,16 @@ function checkConfig(program: string, args: readonly string[]): void {
 function checkOptions(options: EtcdOptions): void {
   const check = argumentsOf('etcdPeer').object('options', options);
   const { directory = '.', library = '', features = {}, config = {}, env = {}, ...rest } = options;
-  const { name = '', ...unknown } = rest;
+  const { name = '', deferInputs = true, ...unknown } = rest;
   for (const key of Object.keys(unknown)) {
-    check.that('options', key, false, 'directory, library, features, config, env or name');
+    check.that(
+      'options',
+      key,
+      false,
+      'directory, library, features, config, deferInputs, env or name',
+    );
   }
+  check.that('deferInputs', deferInputs, typeof deferInputs === 'boolean', 'true or false');
   if (!(directory instanceof URL)) check.text('directory', directory);
   check.text('library', library).text('name', name);
   check.object('features', features).object('config', config).object('env', env);

@@ -53,6 +53,12 @@ type Input struct {
 	Random uint32
 	// Clock is set if the peer lists `clock` in `needs`.
 	Clock Clock
+	// DeferredTicks has the Random of each tick that fired since the previous input and was not
+	// delivered; see Output.QuietTicks. The server must handle them first.
+	DeferredTicks []uint32
+	// DeferredToken is the Token of the last Persisted input that was not delivered, or 0; see
+	// Output.QuietWrites. The server must handle it first, too.
+	DeferredToken Token
 }
 
 // A Clock bounds the time of a step, in virtual microseconds.
@@ -123,6 +129,10 @@ func (in *Input) decode(line JSON) (dest ID, config *Config, err error) {
 			body = value
 		case "random":
 			in.Random = uint32(value.Uint())
+		case "deferredTicks":
+			value.Items(func(random JSON) { in.DeferredTicks = append(in.DeferredTicks, uint32(random.Uint())) })
+		case "deferredToken":
+			in.DeferredToken = Token(value.Uint())
 		case "clock":
 			in.Clock = Clock{value.Field("earliestUs").Uint(), value.Field("latestUs").Uint()}
 		}

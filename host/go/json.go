@@ -38,11 +38,25 @@ func (j JSON) Bool() bool {
 
 // Uint returns the value of a non-negative integer.
 func (j JSON) Uint() uint64 {
+	if n, ok := parseShort(j); ok {
+		return n
+	}
 	n, err := strconv.ParseUint(string(j), 10, 64)
 	if err != nil {
 		panic(SyntaxError{"a non-negative integer", j})
 	}
 	return n
+}
+
+// parseShort parses a number that is too short to overflow, without allocating.
+func parseShort(digits []byte) (n uint64, ok bool) {
+	for _, c := range digits {
+		if c < '0' || c > '9' {
+			return 0, false
+		}
+		n = 10*n + uint64(c-'0')
+	}
+	return n, len(digits) > 0 && len(digits) < 20
 }
 
 // Text returns the value of a string.
@@ -65,7 +79,7 @@ func (j JSON) ID() ID {
 		return None
 	}
 	if name := j.unquote(); len(name) > 1 && name[0] == 'n' {
-		if id, err := strconv.ParseUint(string(name[1:]), 10, 64); err == nil {
+		if id, ok := parseShort(name[1:]); ok {
 			return id
 		}
 	}

@@ -14,6 +14,8 @@ type Output struct {
 	effect, item Object
 	view         viewPatch
 	writes       Token
+	quietTicks   uint64
+	quietWrites  bool
 	diagnostics  bool
 	// panic is the report of a panic in this step, or nil.
 	panic JSON
@@ -142,6 +144,20 @@ func (o *Output) Show(view *View) {
 	o.view.update(view)
 }
 
+// QuietTicks announces that, unless another input comes first, the next count firings of the timer
+// "tick" will only set it again as the last one did. The simulator may then save the time of asking,
+// and pass them in the next Input's DeferredTicks instead. It holds until the next step.
+func (o *Output) QuietTicks(count uint64) {
+	o.quietTicks = count
+}
+
+// QuietWrites announces that, unless another input comes first, Persisted inputs will have no effect
+// and leave the view unchanged. The simulator may then pass the last of them in the next Input's
+// DeferredToken instead. It holds until the next step.
+func (o *Output) QuietWrites() {
+	o.quietWrites = true
+}
+
 // add starts an effect, to which the caller adds the fields.
 func (o *Output) add(kind string) *Object {
 	if o.flush() {
@@ -188,6 +204,14 @@ func (o *Output) end() []byte {
 	if !o.view.fields.isEmpty() {
 		reply.Raw("view", o.view.fields.JSON())
 		o.view.fields.Reset()
+	}
+	if o.quietTicks > 0 {
+		reply.Uint("quietTicks", o.quietTicks)
+		o.quietTicks = 0
+	}
+	if o.quietWrites {
+		reply.Bool("quietWrites", true)
+		o.quietWrites = false
 	}
 	if o.panic != nil {
 		reply.Raw("panic", o.panic)

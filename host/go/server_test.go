@@ -127,6 +127,18 @@ func TestEffects(t *testing.T) {
 	expect(t, got, []string{want, `{"effects":[]}`, want})
 }
 
+func TestQuietInputs(t *testing.T) {
+	deferring := strings.TrimSuffix(tickLine, "}") + `,"deferredTicks":[4294967295,0],"deferredToken":3}`
+	got := replies(t, func(in *Input, out *Output) {
+		if in.DeferredToken != 0 {
+			expect(t, in.DeferredTicks, []uint32{4294967295, 0})
+			out.QuietTicks(uint64(in.DeferredToken))
+			out.QuietWrites()
+		}
+	}, deferring, tickLine)
+	expect(t, got, []string{`{"effects":[],"quietTicks":3,"quietWrites":true}`, `{"effects":[]}`})
+}
+
 func TestViewIsAPatch(t *testing.T) {
 	members := &Configuration{Voters: []ID{1, 2}}
 	views := []View{

@@ -37,32 +37,47 @@ export function startLine(config: PeerConfig, durable: Durable): string {
   });
 }
 
-export function inputLine(config: PeerConfig, input: AnyInput): string {
+/** Returns the line of an input. `fields` are further fields of it, each with a leading comma. */
+export function inputLine(config: PeerConfig, input: AnyInput, fields: string): string {
+  const src = input.type === 'message' ? `n${input.from}` : SIMULATOR;
+  return wrap(config, src, encodeBody(input), fields);
+}
+
+function encodeBody(input: AnyInput): string {
   switch (input.type) {
     case 'message':
-      return envelope(config, `n${input.from}`, input.message);
+      return JSON.stringify(input.message);
+    // These two are frequent, and JSON.stringify is slow to enter.
+    case 'persisted':
+      return `{"type":"persisted","token":${input.token}}`;
+    case 'timer':
+      return input.timer === 'tick' ? '{"type":"timer","timer":"tick"}' : JSON.stringify(input);
     case 'reconfigure': {
       const { type, id } = input;
       const voters = input.voters.map(serverName);
       const learners = input.learners.map(serverName);
-      return envelope(config, SIMULATOR, { type, id, voters, learners });
+      return JSON.stringify({ type, id, voters, learners });
     }
     case 'transfer':
     case 'sendFailed':
-      return envelope(config, SIMULATOR, { ...input, to: serverName(input.to) });
+      return JSON.stringify({ ...input, to: serverName(input.to) });
     default:
-      return envelope(config, SIMULATOR, input);
+      return JSON.stringify(input);
   }
 }
 
 /** Returns a line, without its newline. */
-export function envelope({ id, chance, clock }: PeerConfig, src: string, body: object): string {
+export function envelope(config: PeerConfig, src: string, body: object): string {
+  return wrap(config, src, JSON.stringify(body), '');
+}
+
+function wrap(config: PeerConfig, src: string, json: string, fields: string): string {
+  const { id, chance, clock } = config;
   const time =
     clock === undefined
       ? ''
       : `,"clock":{"earliestUs":${clock.earliestUs},"latestUs":${clock.latestUs}}`;
-  const json = JSON.stringify(body);
-  return `{"src":"${src}","dest":"n${id}","body":${json},"random":${chance!.word()}${time}}`;
+  return `{"src":"${src}","dest":"n${id}","body":${json},"random":${chance!.word()}${time}${fields}}`;
 }
 
 /** Returns the `random` field of a line that {@link envelope} wrote. */

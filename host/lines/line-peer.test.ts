@@ -13,6 +13,8 @@ import { CONFIG, EMPTY, thrownBy } from './testing/one-server.ts';
 import { answering, overLines } from './testing/over-lines.ts';
 
 describe('the built-in Raft has the same run behind the lines', () => {
+  const MAX_EVENTS = sized({ check: 2_000, nightly: 1_000_000 });
+
   function expectSameRuns(
     name: string,
     own: Peer,
@@ -23,7 +25,10 @@ describe('the built-in Raft has the same run behind the lines', () => {
     const hosted = overLines(peer, onLine);
     for (let low = 1; low <= seeds; low++) {
       const seed = { high: 0, low };
-      const schedule = { scenario: name, seed, ...scenarioNamed(name)!.draw(seed, 3) };
+      const drawn = scenarioNamed(name)!.draw(seed, 3);
+      // Every reply holds the whole log, so the cost of a run is quadratic.
+      const limits = { ...drawn.config.limits, maxEvents: MAX_EVENTS };
+      const schedule = { scenario: name, seed, ...drawn, config: { ...drawn.config, limits } };
       const [expected, found] = [peer, hosted].map((each) => {
         const { verdict, hash, events, violation } = runSchedule(each, schedule);
         return { low, verdict, hash, events, message: violation?.message };
@@ -73,7 +78,42 @@ function scripted(durable = EMPTY, options: LineOptions = {}, version: 1 | 2 = 2
 
 const failureOf = (reply: unknown): unknown => thrownBy(() => scripted().reply(reply));
 
+const persisted = (token: number): AnyInput => ({ type: 'persisted', token });
+
 const noops = (...terms: number[]) => terms.map((term) => ({ term, kind: 'noop' as const }));
+
+describe('quiet inputs', () => {
+  const TICK: AnyInput = { type: 'timer', timer: 'tick' };
+  const next = [{ type: 'setTimer', timer: 'tick', minUs: 5, maxUs: 5 }];
+  const parsed = (lines: readonly string[]): object[] => lines.slice(1).map((l) => JSON.parse(l));
+
+  test('are answered by the host, and delivered once, with the next line', () => {
+    const { lines, reply } = scripted();
+    const effects = [{ type: 'log', text: 'only once' }, ...next];
+    reply({ effects, quietTicks: 2, quietWrites: true }, TICK);
+    const inputs = [TICK, persisted(1), persisted(2), TICK];
+    expect(inputs.map((input) => reply('not asked', input))).toEqual([next, [], [], next]);
+    for (const input of [TICK, persisted(3), TICK]) reply({ effects: next }, input);
+    expect(parsed(lines)).toEqual([
+      { src: 'sim', dest: 'n1', body: TICK, random: 7 },
+      { src: 'sim', dest: 'n1', body: TICK, random: 7, deferredTicks: [7, 7], deferredToken: 2 },
+      { src: 'sim', dest: 'n1', body: persisted(3), random: 7 },
+      { src: 'sim', dest: 'n1', body: TICK, random: 7 },
+    ]);
+  });
+
+  test('end with any other input, and with a tick that does not set the timer', () => {
+    const { lines, reply } = scripted();
+    reply({ quietTicks: 9 });
+    reply({ effects: next, quietTicks: 9, quietWrites: true }, TICK);
+    reply({});
+    reply({}, persisted(1));
+    reply({ quietTicks: 9 }, TICK);
+    reply({}, TICK);
+    expect(parsed(lines)).toHaveLength(6);
+    expect(lines.join()).not.toContain('deferred');
+  });
+});
 
 describe('inputs', () => {
   test('name servers everywhere, and carry the whole disk', () => {
@@ -177,7 +217,7 @@ describe('a malformed reply is reported with its field, itself and its input', (
   test.each<[unknown, string]>([
     [
       { efects: [] },
-      "efects: found an unknown field, expected one of effects, view, panic (did you mean 'effects'?)",
+      "efects: found an unknown field, expected one of effects, view, quietTicks, quietWrites, panic (did you mean 'effects'?)",
     ],
     [{ effects: null }, 'effects: found null, expected a list'],
     [{ view: { commit_index: 1 } }, 'view.commit_index: found an unknown field'],

@@ -1,4 +1,4 @@
-/** The host's copy of what a program has reported: its view, its log and the number of its writes. */
+/** The host's copy of what a program has reported: its view, log, writes and quiet inputs. */
 import {
   NONE,
   type Durable,
@@ -7,6 +7,7 @@ import {
   type ProgressView,
 } from '../../contract/index.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
+import { DeferredInputs, type Deferral } from './deferred-inputs.ts';
 import { UNNUMBERED, type LogChange, type ViewChange } from './reply.ts';
 import { reject, ShapeError } from './shape.ts';
 
@@ -22,6 +23,7 @@ export interface SavedMirror {
   readonly view: Omit<MirroredView, 'log'>;
   readonly log: Pick<LogImage, 'snapshotIndex' | 'snapshotTerm' | 'entries'>;
   readonly writes: number;
+  readonly deferred: Readonly<Deferral>;
 }
 
 export class Mirror {
@@ -36,6 +38,7 @@ export class Mirror {
     log: new LogImage(),
     progress: null,
   };
+  readonly deferred = new DeferredInputs();
   /** The number of servers in the cluster. */
   readonly #size: number;
   #writes = 0;
@@ -100,15 +103,17 @@ export class Mirror {
       view: { ...view, progress: view.progress?.slice() ?? null },
       log: { snapshotIndex, snapshotTerm, entries: entries.slice() },
       writes: this.#writes,
+      deferred: this.deferred.save(),
     };
   }
 
   /** Loads the result of `save` into a new mirror. */
-  restore({ view, log, writes }: SavedMirror): void {
+  restore({ view, log, writes, deferred }: SavedMirror): void {
     Object.assign(this.view, view, { progress: view.progress?.slice() ?? null });
     this.view.log.saveSnapshot(log.snapshotIndex, log.snapshotTerm);
     this.view.log.append(log.snapshotIndex, log.entries, log.entries.length);
     this.#writes = writes;
+    this.deferred.restore(deferred);
   }
 
   /** Drops the entries up to `index`, except the last `keep` of them. */

@@ -193,6 +193,8 @@ export const reply = named(
   record({
     effects: optional(list(named('effect', variants('type', EFFECTS)))),
     view: optional(viewChange),
+    quietTicks: optional(count),
+    quietWrites: optional(flag),
     panic: optional(record({ reason: text, at: optional(text), stack: optional(text) })),
   }),
 );

@@ -7,6 +7,7 @@ import {
   base64,
   count,
   flag,
+  list,
   named,
   nullable,
   oneOf,
@@ -72,7 +73,8 @@ const instant: Shape<unknown> = { ...anything, schema: { type: 'integer' } };
 
 function envelope(src: Shape<unknown>, body: Shape<unknown>): JsonSchema {
   const clock = optional(named('clock', record({ earliestUs: instant, latestUs: instant })));
-  return record({ src, dest: server, body, random: count, clock }).schema;
+  const deferred = { deferredTicks: optional(list(count)), deferredToken: optional(count) };
+  return record({ src, dest: server, body, random: count, clock, ...deferred }).schema;
 }
 
 /** Returns the schema. `#/$defs/input` and `#/$defs/reply` describe the two directions. */

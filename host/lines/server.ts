@@ -23,14 +23,14 @@ export interface Channel {
 
 export interface Protocol {
   startLine(config: PeerConfig, durable: Durable): string;
-  inputLine(config: PeerConfig, input: AnyInput): string;
+  inputLine(config: PeerConfig, input: AnyInput, fields: string): string;
   /** Converts a parsed reply. Throws ShapeError. */
   readReply(value: unknown): Reply;
   /**
-   * The effects of recent replies that at most set timers, by their text. They make up half of the
-   * replies of a Raft that ticks, and need not be parsed again.
+   * Recent replies that at most set timers, by their text. They make up half of the replies of a
+   * Raft that ticks, and need not be parsed again.
    */
-  readonly idleReplies: Map<string, readonly Effect[]>;
+  readonly idleReplies: Map<string, Reply>;
 }
 
 export const PROTOCOLS: { readonly 1: Protocol; readonly 2: Protocol } = {
@@ -79,36 +79,42 @@ export class Server<C extends Channel = Channel> {
   /** Sends the `init` line and returns the effects. Throws ProgramError as {@link step} does. */
   start(config: PeerConfig, durable: Durable): readonly Effect[] {
     this.#mirror.start(durable);
-    return this.#tell(config, this.#protocol.startLine(config, durable));
+    return this.#tell(config, null, this.#protocol.startLine(config, durable));
   }
 
   /**
-   * Sends an input, unless its type is in `ignored`, and returns the effects. Throws ProgramError
-   * if there is no valid reply.
+   * Sends an input, unless its type is in `ignored` or it can be deferred, and returns the effects.
+   * Throws ProgramError if there is no valid reply.
    */
   step(config: PeerConfig, input: AnyInput, ignored: readonly string[]): readonly Effect[] {
     if (input.type === 'applied') this.#mirror.view.lastApplied = input.index;
     if (ignored.includes(input.type)) return NO_EFFECTS;
-    return this.#tell(config, this.#protocol.inputLine(config, input));
+    const { deferred } = this.#mirror;
+    return (
+      deferred.defer(input, config.chance!) ??
+      this.#tell(config, input, this.#protocol.inputLine(config, input, deferred.take()))
+    );
   }
 
-  #tell({ diagnostics }: PeerConfig, line: string): readonly Effect[] {
+  #tell({ diagnostics }: PeerConfig, input: AnyInput | null, line: string): readonly Effect[] {
     const text = this.#channel.ask(line);
     const known = text.length > MAX_IDLE_LENGTH ? undefined : this.#protocol.idleReplies.get(text);
-    const effects = known ?? this.#read(text, line);
+    const read = known ?? this.#read(text, line);
+    this.#mirror.deferred.follow(input, read);
+    const { effects = NO_EFFECTS } = read;
     const output = diagnostics === true ? this.#channel.takeOutput() : '';
     return output === '' ? effects : [...logEffects(output), ...effects];
   }
 
-  #read(text: string, line: string): readonly Effect[] {
+  #read(text: string, line: string): Reply {
     try {
       const read = this.#protocol.readReply(this.#parse(text, line));
       if (read.panic !== undefined) throw panicError(read, line, this.#channel.takeOutput());
       const { effects = NO_EFFECTS, view } = read;
       this.#mirror.follow(effects);
       if (view !== undefined) this.#mirror.show(view);
-      else if (text.length <= MAX_IDLE_LENGTH) this.#remember(text, effects);
-      return effects;
+      else if (text.length <= MAX_IDLE_LENGTH) this.#remember(text, read);
+      return read;
     } catch (error) {
       throw error instanceof ShapeError ? shapeError(error, text, line, this.#stop()) : error;
     }
@@ -123,11 +129,11 @@ export class Server<C extends Channel = Channel> {
     }
   }
 
-  #remember(text: string, effects: readonly Effect[]): void {
-    if (!effects.every(({ type }) => type === 'setTimer')) return;
+  #remember(text: string, read: Reply): void {
+    if (read.effects?.some(({ type }) => type !== 'setTimer') === true) return;
     const { idleReplies } = this.#protocol;
     if (idleReplies.size === MAX_IDLE_REPLIES) idleReplies.clear();
-    idleReplies.set(text, effects);
+    idleReplies.set(text, read);
   }
 
   /** Stops the program, and returns its error output. */

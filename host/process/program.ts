@@ -145,13 +145,14 @@ export class ChildProgram implements Program {
 
   /** Returns false if the process has closed its input. */
   #write(line: string): boolean {
-    const text = `${line}\n`;
+    // A UTF-16 code unit takes at most three bytes.
+    const fits = 3 * line.length < chunk.length;
+    const bytes = fits ? chunk : Buffer.allocUnsafe(Buffer.byteLength(line) + 1);
+    let length = bytes.write(line);
+    bytes[length++] = LINE_END;
     try {
       // A blocking write is incomplete only if a signal interrupts it.
-      let at = writeSync(this.#into, text);
-      if (at === Buffer.byteLength(text)) return true;
-      const bytes = Buffer.from(text);
-      while (at < bytes.length) at += writeSync(this.#into, bytes, at);
+      for (let at = 0; at < length;) at += writeSync(this.#into, bytes, at, length - at);
       return true;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EPIPE') return false;

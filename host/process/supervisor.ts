@@ -81,13 +81,16 @@ class Supervisor {
 
   /** Starts the timeout of an answer. The process is killed after `patienceS` seconds. */
   startTimeout(pid: number, patienceS: number): void {
-    Atomics.store(this.#shared, TIMEOUT_MS, Math.min(1_000 * patienceS, MAX_INT32));
-    Atomics.add(this.#shared, REQUEST_COUNT, 1);
-    Atomics.store(this.#shared, AWAITED_PID, pid);
+    // Plain stores suffice, and cost less than atomic ones: this is the only writer, and the other
+    // thread acts only on values that have not changed for a whole interval.
+    const shared = this.#shared;
+    shared[TIMEOUT_MS] = Math.min(1_000 * patienceS, MAX_INT32);
+    shared[REQUEST_COUNT]!++;
+    shared[AWAITED_PID] = pid;
   }
 
   stopTimeout(): void {
-    Atomics.store(this.#shared, AWAITED_PID, 0);
+    this.#shared[AWAITED_PID] = 0;
   }
 
   /** Kills all processes, and waits until they have ended. */

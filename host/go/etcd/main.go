@@ -5,10 +5,11 @@
 // that version's. The code must therefore compile with 3.4 to 3.6 and with Go 1.16.
 //
 // The only argument is optional: a JSON object with values for fields of raft.Config. The program
-// exits with status 2 at once if they do not fit.
+// exits with status 2 at once if they do not fit. The flag -every-input disables deferred inputs.
 package main
 
 import (
+	"flag"
 	"fmt"
 	"os"
 
@@ -18,16 +19,18 @@ import (
 )
 
 func main() {
+	everyInput := flag.Bool("every-input", false, "take each input when it happens")
+	flag.Parse()
 	var overrides []byte
-	if len(os.Args) > 1 {
-		overrides = []byte(os.Args[1])
+	if flag.NArg() > 0 {
+		overrides = []byte(flag.Arg(0))
 	}
 	if err := override(new(raft.Config), overrides); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}
 	raftsim.Main(func(config *raftsim.Config, out *raftsim.Output) raftsim.Server {
-		return start(config, overrides, out)
+		return start(config, overrides, !*everyInput, out)
 	})
 }
 

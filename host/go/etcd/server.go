@@ -29,15 +29,18 @@ type server struct {
 	awaited, durable raftsim.Token
 	// The last entry passed to the service.
 	appliedIndex, appliedTerm uint64
+	// defersInputs allows the server to announce quiet inputs.
+	defersInputs bool
 }
 
-func start(config *raftsim.Config, overrides []byte, out *raftsim.Output) *server {
+func start(config *raftsim.Config, overrides []byte, defersInputs bool, out *raftsim.Output) *server {
 	s := &server{
 		config:  config,
 		options: decodeOptions(config.Options),
 		out:     out,
 		storage: openStorage(config, out),
 	}
+	s.defersInputs = defersInputs
 	s.library = libraryConfig(config, s.options, overrides)
 	s.transport = transport{out: out, snapshotTicks: s.library.ElectionTick, sending: make([]int, len(config.Peers)+1)}
 	s.requests = requests{out: out, readTimeoutTicks: 3 * s.library.ElectionTick}
@@ -62,6 +65,7 @@ func (s *server) startNode() {
 
 // Step implements raftsim.Server.
 func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
+	s.takeDeferredInputs(in)
 	switch in.Type {
 	case raftsim.Message:
 		// Step fails for a response from a server that is no longer a member, and for a forwarded
@@ -89,10 +93,13 @@ func (s *server) Step(in *raftsim.Input, out *raftsim.Output) {
 	case raftsim.SendFailed:
 		s.transport.reportFailure(s.node, decodeMessage(in.Body))
 	}
-	s.processReady()
+	isReadyNew := s.processReady()
 	s.requests.steps++
 	s.requests.expireReads(s.node.BasicStatus().Lead)
 	s.show()
+	if s.defersInputs {
+		s.announceQuietInputs(in.Type == raftsim.Timer, isReadyNew)
+	}
 }
 
 func (s *server) propose(id string, command []byte) {
@@ -141,21 +148,23 @@ func (s *server) reconfigure(id string, voters, learners []uint64) {
 	s.requests.addProposal(id, pb.Entry{Type: pb.EntryConfChangeV2, Term: status.Term, Data: data})
 }
 
-// processReady runs the Ready loop until it has to wait for the disk or for an input.
-func (s *server) processReady() {
+// processReady runs the Ready loop until it has to wait for the disk or for an input. It
+// reports whether it began a Ready.
+func (s *server) processReady() (began bool) {
 	for {
 		if s.inFlight {
 			if s.durable < s.awaited {
-				return
+				return began
 			}
 			s.finishReady()
 		}
 		if !s.node.HasReady() {
 			if s.completeChange(); !s.node.HasReady() {
-				return
+				return began
 			}
 		}
 		s.beginReady()
+		began = true
 	}
 }
 

@@ -62,6 +62,16 @@ func (t *transport) tick(node *raft.RawNode) {
 	}
 }
 
+// isSending reports whether a snapshot is being sent.
+func (t *transport) isSending() bool {
+	for _, ticks := range t.sending {
+		if ticks > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 func decodeMessage(body raftsim.JSON) (m pb.Message) {
 	must(m.Unmarshal(body.Field("wire").Bytes()))
 	return m
