@@ -2,12 +2,16 @@
 /** etcd/raft 3.4.23 under the simulator: its bugs, the absence of other alarms, and conformance. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest } from '@jest/globals';
+import { beforeAll, expect, jest } from '@jest/globals';
 import { replay } from '../../campaign/failures/replay.ts';
+import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
 import type { Peer } from '../../contract/index.ts';
 import { etcdPeer } from '../../host/index.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
+import { DEFAULT_SCENARIO, scenarioNamed } from '../../scenarios/index.ts';
+import { defaultSizes } from '../../scenarios/recipes/sizes.ts';
 import { withClients } from '../../scenarios/subject.ts';
+import { runSchedule } from '../../sim/run.ts';
 import { Cluster } from '../../testkit/cluster/index.ts';
 import { conformanceCases } from '../../testkit/conformance/index.ts';
 import { runProgramAlone } from '../program.ts';
@@ -18,8 +22,13 @@ import { etcdTest, goPackage, nightlyEtcdTest } from './tools.ts';
 jest.setTimeout(3_600_000);
 
 const BUGS = resolve('examples/etcd/bugs');
-const directory = temporaryFolder();
+let directory: string;
 const etcd = (): Peer => etcdPeer({ directory });
+
+// Hooks do not run if all tests are skipped, and then nothing would remove the folder.
+beforeAll(() => {
+  directory = temporaryFolder();
+});
 
 /** Each file of examples/etcd/bugs, the most decisions that it may have, and its violation. */
 const FINDINGS: readonly (readonly [name: string, decisions: number, message: RegExp])[] = [
@@ -27,7 +36,7 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
   ['campaign-during-snapshot', 30, /panicked: unexpected error getting unapplied .*raft\.go:922/],
   ['campaign-with-pending-change', 45, /was elected in term \d+, although it has no vote/],
   ['outgoing-voter-ignores-snapshot', 30, /not committed .* n3 follower t1 no vote last 0\/0/],
-  ['removed-node-disrupts', 252, /no leader .* n5 follower t42 vote n5 last 1/],
+  ['removed-node-disrupts', 8, /no leader .* n3 follower t15 vote n3 last 0/],
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
   ['silent-node-with-newer-term', 55, /not committed .* n1 leader t1 .* n3 follower t2/],
@@ -49,7 +58,7 @@ etcdTest('every file in examples/etcd/bugs shows its bug', () => {
   }
 });
 
-etcdTest('a campaign raises no other alarm', async () => {
+nightlyEtcdTest('a campaign raises no other alarm', async () => {
   const { HOME, GOPATH } = process.env;
   const file = join(directory, 'peer.ts');
   const options = JSON.stringify({ directory, env: { HOME, GOPATH } });
@@ -64,13 +73,25 @@ etcdTest('a campaign raises no other alarm', async () => {
   expect(code).toBe(0);
 });
 
+etcdTest('deferring quiet inputs changes no run', () => {
+  const peers = [true, false].map((deferInputs) =>
+    withClients(etcdPeer({ directory, deferInputs })),
+  );
+  const scenario = { ...scenarioNamed(DEFAULT_SCENARIO)!, peer: peers[0]! };
+  for (let seed = 1n; seed <= sized({ check: 4, nightly: 1_000 }); seed++) {
+    const { schedule } = generateRun(scenario, defaultSizes(scenario), seed);
+    const [deferred, direct] = peers.map((peer) => runSchedule(peer, schedule).hash);
+    expect([seed, deferred]).toEqual([seed, direct]);
+  }
+});
+
 /** docs/etcd.md explains these. */
 const DEVIATIONS = {
   'a follower that answers gets each entry once': 'an empty MsgApp announces each commit index',
   'no more messages are sent ahead than the configuration allows': 'an empty MsgApp is not limited',
 };
 
-etcdTest('the conformance facts hold, apart from the deviations', () => {
+nightlyEtcdTest('the conformance facts hold, apart from the deviations', () => {
   // With `sendFailed` the facts would use connections, on which some cannot be staged.
   const peer: Peer = { ...etcd(), inputs: ['read', 'reconfigure', 'transfer'] };
   const facts = conformanceCases(peer, { deviations: DEVIATIONS }).filter(
@@ -97,7 +118,8 @@ etcdTest('a module without the library is an error, although GOPATH has it', () 
   expect(() => etcdPeer({ directory: module })).toThrow(/etcd\/raft is not in the Go module in/);
 });
 
-nightlyEtcdTest('the fork that a module selects is the one that runs', () => {
+/** Returns a Go module that selects a fork, in whose raft.go `text` is replaced. */
+function moduleWithFork(text: string, replacement: string): string {
   const root = temporaryFolder();
   const sources = {
     'go.etcd.io/etcd': ['v0.0.0', 'raft'],
@@ -113,18 +135,33 @@ nightlyEtcdTest('the fork that a module selects is the one that runs', () => {
     writeFileSync(join(root, path, 'go.mod'), `module ${path}\n`);
     manifest += `require ${path} ${version}\nreplace ${path} => ../${path}\n`;
   }
-  // In this fork a server votes for every candidate.
   const file = join(root, 'go.etcd.io/etcd/raft/raft.go');
-  writeFileSync(
-    file,
-    readFileSync(file, 'utf8').replace('canVote := r.Vote', 'canVote := true || r.Vote'),
-  );
+  writeFileSync(file, readFileSync(file, 'utf8').replace(text, replacement));
   const app = join(root, 'app');
   mkdirSync(app);
   writeFileSync(join(app, 'go.mod'), manifest);
+  return app;
+}
+
+nightlyEtcdTest('the fork that a module selects is the one that runs', () => {
+  // In this fork a server votes for every candidate.
+  const app = moduleWithFork('canVote := r.Vote', 'canVote := true || r.Vote');
+  const manifest = readFileSync(join(app, 'go.mod'), 'utf8');
   const cluster = new Cluster(etcdPeer({ directory: app, features: { preVote: false } }));
   cluster.timeout(1);
   cluster.timeout(2);
   expect(() => cluster.settle()).toThrow(/voted for n\d in term 1 after|Vote Once/);
   expect(readFileSync(join(app, 'go.mod'), 'utf8')).toBe(manifest);
+});
+
+nightlyEtcdTest('a fork that acts on a deferred tick fails, and runs without deferral', () => {
+  const app = moduleWithFork('>= r.randomizedElectionTimeout', '>= 2');
+  const elect = (deferInputs: boolean): string => {
+    const cluster = new Cluster(etcdPeer({ directory: app, deferInputs }));
+    cluster.timeout(1);
+    cluster.settle();
+    return cluster.view(1).role;
+  };
+  expect(() => elect(true)).toThrow('pass `deferInputs: false`');
+  expect(elect(false)).toBe('leader');
 });
