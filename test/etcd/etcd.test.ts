@@ -39,7 +39,7 @@ const FINDINGS: readonly (readonly [name: string, decisions: number, message: Re
   ['removed-node-disrupts', 8, /no leader .* n3 follower t15 vote n3 last 0/],
   ['repeated-read-index', 30, /answered read .* but clients had seen/],
   ['repeated-read-index-history', 30, /No order of these operations explains their answers/],
-  ['silent-node-with-newer-term', 55, /not committed .* n1 leader t1 .* n3 follower t2/],
+  ['silent-node-with-newer-term', 20, /not committed .* n1 leader t1 .* n3 follower t2/],
   ['snapshot-overtakes-change', 31, /panicked: can't leave a non-joint config/],
 ];
 
