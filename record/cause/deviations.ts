@@ -111,6 +111,10 @@ export function votersFor({ node, number, after }: ServerStep, steps: Steps): Se
   return new Set([node, ...votes]);
 }
 
+function isUnreadVoteReply({ meaning, arrived }: ServerStep): boolean {
+  return meaning === 'vote reply' && arrived!.term === 0;
+}
+
 function leadsWithoutMajority(step: ServerStep, steps: Steps): string | false {
   if (!takesOffice(step)) return false;
   const { before, after, node, number } = step;
@@ -121,6 +125,10 @@ function leadsWithoutMajority(step: ServerStep, steps: Steps): string | false {
   if (!steps.claimsVotes || configuration === null) return false;
   const voters = votersFor(step, steps);
   if (isQuorum(configuration, (id) => voters.has(id))) return false;
+  // An adapter that reads opaque servers claims only the votes of which it is sure.
+  const { storage } = steps.recording.peer;
+  const isOpaque = storage === 'blobs' || storage === 'hidden';
+  if (isOpaque && steps.of(node, 0, number).some(isUnreadVoteReply)) return false;
   const repeated = steps
     .of(node, 0, number)
     .find(

@@ -64,7 +64,7 @@ export class Steps {
   readonly all: readonly ServerStep[];
   /** The ids of all servers. */
   readonly ids: readonly PeerId[];
-  /** Whether views show unapplied entries. */
+  /** Whether views show unapplied entries, with their terms. */
   readonly showsLog: boolean;
   /** Whether any message of the run claims a vote. */
   readonly claimsVotes: boolean;
@@ -82,7 +82,6 @@ export class Steps {
     const { peer, size, events, messages } = recording;
     this.recording = recording;
     this.ids = Array.from({ length: size }, (_, i) => i + 1);
-    this.showsLog = peer.storage !== 'hidden';
     this.claimsVotes = messages.some(({ vote }) => vote !== NONE);
     this.meanings = new Map(peer.messageKinds.map((kind, i) => [kind, peer.meanings[i]]));
     this.byServer = [[], ...this.ids.map(() => [])];
@@ -100,6 +99,7 @@ export class Steps {
       }
     }
     this.all = [...this.byNumber.values()];
+    this.showsLog = peer.storage !== 'hidden' && !this.all.some(hidesTerms);
   }
 
   private addStep(event: RunEvent): void {
@@ -223,6 +223,12 @@ export class Steps {
     }
     return votes(this.configurationAt(node, number, oldest));
   }
+}
+
+/** No leader has term 0, so a command of that term comes from a view that cannot tell terms. */
+function hidesTerms({ after: { log } }: ServerStep): boolean {
+  const last = log.entryAt(log.lastIndex);
+  return last?.term === 0 && last.command !== undefined;
 }
 
 /** The term of the entry at `index`, or undefined if the log does not show it. */
