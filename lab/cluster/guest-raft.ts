@@ -158,8 +158,8 @@ export class GuestRaft implements LabRaft {
       throw error;
     }
     this.isStale = input.kind === 'start' || (input.kind === 'advance' && outputs.length === 0);
-    const printed = world.print === null ? '' : guest.takePrinted();
-    for (const line of printed.split('\n')) if (line.trim() !== '') world.print!(line);
+    if (world.print !== null)
+      for (const line of guest.takePrinted().split('\n')) if (line.trim() !== '') world.print(line);
     for (const output of outputs) this.carryOut(output);
     const hasActed = outputs.length > 0 || status !== guest.status;
     if (world.show !== null && (hasActed || input.kind !== 'advance')) world.show(guest.fields());

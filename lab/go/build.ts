@@ -19,6 +19,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describeSystemError, printable, RaftSimError } from '../../lib/errors.ts';
 import type { Edition } from '../api/guest.ts';
+import { restructure } from './control-flow.ts';
 import { patchedLibrary, unsupportedGo, type Toolchain } from './runtime-patches.ts';
 import { displayPath, readSources, requireSolution } from './sources.ts';
 import { GENERATED, OURS, stage, type Staged } from './stage.ts';
@@ -38,6 +39,8 @@ export interface GoBuild {
 
 /** `go:wasmexport` needs Go 1.24. */
 const OLDEST_MINOR = 24;
+/** Part of the cache's keys. Raise it when `restructure` changes its output. */
+const REVISION = 1;
 /** The cache holds this many modules, of about 6 MB each. */
 const CACHED_MODULES = 40;
 
@@ -64,7 +67,9 @@ export async function buildGo(directory: string): Promise<GoBuild> {
   const guest = guestDirectory();
   const library = patchedLibrary(toolchain, guest);
   const staged = stage(sources, guest, true);
-  const key = digest(JSON.stringify([toolchain.version, [...library], [...staged.files]]));
+  const key = digest(
+    JSON.stringify([REVISION, toolchain.version, [...library], [...staged.files]]),
+  );
   const module = join(cacheDirectory(), `${key}.wasm`);
   // A dependency may be a local directory, whose changes only Go's own cache notices.
   if (!existsSync(module) || sources.hasDependencies) {
@@ -146,7 +151,8 @@ async function compile(
     const args = ['build', ...flags, '-ldflags=-buildid=', '-overlay', overlay, '-o', output];
     const failure = await runGo([...args, `./${OURS}`], join(work, 'module'), progress);
     if (failure === null && module !== null) {
-      writing(cache, () => renameSync(output, module));
+      const faster = write(join(work, 'restructured.wasm'), restructure(readFileSync(output)));
+      writing(cache, () => renameSync(faster, module));
       prune(cache);
     }
     return failure;
@@ -175,10 +181,10 @@ function runGo(args: readonly string[], cwd: string, progress: Progress): Promis
   });
 }
 
-function write(path: string, text: string): string {
+function write(path: string, content: string | Uint8Array): string {
   writing(path, () => {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
+    writeFileSync(path, content);
   });
   return path;
 }

@@ -8,7 +8,7 @@ import { nightlyTest } from '../../test/tiered-test.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import type { LabEvent } from '../acts/act.ts';
 import type { MakeRaft } from '../api/api.ts';
-import { solutionOf } from '../api/guest.ts';
+import { solutionOf, type Guest, type GuestInput } from '../api/guest.ts';
 import { calibrate } from '../bridge/calibration.ts';
 import type { Harness } from '../harness/harness.ts';
 import { recordLabClass } from '../record.ts';
@@ -119,6 +119,30 @@ describeWithGo('a solution in Go', () => {
     expect(report.failure).toContain(`${lineOf(command)} in (*Raft).trigger`);
   });
 
+  test('goroutines resume within loops, and recover from panics', async () => {
+    const { prints } = await trigger('recover');
+    expect(prints.slice(0, 3)).toEqual(['recovered 1021', 'recovered 1029', 'recovered 34']);
+  });
+
+  test('a server that has lost its machine continues as if it had kept it', () => {
+    const solution = solutionOf(make)!;
+    const none = new Uint8Array();
+    const play = (guest: Guest, from: number): string[] =>
+      Array.from({ length: 20 }, (_, i) => {
+        const disk = { state: none, snapshot: none, pausesPerMille: 0, watch: null };
+        const input =
+          from + i === 0 ? { kind: 'boot', me: 0, servers: 3, ...disk } : { kind: 'advance' };
+        return JSON.stringify(guest.run(input as GuestInput, 100_000 * (from + i), from + i));
+      });
+    const kept = solution.create({});
+    const expected = [...play(kept, 0), ...play(kept, 20)];
+    const evicted = solution.create({});
+    const first = play(evicted, 0);
+    for (let i = 0; i < 12; i++) play(solution.create({}), 0);
+    expect([...first, ...play(evicted, 20)]).toEqual(expected);
+    expect(expected.slice(20).join()).toContain('RequestVote');
+  });
+
   test('endless recursion is reported, and the next run is unaffected', async () => {
     const before = await trigger('nothing');
     expect((await trigger('recursion')).report.failure).toMatch(/stack overflow.* recurse/);
@@ -142,7 +166,7 @@ describeWithGo('a solution in Go', () => {
       JSON.stringify(decodeGob(Buffer.from(prints[0]!.split(' ')[1]!, 'hex'))),
     ) as unknown[];
     expect(values.slice(0, 4)).toEqual([0, -1, 2 ** 40, 'text']);
-    expect(values[9]).toMatchObject({
+    expect(values[8]).toMatchObject({
       Small: -128,
       Text: 'é',
       Others: [{ Term: 1, Command: 2 }],
@@ -199,6 +223,8 @@ describeWithGo('a solution in Go', () => {
       const peer = ['--peer', writeSolution(folder, mistake)];
       const found = await run('fuzz', ...peer, '--no-shrink', '--failures', failures);
       expect(found.out).toContain('Apply Order');
+      // Entries have no terms here, so no rule about terms can name a cause.
+      expect(found.out).not.toContain('of term 0');
       const file = join(
         failures,
         readdirSync(failures).find((name) => name.endsWith('.json'))!,

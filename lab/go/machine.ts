@@ -14,6 +14,7 @@ import { WASI } from '../../host/wasm/module/program.ts';
 import { Wasi } from '../../host/wasm/wasi.ts';
 import type { LabCommand, StateResult } from '../api/api.ts';
 import type { GuestInput, GuestOutput, Reading } from '../api/guest.ts';
+import { InputLog, type Step } from './input-log.ts';
 import { toGoCrash, type FileNames } from './stacks.ts';
 
 /** The inputs, in the order of step.go. */
@@ -53,7 +54,10 @@ const OUT = {
 
 const [START_STRING, START_ALONE] = [1, 2];
 const [HEADER_BYTES, RECORD_BYTES] = [32, 24];
+const SLAB_BYTES = 16_384;
 const PAGE = 65_536;
+/** An image is divided into blocks, and its zeros are checked in runs of at most this size. */
+const [BLOCK_BYTES, ZEROS] = [4_096, Buffer.alloc(16_384)];
 const NO_BYTES = new Uint8Array();
 const NO_OUTPUTS: readonly GuestOutput[] = [];
 
@@ -61,7 +65,7 @@ interface Exports {
   readonly memory: WasmMemory;
   _initialize(): void;
   input(size: number): number;
-  step(kind: number, a: number, b: number, size: number, nowNs: number, seed: number): number;
+  step(...numbers: Parameters<Step>): number;
   bottom(): number;
   top(): number;
 }
@@ -76,8 +80,11 @@ export interface GoProgram {
 /** The state after Go's packages have been initialised, from which every server starts. */
 export interface Image {
   readonly memory: Uint8Array;
-  /** The memory before this address does not change once the packages are initialised. */
-  readonly bottom: number;
+  /**
+   * The memory that may change, in order. Most of it is zero and is never written. Reading such
+   * pages is fast, because the operating system maps them all to one.
+   */
+  readonly parts: readonly { readonly from: number; to: number; readonly isZero: boolean }[];
   readonly globals: readonly (number | bigint)[];
 }
 
@@ -96,7 +103,9 @@ export class Machine {
   private readonly exports: Exports;
   private readonly globals: readonly WasmGlobal[];
   private view = Buffer.alloc(0);
-  private numbers = new DataView(this.view.buffer);
+  private buffer: ArrayBufferLike = this.view.buffer;
+  private numbers = new DataView(this.buffer);
+  private log = new InputLog();
   /** The guest's input buffer. */
   private address = 0;
   private capacity = 0;
@@ -105,6 +114,10 @@ export class Machine {
   /** After a crash, the runtime's stack pointer and locks are in an unknown state. */
   private hasCrashed = false;
   private text = '';
+  /** The names of the methods that have been called, with their bytes. */
+  private readonly methods: { readonly name: string; readonly bytes: Uint8Array }[] = [];
+  private slab = new ArrayBuffer(0);
+  private slabUsed = 0;
   /** Only `crypto/rand` and the runtime's start ask for random bytes. */
   private random = 1;
 
@@ -126,8 +139,9 @@ export class Machine {
   /** Growing the memory detaches the old view, which makes it empty. */
   private get memory(): Buffer {
     if (this.view.length === 0) {
-      this.view = Buffer.from(this.exports.memory.buffer);
-      this.numbers = new DataView(this.view.buffer);
+      this.buffer = this.exports.memory.buffer;
+      this.view = Buffer.from(this.buffer);
+      this.numbers = new DataView(this.buffer);
     }
     return this.view;
   }
@@ -143,29 +157,45 @@ export class Machine {
     const bottom = this.exports.bottom() >>> 0;
     const memory = new Uint8Array(this.memory.subarray(0, this.exports.top() >>> 0));
     this.isUsed = true;
-    return { memory, bottom, globals: this.globals.map(({ value }) => value) };
+    return {
+      memory,
+      parts: partsOf(memory, bottom),
+      globals: this.globals.map(({ value }) => value),
+    };
   }
 
-  /** Returns to the initial state, which is much faster than creating an instance. */
-  load({ memory, bottom, globals }: Image): void {
+  /**
+   * Returns to the initial state, which is much faster than creating an instance, and repeats the
+   * steps in `log`. Later steps are added to it.
+   */
+  load({ memory, parts, globals }: Image, log: InputLog): void {
     const top = this.hasCrashed ? this.memory.length : this.isUsed ? this.exports.top() >>> 0 : 0;
     const end = memory.length;
-    const from = this.isUsed ? bottom : 0;
     const missing = end - this.memory.length;
     if (missing > 0) this.exports.memory.grow(Math.ceil(missing / PAGE));
-    this.memory.set(memory.subarray(from), from);
-    if (top > end) this.memory.fill(0, end, top);
+    const view = this.memory;
+    if (!this.isUsed) view.set(memory.subarray(0, parts[0]!.from));
+    for (const { from, to, isZero } of parts) {
+      if (!isZero) view.set(memory.subarray(from, to), from);
+      else if (view.compare(ZEROS, 0, to - from, from, to) !== 0) view.fill(0, from, to);
+    }
+    if (top > end) view.fill(0, end, top);
     for (const [i, global] of this.globals.entries()) global.value = globals[i]!;
-    this.wasi.takeOutput();
     this.capacity = 0;
     this.isUsed = true;
     this.hasCrashed = false;
+    this.log = log;
+    log.replay(
+      (data) => this.write('', data),
+      (...numbers) => this.call(...numbers),
+    );
+    this.wasi.takeOutput();
   }
 
   /** Runs one step, and updates `observed`. Throws GoCrash. */
   run(input: GuestInput, nowUs: Us, seed: number, observed: Observed): readonly GuestOutput[] {
-    this.random = seed;
-    let [a, b] = [0, 0];
+    let a = 0;
+    let b = 0;
     let data: Uint8Array = NO_BYTES;
     let prefix = '';
     switch (input.kind) {
@@ -189,10 +219,13 @@ export class Machine {
       }
       case 'request':
         prefix = input.method;
-        [a, b, data] = [input.id, Buffer.byteLength(prefix), input.body as Uint8Array];
+        a = input.id;
+        b = Buffer.byteLength(prefix);
+        data = input.body as Uint8Array;
         break;
       case 'reply':
-        [a, data] = [input.id, (input.body as Uint8Array | null) ?? NO_BYTES];
+        a = input.id;
+        data = (input.body as Uint8Array | null) ?? NO_BYTES;
         break;
       case 'start':
         b = input.isAlone ? START_ALONE : 0;
@@ -217,7 +250,7 @@ export class Machine {
 
   /** Returns the server's fields as JSON, or the stacks of all goroutines. */
   inspect(what: 'fields' | 'stacks', observed: Observed): string {
-    this.outputs(this.step(IN[what], 0, 0, '', NO_BYTES, 0, 0), observed);
+    this.outputs(this.call(IN[what], 0, 0, 0, 0, 0), observed);
     return this.text;
   }
 
@@ -231,16 +264,34 @@ export class Machine {
     nowUs: Us,
     seed: number,
   ): number {
+    const size = prefix === '' && data.length === 0 ? 0 : this.write(prefix, data);
+    const nowNs = nowUs * 1000;
+    const at = this.call(kind, a, b, size, nowNs, seed);
+    this.log.add(this.buffer, this.address, kind, a, b, size, nowNs, seed);
+    return at;
+  }
+
+  /** Fills the input buffer, and returns the number of bytes. */
+  private write(prefix: string, data: Uint8Array): number {
+    // A UTF-16 unit takes at most three bytes.
+    this.reserve(3 * prefix.length + data.length);
+    const { memory, address } = this;
+    const size = prefix === '' ? 0 : memory.write(prefix, address);
+    memory.set(data, address + size);
+    return size + data.length;
+  }
+
+  private call(
+    kind: number,
+    a: number,
+    b: number,
+    size: number,
+    nowNs: number,
+    seed: number,
+  ): number {
+    this.random = seed;
     try {
-      let size = 0;
-      if (prefix !== '' || data.length > 0) {
-        // A UTF-16 unit takes at most three bytes.
-        this.reserve(3 * prefix.length + data.length);
-        if (prefix !== '') size = this.memory.write(prefix, this.address);
-        this.memory.set(data, this.address + size);
-        size += data.length;
-      }
-      const at = this.exports.step(kind, a, b, size, nowUs * 1000, seed) >>> 0;
+      const at = this.exports.step(kind, a, b, size, nowNs, seed) >>> 0;
       void this.memory;
       return at;
     } catch (error) {
@@ -269,17 +320,16 @@ export class Machine {
       const to = from + numbers.getUint32(at + 4, true);
       switch (numbers.getUint32(at, true)) {
         case OUT.call: {
-          let split = from;
-          while (memory[split] !== 0) split++;
-          const method = memory.toString('utf8', from, split);
-          outputs.push({ kind: 'call', id: a, to: b, method, body: this.copy(split + 1, to) });
+          const split = from + 4 + numbers.getUint32(from, true);
+          const method = this.methodAt(from + 4, split);
+          outputs.push({ kind: 'call', id: a, to: b, method, body: this.copy(split, to) });
           break;
         }
         case OUT.reply:
           outputs.push({ kind: 'reply', id: a, body: this.copy(from, to) });
           break;
         case OUT.state:
-          state = new Uint8Array(memory.buffer, from, to - from);
+          state = new Uint8Array(this.buffer, a, b);
           break;
         case OUT.snapshot:
           snapshot = this.copy(from, to);
@@ -289,7 +339,7 @@ export class Machine {
           state = snapshot = null;
           break;
         case OUT.applyCommand: {
-          const command = toCommand(memory.toString('utf8', from, to));
+          const command = from === to ? b : toCommand(memory.toString('utf8', from, to));
           const message = { commandValid: true, snapshotValid: false, commandIndex: a, command };
           outputs.push({ kind: 'apply', message });
           break;
@@ -332,12 +382,42 @@ export class Machine {
     return outputs;
   }
 
-  /** Small copies share Node's pool, because allocating a buffer costs more than a step. */
-  private copy(from: number, to: number): Uint8Array {
-    const pooled = Buffer.allocUnsafe(to - from);
-    this.view.copy(pooled, 0, from, to);
-    return new Uint8Array(pooled.buffer, pooled.byteOffset, pooled.length);
+  private methodAt(from: number, to: number): string {
+    const { view } = this;
+    for (const { name, bytes } of this.methods) {
+      let same = 0;
+      while (same < bytes.length && bytes[same] === view[from + same]) same++;
+      if (same === bytes.length && same === to - from) return name;
+    }
+    const name = view.toString('utf8', from, to);
+    this.methods.push({ name, bytes: Buffer.from(name) });
+    return name;
   }
+
+  /** Copies share a buffer, because allocating one costs more than a step. */
+  private copy(from: number, to: number): Uint8Array {
+    const size = to - from;
+    if (this.slabUsed + size > this.slab.byteLength) {
+      this.slab = new ArrayBuffer(Math.max(SLAB_BYTES, size));
+      this.slabUsed = 0;
+    }
+    const copied = new Uint8Array(this.slab, this.slabUsed, size);
+    copied.set(new Uint8Array(this.buffer, from, size));
+    this.slabUsed += size;
+    return copied;
+  }
+}
+
+function partsOf(memory: Uint8Array, bottom: number): Image['parts'] {
+  const parts: Image['parts'][number][] = [];
+  for (let from = bottom - (bottom % BLOCK_BYTES); from < memory.length; from += BLOCK_BYTES) {
+    const to = Math.min(memory.length, from + BLOCK_BYTES);
+    const isZero = ZEROS.compare(memory, from, to, 0, to - from) === 0;
+    const last = parts.at(-1);
+    if (last?.isZero === isZero && !(isZero && to - last.from > ZEROS.length)) last.to = to;
+    else parts.push({ from, to, isZero });
+  }
+  return parts;
 }
 
 /** A value that no test proposes, such as nil, becomes a text that shows it. */

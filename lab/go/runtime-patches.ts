@@ -22,12 +22,24 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
   'runtime/lock_wasip1.go': [['func beforeIdle(', 'func unusedBeforeIdle(']],
   'runtime/proc.go': [
     ['func runqget(pp *p) (gp *g, inheritTime bool) {', '$& simPick(pp);'],
+    [
+      'func findRunnable() (gp *g, inheritTime, tryWakeP bool) {',
+      '$& if gp = simFindRunnable(); gp != nil { return };',
+    ],
+    // Nothing else changes a status, and nobody reads the statistics.
+    [
+      'func casgstatus(gp *g, oldval, newval uint32) {',
+      '$& if SimStarted && gp.atomicstatus.CompareAndSwap(oldval, newval) { return };',
+    ],
+    // There is no other thread to wake.
+    ['func wakep() {', '$& if SimStarted { return };'],
     // There is nobody to steal from, and trying is slow.
     [
       'func stealWork(now int64) (gp *g, inheritTime bool, rnow, pollUntil int64, newWork bool) {',
       '$& if SimStarted { rnow = now; return };',
     ],
   ],
+  'runtime/traceback.go': [['func isSystemGoroutine(', 'func uncachedIsSystemGoroutine(']],
   'runtime/select.go': [['cheaprandn(', 'SimOrder.Below(']],
   'runtime/rand.go': [
     ['func rand() uint64 {', '$& if SimStarted { return SimUser.Next() };'],
@@ -45,6 +57,13 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
   'math/rand/rand.go': [
     ['func NewSource(seed int64) Source {', '$& if simIsInitialising() { return simShared{} };'],
   ],
+  // A profiler's server may listen on the network that Go imitates in memory.
+  'net/hosts.go': [
+    [
+      'func lookupStaticHost(host string) ([]string, string) {',
+      '$& if host == "localhost" { return []string{"127.0.0.1"}, host };',
+    ],
+  ],
   'os/proc.go': [['func Exit(code int) {', '$& runtime.SimExit();']],
   // What a solution writes to its log files appears with its prints.
   'os/file.go': [
@@ -55,6 +74,8 @@ const PATCHES: Readonly<Record<string, readonly Patch[]>> = {
     ['func Mkdir(name string, perm FileMode) error {', '$& if name != "" { return nil };'],
   ],
 };
+
+const ATOMICS = 'internal/runtime/atomic/atomic_wasm.go';
 
 /** The files of guest/ that are added to the standard library. */
 const ADDED = { 'runtime/raftsim.go': 'runtime/sim.go', 'math/rand/raftsim.go': 'rand/sim.go' };
@@ -74,6 +95,9 @@ export function patchedLibrary(toolchain: Toolchain, guest: string): ReadonlyMap
     }
     files.set(path, text);
   }
+  // With one thread, atomic operations are plain ones, and a call costs more than they do.
+  const onIntegers = /go:noinline(?=\r?\nfunc \w+\(\w+ \*u?int)/g;
+  files.set(ATOMICS, readLibraryFile(toolchain, ATOMICS).replaceAll(onIntegers, ''));
   for (const [path, own] of Object.entries(ADDED))
     files.set(path, readFileSync(join(guest, own), 'utf8'));
   return files;

@@ -21,6 +21,7 @@ import type {
 } from '../api/guest.ts';
 import type { GoBuild } from './build.ts';
 import { decodeGob, GOB_SNAPSHOTS } from './gob.ts';
+import { InputLog } from './input-log.ts';
 import { Machine, type GoProgram, type Image } from './machine.ts';
 import { describeWaits, GoCrash } from './stacks.ts';
 
@@ -38,6 +39,8 @@ class Pool {
   readonly program: GoProgram;
   private readonly image: Image;
   private readonly slots: Slot[];
+  /** Few machines stay in the processor's caches. It grows when a guest returns to find its own taken. */
+  private capacity = 0;
   uses = 0;
 
   /** Throws GoCrash if a package's initialisation fails. */
@@ -48,16 +51,18 @@ class Pool {
     this.slots = [{ machine, tenant: null, used: 0 }];
   }
 
-  /** Gives `guest` a machine in the initial state. */
-  assign(guest: GoGuest): Slot {
+  /** Gives `guest` a machine in the state that `log` leads to. */
+  assign(guest: GoGuest, log: InputLog): Slot {
     const { slots } = this;
+    const wanted = log.isEmpty ? 0 : Math.min(MAX_MACHINES, this.capacity + guest.servers);
+    this.capacity = Math.max(this.capacity, guest.servers, wanted);
     let slot = slots.find(({ tenant }) => tenant === null || tenant.owner === guest.owner);
-    if (slot === undefined && slots.length < Math.max(MAX_MACHINES, guest.servers)) {
+    if (slot === undefined && slots.length < this.capacity) {
       slot = { machine: new Machine(this.program), tenant: null, used: 0 };
       slots.push(slot);
     }
     slot ??= slots.reduce((oldest, each) => (each.used < oldest.used ? each : oldest));
-    slot.machine.load(this.image);
+    slot.machine.load(this.image, log);
     slot.tenant = guest;
     return slot;
   }
@@ -74,9 +79,7 @@ class GoGuest implements Guest {
   // Private fields keep the machine out of debuggers' displays of the state.
   readonly #pool: Pool;
   #slot: Slot | null = null;
-  readonly #inputs: GuestInput[] = [];
-  /** The time and the seed of each input. */
-  readonly #numbers: number[] = [];
+  readonly #log = new InputLog();
 
   constructor(pool: Pool, owner: object) {
     this.#pool = pool;
@@ -85,10 +88,7 @@ class GoGuest implements Guest {
 
   run(input: GuestInput, nowUs: Us, seed: number): readonly GuestOutput[] {
     if (input.kind === 'boot') this.servers = input.servers;
-    const outputs = this.#machine().run(input, nowUs, seed, this);
-    this.#inputs.push(input);
-    this.#numbers.push(nowUs, seed);
-    return outputs;
+    return this.#machine().run(input, nowUs, seed, this);
   }
 
   takePrinted(): string {
@@ -104,13 +104,7 @@ class GoGuest implements Guest {
   }
 
   #machine(): Machine {
-    if (this.#slot?.tenant !== this) {
-      this.#slot = this.#pool.assign(this);
-      const { machine } = this.#slot;
-      for (const [i, input] of this.#inputs.entries())
-        machine.run(input, this.#numbers[2 * i]!, this.#numbers[2 * i + 1]!, this);
-      machine.wasi.takeOutput();
-    }
+    if (this.#slot?.tenant !== this) this.#slot = this.#pool.assign(this, this.#log);
     this.#slot.used = ++this.#pool.uses;
     return this.#slot.machine;
   }

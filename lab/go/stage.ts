@@ -76,7 +76,10 @@ export function stage(sources: Sources, guest: string, isScheduled: boolean): St
   const message = findDeclaration(packages, /\btype ApplyMsg struct \{/, 'ApplyMsg');
   const paths = packages.map(({ directory }) => `${MODULE}/${folderOf(directory)}`);
   const pathOf = ({ directory }: Declaration): string => `${MODULE}/${folderOf(directory)}`;
-  files.set(`${OURS}/main.go`, mainFile(paths, pathOf(persister), pathOf(message), message.file));
+  files.set(
+    `${OURS}/main.go`,
+    mainFile(paths, pathOf(persister), pathOf(message), message.file, asksToInstall(raft)),
+  );
   for (const folder of ['host', 'labgob', 'labrpc']) {
     for (const name of readdirSync(join(guest, folder)).toSorted())
       files.set(`${OURS}/${folder}/${name}`, readFileSync(join(guest, folder, name), 'utf8'));
@@ -159,11 +162,18 @@ function annotationStubs({ tester }: Package, usedCode: string): string {
   return stubs.join('');
 }
 
+/** The testers since 2023 do not call a `CondInstallSnapshot` that a solution still has. */
+function asksToInstall({ tester }: Package): boolean {
+  const services = tester.filter(({ code }) => /\) applierSnap \(/.test(code));
+  return services.length === 0 || services.some(({ code }) => code.includes('CondInstallSnapshot'));
+}
+
 function mainFile(
   packages: readonly string[],
   persister: string,
   message: string,
   declaring: SourceFile,
+  asks: boolean,
 ): string {
   const body = /\btype ApplyMsg struct \{(.*?)\n \}/s.exec(declaring.code)?.[1] ?? '';
   const hasSnapshots = [
@@ -195,6 +205,7 @@ import (
 
 func init() {
 	${HOST}.OwnPackages = []string{${packages.map((each) => `"${each}"`).join(', ')}}
+	${HOST}.AsksToInstall = ${asks}
 	if raft.RaftSimServer != nil {
 		${HOST}.PrepareHandlers(reflect.TypeOf(raft.RaftSimServer))
 	}

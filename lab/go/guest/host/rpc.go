@@ -4,6 +4,7 @@ package host
 
 import (
 	"bytes"
+	"encoding/binary"
 	"reflect"
 	"strings"
 	"unsafe"
@@ -36,7 +37,8 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	nextCall++
 	waiting[id] = done
 	at := begin(outCall, id, e.to)
-	output = append(append(append(output, name...), 0), request...)
+	output = binary.LittleEndian.AppendUint32(output, uint32(len(name)))
+	output = append(append(output, name...), request...)
 	end(at)
 
 	data := <-done
@@ -99,8 +101,8 @@ func PrepareHandlers(server reflect.Type) {
 			h.direct = *(*func(_, _, _ unsafe.Pointer))(unsafe.Pointer(word))
 			h.args = h.args.Elem()
 		}
-		labgob.Prepare(h.args)
-		labgob.Prepare(h.reply)
+		labgob.Prepare(typ.In(1))
+		labgob.Prepare(typ.In(2))
 		handlers[method.Name] = h
 	}
 	// Solutions usually persist some of the server's fields.

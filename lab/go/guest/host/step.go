@@ -11,6 +11,7 @@ import (
 	"math"
 	"reflect"
 	"runtime"
+	"slices"
 	"unsafe"
 
 	"lab/raftsim/labgob"
@@ -88,14 +89,16 @@ var (
 
 	// taken tells the service that the simulator has dealt with the last ApplyMsg.
 	taken = make(chan struct{}, 1)
-	// hasApplied is set in a step that emits an ApplyMsg, which another step follows at once.
-	hasApplied bool
 
-	observe     = make(chan struct{}, 1)
-	isObserving bool
+	// mayObserve is set while an output should make the step end with GetState. That is not needed
+	// after an ApplyMsg, because another step follows at once.
+	mayObserve, hasApplied bool
+	isObserving            bool
 
 	storedState, storedSnapshot []byte
-	warned                      = map[string]bool{}
+	// emitted keeps the states that this step's outputs refer to from being collected.
+	emitted [][]byte
+	warned  = map[string]bool{}
 )
 
 func init() {
@@ -121,6 +124,9 @@ func Step(kind int, a, b int, size int, nowNs int64, seed uint32) unsafe.Pointer
 	}
 	runtime.SimSeed(seed)
 	hasApplied = false
+	for ; len(emitted) > 0; emitted = emitted[:len(emitted)-1] {
+		emitted[len(emitted)-1] = nil
+	}
 	// The state at a restart must be known at once.
 	mayPause = kind == inAdvance || kind == inRequest || kind == inReply || kind == inStart
 
@@ -145,15 +151,13 @@ func Step(kind int, a, b int, size int, nowNs int64, seed uint32) unsafe.Pointer
 			close(each)
 		}
 	}
-	settle(until)
-	runtime.SimNow = max(runtime.SimNow, until)
 	// Most timers do nothing, and need no GetState.
 	isQuiet := kind == inAdvance && len(output) == headerSize && len(resumed) == 0
-	if !isQuiet && !hasApplied && !isObserving && raft != nil {
-		isObserving = true
-		observe <- struct{}{}
-		settle(0)
-	}
+	mayObserve = !hasApplied
+	runtime.SimObserves = mayObserve && !isQuiet
+	settle(until)
+	mayObserve, runtime.SimObserves = false, false
+	runtime.SimNow = max(runtime.SimNow, until)
 	if runtime.SimHasGarbage() {
 		runtime.GC()
 		settle(0)
@@ -230,7 +234,11 @@ func finish() unsafe.Pointer {
 // begin starts an output record, whose data the caller appends before it calls end.
 func begin(kind, a, b int) int {
 	at := len(output)
-	output = append(output, make([]byte, recordSize)...)
+	runtime.SimObserves = mayObserve
+	if cap(output)-at < recordSize {
+		output = slices.Grow(output, recordSize)
+	}
+	output = output[:at+recordSize]
 	binary.LittleEndian.PutUint32(output[at:], uint32(kind))
 	binary.LittleEndian.PutUint64(output[at+8:], math.Float64bits(float64(a)))
 	binary.LittleEndian.PutUint64(output[at+16:], math.Float64bits(float64(b)))
@@ -243,7 +251,9 @@ func end(at int) {
 
 func emit(kind, a, b int, data []byte) {
 	at := begin(kind, a, b)
-	output = append(output, data...)
+	if len(data) > 0 {
+		output = append(output, data...)
+	}
 	end(at)
 }
 
@@ -295,10 +305,14 @@ func server() any {
 
 // Stored is called after each write to the persister.
 func Stored(state, snapshot []byte) {
-	newState, newSnapshot := !bytes.Equal(state, storedState), !bytes.Equal(snapshot, storedSnapshot)
-	if newState {
-		storedState = append(storedState[:0], state...)
-		emit(outState, 0, 0, state)
+	// The state may be long, so it is not copied. One at the same address may have been overwritten.
+	address := unsafe.SliceData(state)
+	newState := len(state) > 0 && address == unsafe.SliceData(storedState) ||
+		!labgob.Equal(state, storedState)
+	newSnapshot := !labgob.Equal(snapshot, storedSnapshot)
+	if storedState = state; newState {
+		emitted = append(emitted, state)
+		emit(outState, int(uintptr(unsafe.Pointer(address))), len(state), nil)
 	}
 	if newSnapshot {
 		storedSnapshot = append(storedSnapshot[:0], snapshot...)
@@ -314,12 +328,14 @@ func deliver(message Applied) {
 	lastApplied = message.Index
 	if message.IsSnapshot {
 		emit(outApplySnapshot, message.Index, message.Term, message.Snapshot)
+	} else if number, ok := message.Command.(int); ok {
+		emit(outApplyCommand, message.Index, number, nil)
 	} else {
 		at := begin(outApplyCommand, message.Index, 0)
 		output = appendCommand(output, reflect.ValueOf(message.Command))
 		end(at)
 	}
-	hasApplied = true
+	hasApplied, mayObserve, runtime.SimObserves = true, false, false
 	<-taken
 }
 
@@ -350,9 +366,12 @@ func capture(index int, data []byte) {
 	emit(outCaptured, 0, 0, nil)
 }
 
+// AsksToInstall is false if the edition's service does not call CondInstallSnapshot.
+var AsksToInstall bool
+
 func condInstall(term, index int, data []byte) {
 	raft, ok := server().(interface{ CondInstallSnapshot(int, int, []byte) bool })
-	emit(outInstalled, bit(!ok || raft.CondInstallSnapshot(term, index, data)), 0, nil)
+	emit(outInstalled, bit(!ok || !AsksToInstall || raft.CondInstallSnapshot(term, index, data)), 0, nil)
 }
 
 var observerID uint64
@@ -360,7 +379,9 @@ var observerID uint64
 // observer calls GetState on a goroutine of its own, because that may block.
 func observer() {
 	observerID = runtime.SimGoroutine()
-	for range observe {
+	for {
+		runtime.SimAwaitQuiet()
+		isObserving, mayObserve = true, false
 		term, isLeader := made.GetState()
 		emit(outStatus, term, bit(isLeader), nil)
 		// GetState has just found the lock free, so no critical section is half done.

@@ -46,18 +46,19 @@ const (
 type codec struct {
 	root *shape
 	id   int64
-	// descriptions are the messages that describe the types in ids, and header is all of them.
+	// descriptions are the messages that describe the types in ids.
 	descriptions [][]byte
 	ids          []int64
-	header       []byte
 }
 
 type known struct {
+	// key identifies a type. Solutions use only a few, so a list is faster than a map.
+	key      unsafe.Pointer
 	codec    *codec
 	warnings []string
 }
 
-var codecs = map[reflect.Type]*known{}
+var codecs []*known
 
 // codecOf returns nil if the type has no fast encoding.
 func codecOf(typ reflect.Type) *codec {
@@ -70,17 +71,23 @@ func codecOf(typ reflect.Type) *codec {
 }
 
 func lookUp(typ reflect.Type) *known {
-	for typ.Kind() == reflect.Pointer {
-		typ = typ.Elem()
+	key := (*[2]unsafe.Pointer)(unsafe.Pointer(&typ))[1]
+	for _, entry := range codecs {
+		if entry.key == key {
+			return entry
+		}
 	}
-	entry := codecs[typ]
-	if entry == nil {
-		entry = &known{codec: newCodec(typ)}
+	entry := &known{key: key}
+	if typ.Kind() == reflect.Pointer {
+		*entry = *lookUp(typ.Elem())
+		entry.key = key
+	} else {
+		entry.codec = newCodec(typ)
 		checkFields(typ, map[reflect.Type]bool{}, func(text string) {
 			entry.warnings = append(entry.warnings, text)
 		})
-		codecs[typ] = entry
 	}
+	codecs = append(codecs, entry)
 	return entry
 }
 
@@ -98,7 +105,6 @@ func newCodec(typ reflect.Type) *codec {
 		end := int(r.uint())
 		end += r.at
 		if c.id = r.int(); c.id >= 0 {
-			c.header = r.data[:start]
 			return c
 		}
 		c.ids = append(c.ids, -c.id)
@@ -334,7 +340,7 @@ func appendAny(data []byte, value any) []byte {
 	return nil
 }
 
-// A reader reads only streams that this package or encoding/gob wrote, so it validates nothing.
+// A reader validates nothing, and panics at the end of its data.
 type reader struct {
 	data []byte
 	at   int
@@ -364,20 +370,35 @@ func (r *reader) bytes() []byte {
 	return r.data[r.at-size : r.at]
 }
 
-// readStream decodes into p if the stream describes exactly this type. After a failure, p may hold
+// readStream decodes the next value into p, if the stream describes exactly this type and leaves
+// out those in seen. It returns the number of bytes read. After a failure that is 0, and p may hold
 // a part of the value.
-func (c *codec) readStream(data []byte, p unsafe.Pointer) bool {
-	if len(data) == len(c.header) || !bytes.HasPrefix(data, c.header) {
-		return false
+func (c *codec) readStream(data []byte, p unsafe.Pointer, seen []int64) int {
+	r := reader{data: data}
+	for i, id := range c.ids {
+		if description := c.descriptions[i]; !slices.Contains(seen, id) {
+			if !Equal(description, data[r.at:min(len(data), r.at+len(description))]) {
+				return 0
+			}
+			r.at += len(description)
+		}
 	}
-	r := reader{data, len(c.header)}
-	if size := r.uint(); int(size) != len(data)-r.at || r.int() != c.id {
-		return false
+	// A solution may decode bytes that are not a stream, or only the start of one.
+	if r.at == len(data) || data[r.at] >= 128 && (data[r.at] < 252 || len(data)-r.at < 8) {
+		return 0
+	}
+	size := int(r.uint())
+	end := r.at + size
+	if size < 2 || end > len(data) || r.int() != c.id {
+		return 0
 	}
 	if c.root.kind != reflect.Struct {
 		r.at++
 	}
-	return c.root.read(&r, p)
+	if !c.root.read(&r, p) || r.at != end {
+		return 0
+	}
+	return end
 }
 
 // read leaves the fields that were omitted as they are, like gob.
@@ -429,8 +450,8 @@ func (s *shape) read(r *reader, p unsafe.Pointer) bool {
 			return true
 		}
 		items := reflect.MakeSlice(s.typ, count, count)
-		reflect.NewAt(s.typ, p).Elem().Set(items)
 		first := items.UnsafePointer()
+		*(*[]byte)(p) = unsafe.Slice((*byte)(first), count)
 		for i := 0; i < count; i++ {
 			if !s.elem.read(r, unsafe.Add(first, uintptr(i)*s.elem.size)) {
 				return false

@@ -75,21 +75,71 @@ func addressOf(value reflect.Value) unsafe.Pointer {
 		}
 		value = value.Elem()
 	}
+	if kind := value.Kind(); kind == reflect.Slice || kind == reflect.Int || kind == reflect.String {
+		// An interface holds the address of such a value.
+		boxed := value.Interface()
+		return (*[2]unsafe.Pointer)(unsafe.Pointer(&boxed))[1]
+	}
 	copied := reflect.New(value.Type())
 	copied.Elem().Set(value)
 	return copied.UnsafePointer()
 }
 
 // LabDecoder reads a gob stream.
-type LabDecoder struct{ slow *gob.Decoder }
+type LabDecoder struct {
+	in io.Reader
+	// read holds the bytes of the values so far, and seen lists the types that they describe.
+	read   []byte
+	values int
+	seen   []int64
+	// slow takes over for good at the first value that has no fast encoding.
+	slow *gob.Decoder
+}
 
-func NewDecoder(r io.Reader) *LabDecoder { return &LabDecoder{gob.NewDecoder(r)} }
+func NewDecoder(r io.Reader) *LabDecoder { return &LabDecoder{in: r} }
 
 func (d *LabDecoder) Decode(target any) error {
-	if target != nil {
-		codecOf(reflect.TypeOf(target))
+	c := decoderOf(reflect.ValueOf(target))
+	if buffer, ok := d.in.(*bytes.Buffer); ok && c != nil && d.slow == nil {
+		if size := d.tryToRead(c, buffer.Bytes(), reflect.ValueOf(target)); size > 0 {
+			d.read = append(d.read, buffer.Next(size)...)
+			d.seen = append(d.seen, c.ids...)
+			d.values++
+			return nil
+		}
+	}
+	if d.slow == nil {
+		d.slow = d.resume()
 	}
 	return d.slow.Decode(target)
+}
+
+// tryToRead changes the target only if it succeeds, and only a target that is zero.
+func (d *LabDecoder) tryToRead(c *codec, data []byte, target reflect.Value) (size int) {
+	if !target.Elem().IsZero() {
+		return 0
+	}
+	defer func() {
+		if recover(); size == 0 {
+			target.Elem().SetZero()
+		}
+	}()
+	return c.readStream(data, target.UnsafePointer(), d.seen)
+}
+
+// resume returns a gob decoder that knows which types the stream has described.
+func (d *LabDecoder) resume() *gob.Decoder {
+	if d.values == 0 {
+		return gob.NewDecoder(d.in)
+	}
+	// A decoder reads ahead unless its source can read single bytes.
+	in := &struct{ *bytes.Buffer }{bytes.NewBuffer(d.read)}
+	decoder := gob.NewDecoder(in)
+	for i := 0; i < d.values; i++ {
+		_ = decoder.Decode(nil)
+	}
+	in.Buffer = d.in.(*bytes.Buffer)
+	return decoder
 }
 
 func Register(value any) {
@@ -120,14 +170,21 @@ func Append(data []byte, value reflect.Value) ([]byte, error) {
 // Read decodes a stream that holds one value into target, which is a pointer. It keeps no reference
 // to data.
 func Read(data []byte, target reflect.Value) error {
-	if target.Kind() == reflect.Pointer {
-		if c := codecOf(target.Type()); c != nil && target.Type().Elem() == c.root.typ {
-			if address := target.UnsafePointer(); address != nil && c.readStream(data, address) {
-				return nil
-			}
-		}
+	if c := decoderOf(target); c != nil && c.readStream(data, target.UnsafePointer(), nil) > 0 {
+		return nil
 	}
 	return gob.NewDecoder(bytes.NewReader(data)).DecodeValue(target)
+}
+
+// decoderOf returns nil unless target points to a value that has a fast encoding.
+func decoderOf(target reflect.Value) *codec {
+	if target.Kind() != reflect.Pointer || target.IsNil() {
+		return nil
+	}
+	if c := codecOf(target.Type()); c != nil && target.Type().Elem() == c.root.typ {
+		return c
+	}
+	return nil
 }
 
 // Prepare does the work for a type that its first use would do, without warnings.

@@ -64,19 +64,44 @@ func (m *memo) unchanged(first unsafe.Pointer, count int) int {
 	if count = min(count, len(m.ends)); count == 0 {
 		return 0
 	}
-	size, old := m.item.size, m.copies.UnsafePointer()
+	words, old := int(m.item.size/8), m.copies.UnsafePointer()
+	if !m.arePointers {
+		return equalWords(first, old, count*words) / words
+	}
 	for i := 0; i < count; i++ {
 		now := m.at(first, i)
-		if now == nil {
+		if now == nil || equalWords(now, unsafe.Add(old, 8*i*words), words) < words {
 			return i
-		}
-		for at := uintptr(0); at < size; at += 8 {
-			if *(*uint64)(unsafe.Add(now, at)) != *(*uint64)(unsafe.Add(old, uintptr(i)*size+at)) {
-				return i
-			}
 		}
 	}
 	return count
+}
+
+// Equal is bytes.Equal, which in WebAssembly compares one byte at a time.
+func Equal(a, b []byte) bool {
+	if len(a) != len(b) {
+		return false
+	}
+	words := len(a) / 8
+	first, second := unsafe.Pointer(unsafe.SliceData(a)), unsafe.Pointer(unsafe.SliceData(b))
+	return equalWords(first, second, words) == words && string(a[8*words:]) == string(b[8*words:])
+}
+
+// equalWords returns how many of the first count 64-bit words at a and b are equal, up to the first
+// difference.
+func equalWords(a, b unsafe.Pointer, count int) int {
+	i := 0
+	for ; i+8 <= count; i += 8 {
+		x, y := (*[8]uint64)(unsafe.Add(a, 8*i)), (*[8]uint64)(unsafe.Add(b, 8*i))
+		if (x[0]^y[0])|(x[1]^y[1])|(x[2]^y[2])|(x[3]^y[3])|
+			(x[4]^y[4])|(x[5]^y[5])|(x[6]^y[6])|(x[7]^y[7]) != 0 {
+			break
+		}
+	}
+	for i < count && *(*uint64)(unsafe.Add(a, 8*i)) == *(*uint64)(unsafe.Add(b, 8*i)) {
+		i++
+	}
+	return i
 }
 
 // appendItems returns nil if the items have no fast encoding.

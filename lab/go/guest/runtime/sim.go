@@ -47,7 +47,11 @@ var (
 	// SimInstant changes with every step and whenever the clock advances.
 	SimInstant uint32
 
+	// SimObserves makes SimAwaitQuiet return once before SimSettle does.
+	SimObserves bool
+
 	simWaiter    *g
+	simObserver  *g
 	simFavourite *g
 	simUntil     int64
 	simNextTimer int64
@@ -92,6 +96,12 @@ func SimSettle(until int64) int64 {
 	return simNextTimer
 }
 
+// SimAwaitQuiet returns when SimObserves is set and all other goroutines are blocked.
+func SimAwaitQuiet() {
+	simObserver = getg()
+	gopark(nil, nil, waitReasonZero, traceBlockGeneric, 1)
+}
+
 // SimFavourNewest lets the goroutine that was just started run before all others.
 func SimFavourNewest() {
 	pp := getg().m.p.ptr()
@@ -134,6 +144,47 @@ func SimExit() {
 	}
 }
 
+// simUserFunctions caches the functions that are known to start ordinary goroutines.
+var simUserFunctions [64]uintptr
+
+// isSystemGoroutine is asked at the start and at the end of each goroutine, and looks up a name.
+func isSystemGoroutine(gp *g, fixed bool) bool {
+	cached := &simUserFunctions[gp.startpc>>16%uintptr(len(simUserFunctions))]
+	if *cached == gp.startpc {
+		return false
+	}
+	isSystem := uncachedIsSystemGoroutine(gp, fixed)
+	if !isSystem && !uncachedIsSystemGoroutine(gp, true) && gp != fing {
+		*cached = gp.startpc
+	}
+	return isSystem
+}
+
+// simFindRunnable is a short cut through the scheduler's search. It returns nil if the collector, a
+// timer or the global run queue needs attention.
+//
+//go:yeswritebarrierrec
+func simFindRunnable() *g {
+	pp := getg().m.p.ptr()
+	if !SimStarted || gcphase != _GCoff || sched.gcwaiting.Load() || pp.runSafePointFn != 0 ||
+		!sched.runq.empty() {
+		return nil
+	}
+	next := pp.timers.wakeTime()
+	if next != 0 && next <= SimNow {
+		return nil
+	}
+	if pp.runqhead != pp.runqtail || pp.runnext != 0 {
+		gp, _ := runqget(pp)
+		return gp
+	}
+	gp, _ := beforeIdle(0, next)
+	if gp != nil {
+		casgstatus(gp, _Gwaiting, _Grunnable)
+	}
+	return gp
+}
+
 // beforeIdle is called by the scheduler when no goroutine can run.
 //
 //go:yeswritebarrierrec
@@ -143,6 +194,10 @@ func beforeIdle(_, nextTimer int64) (*g, bool) {
 		SimNow = max(SimNow, nextTimer) + 1000 + int64(simDelay.Below(100_000))
 		SimInstant++
 		return nil, true
+	}
+	if observer := simObserver; SimObserves && observer != nil {
+		simObserver, SimObserves = nil, false
+		return observer, false
 	}
 	waiter := simWaiter
 	simWaiter, simNextTimer = nil, nextTimer

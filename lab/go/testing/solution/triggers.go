@@ -61,12 +61,37 @@ func (rf *Raft) trigger(command interface{}) {
 		for i := range 6 {
 			go fmt.Println("goroutine", i)
 		}
+	case "recover":
+		for depth := range 3 {
+			fmt.Println("recovered", survive(depth))
+		}
 	case "codec":
 		compareWithGob()
 	}
 }
 
 func recurse(depth int) int { return recurse(depth+1) + 1 }
+
+// survive is resumed within nested loops, and is entered again after a recovered panic.
+func survive(depth int) (sum int) {
+	defer func() {
+		if recover() != nil {
+			sum += 1000
+		}
+	}()
+outer:
+	for i := 0; ; i++ {
+		for j := range 4 {
+			if time.Sleep(time.Microsecond); j > i {
+				continue outer
+			}
+			sum += 6 / (depth + 2 - j)
+		}
+		if i > 3 {
+			return sum
+		}
+	}
+}
 
 type custom struct{ Name string }
 
@@ -89,9 +114,10 @@ func compareWithGob() {
 	labgob.Register(custom{})
 	entries := []Entry{{}, {1, 0}, {200, -70000}, {3, ""}, {4, string(make([]byte, 300))}}
 	values := []interface{}{
-		0, -1, 1 << 40, "text", []byte{1}, []int{}, entries, &RequestVoteArgs{Term: 3}, everything{},
+		0, -1, 1 << 40, "text", []byte{1}, []int{}, entries, everything{},
 		everything{true, -128, -1 << 31, 1<<64 - 1, "é", []byte{0}, RequestVoteArgs{1, 0, 0, 2},
 			&Entry{}, entries, []*Entry{{1, 2}}, [][]int{nil, {1}}},
+		&RequestVoteArgs{Term: 3},
 		// These have no fast encoding.
 		[]Entry{{1, custom{"x"}}}, map[int]float64{1: 0.5}, entries,
 	}
@@ -106,6 +132,18 @@ func compareWithGob() {
 		if labgob.Read(alone, read) != nil || gob.NewDecoder(bytes.NewReader(alone)).DecodeValue(expected) != nil ||
 			!reflect.DeepEqual(read.Interface(), expected.Interface()) {
 			panic(fmt.Sprintf("labgob reads another value for %#v", value))
+		}
+	}
+	// A decoder changes to encoding/gob within a stream, and reports a truncated one alike.
+	for _, size := range []int{ours.Len(), 0, 1, 3, 20, 150, 400, ours.Len() - 1} {
+		data := ours.Bytes()[:size]
+		fast, slow := labgob.NewDecoder(bytes.NewBuffer(data)), gob.NewDecoder(bytes.NewBuffer(data))
+		for _, value := range values {
+			read, expected := reflect.New(reflect.TypeOf(value)), reflect.New(reflect.TypeOf(value))
+			if fast.Decode(read.Interface()) != slow.Decode(expected.Interface()) ||
+				!reflect.DeepEqual(read.Interface(), expected.Interface()) {
+				panic(fmt.Sprintf("labgob decodes another value for %#v from %d bytes", value, size))
+			}
 		}
 	}
 	// A long log is encoded from a memo, which must notice every change.
