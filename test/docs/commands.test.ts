@@ -16,7 +16,7 @@ const PREFIX = /^(?:npm ci && )?(?:npm run -s raft-sim --|raft-sim) /;
 const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
   [/^npm ci && npm run check$/, '.ci/run'],
   // A shorter campaign cannot pass --strict.
-  [/ --peers 3\.\.5 --strict$/, '.ci/run'],
+  [/ --seeds 1\.\.4000 --strict$/, '.ci/run'],
   [/ --scenario chaos .* --strict$/, '.ci/nightly'],
   // These wait for a debugger.
   [/ --(inspect-at|break-at-\w+|break-on)\b/, 'cli/commands/replay/inspect.ci.test.ts'],
