@@ -9,7 +9,7 @@ import type {
   LogEntry,
   LogView,
 } from '../../../contract/index.ts';
-import { sameCommand, sameEntry } from '../../node/commands.ts';
+import { sameEntry } from '../../node/commands.ts';
 
 export interface CapturedView extends PeerView {
   readonly log: CapturedLog;
@@ -44,11 +44,26 @@ export function captureView(
     last.tickLease === tickLease &&
     last.state === state;
   if (isLast) return last;
-  const copy = { role, term, votedFor, leader, commitIndex, lastApplied, log, progress };
+  // Literals, because V8 is many times slower to extend an object that was made by spreading.
   if (preCandidate !== undefined || tickLease !== undefined || state !== undefined) {
-    return { ...copy, configuration, preCandidate, tickLease, state };
+    return {
+      role,
+      term,
+      votedFor,
+      leader,
+      commitIndex,
+      lastApplied,
+      log,
+      progress,
+      configuration,
+      preCandidate,
+      tickLease,
+      state,
+    };
   }
-  return configuration === undefined ? copy : { ...copy, configuration };
+  return configuration === undefined
+    ? { role, term, votedFor, leader, commitIndex, lastApplied, log, progress }
+    : { role, term, votedFor, leader, commitIndex, lastApplied, log, progress, configuration };
 }
 
 function captureProgress(
@@ -76,9 +91,21 @@ function captureConfiguration(
   now: Configuration | undefined,
   last: Configuration | undefined,
 ): Configuration | undefined {
-  if (now === undefined || sameCommand(now, last)) return now === undefined ? undefined : last;
+  if (now === undefined) return undefined;
   const { voters, outgoing, learners } = now;
+  const isLast =
+    last !== undefined &&
+    sameIds(voters, last.voters) &&
+    sameIds(outgoing, last.outgoing) &&
+    sameIds(learners, last.learners);
+  if (isLast) return last;
   return { voters: voters.slice(), outgoing: outgoing.slice(), learners: learners.slice() };
+}
+
+function sameIds(a: readonly number[], b: readonly number[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
 }
 
 /** Bounds the copy when a faulty peer reports an absurd `lastIndex`. */
