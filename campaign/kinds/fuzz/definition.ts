@@ -301,10 +301,12 @@ export function knownScenario(name: string, source: string): Scenario {
     path: 'request.scenario',
     found: describeValue(name),
     expected: 'the name of a scenario, as shown by raft-sim list',
-    hint: didYouMean(
-      name,
-      scenarios.map((known) => known.name),
-    ),
+    hint: /^lab-[0-9]/.test(name)
+      ? 'It exists only for lab-style servers. Give the same --peer.'
+      : didYouMean(
+          name,
+          scenarios.map((known) => known.name),
+        ),
   });
 }
 
