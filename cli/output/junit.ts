@@ -3,7 +3,6 @@
  * fails if a run broke it, and is skipped if it never ran. The file follows Jenkins's schema.
  */
 import { hostname } from 'node:os';
-import { create } from 'xmlbuilder2';
 import {
   describeExcused,
   describeKnown,
@@ -12,6 +11,9 @@ import {
 } from '../../project/config/reporter.ts';
 import { describeSkipped } from '../../record/format/checks.ts';
 import { shorten } from './format.ts';
+import { lazyRequire } from './lazy-require.ts';
+
+const xmlBuilder = lazyRequire<typeof import('xmlbuilder2')>('xmlbuilder2');
 
 interface Case {
   readonly name: string;
@@ -28,7 +30,11 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
   const cases = buildCases(report);
   const isUndecided = !['passed', 'failed'].includes(verdict);
   const seconds = (elapsedMs / 1_000).toFixed(3);
-  const xml = create({ version: '1.0', encoding: 'UTF-8', invalidCharReplacement: '?' });
+  const xml = xmlBuilder().create({
+    version: '1.0',
+    encoding: 'UTF-8',
+    invalidCharReplacement: '?',
+  });
   const suite = xml.ele('testsuites').ele('testsuite', {
     name: attribute(`${peer.name}, ${scenario}`),
     package: 'raft-sim',

@@ -1,7 +1,10 @@
 /** Shows progress on stderr: a bar on a terminal, and otherwise a line every few seconds. */
-import { SingleBar } from 'cli-progress';
+import type { SingleBar } from 'cli-progress';
 import { formatDuration } from './format.ts';
 import type { Terminal } from './terminal.ts';
+import { lazyRequire } from './lazy-require.ts';
+
+const cliProgress = lazyRequire<typeof import('cli-progress')>('cli-progress');
 
 const LINE_EVERY_MS = 5_000;
 
@@ -34,7 +37,7 @@ function barDisplay<P>(options: ProgressOptions<P>): ProgressDisplay<P> {
     update(progress): void {
       if (options.nowMs() - startMs < (options.quietMs ?? 0)) return;
       if (bar === null) {
-        bar = new SingleBar({
+        bar = new (cliProgress().SingleBar)({
           format: '{bar} {percentage}%  {text}',
           barsize: 20,
           stream: process.stderr,
