@@ -33,8 +33,21 @@ export function simulate<S, M extends PeerMessage>(
   options: SimulateOptions<S, M>,
 ): Simulation<S, M> {
   argumentsOf('simulate').object('options', options);
-  const order = schedulerFor(options);
-  return new Simulation<S, M>({ ...options, decisions: undefined, walk: undefined, order });
+  // A copy that starts with a spread gets a new hidden class each time, which slows every read.
+  return new Simulation<S, M>({
+    peer: options.peer,
+    config: options.config,
+    faults: options.faults,
+    seed: options.seed,
+    order: schedulerFor(options),
+    invariants: options.invariants,
+    strict: options.strict,
+    observer: options.observer,
+    network: options.network,
+    machine: options.machine,
+    service: options.service,
+    startDown: options.startDown,
+  } satisfies Required<Omit<SimulationOptions<S, M>, 'decisions' | 'walk'>>);
 }
 
 /** Returns the scheduler for a schedule's decisions or walk, or undefined for a timed schedule. */

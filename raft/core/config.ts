@@ -32,7 +32,7 @@ export function checkConfig(config: PeerConfig): void {
   const { peers, id, electionTimeoutMinUs, noopOnElection } = config;
   if (
     peers.length === 0 ||
-    !peers.every((peer, i) => isPeerId(peer) && peer > (peers[i - 1] ?? 0))
+    !peers.every((peer, i) => isPeerId(peer) && (i === 0 || peer > peers[i - 1]!))
   ) {
     throw new PeerConfigError(
       'peers',
@@ -52,11 +52,11 @@ export function checkConfig(config: PeerConfig): void {
     const expected = 'voters among the peers, at least one, and no joint change';
     throw new PeerConfigError('bootstrap', bootstrap, expected);
   }
-  checkAtLeast(config, 'electionTimeoutMinUs', 1);
-  checkAtLeast(config, 'electionTimeoutMaxUs', electionTimeoutMinUs);
-  checkAtLeast(config, 'heartbeatUs', 1);
-  checkAtLeast(config, 'maxEntriesPerMessage', 1);
-  checkAtLeast(config, 'maxInflight', 1);
+  checkAtLeast('electionTimeoutMinUs', config.electionTimeoutMinUs, 1);
+  checkAtLeast('electionTimeoutMaxUs', config.electionTimeoutMaxUs, electionTimeoutMinUs);
+  checkAtLeast('heartbeatUs', config.heartbeatUs, 1);
+  checkAtLeast('maxEntriesPerMessage', config.maxEntriesPerMessage, 1);
+  checkAtLeast('maxInflight', config.maxInflight, 1);
   if (typeof noopOnElection !== 'boolean') {
     throw new PeerConfigError('noopOnElection', noopOnElection, 'true or false');
   }
@@ -66,9 +66,8 @@ function isPeerId(value: number): boolean {
   return Number.isInteger(value) && value >= 1 && value <= MAX_PEER_ID;
 }
 
-function checkAtLeast(config: PeerConfig, field: keyof PeerConfig, least: number): void {
-  const value = config[field];
-  if (!Number.isSafeInteger(value) || Number(value) < least) {
+function checkAtLeast(field: keyof PeerConfig, value: number, least: number): void {
+  if (!Number.isSafeInteger(value) || value < least) {
     throw new PeerConfigError(field, value, `an integer of at least ${least}`);
   }
 }

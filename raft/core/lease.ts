@@ -26,7 +26,7 @@ export function askForLease(turn: Turn): void {
   const timer = LEASE_TIMERS.find((name) => name !== lease.held)!;
   state.readRound += 1;
   const granted = 1 << (turn.config.id - 1);
-  state.lease = { ...lease, asked: { timer, round: state.readRound, granted } };
+  state.lease = withRequest(lease, { timer, round: state.readRound, granted });
   startLeaseTimer(turn, timer);
   takeIfGranted(turn);
 }
@@ -37,15 +37,19 @@ export function noteGrant(turn: Turn, from: PeerId, term: number, round: number)
   const { lease } = state;
   if (lease.asked === null || term !== state.term || round < lease.asked.round) return;
   const granted = lease.asked.granted | (1 << (from - 1));
-  state.lease = { ...lease, asked: { ...lease.asked, granted } };
+  state.lease = withRequest(lease, { timer: lease.asked.timer, round: lease.asked.round, granted });
   takeIfGranted(turn);
+}
+
+function withRequest({ held, isForgone }: Lease, asked: Lease['asked']): Lease {
+  return { held, asked, isForgone };
 }
 
 function takeIfGranted(turn: Turn): void {
   const { state } = turn;
   const { asked } = state.lease;
   if (asked !== null && isQuorum(turn, asked.granted)) {
-    state.lease = { ...state.lease, asked: null, held: asked.timer };
+    state.lease = { held: asked.timer, asked: null, isForgone: state.lease.isForgone };
   }
 }
 
@@ -53,7 +57,11 @@ function takeIfGranted(turn: Turn): void {
 export function onLeaseEnd({ state }: Turn, timer: string): void {
   const { lease } = state;
   const asked = lease.asked?.timer === timer ? null : lease.asked;
-  state.lease = { ...lease, asked, held: lease.held === timer ? null : lease.held };
+  state.lease = {
+    held: lease.held === timer ? null : lease.held,
+    asked,
+    isForgone: lease.isForgone,
+  };
 }
 
 /** Whether the lease guarantees that no other server is leader. */

@@ -27,10 +27,11 @@ export function commitByCounting(turn: Turn): void {
   const { progress } = state;
   if (progress === null) return;
   assert(state.role === 'leader', 'Raft figure 2: only leaders commit by counting');
-  const index = rules
-    .groupsToCommit(state.configuration, config.id)
-    .map((group) => rules.quorumMatchIndex(ascendingMatches(group, progress)))
-    .reduce((lowest, each) => Math.min(lowest, each));
+  const groups = rules.groupsToCommit(state.configuration, config.id);
+  let index = rules.quorumMatchIndex(ascendingMatches(groups[0]!, progress));
+  for (let i = 1; i < groups.length; i++) {
+    index = Math.min(index, rules.quorumMatchIndex(ascendingMatches(groups[i]!, progress)));
+  }
   if (index <= state.commitIndex || isHeldBack(turn)) return;
   if (rules.mayCommitByCounting(state.log.termAt(index), state.term)) commitUpTo(turn, index);
 }

@@ -32,6 +32,7 @@ import { Script, type ScriptHabits, type Step } from './macros/script.ts';
 import type { Strategy } from './strategy.ts';
 import { BASE_PLAN, UniformWalker, type UniformPlan } from './uniform.ts';
 import { drawWorld, walkOf } from './world.ts';
+import { serverIds } from '../../sim/schedule/bootstrap.ts';
 
 interface Macro {
   /** The relative frequency of the macro in walks without a theme. */
@@ -64,6 +65,7 @@ const MACROS = {
 type MacroName = keyof typeof MACROS;
 
 const MACRO_NAMES = Object.keys(MACROS) as readonly MacroName[];
+const MACRO_LIST: readonly Macro[] = Object.values(MACROS);
 
 /** Each walk has a theme, which multiplies the weights of some macros, as in swarm testing. */
 const THEMES: readonly Partial<Record<MacroName, number>>[] = [
@@ -102,7 +104,7 @@ export const macros: Strategy = {
   faults: ['crash', 'write-lost', 'write-torn', 'lost-for-good'],
   draw: (seed, peers) => {
     const draw = new Sequence(seed, 'macros');
-    const servers: PeerId[] = draw.shuffle(Array.from({ length: peers }, (_, i) => i + 1));
+    const servers: PeerId[] = draw.shuffle(serverIds(peers));
     const weights = draw.pick(WEIGHTS);
     const plan: MacroPlan = {
       kind: 'macros',
@@ -172,8 +174,7 @@ export class MacroWalker implements Walker {
       script.add(read(director));
       return;
     }
-    const name = MACRO_NAMES[dice.weighed(plan.weights, this.total)]!;
-    const macro: Macro = MACROS[name];
+    const macro = MACRO_LIST[dice.weighed(plan.weights, this.total)]!;
     script.add(macro.steps(director));
     this.exposes = macro.exposedOneIn > 0 && director.oneIn(macro.exposedOneIn);
   }

@@ -4,7 +4,7 @@
  * through inputs.
  */
 import type { Command, Input, LogEntry, PeerMessage } from '../../contract/peer.ts';
-import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
+import { between, draw, streamKeys, type StreamKey } from '../random/choose.ts';
 import { EventKind, nodeEvent, type SimEvent } from '../node/events.ts';
 import type { Node } from '../node/node.ts';
 import type { ServiceWork } from '../node/service.ts';
@@ -30,12 +30,12 @@ export class ServiceRunner<S, M extends PeerMessage> {
   probeIndex = 0;
   private readonly world: World<S, M>;
   private readonly peers: Peers<S, M>;
-  private readonly keys: StreamKey[] = [];
+  private readonly keys: readonly StreamKey[];
 
   constructor(world: World<S, M>, peers: Peers<S, M>) {
     this.world = world;
     this.peers = peers;
-    for (let id = 0; id <= world.size; id++) this.keys.push(streamKey(world.seed, 'apply', id));
+    this.keys = streamKeys(world.seed, 'apply', world.size);
   }
 
   save(): ServiceRunnerImage {

@@ -209,9 +209,10 @@ export class Workload<S, M extends PeerMessage> {
 
   /** Records that a server applied a command, and replies to the client if it waits there. */
   applied({ id: server, service }: Node<S, M>, command: unknown): void {
-    const client = this.clients[ownerOf(command)];
-    if (client === undefined || !client.waiting) return;
-    if (client.command !== command) return;
+    const owner = ownerOf(command);
+    if (owner < 0 || owner >= this.clients.length) return;
+    const client = this.clients[owner]!;
+    if (!client.waiting || client.command !== command) return;
     client.replies.set(server, service.reply);
     if (client.target === server && client.index > 0) this.finish(client, server);
   }

@@ -4,6 +4,7 @@ import type { Envelope } from '../node/envelope.ts';
 import type { NodeFacts } from '../node/node.ts';
 import type { Tally } from './tally.ts';
 import { situation } from './situation-names.ts';
+import { float64s } from '../../lib/typed-arrays.ts';
 
 const REORDERED = situation('reordered');
 const SNAPSHOT_OVERTAKES_APPEND = situation('snapshot-overtakes-append');
@@ -31,7 +32,7 @@ export class Arrivals {
 
   constructor(size: number) {
     this.stride = size + 1;
-    this.last = new Float64Array(this.stride * this.stride).fill(-1);
+    this.last = float64s(this.stride * this.stride).fill(-1);
     this.votedIn = new Float64Array(this.stride);
     this.restarted = new Uint8Array(this.stride);
     this.hasLed = new Uint8Array(this.stride);

@@ -7,6 +7,7 @@ import { SITUATION_NAMES, type SituationName } from './situation-names.ts';
 import type { FaultKind } from '../schedule/fault.ts';
 import type { AdversaryName } from '../schedule/config.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { float64s } from '../../lib/typed-arrays.ts';
 
 export { situation, SITUATION_NAMES, SITUATIONS, situationsOf } from './situation-names.ts';
 export type { SituationName } from './situation-names.ts';
@@ -68,9 +69,9 @@ export interface TallyReport {
 }
 
 export class Tally {
-  private readonly attempted = new Float64Array(FAULT_NAMES.length);
-  private readonly applied = new Float64Array(FAULT_NAMES.length);
-  private readonly situations = new Float64Array(SITUATION_NAMES.length);
+  private readonly attempted = float64s(FAULT_NAMES.length);
+  private readonly applied = float64s(FAULT_NAMES.length);
+  private readonly situations = float64s(SITUATION_NAMES.length);
   /** The peer's cells. Null disables per-step coverage, for benchmarks. */
   readonly catalogue: Catalogue | null;
   /** One counter per cell, plus a spare one for events that have no cell. */
@@ -78,7 +79,7 @@ export class Tally {
 
   constructor(catalogue: Catalogue | null = null) {
     this.catalogue = catalogue;
-    this.cells = new Float64Array(catalogue === null ? 0 : catalogue.cells.length + 1);
+    this.cells = float64s(catalogue === null ? 0 : catalogue.cells.length + 1);
   }
 
   /** Counts a fault that was attempted and took effect. */

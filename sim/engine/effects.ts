@@ -8,7 +8,7 @@ import type {
   WriteToken,
 } from '../../contract/peer.ts';
 import { describeValue } from '../../lib/errors.ts';
-import { between, draw, streamKey, type StreamKey } from '../random/choose.ts';
+import { between, draw, streamKeys, type StreamKey } from '../random/choose.ts';
 import type { ServiceRunner } from '../clients/service-runner.ts';
 import { cut, snapshotStored } from '../coverage/situations.ts';
 import { situation } from '../coverage/tally.ts';
@@ -43,13 +43,13 @@ export class Effects<S, M extends PeerMessage> {
   private readonly world: EngineWorld<S, M>;
   private readonly executors: Executors<S, M>;
   private readonly blame: Blame;
-  private readonly diskKeys: StreamKey[] = [];
+  private readonly diskKeys: readonly StreamKey[];
 
   constructor(world: EngineWorld<S, M>, executors: Executors<S, M>, blame: Blame) {
     this.world = world;
     this.executors = executors;
     this.blame = blame;
-    for (let id = 0; id <= world.size; id++) this.diskKeys.push(streamKey(world.seed, 'disk', id));
+    this.diskKeys = streamKeys(world.seed, 'disk', world.size);
   }
 
   perform(step: NodeStep<S, M>): void {
@@ -87,7 +87,8 @@ export class Effects<S, M extends PeerMessage> {
           this.append(step, effect.after, effect.entries);
           break;
         case 'saveSnapshot':
-          checkEffect(effect, i);
+          if (!isValidSnapshot(effect.snapshot) || effect.keep !== undefined)
+            checkEffect(effect, i);
           if ((effect.keep ?? 0) > 0) this.permits(step, i, 'trailing-entries', 'keep');
           lastToken = this.issue(node, effect.token);
           step.parts++;
@@ -104,7 +105,7 @@ export class Effects<S, M extends PeerMessage> {
           services.hand(node, effect);
           break;
         case 'applySnapshot':
-          checkEffect(effect, i);
+          if (!isValidSnapshot(effect.snapshot)) checkEffect(effect, i);
           this.world.tally.reached(SNAPSHOT_INSTALLED);
           this.world.checker.snapshot(step, effect.snapshot, stateDigestIn(effect.snapshot), false);
           step.installed = true;
@@ -228,6 +229,11 @@ export class Effects<S, M extends PeerMessage> {
     // All writes of a node share one tie-break, so that they complete in order.
     this.world.queue.push(nodeEvent(node, EventKind.Persisted, doneUs, token), id);
   }
+}
+
+function isValidSnapshot(snapshot: Snapshot | null): boolean {
+  if (typeof snapshot !== 'object' || snapshot === null) return false;
+  return isCount(snapshot.index) && isCount(snapshot.term);
 }
 
 function isValidAnswer(answer: AnswerEffect): boolean {

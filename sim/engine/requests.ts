@@ -21,7 +21,7 @@ import type { Blame } from '../check/contract.ts';
 import { wasRemoved } from '../check/configurations.ts';
 import { ownerOf, requestOf } from '../node/clients.ts';
 import { sameCommand } from '../node/commands.ts';
-import { afterAnswer, type Accepted, type Node } from '../node/node.ts';
+import { afterAnswer, type Accepted, type Node, openRequest } from '../node/node.ts';
 import type { ProposalOutcome, Step } from '../node/step.ts';
 import type { EngineWorld } from './engine-world.ts';
 
@@ -56,7 +56,7 @@ export class Requests<S, M extends PeerMessage> {
     countOther(this.world.tally, node, PROPOSE);
     const id = requestOf(command);
     if (ownerOf(command) >= 0) this.world.ledger.history?.begin(command as number);
-    node.open.push({ id, sinceStep: node.steps, asks: 'entry', command });
+    node.open.push(openRequest(id, node.steps, 'entry', command));
     return this.peers.step(node, { type: 'propose', id, command }).answer;
   }
 
@@ -68,12 +68,12 @@ export class Requests<S, M extends PeerMessage> {
     observer?.onRequest?.(node.id, request);
     countInput(tally, node, request.type);
     if (request.type === 'read') {
-      node.open.push({ id: request.id, sinceStep: node.steps, asks: 'state' });
+      node.open.push(openRequest(request.id, node.steps, 'state'));
       this.world.ledger.history?.begin(request.id);
       this.openRead(node, request.id, shown ?? this.world.ledger.beginRead(request.id));
     } else if (request.type === 'reconfigure') {
       const wanted = { voters: request.voters, outgoing: [], learners: request.learners };
-      node.open.push({ id: request.id, sinceStep: node.steps, asks: 'entry', wanted });
+      node.open.push(openRequest(request.id, node.steps, 'entry', undefined, wanted));
     } else {
       node.transfers = { ...node.transfers, [request.to]: node.view.term };
     }
@@ -121,9 +121,13 @@ export class Requests<S, M extends PeerMessage> {
     const { node, input } = step;
     const { id, type } = answer;
     // A read and a proposal may be open under one id. The answer's type selects between them.
-    const named = node.open.filter((each) => each.id === id);
+    const { open } = node;
+    const isOnly = open.length === 1 && open[0]!.id === id;
+    const named = isOnly ? open : open.filter((each) => each.id === id);
     const asks = type === 'readReady' ? 'state' : type === 'requestDropped' ? null : 'entry';
-    const request = named.findLast((each) => each.asks === asks) ?? named.at(-1);
+    const request = isOnly
+      ? open[0]
+      : (named.findLast((each) => each.asks === asks) ?? named.at(-1));
     if (request === undefined) {
       this.blame(node.id, { code: 'answered-unasked', facts: { request: id } });
       return;
@@ -131,7 +135,7 @@ export class Requests<S, M extends PeerMessage> {
     const isAmbiguous = asks === null && named.some((each) => each.asks !== request.asks);
     node.open = afterAnswer(node.open, request, isAmbiguous);
     if (type === 'requestDropped') {
-      node.reads = node.reads.filter((read) => read.id !== id);
+      if (node.reads.length > 0) node.reads = node.reads.filter((read) => read.id !== id);
     } else if (request.asks !== asks) {
       const facts = { request: id, answer: type };
       this.blame(node.id, { code: 'answered-something-else', facts });
@@ -154,7 +158,7 @@ export class Requests<S, M extends PeerMessage> {
     if (this.tracksAnswers && outcome.index > 0) {
       node.accepted.push({ index: outcome.index, term: outcome.term, command: request.command });
     }
-    const isImmediate = input !== null && 'id' in input && input.id === id;
+    const isImmediate = (input as { readonly id?: RequestId } | null)?.id === id;
     if (
       named.length > 1 &&
       named.some((each) => (each.wanted === undefined) !== (request.wanted === undefined))

@@ -7,7 +7,7 @@
  *
  * Position k of a run is the state after events 0 to k-1 have been executed.
  */
-import type { Peer, StateMachine } from '../../contract/index.ts';
+import type { Peer, StateMachine, TimerMeaning } from '../../contract/index.ts';
 import { NONE, type PeerMessage, type Us, type DiskError } from '../../contract/peer.ts';
 import { upgradeInvariants } from '../../deprecated/invariants/invariants.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
@@ -72,9 +72,10 @@ import {
   type SeedLike,
   type Seed,
   type StreamKey,
+  streamKeys,
 } from '../random/choose.ts';
 import { checkSimulationConfig } from '../schedule/arguments.ts';
-import { bootstrapOf } from '../schedule/bootstrap.ts';
+import { bootstrapOf, serverIds } from '../schedule/bootstrap.ts';
 import { clocksExceedDrift, driftPpmOf } from '../schedule/clocks.ts';
 import { peerConfigOf, uniformConfig, type SimulationConfig } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
@@ -89,6 +90,7 @@ import { RunLimits, type LimitReached } from './run-limits.ts';
 import { checkNeeds, Supplies } from './supplies.ts';
 import { fireTicks } from './ticks.ts';
 import { TraceHash, highWord } from './trace-hash.ts';
+import { unboxed } from '../../lib/numbers.ts';
 
 /** Creates the scheduler of a run. It is called after the nodes exist, before the first event. */
 export type SchedulerFactory<S, M extends PeerMessage> = (world: World<S, M>) => Scheduler;
@@ -237,26 +239,30 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
   private createNodes(machine: StateMachine | null, supplies: Supplies | null): Node<S, M>[] {
     const { config, peer, seed } = this;
     const peerOptions = resolveOptions(peer, config.options);
-    const hasOptions = Object.keys(peerOptions).length > 0;
-    const ids = Array.from({ length: config.peers }, (_, i) => i + 1);
+    const ids = serverIds(config.peers);
     const bootstrap = bootstrapOf(config);
     const design = designOf(peer.design);
-    const diagnostics = this.observer?.wantsDiagnostics === true;
     const hidesLog = peer.storage !== undefined && peer.storage !== 'log';
-    return [NONE, ...ids].map((id) => {
-      // Add members only when needed, so that ordinary configurations share one object shape.
+    // Add members only when needed, so that ordinary configurations share one object shape.
+    const extras = {};
+    if (Object.keys(peerOptions).length > 0) Object.assign(extras, { options: peerOptions });
+    if (peer.isAudited === true) Object.assign(extras, { disabledChecks: config.without });
+    if (supplies !== null) Object.assign(extras, supplies.members);
+    if (this.observer?.wantsDiagnostics === true) Object.assign(extras, { diagnostics: true });
+    const timerKeys = streamKeys(seed, 'timer', config.peers);
+    const meaningOf = (name: string): TimerMeaning | null => peer.timer(name);
+    const { ratePpm } = config.clocks;
+    const nodes: Node<S, M>[] = [];
+    for (let id = NONE; id <= config.peers; id++) {
       const base = peerConfigOf(id, ids, bootstrap, config.raft, driftPpmOf(config));
-      const withOptions = hasOptions ? { ...base, options: peerOptions } : base;
-      const withChecks =
-        peer.isAudited === true ? { ...withOptions, disabledChecks: config.without } : withOptions;
-      const supplied = supplies === null ? withChecks : { ...withChecks, ...supplies.members };
-      const peerConfig = diagnostics ? { ...supplied, diagnostics } : supplied;
-      const timers = new Timers(streamKey(seed, 'timer', id), (name) => peer.timer(name));
-      const node = new Node<S, M>(peerConfig, timers, new Service(machine), hidesLog);
+      const timers = new Timers(timerKeys[id]!, meaningOf);
+      const service = new Service(machine);
+      const node = new Node<S, M>(Object.assign(base, extras), timers, service, hidesLog);
       node.design = design;
-      node.ratePpm = config.clocks.ratePpm[id - 1] ?? 0;
-      return node;
-    });
+      if (id > NONE && id <= ratePpm.length) node.ratePpm = unboxed(ratePpm[id - 1] ?? 0);
+      nodes.push(node);
+    }
+    return nodes;
   }
 
   /** Reports whether peers use leases in a run whose clocks exceed the drift bound. */
@@ -347,9 +353,7 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
     for (;;) {
       const next = this.queue.pop() as SimEvent<M> | null;
       if (next === null || next.timeUs > this.recovery.endUs) {
-        if (next !== null) this.queue.push(next, 0);
-        if (this.recovery.endUs < Infinity) this.nowUs = this.recovery.endUs;
-        this.recovery.timeIsUp();
+        this.timeIsUp(next);
         return;
       }
       const event = applyDiskError(next, this.nodes);
@@ -360,6 +364,14 @@ export class Simulation<S, M extends PeerMessage> implements World<S, M> {
       if (isWorldEvent ? this.executeWorldEvent(event) : this.executeNodeEvent(event)) return;
       this.underWay = null;
     }
+  }
+
+  /** Ends the current phase of the run. `next` is the first event after its end, if any. */
+  private timeIsUp(next: SimEvent<M> | null): void {
+    const { recovery } = this;
+    if (next !== null) this.queue.push(next, 0);
+    if (recovery.endUs < Infinity) this.nowUs = unboxed(recovery.endUs);
+    recovery.timeIsUp();
   }
 
   /** Executes an event that belongs to no node. Returns false if it was stale. */

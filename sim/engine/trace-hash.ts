@@ -46,7 +46,9 @@ export class TraceHash {
 }
 
 export function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(8, '0');
+  // Numbers of 31 bits or more take a slow path, so convert the halves.
+  const half = (bits: number): string => (0x10000 + bits).toString(16).slice(1);
+  return half(word >>> 16) + half(word & 0xffff);
 }
 
 /** The bits of a time above the lowest 32. */

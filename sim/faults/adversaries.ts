@@ -7,7 +7,7 @@ import {
   another,
   draw,
   happens,
-  streamKey,
+  streamKeys,
   threshold,
   type Seed,
   type StreamKey,
@@ -31,7 +31,7 @@ class Trigger {
   constructor(config: AdversaryConfig, size: number, seed: Seed) {
     this.limit = threshold(config.chancePpm);
     this.forUs = config.forUs;
-    this.keys = Array.from({ length: size + 1 }, (_, id) => streamKey(seed, config.name, id));
+    this.keys = streamKeys(seed, config.name, size);
     this.opportunities = this.keys.map(() => 0);
   }
 
@@ -55,7 +55,15 @@ const NO_STRIKES: readonly Strike[] = [];
 const ISOLATING: readonly AdversaryName[] = ['isolate-committer', 'isolate-mid-change'];
 
 export class Adversaries {
-  private readonly triggers: Partial<Record<AdversaryName, Trigger>> = {};
+  private readonly triggers: Record<AdversaryName, Trigger | undefined> = {
+    'isolate-committer': undefined,
+    'crash-before-send': undefined,
+    'crash-mid-write': undefined,
+    'release-stale': undefined,
+    'isolate-mid-change': undefined,
+    'crash-mid-change': undefined,
+    lockstep: undefined,
+  };
   private readonly size: number;
   private held: SimEvent[] = [];
   /** Fast-path flags: whether any adversary is active, holds messages, or aligns deadlines. */

@@ -15,6 +15,8 @@ import type { Link } from '../schedule/fault.ts';
 import type { ConnectionNetwork } from './connection-network.ts';
 import { Streams, type Kinds } from './streams.ts';
 import { faultNamed, type Tally } from '../coverage/tally.ts';
+import { float64s, int32s } from '../../lib/typed-arrays.ts';
+import { unboxed } from '../../lib/numbers.ts';
 
 const MESSAGE_CUT = faultNamed('message-cut');
 const MESSAGE_LOST = faultNamed('message-lost');
@@ -71,10 +73,10 @@ export class Network {
     this.duplicateLimit = threshold(config.duplicatePpm);
     this.stragglerLimit = threshold(config.stragglerPpm);
     this.streams = new Streams(size, kinds, seed);
-    this.cuts = new Int32Array(links);
-    this.clogs = new Int32Array(links);
-    this.slowUs = new Float64Array(this.stride);
-    this.lastArrival = new Float64Array(links);
+    this.cuts = int32s(links);
+    this.clogs = int32s(links);
+    this.slowUs = float64s(this.stride);
+    this.lastArrival = float64s(links);
   }
 
   /** Reports whether this kind may be sent. A run may use only a few undeclared kinds. */
@@ -150,7 +152,7 @@ export class Network {
       }
     }
     if (this.config.fifo) {
-      if (arrival <= this.lastArrival[link]!) arrival = this.lastArrival[link]! + 1;
+      if (arrival <= this.lastArrival[link]!) arrival = unboxed(this.lastArrival[link]! + 1);
       this.lastArrival[link] = arrival;
     }
     return arrival;

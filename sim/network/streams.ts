@@ -5,6 +5,7 @@
 import type { PeerId } from '../../contract/peer.ts';
 import { draw, streamsNamed, type Seed } from '../random/choose.ts';
 import { hashName, mix32 } from '../random/mix.ts';
+import { int32s } from '../../lib/typed-arrays.ts';
 
 /** The kinds of message of a peer; see `CompletePeer`. */
 export interface Kinds {
@@ -20,24 +21,32 @@ export class Streams {
   private readonly links: number;
   private readonly kinds: Kinds;
   private readonly seed: Seed;
-  /** Indexed by kind, then by link, so that a new kind extends the arrays at the end. */
-  private keys: Int32Array = new Int32Array(0);
-  private counts: Int32Array = new Int32Array(0);
+  /** The prefix of all keys. */
+  private readonly prefix: number;
+  /**
+   * Indexed by kind, then by link, so that a new kind extends the arrays at the end. A key is 0
+   * until its first use: most streams of a run stay unused.
+   */
+  private keys: Int32Array;
+  private counts: Int32Array;
   /** The undeclared kinds of this run. The peer knows those of all runs in this process. */
-  private undeclared = new Set<number>();
+  private undeclared: Set<number> | null;
 
   constructor(size: number, kinds: Kinds, seed: Seed) {
     this.stride = size + 1;
     this.links = this.stride * this.stride;
     this.kinds = kinds;
     this.seed = seed;
-    this.grow();
+    this.prefix = streamsNamed(seed, 'message');
+    this.counts = int32s(kinds.messageKinds.length * this.links);
+    this.keys = int32s(this.counts.length);
+    this.undeclared = kinds.declaresKinds ? null : new Set();
   }
 
   /** Whether messages of this kind may be sent. */
   admits(kind: number): boolean {
     const { undeclared } = this;
-    if (this.kinds.declaresKinds || undeclared.has(kind)) return true;
+    if (undeclared === null || undeclared.has(kind)) return true;
     if (undeclared.size === MAX_UNDECLARED) return false;
     undeclared.add(kind);
     return true;
@@ -55,13 +64,23 @@ export class Streams {
 
   /** Returns the random word that decides a message's outcome. */
   word(from: PeerId, to: PeerId, kind: number, nth: number): number {
-    return draw(this.keys[this.stream(from, to, kind)]!, nth - 1);
+    const stream = this.stream(from, to, kind);
+    if (this.keys[stream] === 0) this.keys[stream] = this.keyOf(from, to, kind);
+    return draw(this.keys[stream]!, nth - 1);
+  }
+
+  /** The key that `streamKey` would return. */
+  private keyOf(from: PeerId, to: PeerId, kind: number): number {
+    const { messageKinds, declaresKinds } = this.kinds;
+    // The number of an undeclared kind depends on order of appearance, so hash its name.
+    const word = declaresKinds ? kind : hashName(messageKinds[kind]!);
+    return mix32(mix32(mix32(this.prefix, from), to), word);
   }
 
   clone(): Streams {
     const copy = new Streams(this.stride - 1, this.kinds, this.seed);
     copy.counts.set(this.counts);
-    copy.undeclared = new Set(this.undeclared);
+    copy.undeclared = this.undeclared && new Set(this.undeclared);
     return copy;
   }
 
@@ -71,23 +90,9 @@ export class Streams {
 
   /** Extends the arrays to cover all kinds known so far. */
   private grow(): void {
-    const { links, stride } = this;
-    const { messageKinds, declaresKinds } = this.kinds;
-    const counts = new Int32Array(messageKinds.length * links);
+    const counts = int32s(this.kinds.messageKinds.length * this.links);
     counts.set(this.counts);
     this.counts = counts;
-    this.keys = new Int32Array(counts.length);
-    // These are the keys that streamKey would return, with the common prefix hashed once.
-    const messages = streamsNamed(this.seed, 'message');
-    messageKinds.forEach((name, kind) => {
-      // The number of an undeclared kind depends on order of appearance, so hash its name.
-      const word = declaresKinds ? kind : hashName(name);
-      for (let from = 1; from < stride; from++) {
-        const sender = mix32(messages, from);
-        for (let to = 1; to < stride; to++) {
-          this.keys[this.stream(from, to, kind)] = mix32(mix32(sender, to), word);
-        }
-      }
-    });
+    this.keys = int32s(counts.length);
   }
 }

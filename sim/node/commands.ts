@@ -98,7 +98,8 @@ function digestOfObject(value: object): number {
   // Addition commutes, so the order in which keys were set does not matter.
   let sum = 0;
   const fields = value as Readonly<Record<string, unknown>>;
-  for (const key of Object.keys(fields)) {
+  for (const key in fields) {
+    if (!Object.prototype.hasOwnProperty.call(fields, key)) continue;
     sum = (sum + mix32(digestOfKey(key), structuralDigest(fields[key]))) | 0;
   }
   return mix32(0x6f626a, sum);

@@ -77,7 +77,7 @@ export class Disk {
   complete(): WriteToken {
     const write = this.pending.shift();
     if (write === undefined) return 0;
-    for (const effect of write.effects) this.store(effect, Infinity);
+    for (const effect of write.effects) this.store(effect);
     this.durableToken = write.token;
     return write.token;
   }
@@ -117,8 +117,7 @@ export class Disk {
   crash({ writes, torn }: Survival): { readonly lost: number; readonly torn: boolean } {
     const { pending } = this;
     const kept = Math.min(writes, pending.length);
-    for (let i = 0; i < kept; i++)
-      for (const effect of pending[i]!.effects) this.store(effect, Infinity);
+    for (let i = 0; i < kept; i++) for (const effect of pending[i]!.effects) this.store(effect);
     const victim = pending[kept];
     const tears = torn !== null && victim !== undefined && this.tear(victim, torn);
     this.pending = [];
@@ -132,7 +131,7 @@ export class Disk {
   private tear(write: PendingWrite, { parts, entries }: Tear): boolean {
     const writes = write.effects.filter(isWrite);
     const whole = Math.min(parts, writes.length - 1);
-    for (let i = 0; i < whole; i++) this.store(writes[i]!, Infinity);
+    for (let i = 0; i < whole; i++) this.store(writes[i]!);
     const partial = writes[whole];
     if (partial === undefined || tearableUnits(partial) === null) return whole > 0;
     const cuts = partial.type === 'appendEntries' && partial.after < this.log.lastIndex;
@@ -141,11 +140,14 @@ export class Disk {
     return whole > 0 || begun;
   }
 
-  private store(effect: Effect, entries: number): void {
+  /** `units` is how much of a torn write is stored. By default it is all. */
+  private store(effect: Effect, units?: number): void {
     switch (effect.type) {
-      case 'appendEntries':
-        this.log.append(effect.after, effect.entries, Math.min(entries, effect.entries.length));
+      case 'appendEntries': {
+        const { length } = effect.entries;
+        this.log.append(effect.after, effect.entries, Math.min(units ?? length, length));
         break;
+      }
       case 'saveHardState':
         this.term = effect.term;
         this.votedFor = effect.votedFor;
@@ -159,7 +161,7 @@ export class Disk {
         break;
       }
       case 'saveBlob':
-        this.blobs = applyBlobWrite(this.blobs, effect, entries);
+        this.blobs = applyBlobWrite(this.blobs, effect, units ?? Infinity);
         break;
       default:
         // The other effects are not writes.
@@ -185,7 +187,7 @@ export class Disk {
 
   /** The token of the oldest pending write, 0 if there is none. */
   get oldestToken(): WriteToken {
-    return this.pending[0]?.token ?? 0;
+    return this.pending.length === 0 ? 0 : this.pending[0]!.token;
   }
 
   /** The tokens of all pending writes, oldest first. */

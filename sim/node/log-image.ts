@@ -15,6 +15,9 @@ interface ConfigChange {
   readonly before: ConfigChange | null;
 }
 
+/** Beyond every index. With Infinity, each index derived from it would become a double. */
+const ALL = 0x7fffffff;
+
 export class LogImage {
   snapshotIndex = 0;
   snapshotTerm = 0;
@@ -23,7 +26,7 @@ export class LogImage {
   /** The newest configuration change. The oldest in the list may come from the snapshot. */
   private newest: ConfigChange | null = null;
   /** See {@link sharedIndex}. */
-  private shared = Infinity;
+  private shared = ALL;
   /** Whether a write has failed since the last append. */
   private isRefused = false;
 
@@ -73,8 +76,7 @@ export class LogImage {
 
   /** Returns the entry at `index`, or undefined if it is compacted or out of range. */
   entryAt(index: number): LogEntry | undefined {
-    // A negative subscript would be looked up as a property name.
-    if (index <= this.snapshotIndex) return undefined;
+    if (index <= this.snapshotIndex || index > this.lastIndex) return undefined;
     return this.entries[index - this.snapshotIndex - 1];
   }
 
@@ -92,7 +94,7 @@ export class LogImage {
   append(after: number, entries: readonly LogEntry[], count: number): boolean {
     const keep = after - this.snapshotIndex;
     if (!(keep >= 0 && keep <= this.entries.length)) return false;
-    this.shared = Infinity;
+    this.shared = ALL;
     this.isRefused = false;
     if (keep < this.entries.length) this.entries.length = keep;
     this.newest = this.changeAt(after);

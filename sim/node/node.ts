@@ -252,7 +252,24 @@ export function afterAnswer(
   answered: OpenRequest,
   isAmbiguous = false,
 ): OpenRequest[] {
-  const { id } = answered;
-  const rest = isAmbiguous ? open : open.toSpliced(open.lastIndexOf(answered), 1);
-  return rest.map((request) => (request.id === id ? { ...request, sinceStep: Infinity } : request));
+  const rest: OpenRequest[] = [];
+  const closed = isAmbiguous ? -1 : open.lastIndexOf(answered);
+  for (let i = 0; i < open.length; i++) {
+    const request = open[i]!;
+    if (i === closed) continue;
+    const { id, asks, command, wanted } = request;
+    rest.push(id === answered.id ? openRequest(id, Infinity, asks, command, wanted) : request);
+  }
+  return rest;
+}
+
+/** Creates an open request. All have the same fields, and so the same hidden class. */
+export function openRequest(
+  id: RequestId,
+  sinceStep: number,
+  asks: OpenRequest['asks'],
+  command?: Command,
+  wanted?: Configuration,
+): OpenRequest {
+  return { id, sinceStep, asks, command, wanted };
 }

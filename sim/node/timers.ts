@@ -43,6 +43,8 @@ export class Timers {
   readonly names: string[] = [];
   /** The declared meaning of each timer. This and the following arrays are indexed by slot. */
   readonly meanings: (TimerMeaning | null)[] = [];
+  /** Caches {@link qualifiedName}. */
+  private readonly qualifiedNames: string[] = [];
   private readonly key: StreamKey;
   private readonly keys: StreamKey[] = [];
   /** The tie-break among events of the same instant. */
@@ -93,6 +95,11 @@ export class Timers {
     this.times.push(0);
     this.spans.push(0);
     return names.length - 1;
+  }
+
+  /** Names a timer among those of all nodes, such as `2 election`. `id` is this node's. */
+  qualifiedName(id: number, slot: number): string {
+    return (this.qualifiedNames[slot] ??= `${id} ${this.names[slot]}`);
   }
 
   /** Returns the meaning of the timer `name`, or null if it has none or was never set. */
@@ -213,8 +220,10 @@ export class Timers {
    * Stops all timers, as a crash does. Queued events carry the dead incarnation and are ignored.
    */
   cancelAll(): void {
-    this.deadlines.fill(IDLE);
-    this.queuedAt.fill(IDLE);
+    for (let slot = 0; slot < this.names.length; slot++) {
+      this.deadlines[slot] = IDLE;
+      this.queuedAt[slot] = IDLE;
+    }
     this.leases = [];
     this.countsLease = false;
     this.lagUs = 0;

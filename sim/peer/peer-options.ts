@@ -29,5 +29,6 @@ export function resolveOptions(
     });
   }
   const defaults = known.map((option): [string, OptionValue] => [option, options[option]!.default]);
-  return { ...Object.fromEntries(defaults), ...given };
+  // Unlike a spread, this gives the options of all runs one hidden class. Peers read them often.
+  return Object.fromEntries([...defaults, ...Object.entries(given)]);
 }

@@ -110,17 +110,35 @@ function checkProgress({ progress }: PeerView): void {
 
 /** Checks every number and reads both ends of the log, so that a faulty log throws here. */
 function checkLog(view: PeerView): void {
-  checkNumbers(view);
+  if (!hasValidNumbers(view)) checkNumbers(view);
   const { log } = view;
-  for (const index of [log.snapshotIndex + 1, log.lastIndex]) {
-    const entry = log.entryAt(index);
-    if (entry === undefined || isCount(entry.term)) continue;
-    throw new ShapeError(
-      `view, log.entryAt(${index})`,
-      safeStringify(entry),
-      'an entry, or undefined',
-    );
-  }
+  checkEntryAt(log, log.snapshotIndex + 1);
+  checkEntryAt(log, log.lastIndex);
+}
+
+/** The quick form of {@link checkNumbers}. */
+function hasValidNumbers({
+  term,
+  votedFor,
+  leader,
+  commitIndex,
+  lastApplied,
+  log,
+}: PeerView): boolean {
+  if (!isCount(term) || !isCount(votedFor) || !isCount(leader)) return false;
+  if (!isCount(commitIndex) || !isCount(lastApplied)) return false;
+  const { lastIndex, lastTerm, snapshotIndex, snapshotTerm } = log;
+  if (!isCount(lastIndex) || !isCount(lastTerm)) return false;
+  return (
+    isCount(snapshotIndex) && isCount(snapshotTerm) && lastIndex - snapshotIndex <= MAX_ENTRIES
+  );
+}
+
+function checkEntryAt(log: PeerView['log'], index: number): void {
+  const entry = log.entryAt(index);
+  if (entry === undefined || isCount(entry.term)) return;
+  const found = safeStringify(entry);
+  throw new ShapeError(`view, log.entryAt(${index})`, found, 'an entry, or undefined');
 }
 
 /** Validates the whole view. Throws ShapeError, or whatever the peer's getters throw. */
@@ -224,12 +242,16 @@ export function checkEffect(effect: Effect | undefined, at: number): void {
 
 /** Throws ShapeError unless a configuration has lists of server ids, at most `size` if given. */
 export function checkConfiguration(configuration: Configuration, size = 0): void {
-  for (const role of ['voters', 'outgoing', 'learners'] as const) {
-    const ids: unknown = (configuration as Partial<Configuration> | null)?.[role];
-    if (Array.isArray(ids) && ids.every((id) => isServer(id, size))) continue;
-    const expected = size === 0 ? 'a list of servers' : `servers from 1 to ${size}`;
-    throw new ShapeError(`configuration.${role}`, ids, expected);
-  }
+  const given = configuration as Partial<Configuration> | null | undefined;
+  checkServers('voters', given?.voters, size);
+  checkServers('outgoing', given?.outgoing, size);
+  checkServers('learners', given?.learners, size);
+}
+
+function checkServers(role: keyof Configuration, ids: unknown, size: number): void {
+  if (Array.isArray(ids) && ids.every((id) => isServer(id, size))) return;
+  const expected = size === 0 ? 'a list of servers' : `servers from 1 to ${size}`;
+  throw new ShapeError(`configuration.${role}`, ids, expected);
 }
 
 function isServer(id: unknown, size: number): boolean {

@@ -13,6 +13,7 @@ import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus'
 import { finalise32, hashName, mix32 } from './mix.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
+import { unboxed } from '../../lib/numbers.ts';
 
 /** A 64-bit seed as two 32-bit words. */
 export interface Seed {
@@ -86,7 +87,24 @@ export function streamKey(seed: Seed, name: string, a = 0, b = 0, c = 0): Stream
 export function streamsNamed(value: Seed, name: string): number {
   // All randomness passes here, so no caller can turn a plain number into seed 0.
   const seed = seedOf(value);
-  return mix32(mix32(hashName(name), seed.low), seed.high);
+  let hash = NAME_HASHES.get(name);
+  if (hash === undefined) {
+    hash = hashName(name);
+    if (NAME_HASHES.size < MAX_CACHED_NAMES) NAME_HASHES.set(name, hash);
+  }
+  return mix32(mix32(hash, seed.low), seed.high);
+}
+
+/** Caches the hashes of stream names. It is bounded because a user may generate names. */
+const NAME_HASHES = new Map<string, number>();
+const MAX_CACHED_NAMES = 1_000;
+
+/** Returns the keys of the stream `name` for the ids 0 to `size`, as {@link streamKey} would. */
+export function streamKeys(seed: Seed, name: string, size: number): StreamKey[] {
+  const prefix = streamsNamed(seed, name);
+  const keys: StreamKey[] = [];
+  for (let id = 0; id <= size; id++) keys.push(mix32(mix32(mix32(prefix, id), 0), 0));
+  return keys;
 }
 
 /**
@@ -133,9 +151,10 @@ export class Sequence {
     argumentsOf('Sequence').text('name', name);
     // Four mixed words as state: a generator fed with a small seed would correlate neighbouring
     // seeds.
-    let word = streamKey(seedOf(seed, 'Sequence'), name);
-    const state = Array.from({ length: 4 }, () => (word = another(word)));
-    this.generator = xoroshiro128plusFromState(state);
+    const first = another(streamKey(seedOf(seed, 'Sequence'), name));
+    const second = another(first);
+    const third = another(second);
+    this.generator = xoroshiro128plusFromState([first, second, third, another(third)]);
   }
 
   /**
@@ -144,7 +163,7 @@ export class Sequence {
    */
   int(min: number, max: number): number {
     if (!(min <= max)) throw new RangeError(`int(${min}, ${max}): min must not exceed max`);
-    return uniformInt(this.generator, min, max);
+    return unboxed(uniformInt(this.generator, min, max));
   }
 
   /** True with probability `ppm` in a million. */

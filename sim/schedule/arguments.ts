@@ -18,7 +18,7 @@ export function scheduleOf(given: ScheduleLike, source: string): Schedule {
 export function checkSimulationConfig(config: SimulationConfig, source: string): void {
   const check = argumentsOf(source).object('config', config);
   check.integer('config.peers', config.peers, 1);
-  checkFields(check, 'config', config, CALM_CONFIG);
+  checkFields(check, config, REQUIRED_FIELDS);
   const { checks, without = [], with: asked = [] } = config;
   check.list('config.without', without).list('config.with', asked);
   check.that(
@@ -29,15 +29,29 @@ export function checkSimulationConfig(config: SimulationConfig, source: string):
   );
 }
 
-function checkFields(check: Arguments, path: string, given: object, model: object): void {
-  for (const [name, like] of Object.entries(model)) {
-    const value: unknown = Reflect.get(given, name);
-    if (typeof like === 'number') {
-      if (!(typeof value === 'number' && value >= 0)) check.number(`${path}.${name}`, value);
-    } else if (Array.isArray(like)) check.list(`${path}.${name}`, value);
-    else if (isObject(like)) {
-      check.object(`${path}.${name}`, value);
-      checkFields(check, `${path}.${name}`, value as object, like);
-    }
+/** A required field of a configuration: a number, a list, or an object with these fields. */
+interface Field {
+  readonly name: string;
+  readonly path: string;
+  readonly type: 'number' | 'list' | readonly Field[];
+}
+
+function fieldsOf(model: object, parent: string): Field[] {
+  return Object.entries(model).flatMap(([name, like]): Field[] => {
+    const path = `${parent}.${name}`;
+    if (typeof like === 'number') return [{ name, path, type: 'number' }];
+    if (Array.isArray(like)) return [{ name, path, type: 'list' }];
+    return isObject(like) ? [{ name, path, type: fieldsOf(like, path) }] : [];
+  });
+}
+
+const REQUIRED_FIELDS = fieldsOf(CALM_CONFIG, 'config');
+
+function checkFields(check: Arguments, given: object, fields: readonly Field[]): void {
+  for (const { name, path, type } of fields) {
+    const value = (given as Readonly<Record<string, unknown>>)[name];
+    if (type === 'number') check.number(path, value);
+    else if (type === 'list') check.list(path, value);
+    else checkFields(check.object(path, value), value as object, type);
   }
 }

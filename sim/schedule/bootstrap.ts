@@ -1,5 +1,5 @@
 /** A cluster's initial membership. Every server votes unless the schedule sets `bootstrap`. */
-import { votersOnly, type Configuration, type PeerId } from '../../contract/index.ts';
+import { type Configuration, type PeerId } from '../../contract/index.ts';
 import { describeValue, RaftSimError } from '../../lib/errors.ts';
 import type { SimulationConfig } from './config.ts';
 
@@ -34,14 +34,25 @@ export function bootstrapProblem({ peers, bootstrap }: Bootstrapped): Problem | 
 
 /** The servers that vote when the cluster starts. */
 export function firstVoters({ peers, bootstrap }: Bootstrapped): readonly PeerId[] {
-  return bootstrap?.voters ?? Array.from({ length: peers }, (_, i) => i + 1);
+  return bootstrap?.voters ?? serverIds(peers);
+}
+
+/** The ids 1 to `count`. */
+export function serverIds(count: number): PeerId[] {
+  const ids: PeerId[] = [];
+  for (let id = 1; id <= count; id++) ids.push(id);
+  return ids;
 }
 
 /** Returns the initial configuration. Throws RaftSimError E_SCHEMA if `bootstrap` is invalid. */
 export function bootstrapOf(config: Bootstrapped): Configuration {
   const problem = bootstrapProblem(config);
   if (problem === null) {
-    return { ...votersOnly(firstVoters(config)), learners: config.bootstrap?.learners ?? [] };
+    return {
+      voters: firstVoters(config),
+      outgoing: [],
+      learners: config.bootstrap?.learners ?? [],
+    };
   }
   const [role, ...place] = problem.path;
   throw new RaftSimError('E_SCHEMA', {

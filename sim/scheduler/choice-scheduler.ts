@@ -64,10 +64,9 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Sched
 
   pop(): SimEvent | null {
     if (this.clock !== null) return this.clock.pop();
-    const sendFailure = this.sendFailures.shift();
-    if (sendFailure !== undefined) return sendFailure;
-    const [due] = this.due;
-    if (due === undefined) return this.choose() ?? this.heal();
+    if (this.sendFailures.length > 0) return this.sendFailures.shift()!;
+    if (this.due.length === 0) return this.choose() ?? this.heal();
+    const due = this.due[0]!;
     const timeUs = this.atOnceUs();
     const leaseEnd = leaseEndBefore(this.world.nodes, due, timeUs);
     if (leaseEnd !== null) return leaseEnd;

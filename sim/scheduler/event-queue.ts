@@ -16,6 +16,7 @@ import {
   type PendingMessage,
   type Reason,
 } from '../world/scheduler.ts';
+import { float64s, int32s } from '../../lib/typed-arrays.ts';
 
 const TIES = 65_536;
 
@@ -35,14 +36,18 @@ export class EventQueue implements Scheduler {
    * another, which then takes the root and sinks: one pass through the heap instead of two.
    */
   private rootIsVacant = false;
-  private keys = new Float64Array(CAPACITY);
-  private slots = new Int32Array(CAPACITY);
+  private keys = float64s(CAPACITY);
+  private slots = int32s(CAPACITY);
   /** By slot. */
-  private sequence = new Float64Array(CAPACITY);
+  private sequence = float64s(CAPACITY);
   private events: (SimEvent | null)[] = NO_EVENTS.slice();
   /** A stack of unused slots: `free[0 .. freeCount-1]`. */
-  private free = ALL_SLOTS.slice();
+  private free = int32s(CAPACITY);
   private freeCount = CAPACITY;
+
+  constructor() {
+    this.free.set(ALL_SLOTS);
+  }
 
   /**
    * Adds an event at `event.timeUs`. `tie` orders simultaneous events: 0 to 65535, or -0.5 to go

@@ -20,6 +20,8 @@
 import type { PeerId, Us } from '../../contract/index.ts';
 import type { Lease, Timers } from '../node/timers.ts';
 
+const NOTHING_PROVABLE: Lease['provable'] = {};
+
 /** The part of a node that lease tracking uses. */
 export interface LeaseHolder {
   readonly id: PeerId;
@@ -42,7 +44,7 @@ export function timerSet(
   for (const { id, timers } of nodes) {
     if (timers.leases.length === 0) continue;
     timers.leases = timers.leases.map((lease) => {
-      if (id === node.id && lease.slot === slot) return { ...lease, maxUs };
+      if (id === node.id && lease.slot === slot) return changed(lease, { maxUs });
       const isCounted = timers.isTick(lease.slot);
       if (isCounted || node.timers.isTick(slot)) {
         const sinceUs = isQuiet ? lease.provable[timer] : lease.elapsedUs;
@@ -50,10 +52,11 @@ export function timerSet(
         const provenUs = Math.floor((minUs * (1_000_000 - driftPpm)) / (1_000_000 + driftPpm));
         return withProvable(lease, timer, sinceUs + provenUs);
       }
-      const others = lease.outlastedBy.filter((name) => name !== timer);
       // Compare the lease on the slowest clock with the timer on the fastest.
       const isOutlasted = lease.maxUs * (1_000_000 + driftPpm) <= minUs * (1_000_000 - driftPpm);
-      return { ...lease, outlastedBy: isOutlasted ? [...others, timer].sort() : others };
+      if (isOutlasted === lease.outlastedBy.includes(timer)) return lease;
+      const others = lease.outlastedBy.filter((name) => name !== timer);
+      return changed(lease, { outlastedBy: isOutlasted ? [...others, timer].sort() : others });
     });
   }
   const { timers } = node;
@@ -63,8 +66,20 @@ export function timerSet(
   }
 }
 
+/** Like a spread, but all leases keep one hidden class. */
+function changed(lease: Lease, changes: Partial<Lease>): Lease {
+  return {
+    slot: lease.slot,
+    maxUs: changes.maxUs ?? lease.maxUs,
+    outlastedBy: changes.outlastedBy ?? lease.outlastedBy,
+    elapsedUs: changes.elapsedUs ?? lease.elapsedUs,
+    provable: changes.provable ?? lease.provable,
+    isOver: changes.isOver ?? lease.isOver,
+  };
+}
+
 function withProvable(lease: Lease, timer: string, ageUs: number): Lease {
-  return { ...lease, provable: { ...lease.provable, [timer]: ageUs } };
+  return changed(lease, { provable: { ...lease.provable, [timer]: ageUs } });
 }
 
 /** Records a step other than a quiet tick. The server's next ticks cannot have come before it. */
@@ -85,7 +100,14 @@ export function serverActed(nodes: readonly LeaseHolder[], node: LeaseHolder): v
 
 function beginLease(timers: Timers, slot: number, maxUs: Us): void {
   const others = timers.leases.filter((lease) => lease.slot !== slot);
-  const lease = { slot, maxUs, outlastedBy: [], elapsedUs: 0, provable: {}, isOver: false };
+  const lease = {
+    slot,
+    maxUs,
+    outlastedBy: [],
+    elapsedUs: 0,
+    provable: NOTHING_PROVABLE,
+    isOver: false,
+  };
   timers.leases = [...others, lease];
 }
 
@@ -113,17 +135,18 @@ export function timerFired(nodes: readonly LeaseHolder[], node: LeaseHolder, slo
       if (timers === node.timers && lease.slot === slot) {
         return timers.isTick(slot) ? afterOwnTick(lease) : lease;
       }
-      if (lease.outlastedBy.includes(timer)) return { ...lease, outlastedBy: [], isOver: true };
+      if (lease.outlastedBy.includes(timer))
+        return changed(lease, { outlastedBy: [], isOver: true });
       const elapsedUs = provenBy(lease, timer);
       if (elapsedUs <= lease.elapsedUs) return lease;
-      return { ...lease, elapsedUs, isOver: lease.isOver || elapsedUs >= lease.maxUs };
+      return changed(lease, { elapsedUs, isOver: lease.isOver || elapsedUs >= lease.maxUs });
     });
   }
 }
 
 /** The age of `lease` that the firing of `timer` proves, or -1. */
 function provenBy({ provable }: Lease, timer: string): number {
-  return provable[timer] ?? -1;
+  return provable === NOTHING_PROVABLE ? -1 : (provable[timer] ?? -1);
 }
 
 /** A tick comes at most one period after the previous one, so all ages fall by that much. */
@@ -133,12 +156,8 @@ function afterOwnTick(lease: Lease): Lease {
   const provable = Object.entries(lease.provable).map(
     ([timer, us]) => [timer, us - maxUs] as const,
   );
-  return {
-    ...lease,
-    elapsedUs,
-    provable: Object.fromEntries(provable),
-    isOver: elapsedUs >= maxUs,
-  };
+  const isOver = elapsedUs >= maxUs;
+  return changed(lease, { elapsedUs, provable: Object.fromEntries(provable), isOver });
 }
 
 /**
@@ -173,5 +192,5 @@ export function leaseBefore({ id, timers }: LeaseHolder, slot = -1): number {
 }
 
 function timerId({ id, timers }: LeaseHolder, slot: number): string {
-  return `${id} ${timers.names[slot]}`;
+  return timers.qualifiedName(id, slot);
 }

@@ -8,6 +8,7 @@ import type {
 } from '../../contract/peer.ts';
 import { requestOf } from '../node/clients.ts';
 import type { World } from '../world/world.ts';
+import { serverIds } from '../schedule/bootstrap.ts';
 
 /**
  * Lists the requests of one type to try at server `id`: a read, a transfer to each other server, or
@@ -19,7 +20,7 @@ export function requestsOf<S, M extends PeerMessage>(
   id: PeerId,
   operation: Command,
 ): PeerRequest[] {
-  const servers = Array.from({ length: size }, (_, i) => i + 1);
+  const servers = serverIds(size);
   const name = requestOf(operation);
   switch (type) {
     case 'read':

@@ -142,12 +142,11 @@ function commitCommands(
   voters: readonly PeerId[],
   commands: readonly Command[],
 ): Step[] {
-  return [
-    ...commands.map((command): Step => ({ do: 'offer', at, command })),
-    { do: 'settle', at },
-    ...Array.from({ length: ROUNDS }, () => exchange(at, voters)).flat(),
-    { do: 'settle', at },
-  ];
+  const steps = commands.map((command): Step => ({ do: 'offer', at, command }));
+  steps.push({ do: 'settle', at });
+  for (let round = 0; round < ROUNDS; round++) steps.push(...exchange(at, voters));
+  steps.push({ do: 'settle', at });
+  return steps;
 }
 
 /** One in this many macros is an operation, if the peer handles any. */

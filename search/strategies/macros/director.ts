@@ -155,11 +155,15 @@ export function crashAndRestart(at: PeerId): Step[] {
 
 /** Each of the others in turn gets a message from `from`, finishes its writes, and answers. */
 export function exchange(from: PeerId, others: readonly PeerId[]): Step[] {
-  return others.flatMap((at): Step[] => [
-    { do: 'deliverNewest', from, to: at },
-    { do: 'settle', at },
-    { do: 'deliverNewest', from: at, to: from },
-  ]);
+  const steps: Step[] = [];
+  for (const at of others) {
+    steps.push(
+      { do: 'deliverNewest', from, to: at },
+      { do: 'settle', at },
+      { do: 'deliverNewest', from: at, to: from },
+    );
+  }
+  return steps;
 }
 
 /** Clients propose this many commands. */

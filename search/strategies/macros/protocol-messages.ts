@@ -3,6 +3,7 @@ import { NONE, type PeerId, type PeerMessage } from '../../../contract/peer.ts';
 import type { SimEvent } from '../../../sim/node/events.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import type { Step } from './script.ts';
+import { exchange } from './director.ts';
 
 /**
  * Whether a message is not part of Raft, such as gossip: its kind has no declared meaning and it
@@ -13,8 +14,9 @@ export function isAuxiliary<S, M extends PeerMessage>(
   event: SimEvent,
 ): boolean {
   const { kind, term } = event.envelope!;
+  if (term !== 0) return false;
   const { meanings, makesClaims, inputs } = world.peer;
-  if (term !== 0 || meanings[kind] !== null) return false;
+  if (meanings[kind] !== null) return false;
   // The contract has no meanings for the messages of transfers and reads.
   const mayBeRaft = !makesClaims && (inputs.includes('transfer') || inputs.includes('read'));
   return !mayBeRaft && meanings.some((meaning) => meaning !== null);
@@ -26,6 +28,7 @@ export function countOn<S, M extends PeerMessage>(
   from: PeerId,
   to: PeerId,
 ): number {
+  if (moves.allClaimTerms) return moves.onLink(from, to).length;
   let count = 0;
   for (const event of moves.onLink(from, to)) if (!isAuxiliary(moves, event)) count++;
   return count;
@@ -39,6 +42,7 @@ export function deliverOwn<S, M extends PeerMessage>(
   nth: number,
 ): SimEvent | null {
   const link = moves.onLink(from, to);
+  if (moves.allClaimTerms && nth < link.length) return moves.deliver(from, to, nth);
   for (let place = 0, left = nth; place < link.length; place++) {
     if (!isAuxiliary(moves, link[place]!) && left-- === 0) return moves.deliver(from, to, place);
   }
@@ -72,10 +76,10 @@ export function preVote<S, M extends PeerMessage>(
   candidate: PeerId,
   supporters: readonly PeerId[],
 ): Step[] {
-  return supporters.flatMap((at): Step[] => [
-    ...(moves.node(at).view.leader === NONE ? [] : [{ do: 'timeout', at } as const]),
-    { do: 'deliverNewest', from: candidate, to: at },
-    { do: 'settle', at },
-    { do: 'deliverNewest', from: at, to: candidate },
-  ]);
+  const steps: Step[] = [];
+  for (const at of supporters) {
+    if (moves.node(at).view.leader !== NONE) steps.push({ do: 'timeout', at });
+    steps.push(...exchange(candidate, [at]));
+  }
+  return steps;
 }

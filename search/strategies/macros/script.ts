@@ -169,7 +169,10 @@ export class Script {
     const supporters = voters.filter((voter) => isPreVotePending(moves, at, voter));
     if (supporters.length > 0) {
       if (asked === MAX_PRE_VOTES) return null;
-      this.add([...preVote(moves, at, supporters), { ...step, asked: asked + 1 }]);
+      this.add([
+        ...preVote(moves, at, supporters),
+        { do: 'raiseTerm', at, voters, asked: asked + 1 },
+      ]);
       return null;
     }
     const event = moves.runOut(step.at, false);

@@ -24,7 +24,7 @@ import {
   type SimEvent,
 } from '../../node/events.ts';
 import type { Node } from '../../node/node.ts';
-import { below, draw, streamKey, another } from '../../random/choose.ts';
+import { below, draw, streamKey, another, type StreamKey } from '../../random/choose.ts';
 import type { Intervention } from '../../world/interventions.ts';
 import { STEP_US, type PendingMessage } from '../../world/scheduler.ts';
 import type { World } from '../../world/world.ts';
@@ -39,6 +39,8 @@ import {
 } from '../named-events.ts';
 import { requestsOf } from '../requests.ts';
 import { mayEmptyDisk, predatesDisk } from '../../world/empty-disk.ts';
+import type { ConnectionNetwork } from '../../network/connection-network.ts';
+import { serverIds } from '../../schedule/bootstrap.ts';
 
 /** The number of recently delivered messages that can be duplicated. */
 const MAX_DUPLICABLE = 64;
@@ -51,28 +53,34 @@ export class Moves<S, M extends PeerMessage> {
   /** The number of events so far, including immediate writes and applies. */
   private ticks = 0;
   offers: Offers<S, M>;
+  private readonly nodes: readonly Node<S, M>[];
   private readonly stride: number;
   /** By link, oldest first. */
   private readonly links: SimEvent[][] = [];
   /** A ring buffer of recently delivered messages. */
   private readonly past: SimEvent[] = [];
   private arrivals = 0;
+  /** Whether every message so far claims a term. */
+  allClaimTerms = true;
 
   constructor(world: World<S, M>) {
     this.world = world;
     this.size = world.size;
+    this.nodes = world.nodes;
     this.offers = new Offers(world);
     this.stride = world.size + 1;
     for (let link = 0; link < this.stride * this.stride; link++) this.links.push([]);
   }
 
   node(id: PeerId): Node<S, M> {
-    return this.world.nodes[id]!;
+    return this.nodes[id]!;
   }
 
   /** Adds a message that was just sent. */
   add(event: SimEvent): void {
-    this.links[event.envelope!.from * this.stride + event.node]!.push(event);
+    const { from, term } = event.envelope!;
+    if (term === 0) this.allClaimTerms = false;
+    this.links[from * this.stride + event.node]!.push(event);
   }
 
   /** Continues a run that another scheduler has driven so far. */
@@ -96,12 +104,9 @@ export class Moves<S, M extends PeerMessage> {
    */
   onLink(from: PeerId, to: PeerId): readonly SimEvent[] {
     const link = this.links[from * this.stride + to]!;
-    if (link.length > 0 && !this.node(to).up) return NOTHING;
-    const inFlight = this.world.network.connections?.inFlight;
-    if (inFlight === undefined) return link;
-    // Drop the messages that were lost when the connection broke.
-    while (link.length > 0 && !inFlight.isNext(link[0]!.envelope!)) removeAt(link, 0);
-    return link.slice(0, 1);
+    if (link.length === 0 || !this.node(to).up) return NOTHING;
+    const { connections } = this.world.network;
+    return connections === null ? link : headOf(link, connections.inFlight);
   }
 
   /** Returns the term that a message claims, or 0 if it claims none. */
@@ -157,7 +162,7 @@ export class Moves<S, M extends PeerMessage> {
 
   /** Whether the receiver is the incarnation that the message is meant for. */
   private isForIncarnation({ incarnation, node, envelope }: SimEvent): boolean {
-    if (predatesDisk(this.world.nodes, envelope!)) return false;
+    if (predatesDisk(this.nodes, envelope!)) return false;
     return incarnation === ANY_INCARNATION || incarnation === this.node(node).incarnation;
   }
 
@@ -289,19 +294,28 @@ export class Moves<S, M extends PeerMessage> {
     this.links.forEach((link, i) => copy.links[i]!.push(...link));
     copy.past.push(...this.past);
     copy.arrivals = this.arrivals;
+    copy.allClaimTerms = this.allClaimTerms;
     return copy;
   }
 }
 
 const NOTHING: readonly SimEvent[] = [];
 
+/** Drops the messages that were lost when the connection broke, and lists the next one. */
+function headOf(link: SimEvent[], inFlight: ConnectionNetwork['inFlight']): readonly SimEvent[] {
+  while (link.length > 0 && !inFlight.isNext(link[0]!.envelope!)) removeAt(link, 0);
+  return link.slice(0, 1);
+}
+
 /** Generates the client and operator requests of a walk. */
 export class Offers<S, M extends PeerMessage> {
   private readonly world: World<S, M>;
   /** The number of operations so far. */
   private count: number;
+  private readonly key: StreamKey;
 
   constructor(world: World<S, M>, count = 0) {
+    this.key = streamKey(world.seed, 'walk-request');
     this.count = count;
     this.world = world;
   }
@@ -329,7 +343,7 @@ export class Offers<S, M extends PeerMessage> {
   }
 
   private next(): number {
-    return draw(streamKey(this.world.seed, 'walk-request'), ++this.count);
+    return draw(this.key, ++this.count);
   }
 
   private drawn(node: PeerId, type: OptionalInput, word: number): Intervention | null {
@@ -354,7 +368,7 @@ function drawRequest<S, M extends PeerMessage>(
     const requests = requestsOf(type, world, id, operation);
     return requests[below(word, requests.length)] ?? null;
   }
-  const servers = Array.from({ length: world.size }, (_, i) => i + 1);
+  const servers = serverIds(world.size);
   // Two bits per server: it votes with probability 1/2 and is a learner with probability 1/4.
   const part = (server: PeerId): number => (word >>> (2 * (server - 1))) & 3;
   const voters = servers.filter((server) => part(server) < 2);
